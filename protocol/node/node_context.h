@@ -109,8 +109,9 @@ struct rp_node {
     void (*pull_if_missing)(struct rp_node *node, struct rp_view path);
     /* Pulls: ends the pull of a stand-in whose copy is about to be removed. */
     void (*drop_pull)(struct rp_node *node, struct rp_view path);
-    /* Handover: finds the time, 0 at first, until which a peer counts as having the file. Returns NULL if unlisted. */
-    rp_time_ns *(*find_copied_until)(struct rp_node *node, struct rp_view path);
+    /* Returns what the handover knows of the copies of a file, or NULL if it does not list the file. */
+    struct node_copy_state *(*find_copy_state)(struct rp_node *node, struct rp_view path);
+    uint64_t send_rate; /* during a handover: the body bytes sent in about the last second */
     /* Pulls: for lack of space all partial downloads go. */
     void (*drop_partials)(struct rp_node *node, uint64_t needed_bytes);
     size_t freeing_count; /* partial downloads that are being removed */

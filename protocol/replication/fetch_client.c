@@ -70,14 +70,6 @@ const char *rp_fetch_class_name(enum rp_fetch_class class)
     return CLASSES[class].text;
 }
 
-const char *rp_fetch_outcome_name(enum rp_fetch_outcome outcome)
-{
-    static const char *const NAMES[] = {"ok",     "not_on_peer", "bad_offset", "checksum_mismatch",
-                                        "failed", "cancelled"};
-    RP_ASSERT(outcome <= RP_FETCH_CANCELLED);
-    return NAMES[outcome];
-}
-
 const char *rp_ack_code_name(enum rp_ack_code code)
 {
     RP_ASSERT(code < RP_ACK_CODE_COUNT);

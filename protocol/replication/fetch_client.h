@@ -176,8 +176,6 @@ const struct rp_fetch_ack *rp_fetch_client_ack(const struct rp_fetch_client *cli
 
 /* "ok", "file_not_on_peer", ...; never NULL. */
 const char *rp_fetch_class_name(enum rp_fetch_class class);
-/* "ok", "not_on_peer", "bad_offset", "checksum_mismatch", "failed", "cancelled"; never NULL. */
-const char *rp_fetch_outcome_name(enum rp_fetch_outcome outcome);
 /* "", "auth", ... as on the wire, "other" for OTHER. */
 const char *rp_ack_code_name(enum rp_ack_code code);
 enum rp_ack_code rp_ack_code_parse(struct rp_view code);

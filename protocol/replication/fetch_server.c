@@ -42,18 +42,6 @@ struct rp_fetch_server {
     struct rp_serve_action actions[ACTION_MAX]; /* not zeroed at birth */
 };
 
-static const char *const REFUSALS[RP_SERVE_REFUSAL_COUNT] = {
-#define REFUSAL_ROW(name, text) [name] = text,
-    RP_SERVE_REFUSAL_TABLE(REFUSAL_ROW)
-#undef REFUSAL_ROW
-};
-
-const char *rp_serve_refusal_name(enum rp_serve_refusal refusal)
-{
-    RP_ASSERT(refusal < RP_SERVE_REFUSAL_COUNT);
-    return REFUSALS[refusal];
-}
-
 /* ---- Actions ---------------------------------------------------------------------------------- */
 
 static struct rp_serve_action *push(struct rp_fetch_server *server, enum rp_serve_action_kind kind)

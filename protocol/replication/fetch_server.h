@@ -164,6 +164,4 @@ const struct rp_file_entry *rp_fetch_server_entry(const struct rp_fetch_server *
 /* The offset asked for; 0 in releases without offsets. */
 uint64_t rp_fetch_server_offset(const struct rp_fetch_server *server);
 
-const char *rp_serve_refusal_name(enum rp_serve_refusal refusal);
-
 #endif

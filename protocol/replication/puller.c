@@ -31,14 +31,6 @@ uint64_t rp_pull_counter_value(const struct rp_pull_counters *counters, size_t i
     return value;
 }
 
-const char *rp_pull_outcome_name(enum rp_pull_outcome outcome)
-{
-    static const char *const NAMES[RP_PULL_OUTCOME_COUNT] = {
-        "pulled", "present", "failed", "dropped", "cancelled", "obsolete", "no_peers"};
-    RP_ASSERT(outcome < RP_PULL_OUTCOME_COUNT);
-    return NAMES[outcome];
-}
-
 /* ---- Lists ------------------------------------------------------------------------------------ */
 
 static void list_insert(struct job_list *list, struct job *before, struct job *job)

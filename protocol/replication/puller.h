@@ -292,7 +292,4 @@ bool rp_puller_is_missing_any(const struct rp_puller *puller);
 /* A rescan is under way, or has its time. */
 bool rp_puller_is_rescan_due(const struct rp_puller *puller);
 
-/* "pulled", "present", "failed", "dropped", "cancelled", "obsolete", "no_peers". */
-const char *rp_pull_outcome_name(enum rp_pull_outcome outcome);
-
 #endif

@@ -111,6 +111,7 @@ struct rp_heartbeat_ack {
     struct rp_lacking_file *verified;
     size_t verified_count;
     bool has_found_damage; /* key "damaged": the sender has lost a copy since the stop began */
+    uint64_t send_rate;    /* key "send_rate": in bytes per second, if the sender is stopping too */
     int64_t auth_timestamp;
     struct rp_view auth_hmac; /* kind RP_AUTH_LACKING */
 };

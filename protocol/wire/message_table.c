@@ -127,6 +127,8 @@ static const struct rp_json_field HEARTBEAT_ACK_FIELDS[] = {
                         "verified"),
      .omit_zero = true, .needs = RP_HAS_BINDING, .item_count_max = RP_LACKING_MAX,
      .shape = &LACKING_FILE_SHAPE},
+    {UINT(struct rp_heartbeat_ack, send_rate, "send_rate"), .omit_zero = true,
+     .needs = RP_HAS_BINDING},
     {INT(struct rp_heartbeat_ack, auth_timestamp, "auth_timestamp"), .omit_zero = true,
      .needs = RP_HAS_BINDING},
     {TEXT(struct rp_heartbeat_ack, auth_hmac, "auth_hmac"), .omit_zero = true,

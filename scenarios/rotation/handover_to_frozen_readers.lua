@@ -9,7 +9,7 @@ return {
   expect = { lost = 0 },
 
   run = function(c)
-    c:flush{ files = 8, bytes = "12MiB" }
+    c:flush{ files = 12, bytes = "12MiB" }
     c:go(function()
       c:sleep("2s")
       c:node("reader-1"):pause("30s")

@@ -390,7 +390,7 @@ static void check_end(struct session *session)
     uint64_t prefix = request->is_prefix_hashed ? (uint64_t)request->byte_offset : 0;
     RP_ASSERT(session->sunk.length_bytes == prefix + finish->sunk_bytes);
     RP_ASSERT(rp_fetch_class_name(finish->class) != NULL);
-    RP_ASSERT(rp_fetch_outcome_name(finish->outcome) != NULL);
+    RP_ASSERT(finish->outcome <= RP_FETCH_CANCELLED);
     RP_ASSERT(rp_fetch_client_deadline(session->client) == RP_TIME_NEVER);
     RP_ASSERT(finish->class != RP_FETCH_CLASS_BAD_ARGUMENTS || !session->has_connected);
     /* Never more than was announced, which is what was asked for. */

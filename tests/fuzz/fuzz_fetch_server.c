@@ -463,7 +463,7 @@ static void check_end(const struct session *session)
     RP_ASSERT(session->finish.outcome != RP_SERVE_SERVED || session->has_begun);
     RP_ASSERT(session->open_count == session->close_count);
     RP_ASSERT(session->finish.outcome <= RP_SERVE_NO_MEMORY);
-    RP_ASSERT(rp_serve_refusal_name(session->finish.refusal) != NULL);
+    RP_ASSERT(session->finish.refusal < RP_SERVE_REFUSAL_COUNT);
     check_sent(session);
 }
 

@@ -32,7 +32,7 @@ struct transcript_call {
 
 struct transcript_answer {
     struct rp_buffer received; /* all bytes until the server closed the connection */
-    const char *refusal;       /* from rp_serve_refusal_name; NULL if no request arrived */
+    const char *refusal;       /* from serve_refusal_name; NULL if no request arrived */
 };
 
 struct transcript_server {

@@ -8,6 +8,7 @@
 #include "protocol/replication/fetch_server.h"
 #include "protocol/replication/puller.h"
 #include "tests/lib/test.h"
+#include "tests/lib/outcome_names.h"
 
 /* Returns a value whose `field` is NULL if the observation does not have the field. */
 static struct rp_field_value value_of(struct rp_observation seen, const char *name)
@@ -38,13 +39,21 @@ TEST(enumerated_values_have_the_names_of_their_enums)
     ASSERT_NAME("reason", "auth_replay", RP_SEE_REQUEST_REFUSED, .code = rp_view_text("forward"),
                 .value = RP_FORWARD_REPLAY);
     for (unsigned value = 0; value < RP_PULL_OUTCOME_COUNT; value += 1) {
-        ASSERT_NAME("outcome", rp_pull_outcome_name(value), RP_SEE_PULL_END, .value = value);
+        ASSERT_NAME("outcome", pull_outcome_name(value), RP_SEE_PULL_END, .value = value);
     }
+    static const char *const FETCH_OUTCOMES[] = {
+        [RP_FETCH_OK] = "ok",
+        [RP_FETCH_NOT_ON_PEER] = "not_on_peer",
+        [RP_FETCH_BAD_OFFSET] = "bad_offset",
+        [RP_FETCH_CHECKSUM_MISMATCH] = "checksum_mismatch",
+        [RP_FETCH_FAILED] = "failed",
+        [RP_FETCH_CANCELLED] = "cancelled",
+    };
     for (unsigned value = 0; value <= RP_FETCH_CANCELLED; value += 1) {
-        ASSERT_NAME("outcome", rp_fetch_outcome_name(value), RP_SEE_FETCH_END, .value = value);
+        ASSERT_NAME("outcome", FETCH_OUTCOMES[value], RP_SEE_FETCH_END, .value = value);
     }
     for (unsigned value = 1; value < RP_SERVE_REFUSAL_COUNT; value += 1) {
-        ASSERT_NAME("reason", rp_serve_refusal_name(value), RP_SEE_REQUEST_REFUSED,
+        ASSERT_NAME("reason", serve_refusal_name(value), RP_SEE_REQUEST_REFUSED,
                     .code = rp_view_text("fetch"), .value = value);
     }
 }

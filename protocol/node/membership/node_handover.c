@@ -4,6 +4,7 @@
 #include "protocol/node/flush/node_flush.h"
 #include "protocol/node/membership/node_membership_internal.h"
 #include "protocol/node/transfer/node_pull.h"
+#include "protocol/node/transfer/node_serve.h"
 
 /* A stopping node serves its files until all of them are safe, or until its deadline (behaviour.md 13.4).
  *
@@ -23,13 +24,12 @@
 /* A file that may be on this disk. */
 struct local_file {
     const struct rp_file_entry *entry; /* owned reference */
-    uint64_t path_hash;                /* 0 until it is needed */
     /* Peers are identified by a hash of their id. 0 stands for no peer. */
     uint64_t holder;       /* a peer that reported having the file in this round */
     uint64_t verifier;     /* the peer that is asked to verify its copy */
     uint64_t voucher;      /* the peer whose answer made the file safe */
     rp_time_ns trusted_ns; /* when two unverified copies start to suffice; 0 until two are seen */
-    rp_time_ns copied_until_ns; /* see rp_node.find_copied_until */
+    struct node_copy_state copies;
     bool is_safe;
 };
 
@@ -66,7 +66,7 @@ static void mark_file_handed_over(struct node_handover *handover, struct local_f
 {
     handover->unsafe_count -= !file->is_safe;
     file->is_safe = true;
-    file->copied_until_ns = RP_TIME_NEVER;
+    file->copies.copied_until_ns = RP_TIME_NEVER;
 }
 #define mark_file_handed_over(handover, local)                                                     \
     (RP_DECIDE_IF((handover)->node->observer, !(local)->is_safe,                                   \
@@ -123,12 +123,12 @@ static int compare_local_path(const void *path, const void *file)
                            ((const struct local_file *)file)->entry->path);
 }
 
-static rp_time_ns *find_copied_until(struct rp_node *node, struct rp_view path)
+static struct node_copy_state *find_copy_state(struct rp_node *node, struct rp_view path)
 {
     struct local_file *file = node->handover->files;
     size_t count = node->handover->sorted_count;
     file = file == NULL ? NULL : bsearch(&path, file, count, sizeof *file, compare_local_path);
-    return file == NULL ? NULL : &file->copied_until_ns;
+    return file == NULL ? NULL : &file->copies;
 }
 
 static void on_stat_done(void *owner, int error);
@@ -226,17 +226,11 @@ static uint64_t hash_peer(struct rp_view node_id)
     return rp_table_hash(node_id) | 1;
 }
 
-/* The holder with the highest rank verifies a file, so the holders share the reading. The ranks change
- * from time to time, because one holder may have a slow disk. */
-static bool outranks_verifier(const struct node_handover *handover, struct local_file *file,
-                              uint64_t peer)
+/* Ranks two nodes for a file. Every node computes the same ranks for the same period. */
+static bool outranks(const struct local_file *file, uint64_t period, uint64_t peer, uint64_t other)
 {
-    if (file->path_hash == 0) {
-        file->path_hash = rp_table_hash(file->entry->path);
-    }
-    uint64_t period = (node_now(handover->node) - handover->began_ns) / RP_HANDOVER_VERIFY_NS;
-    uint64_t key = file->path_hash + period * GOLDEN_RATIO;
-    return (key ^ peer) * GOLDEN_RATIO > (key ^ file->verifier) * GOLDEN_RATIO;
+    uint64_t key = rp_table_hash(file->entry->path) + period * GOLDEN_RATIO;
+    return (key ^ peer) * GOLDEN_RATIO > (key ^ other) * GOLDEN_RATIO;
 }
 
 /* Records a peer that has the file. A peer on an older build cannot verify files, so its copy counts as two unverified
@@ -245,8 +239,9 @@ static void record_peer_has_file(struct node_handover *handover, struct local_fi
                                  uint64_t peer, bool can_verify)
 {
     struct rp_node *node = handover->node;
-    if (can_verify && file->verifier != peer &&
-        (file->verifier == 0 || outranks_verifier(handover, file, peer))) {
+    /* The holders share the reading by rank. The ranks change, because one holder may have a slow disk. */
+    uint64_t period = (node_now(node) - handover->began_ns) / RP_HANDOVER_VERIFY_NS;
+    if (can_verify && (file->verifier == 0 || outranks(file, period, peer, file->verifier))) {
         file->verifier = peer;
     }
     if (!can_verify || (file->holder != 0 && file->holder != peer)) {
@@ -260,7 +255,7 @@ static void record_peer_has_file(struct node_handover *handover, struct local_fi
         }
     }
     file->holder = peer;
-    file->copied_until_ns = RP_TIME_NEVER;
+    file->copies.copied_until_ns = RP_TIME_NEVER;
 }
 
 /* Applies a peer's answer. The peer lists verified files in the order of the request, which is the order of `files`. */
@@ -295,7 +290,7 @@ static void apply_heartbeat_ack(struct node_handover *handover, const struct rp_
             record_peer_has_file(handover, file, peer, ack->is_verifying);
         } else if (file->verifier == peer) {
             file->verifier = 0;
-            file->copied_until_ns = file->is_safe ? RP_TIME_NEVER : 0;
+            file->copies.copied_until_ns = file->is_safe ? RP_TIME_NEVER : 0;
         }
     }
     /* After a full question, more files may wait for the places that this answer frees. */
@@ -303,6 +298,24 @@ static void apply_heartbeat_ack(struct node_handover *handover, const struct rp_
     if (verified > 0 &&
         (verified >= named_count || named_count == handover->node->traits->limits.handover_files)) {
         handover->pause_ns = PAUSE_FIRST_NS;
+    }
+}
+
+/* Stopping nodes divide the files that they share by rank, or each would send the same ones to a different peer. A much
+ * slower node gets no files, because it would occupy the peers' workers. */
+static void delegate_files(struct node_handover *handover, const struct rp_heartbeat_ack *ack)
+{
+    uint64_t self = hash_peer(node_id(handover->node)), peer = hash_peer(ack->node_id);
+    bool may_delegate = ack->send_rate > handover->node->send_rate / 4 && !ack->is_lacking_more &&
+                        handover->former_taker_count > 1;
+    for (size_t row = 0; row < handover->file_count; row += 1) {
+        struct local_file *file = &handover->files[row];
+        if (may_delegate && !is_listed_as_missing(ack, file->entry->path) &&
+            outranks(file, 0, peer, self)) {
+            file->copies.delegate = peer;
+        } else if (file->copies.delegate == peer) {
+            file->copies.delegate = 0;
+        }
     }
 }
 
@@ -316,10 +329,11 @@ static void on_heartbeat_answered(void *owner, int error, const struct rp_frame 
     const struct rp_heartbeat_ack *ack = &message.as.heartbeat_ack;
     handover->open_count -= 1;
     if (error == 0 && node_decode(node, reply, &message) == 0 &&
-        message.type == RP_MSG_HEARTBEAT_ACK && node_handover_ack_is_authentic(node, ack) &&
-        ack->applied_index != 0) {
-        handover->taker_count += 1;
-        if (ack->applied_index >= handover->listed_index) {
+        message.type == RP_MSG_HEARTBEAT_ACK && node_handover_ack_is_authentic(node, ack)) {
+        handover->taker_count += ack->applied_index != 0;
+        if (ack->applied_index == 0) {
+            delegate_files(handover, ack);
+        } else if (ack->applied_index >= handover->listed_index) {
             apply_heartbeat_ack(handover, ack);
         }
     }
@@ -585,7 +599,7 @@ static int init_part(struct rp_node *node, void *state)
     struct node_handover *handover = state;
     node->handover = handover;
     handover->node = node;
-    node->find_copied_until = find_copied_until;
+    node->find_copy_state = find_copy_state;
     node_timer_init(&handover->timer, on_timer, handover);
     node_call_init(&handover->disk_call, node, handover);
     node_consensus_call_init(&handover->index_call, node, on_read_index, handover);

@@ -250,10 +250,11 @@ void node_vouch_answer(struct rp_node *node, const struct rp_heartbeat *question
         if (question->has_verify) {
             list_verified_files(node, question, ack);
         }
-        list_missing_files(node, ack);
     }
+    ack->send_rate = node->is_stopping ? node->send_rate : 0;
+    list_missing_files(node, ack); /* stopping nodes divide the files that they share */
     node_room_hold(node);
-    if (ack->has_lacking) {
+    if (ack->has_lacking && ack->applied_index != 0) {
         node_pull_hope(node); /* the last chance to retry pulls that were given up */
     }
     if (sign_heartbeat_ack(node, ack) != 0) {

@@ -20,7 +20,8 @@ struct node_serving {
     struct rp_timer review_timer; /* armed during a handover */
     rp_time_ns deadline_ns;       /* of the handover */
     rp_time_ns first_copy_ns;     /* when a part of a file that no peer has was last sent */
-    bool is_busy;                 /* at the last review, that was less than a second ago */
+    rp_time_ns share_ns;          /* likewise, without the delegated files */
+    bool is_busy;                 /* at the last review, first_copy_ns was less than a second ago */
 };
 
 struct node_serve {
@@ -34,9 +35,10 @@ struct node_serve {
     uint64_t number;                     /* names the connection for observers */
     int64_t timestamp;                   /* of the request */
     uint64_t left_bytes, reviewed_bytes; /* of the body: unsent now, and at the last review */
+    rp_time_ns sent_ns, reviewed_ns;     /* when left_bytes fell to these values */
     rp_time_ns need_ns;   /* the time to finish at the last measured rate; 0 before that */
     rp_time_ns paused_ns; /* when a review paused the body; 0 while it flows */
-    uint32_t late_count;  /* consecutive reviews that let it flow although it was late */
+    uint32_t late_count;  /* consecutive reviews that found it late although the link had room */
     bool can_retry;       /* the peer runs `current`, so a handover makes it ask again */
 };
 
@@ -95,9 +97,9 @@ static bool is_late(const struct node_serve *serve)
     return serve->need_ns > 0 && end_ns > serve->node->serving->deadline_ns;
 }
 
-/* Returns true if first copies are under way, and a peer has this file or another transfer of it is ahead. A transfer
- * may overtake a late one, unless it is late itself. A new request competes only with one that stays late while the
- * other late ones wait, since its peer is then the likely cause. */
+/* Returns true if first copies are under way, and this file is less urgent or has a better transfer. One that is on
+ * time beats a late one, and otherwise the one that is ahead wins. A new request competes only with a transfer that
+ * stays late although the link has room, since its peer is then the likely cause. */
 static bool must_yield(const struct node_serve *serve)
 {
     struct rp_node *node = serve->node;
@@ -105,42 +107,61 @@ static bool must_yield(const struct node_serve *serve)
     bool is_busy = node->serving->is_busy, is_new = serve->left_bytes == 0;
     for (const struct node_serve *rival = node->serving->sessions; is_busy && rival != NULL;
          rival = rival->next) {
-        bool is_ahead = is_new || rival->left_bytes < serve->left_bytes ||
+        bool is_ahead = rival->left_bytes < serve->left_bytes ||
                         (rival->left_bytes == serve->left_bytes && rival->number < serve->number);
-        if (rival->left_bytes > 0 && rp_fetch_server_entry(rival->server) == entry && is_ahead &&
-            (is_new ? rival->late_count < 2 : !is_late(rival) || is_late(serve))) {
+        bool is_better =
+            is_late(rival) == is_late(serve) ? is_ahead : is_late(serve) && rival->need_ns > 0;
+        if (rival->left_bytes > 0 && rp_fetch_server_entry(rival->server) == entry &&
+            (is_new ? rival->late_count < 2 : is_better)) {
             return true;
         }
     }
-    const rp_time_ns *copied_until_ns = is_busy ? node->find_copied_until(node, entry->path) : NULL;
-    return copied_until_ns != NULL && node_now(node) < *copied_until_ns;
+    /* A delegated file that is half sent goes on, because the other node would have to begin anew. */
+    bool may_defer = node_now(node) < node->serving->share_ns + RP_NS_PER_S &&
+                     (is_new || serve->left_bytes > (uint64_t)entry->size_bytes / 2);
+    const struct node_copy_state *state = is_busy ? node->find_copy_state(node, entry->path) : NULL;
+    return state != NULL &&
+           (node_now(node) < state->copied_until_ns || (state->delegate != 0 && may_defer));
 }
 
 /* A file that was sent counts as copied until the peer has had time to report it. That happens only once, or a peer
  * with a full disk could keep the others from it. */
 static void note_sent(struct node_serve *serve, struct rp_view path)
 {
-    struct rp_node *node = serve->node;
-    rp_time_ns *copied_until_ns = node->find_copied_until(node, path);
-    if (copied_until_ns == NULL || node_now(node) >= *copied_until_ns) {
-        node->serving->first_copy_ns = node_now(node);
+    struct node_serving *serving = serve->node->serving;
+    struct node_copy_state *state = serve->node->find_copy_state(serve->node, path);
+    serve->sent_ns = node_now(serve->node);
+    if (state == NULL || serve->sent_ns >= state->copied_until_ns) {
+        serving->first_copy_ns = serve->sent_ns;
+        serving->share_ns =
+            state != NULL && state->delegate != 0 ? serving->share_ns : serve->sent_ns;
     }
-    if (copied_until_ns != NULL && *copied_until_ns == 0 && serve->left_bytes == 0) {
-        *copied_until_ns = node_now(node) + RP_HEARTBEAT_TIMEOUT_NS;
+    if (state != NULL && state->copied_until_ns == 0 && serve->left_bytes == 0) {
+        state->copied_until_ns = serve->sent_ns + RP_HEARTBEAT_TIMEOUT_NS;
     }
 }
 
-/* Measures the transfers, and returns the late one that may flow, or NULL. The others wait, because a whole file is
- * worth more than parts of several. */
+/* A connection takes bytes in bursts, so the rate is measured from burst to burst, or after a second without one. */
+static void measure(struct node_serve *serve, rp_time_ns now_ns)
+{
+    rp_time_ns end_ns = now_ns - serve->sent_ns < RP_NS_PER_S ? serve->sent_ns : now_ns;
+    bool is_flowing = serve->paused_ns == 0 && serve->reviewed_bytes > 0;
+    if (is_flowing) {
+        if (end_ns < serve->reviewed_ns + REVIEW_NS / 2) {
+            return;
+        }
+        uint64_t count = serve->left_bytes / (serve->reviewed_bytes - serve->left_bytes + 1);
+        serve->need_ns = (count < 1u << 24 ? count + 1 : 1u << 24) * (end_ns - serve->reviewed_ns);
+    }
+    serve->reviewed_bytes = serve->left_bytes;
+    serve->reviewed_ns = serve->paused_ns == 0 ? end_ns : now_ns;
+}
+
+/* Returns the late transfer that may flow, or NULL. The others wait: a whole file is worth more than several parts. */
 static const struct node_serve *choose_late_transfer(struct rp_node *node)
 {
     const struct node_serve *fastest = NULL, *oldest = NULL;
     for (struct node_serve *serve = node->serving->sessions; serve != NULL; serve = serve->next) {
-        if (serve->paused_ns == 0 && serve->reviewed_bytes > 0) {
-            uint64_t count = serve->left_bytes / (serve->reviewed_bytes - serve->left_bytes + 1);
-            serve->need_ns = (count < UINT32_MAX ? count + 1 : UINT32_MAX) * REVIEW_NS;
-        }
-        serve->reviewed_bytes = serve->left_bytes;
         if (is_late(serve) && !must_yield(serve)) {
             bool is_older = oldest == NULL || serve->paused_ns < oldest->paused_ns;
             oldest = serve->paused_ns != 0 && is_older ? serve : oldest;
@@ -157,12 +178,19 @@ static void review(void *context)
     struct rp_node *node = context;
     struct node_serving *serving = node->serving;
     serving->is_busy = node_now(node) < serving->first_copy_ns + RP_NS_PER_S;
+    node->send_rate -= node->send_rate / (RP_NS_PER_S / REVIEW_NS);
+    bool are_all_late = true;
+    for (struct node_serve *serve = serving->sessions; serve != NULL; serve = serve->next) {
+        measure(serve, node_now(node));
+        are_all_late = are_all_late && (serve->left_bytes == 0 || is_late(serve));
+    }
     const struct node_serve *chosen = choose_late_transfer(node);
     for (struct node_serve *serve = serving->sessions, *next; serve != NULL; serve = next) {
         next = serve->next;
         bool is_yielding = serve->left_bytes > 0 && must_yield(serve);
         bool is_paused = is_yielding || (is_late(serve) && serve != chosen);
-        serve->late_count = serve == chosen ? serve->late_count + 1 : 0;
+        serve->late_count =
+            serve == chosen || (are_all_late && is_late(serve)) ? serve->late_count + 1 : 0;
         if (is_yielding && serve->can_retry) {
             RP_DECIDE(node->observer, .explains = RP_SEE_SERVE_END, .number = serve->number);
             node_link_abort(&serve->inbound->link);
@@ -178,7 +206,7 @@ static void review(void *context)
 void node_serve_hand_over(struct rp_node *node, rp_time_ns timeout_ns)
 {
     node->serving->deadline_ns = node_now(node) + timeout_ns;
-    node->serving->first_copy_ns = 0;
+    node->serving->first_copy_ns = node->send_rate = 0;
     node_arm_at(node, &node->serving->review_timer,
                 timeout_ns == 0 ? RP_TIME_NEVER : node_now(node) + REVIEW_NS);
 }
@@ -309,7 +337,10 @@ static void send_chunk(struct node_serve *serve, const struct rp_serve_action *a
     serve->left_bytes = action->left_bytes - (action->body_bytes != 0 ? event.taken_bytes : 0);
     if (action->body_bytes != 0) {
         serve->node->serving->credit_bytes += event.taken_bytes;
-        note_sent(serve, action->path);
+        if (event.taken_bytes > 0) {
+            serve->node->send_rate += event.taken_bytes;
+            note_sent(serve, action->path);
+        }
         see(serve, RP_SEE_SERVE_BYTES, action);
     }
     rp_fetch_server_step(serve->server, &event);

@@ -4,6 +4,11 @@
 
 #include "protocol/node/node_inbound.h"
 
+struct node_copy_state {
+    rp_time_ns copied_until_ns; /* a peer is taken to have the file until then; 0 if none had it */
+    uint64_t delegate;          /* hash of another stopping node that sends the file first, or 0 */
+};
+
 extern const struct node_part NODE_SERVE_PART;
 size_t node_serve_count(const struct rp_node *node);
 /* A fetch session takes over the inbound connection's events, and ends it. */

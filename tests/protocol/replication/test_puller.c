@@ -5,6 +5,7 @@
 #include "protocol/replication/puller_internal.h"
 #include "tests/lib/fetch_bench.h"
 #include "tests/lib/test.h"
+#include "tests/lib/outcome_names.h"
 
 #define STEP_MAX 256
 
@@ -128,7 +129,7 @@ static void act(const struct rp_pull_action *action)
     case RP_PULL_DO_END:
         ck_assert_uint_lt(bench.end_count, STEP_MAX);
         bench.outcomes[bench.end_count++] = action->outcome;
-        note("=", rp_pull_outcome_name(action->outcome), " ");
+        note("=", pull_outcome_name(action->outcome), " ");
         break;
     case RP_PULL_DO_RESCAN: bench.rescan_count += 1; break;
     }

@@ -6,6 +6,7 @@
 #include "protocol/node/transfer/node_serve.h"
 #include "protocol/replication/fetch_server.h"
 #include "sim/base/alloc.h"
+#include "tests/lib/outcome_names.h"
 
 /* ---- Ports -------------------------------------------------------------------------------------- */
 
@@ -53,7 +54,7 @@ static void record_fetch_refusal(void *context, const struct rp_observation *see
 {
     struct golden_node *golden = context;
     if (seen->kind == RP_SEE_REQUEST_REFUSED && rp_view_equal(seen->code, rp_view_text("fetch"))) {
-        golden->refusal = rp_serve_refusal_name((enum rp_serve_refusal)seen->value);
+        golden->refusal = serve_refusal_name((enum rp_serve_refusal)seen->value);
     }
 }
 

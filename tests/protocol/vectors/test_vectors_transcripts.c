@@ -7,6 +7,7 @@
 #include "protocol/wire/path.h"
 #include "tests/lib/test.h"
 #include "tests/lib/transcripts.h"
+#include "tests/lib/outcome_names.h"
 
 struct session {
     struct transcripts *transcripts;
@@ -87,7 +88,7 @@ static void serve(struct session *session, const struct rp_frame *frame)
                                                                .facts = &facts});
     ck_assert_uint_eq(session->bench.finish_count, 1);
     ck_assert_uint_eq(session->bench.close_count, 1);
-    session->answer->refusal = rp_serve_refusal_name(session->bench.finish.refusal);
+    session->answer->refusal = serve_refusal_name(session->bench.finish.refusal);
 }
 
 /* Gives the request to the frame reader in pieces, as a connection would. */
