@@ -306,7 +306,7 @@ static void apply_heartbeat_ack(struct node_handover *handover, const struct rp_
 static void delegate_files(struct node_handover *handover, const struct rp_heartbeat_ack *ack)
 {
     uint64_t self = hash_peer(node_id(handover->node)), peer = hash_peer(ack->node_id);
-    bool may_delegate = ack->send_rate > handover->node->send_rate / 4 && !ack->is_lacking_more &&
+    bool may_delegate = ack->send_rate > handover->node->send_rate / 2 && !ack->is_lacking_more &&
                         handover->former_taker_count > 1;
     for (size_t row = 0; row < handover->file_count; row += 1) {
         struct local_file *file = &handover->files[row];
