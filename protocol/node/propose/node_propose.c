@@ -147,11 +147,15 @@ int node_commit_begin(struct node_commit *commit, struct rp_view command)
 {
     struct rp_node *node = commit->call.node;
     struct rp_consensus_status status = node_consensus_status(node);
-    commit->is_guarded =
-        rp_manifest_knows_merges(node->manifest) && rp_manifest_has_older_node(node->manifest);
+    const bool is_current = rp_manifest_knows_merges(node->manifest);
+    commit->is_guarded = is_current && rp_manifest_has_older_node(node->manifest);
     const struct rp_command *decoded;
-    if (commit->is_guarded && rp_command_decode(node->ports.alloc, 0, command, &decoded) == 0) {
-        commit->is_guarded = rp_manifest_judge_rewrite(node->manifest, decoded) != RP_REWRITE_NONE;
+    if (is_current && rp_command_decode(node->ports.alloc, 0, command, &decoded) == 0) {
+        /* An entry that is not applied yet may carry the same signed request (behaviour.md 1.10). */
+        commit->is_guarded =
+            (decoded->operation_count == 1 && decoded->operations[0].request_id != 0) ||
+            (commit->is_guarded &&
+             rp_manifest_judge_rewrite(node->manifest, decoded) != RP_REWRITE_NONE);
         rp_command_release(decoded);
     }
     if (commit->is_guarded || (!knows_log(node, &status) && may_be_about_files(node, command))) {
