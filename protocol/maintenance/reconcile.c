@@ -9,33 +9,19 @@
 
 /* ---- Release differences ------------------------------------------------------------------------ */
 
+#define ARC_RULES                                                                                  \
+    .is_there = true, .request_overrules = true, .acts_on_partial = true, .judges_by_name = true,  \
+    .sweeps_are_apart = true, .prefix_segments = 2
+
 /* By trait `reconciliation`; see the head of reconcile.h. */
 static const struct reconcile_rules RULES[] = {
     [RP_RECONCILE_NONE] = {.prefix_segments = 2},
-    [RP_RECONCILE_OWN_COPY_GONE] = {.is_there = true,
-                                    .request_overrules = true,
-                                    .acts_on_partial = true,
-                                    .judges_by_name = true,
-                                    .sweeps_are_apart = true,
-                                    .prefix_segments = 2},
-    [RP_RECONCILE_OWN_COPY_GONE_WHEN_READY] = {.is_there = true,
-                                               .request_overrules = true,
-                                               .acts_on_partial = true,
-                                               .judges_by_name = true,
-                                               .sweeps_are_apart = true,
-                                               .entries_need_ready = true,
-                                               .compares_all_files = true,
-                                               .prefix_segments = 2},
-    [RP_RECONCILE_OWN_COPY_GONE_WITH_LEADER] = {.is_there = true,
-                                                .request_overrules = true,
-                                                .acts_on_partial = true,
-                                                .judges_by_name = true,
-                                                .sweeps_are_apart = true,
-                                                .entries_need_ready = true,
-                                                .compares_all_files = true,
-                                                .spares_pending = true,
-                                                .grace_min_ns = 3600 * RP_NS_PER_S,
-                                                .prefix_segments = 2},
+    [RP_RECONCILE_OWN_COPY_GONE] = {ARC_RULES},
+    [RP_RECONCILE_OWN_COPY_GONE_WHEN_READY] = {ARC_RULES, .entries_need_ready = true,
+                                               .compares_all_files = true},
+    [RP_RECONCILE_OWN_COPY_GONE_WITH_LEADER] = {ARC_RULES, .entries_need_ready = true,
+                                                .compares_all_files = true, .spares_pending = true,
+                                                .grace_min_ns = 3600 * RP_NS_PER_S},
     [RP_RECONCILE_HELD_NOWHERE] = {.is_there = true,
                                    .asks_peers = true,
                                    .needs_caught_up = true,

@@ -1,48 +1,27 @@
+#include "protocol/base/bytes.h"
 #include "protocol/maintenance/reconcile_internal.h"
+#include "protocol/wire/path.h"
 
 /* Which entries have no file and which files have no entry, and for how long that is known. Nothing
  * is compared but names: no size, no hash, and nothing is pulled (behaviour.md 12.3). */
 
-#define PARQUET ".parquet"
-
 /* ---- Names ---------------------------------------------------------------------------------------- */
-
-/* How many segments; 0 when one of them is empty, hidden or internal. */
-static size_t count_segments(struct rp_view path)
-{
-    size_t count = 0;
-    for (size_t begin = 0; begin <= path.length_bytes; count += 1) {
-        size_t end = begin;
-        while (end < path.length_bytes && path.bytes[end] != '/') {
-            end += 1;
-        }
-        if (end == begin || path.bytes[begin] == '.' || path.bytes[begin] == '_') {
-            return 0;
-        }
-        begin = end + 1;
-    }
-    return count;
-}
 
 bool rp_reconcile_is_candidate(struct rp_view path)
 {
-    size_t suffix_bytes = sizeof PARQUET - 1;
-    if (path.length_bytes <= suffix_bytes || count_segments(path) == 0) {
-        return false;
-    }
-    const uint8_t *suffix = path.bytes + path.length_bytes - suffix_bytes;
-    return memcmp(suffix, PARQUET, suffix_bytes) == 0 && suffix[-1] != '/';
+    return rp_path_split_visible(path, NULL, 0) > 0 &&
+           rp_view_has_suffix(path, rp_view_text(".parquet"));
 }
 
 bool rp_reconcile_is_managed(struct rp_view path)
 {
-    return path.length_bytes > 0 && count_segments(path) >= 3;
+    return rp_path_split_visible(path, NULL, 0) >= 3;
 }
 
 /* database/measurement/year/month/day/hour/file: where flushes and compactions put their files. */
 static bool is_in_layout(struct rp_view path)
 {
-    return count_segments(path) >= 7;
+    return rp_path_split_visible(path, NULL, 0) >= 7;
 }
 
 /* ---- Ages ----------------------------------------------------------------------------------------- */

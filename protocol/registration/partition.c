@@ -1,37 +1,10 @@
 #include "protocol/registration/partition.h"
 
-#include <string.h>
-
+#include "protocol/base/bytes.h"
 #include "protocol/base/calendar.h"
+#include "protocol/wire/path.h"
 
-#define SUFFIX        ".parquet"
 #define SEGMENT_COUNT 7
-
-/* Returns false if the number of segments is wrong, or if one is empty, hidden or internal. */
-static bool split_path_segments(struct rp_view path, struct rp_view segments_out[SEGMENT_COUNT])
-{
-    size_t count = 0;
-    for (size_t begin = 0; begin <= path.length_bytes; count += 1) {
-        size_t end = begin;
-        while (end < path.length_bytes && path.bytes[end] != '/') {
-            end += 1;
-        }
-        if (end == begin || count == SEGMENT_COUNT || path.bytes[begin] == '.' ||
-            path.bytes[begin] == '_') {
-            return false;
-        }
-        segments_out[count] = rp_view_make(path.bytes + begin, end - begin);
-        begin = end + 1;
-    }
-    return count == SEGMENT_COUNT;
-}
-
-static bool has_parquet_suffix(struct rp_view name)
-{
-    size_t suffix_bytes = sizeof SUFFIX - 1;
-    return name.length_bytes > suffix_bytes &&
-           memcmp(name.bytes + name.length_bytes - suffix_bytes, SUFFIX, suffix_bytes) == 0;
-}
 
 /* Returns the number, or -1 unless the text has exactly `length` digits. */
 static int64_t parse_fixed_width_number(struct rp_view digits, size_t length)
@@ -52,8 +25,8 @@ static int64_t parse_fixed_width_number(struct rp_view digits, size_t length)
 bool rp_partition_parse_path(struct rp_view path, struct rp_partition *partition_out)
 {
     struct rp_view segments[SEGMENT_COUNT];
-    if (path.length_bytes == 0 || !split_path_segments(path, segments) ||
-        !has_parquet_suffix(segments[6])) {
+    if (rp_path_split_visible(path, segments, SEGMENT_COUNT) != SEGMENT_COUNT ||
+        !rp_view_has_suffix(path, rp_view_text(".parquet"))) {
         return false;
     }
     struct rp_date date = {parse_fixed_width_number(segments[2], 4),

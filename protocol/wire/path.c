@@ -33,6 +33,21 @@ static bool next_segment(struct segment_walk *walk, struct rp_view *segment_out)
     return true;
 }
 
+size_t rp_path_split_visible(struct rp_view path, struct rp_view *segments_out, size_t max)
+{
+    struct segment_walk walk = {.path = path};
+    size_t count = 0;
+    for (struct rp_view segment; next_segment(&walk, &segment); count += 1) {
+        if (segment.length_bytes == 0 || segment.bytes[0] == '.' || segment.bytes[0] == '_') {
+            return 0;
+        }
+        if (count < max) {
+            segments_out[count] = segment;
+        }
+    }
+    return count;
+}
+
 /* behaviour.md 5.2, of a relative path: no empty and no "." segment, ".." only at the front. */
 static bool is_canonical(struct rp_view path)
 {

@@ -39,6 +39,8 @@ enum rp_path_verdict rp_path_admit(const struct rp_traits *traits, struct rp_vie
  * "part", "ok". */
 const char *rp_path_verdict_name(enum rp_path_verdict verdict);
 
+/* Returns the number of segments, and writes the first `max`. Returns 0 if one is empty, or begins with '.' or '_'. */
+size_t rp_path_split_visible(struct rp_view path, struct rp_view *segments_out, size_t max);
 /* Canonical form (behaviour.md 5.2) appended to `out`; "." for the empty path. */
 RP_MUST_USE int rp_path_clean(struct rp_view path, struct rp_buffer *out);
 
