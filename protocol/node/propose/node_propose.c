@@ -149,8 +149,12 @@ int node_commit_begin(struct node_commit *commit, struct rp_view command)
     struct rp_consensus_status status = node_consensus_status(node);
     const bool is_current = rp_manifest_knows_merges(node->manifest);
     commit->is_guarded = is_current && rp_manifest_has_older_node(node->manifest);
-    const struct rp_command *decoded;
-    if (is_current && rp_command_decode(node->ports.alloc, 0, command, &decoded) == 0) {
+    const struct rp_command *decoded = NULL;
+    const int error = is_current ? rp_command_decode(node->ports.alloc, 0, command, &decoded) : 0;
+    if (error == RP_ERR_NOMEM) { /* A later decoding may succeed, and would propose it unguarded. */
+        return error;
+    }
+    if (decoded != NULL) {
         /* An entry that is not applied yet may carry the same signed request (behaviour.md 1.10). */
         commit->is_guarded =
             (decoded->operation_count == 1 && decoded->operations[0].request_id != 0) ||
