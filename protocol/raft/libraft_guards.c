@@ -40,7 +40,7 @@
  *    down: else two could lead in one term for ever (its test: sim.history).
  * 19 A member gives no vote until its own log says that it has one, and till then believes in its last leader for ever.
  *    If the leader steps down before the member has heard of its vote, and a majority needs it, nobody is ever elected.
- *    So every member answers a candidate as a voter would: the candidate's log says whose votes count.
+ *    So a member answers as a voter would, even if its log does not list it: the candidate's log says whose votes count.
  * 20 A leader that takes the vote from the only other voter may crash before it has stored that entry. It then needs the
  *    vote of that member, which has the longer log and does not stand itself. So a member does not compare logs with
  *    its only voter: an entry that this voter lacks is not committed (its test: regressions/last_voter_lacks_a_demotion).
@@ -415,14 +415,28 @@ static void receive_vote_request(struct rp_guards *guards, struct raft_message *
     seat->role = role;
 }
 
-/* The library votes only if its own configuration lists this node, which an empty one does not. */
-static void receive_vote_request_empty_log(struct rp_guards *guards, struct raft_message *message)
+/* Removes the last server, which was added in memory only. */
+static void remove_last_server(struct raft_configuration *members)
+{
+    members->n -= 1;
+    raft_free(members->servers[members->n].address);
+}
+
+/* A log may end before the node's own admission. Only Arc's models vote with an empty log, which may be a lost one. */
+static bool votes_unlisted(const struct rp_guards *guards)
+{
+    const struct raft *raft = guards->raft;
+    return raft->state == RAFT_FOLLOWER && rp_guards_server(raft, raft->id) == NULL &&
+           guards->votes_without_log == (raft->configuration.n == 0);
+}
+
+/* The library votes only if its own configuration lists this node. A former member may have the node's real address. */
+static void receive_vote_request_unlisted(struct rp_guards *guards, struct raft_message *message)
 {
     struct raft *raft = guards->raft;
-    if (raft_configuration_add(&raft->configuration, raft->id, raft->address, RAFT_STANDBY) == 0) {
+    if (raft_configuration_add(&raft->configuration, raft->id, "#", RAFT_STANDBY) == 0) {
         receive_vote_request(guards, message);
-        raft_configuration_close(&raft->configuration);
-        raft_configuration_init(&raft->configuration);
+        remove_last_server(&raft->configuration);
     }
 }
 
@@ -444,8 +458,7 @@ int rp_guards_grant_vote(struct raft *raft, struct raft_change *request, raft_id
     status = raft_remove(raft, request, extra_id, done);
     if (members->servers[members->n - 1].id == extra_id) { /* the change was refused */
         rp_guards_server(raft, id)->role = role;
-        members->n -= 1;
-        raft_free(members->servers[members->n].address);
+        remove_last_server(members);
     }
     return status;
 }
@@ -474,9 +487,8 @@ void rp_guards_receive(struct rp_guards *guards, struct raft_message *message)
     if (raft->state == RAFT_LEADER && leader_term == raft->current_term) {
         rp_guards_drop(message);
         rp_guards_step_down(guards);
-    } else if (message->type == RAFT_REQUEST_VOTE && guards->votes_without_log &&
-               raft->configuration.n == 0) {
-        receive_vote_request_empty_log(guards, message);
+    } else if (message->type == RAFT_REQUEST_VOTE && votes_unlisted(guards)) {
+        receive_vote_request_unlisted(guards, message);
     } else if (message->type == RAFT_REQUEST_VOTE) {
         receive_vote_request(guards, message);
     } else if (message->type == RAFT_APPEND_ENTRIES) {

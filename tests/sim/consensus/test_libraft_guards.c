@@ -438,6 +438,42 @@ TEST(new_voter_votes_before_it_knows, .first = 1, .end = 5)
     cluster_close(&cluster);
 }
 
+static void assert_changed(struct raft_change *change, int status)
+{
+    (void)change;
+    ck_assert_int_eq(status, 0);
+}
+
+/* Guard 19: a voter has only a snapshot from before its admission, and its vote is needed. */
+TEST(voter_that_its_log_does_not_list_votes, .first = 1, .end = 3)
+{
+    struct cluster cluster;
+    open_stable_cluster(&cluster, _i, 3);
+    commit_commands(&cluster, 5);
+    truncate_logs_of_others(&cluster, NULL);
+    struct node *leader = cluster_leader(&cluster), *node = cluster_add(&cluster, "writer");
+    node_start(node);
+    while (sim_raft_folder_snapshot_index(node->folder) == 0) {
+        cluster_run(&cluster, STEP_NS);
+    }
+    node->is_isolated = true;
+    cluster_run(&cluster, 100 * RP_NS_PER_MS);
+    const struct raft *raft = &node_raft_bridge(node)->raft;
+    ck_assert_ptr_null(rp_guards_server(raft, raft->id));
+    struct raft_change change;
+    ck_assert_int_eq(
+        rp_guards_grant_vote(&node_raft_bridge(leader)->raft, &change, raft->id, assert_changed),
+        0);
+    cluster_run(&cluster, 100 * RP_NS_PER_MS);
+    node_kill(leader, false);
+    cluster_run(&cluster, 5 * RP_NS_PER_S);
+    ck_assert_ptr_null(cluster_leader(&cluster));
+    node->is_isolated = false;
+    ck_assert(cluster_run_until(&cluster, cluster_has_leader, 20 * RP_NS_PER_S));
+    assert_members_converge(&cluster);
+    cluster_close(&cluster);
+}
+
 /* Guard 19: a non-voter ignores candidates while it is in contact with its leader. */
 TEST(standby_stays_with_its_leader, .first = 1, .end = 2)
 {
