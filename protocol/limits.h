@@ -94,6 +94,7 @@
 
 /* behaviour.md 7.5: a fetch from a peer that has left or restarted ends after this long without a byte. */
 #define RP_FETCH_SILENCE_NS RP_NS_PER_S
+#define RP_SOURCE_SAMPLE_NS RP_NS_PER_S /* how long another holder is measured during a download */
 
 /* behaviour.md 10.2 */
 #define RP_WALK_PAGE_MAX       1000

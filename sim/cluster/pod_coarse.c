@@ -4,6 +4,7 @@
 /* A time-out loses the coarse piece that is under way, so a piece lasts only this fraction of the shortest time-out. */
 #define PIECES_PER_TIMEOUT    32
 #define CALLS_PER_TIMEOUT     8 /* the same for a local read, which only has to end in time */
+#define PIECES_PER_SAMPLE     16
 #define PIECE_DURATION_MAX_NS (2 * RP_NS_PER_S)
 /* The receiver must see progress before it takes the sender for silent. */
 #define PROGRESS_INTERVAL_NS (RP_FETCH_SILENCE_NS / 10 * 9)
@@ -21,6 +22,16 @@ static void limit_duration(struct sim_coarse *transfer, rp_time_ns timeout_ns)
 {
     if (timeout_ns / PIECES_PER_TIMEOUT < transfer->duration_max_ns) {
         transfer->duration_max_ns = timeout_ns / PIECES_PER_TIMEOUT;
+    }
+}
+
+/* A node judges a peer by the bytes that arrive within a short sample, and a coarse piece would hide most of them. Such
+ * a request belongs to no pull, so it names no peer. */
+void sim_pod_note_request(struct sim_pod *pod, const struct rp_observation *request)
+{
+    if (request->peer_id.length_bytes == 0 && rp_view_is(request->code, "fetch") &&
+        sim_world_traits(pod->world, pod->life_release)->source_choice == RP_SOURCE_FASTEST_FIRST) {
+        pod->sample_end_ns = sim_world_true_now(pod->world) + RP_SOURCE_SAMPLE_NS;
     }
 }
 
@@ -43,7 +54,9 @@ static bool complete_route(struct sim_pod *pod, rp_conn destination, struct sim_
         return false;
     }
     sim_store_add_target(receiver->store, transfer);
-    transfer->interval_ns = PROGRESS_INTERVAL_NS;
+    const bool is_sampled = sim_world_true_now(pod->world) < receiver->sample_end_ns;
+    transfer->interval_ns =
+        is_sampled ? RP_SOURCE_SAMPLE_NS / PIECES_PER_SAMPLE : PROGRESS_INTERVAL_NS;
     /* This shortcut changes no time. A broken connection may lose more of a short copy, but never its first piece. */
     transfer->reports_rarely = pod->world->spec.has_shortcuts;
     limit_duration(transfer, pod->config.replication_serve_timeout_ns);

@@ -235,6 +235,9 @@ static void observe(void *context, const struct rp_observation *observation)
                        (const char *)observation->code.bytes);
         on_consensus_failed(pod, advice);
     }
+    if (observation->kind == RP_SEE_SIGNED) {
+        sim_pod_note_request(pod, observation);
+    }
     if (observation->kind == RP_SEE_HANDOVER_BEGIN) {
         pod->handover.timeout_ns = observation->value;
         pod->is_handing_over = observation->value != 0;

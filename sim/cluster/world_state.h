@@ -210,6 +210,7 @@ struct sim_pod {
     enum sim_loss_cause harm;
     /* While the pod is down: when it was killed outside a graceful stop. Otherwise 0. */
     rp_time_ns crashed_ns;
+    rp_time_ns sample_end_ns;  /* until then, it may be measuring a peer (sim_pod_note_request) */
     rp_time_ns volume_lost_ns; /* when it last lost a volume; 0 if never */
 };
 
@@ -438,6 +439,8 @@ static inline struct sim_meter *sim_pod_meter(const struct sim_pod *pod, struct 
 
 /* Implements `complete_route` of struct sim_disks_spec. The owner is a pod. */
 bool sim_pod_complete_route(void *owner, rp_conn destination, struct sim_coarse *transfer);
+/* Observes a signed request, which may need shorter coarse pieces. */
+void sim_pod_note_request(struct sim_pod *pod, const struct rp_observation *request);
 /* Supplies the pod with the next piece of a file that it flushes or merges. Returns false if that fails. */
 bool sim_pod_read_source(struct sim_pod *pod, sim_body_key key, uint64_t size_bytes,
                          uint64_t offset_bytes, size_t asked_bytes, struct rp_chunk *chunk_out);

@@ -41,6 +41,11 @@ static const struct rp_peer *next_peer_to_query(struct node_ask *ask)
 /* Returns false if the request cannot be sent. */
 static bool send_request(struct node_ask *ask, const struct rp_peer *peer, int64_t byte_offset)
 {
+    end_fetch(ask);
+    if (peer->address.length_bytes == 0 ||
+        (ask->hash == NULL && node_hash_open(ask->fetch.node, &ask->hash) != 0)) {
+        return false;
+    }
     struct rp_fetch_request request = {
         .hash = ask->hash,
         .addressee = peer->id,
@@ -49,11 +54,9 @@ static bool send_request(struct node_ask *ask, const struct rp_peer *peer, int64
         .size_bytes = ask->entry->size_bytes,
         .byte_offset = byte_offset,
         .is_prefix_hashed = byte_offset > 0,
-        .fetch_timeout_ns = ask->sampled != NULL && !ask->is_reporting ? NODE_SAMPLE_NS : 0,
+        .fetch_timeout_ns = ask->sampled != NULL && !ask->is_reporting ? RP_SOURCE_SAMPLE_NS : 0,
     };
-    end_fetch(ask);
-    if (peer->address.length_bytes == 0 ||
-        node_fetch_prepare(&ask->fetch, &request, rp_view_make(NULL, 0)) != 0) {
+    if (node_fetch_prepare(&ask->fetch, &request, rp_view_make(NULL, 0)) != 0) {
         return false;
     }
     node_fetch_begin(&ask->fetch, peer->address);
@@ -186,11 +189,7 @@ void node_ask_begin(struct node_ask *ask, const struct rp_file_entry *entry)
     ask->born_sequence = 0;
     ask->is_reporting = false;
     ask->is_doubtful = is_any_node_unregistered(ask->fetch.node);
-    if (ask->hash == NULL && node_hash_open(ask->fetch.node, &ask->hash) != 0) {
-        finish_query_with_answer(ask, NODE_ASK_UNTOLD);
-    } else {
-        query_next_peer(ask);
-    }
+    query_next_peer(ask);
 }
 
 void node_ask_report(struct node_ask *ask, const struct rp_file_entry *entry,
@@ -200,8 +199,7 @@ void node_ask_report(struct node_ask *ask, const struct rp_file_entry *entry,
     node_ask_end(ask);
     ask->entry = rp_file_entry_retain(entry);
     ask->is_reporting = true;
-    if (peer == NULL || (ask->hash == NULL && node_hash_open(ask->fetch.node, &ask->hash) != 0) ||
-        !send_request(ask, peer, entry->size_bytes)) {
+    if (peer == NULL || !send_request(ask, peer, entry->size_bytes)) {
         node_ask_end(ask);
     }
 }

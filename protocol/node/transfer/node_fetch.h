@@ -61,8 +61,6 @@ void node_fetch_break(struct node_fetch *fetch); /* as if the peer had reset the
  *
  * An owner that can tolerate a mistake ignores nodes that are gone: `heard_since_ns`. */
 
-#define NODE_SAMPLE_NS RP_NS_PER_S
-
 enum node_ask_answer { NODE_ASK_HELD, NODE_ASK_BY_NONE, NODE_ASK_UNTOLD };
 
 /* The state of a search for a peer that holds a file. The owner embeds it, and runs one search at a time. */
@@ -82,7 +80,7 @@ struct node_ask {
     void (*answered)(void *owner, enum node_ask_answer answer);
     bool (*may_ask)(void *owner,
                     const struct rp_peer *peer); /* set by the owner; NULL allows all peers */
-    /* If set, a fetch ends after NODE_SAMPLE_NS, and this decides whether the answer is HELD. */
+    /* If set, a fetch ends after RP_SOURCE_SAMPLE_NS, and this decides whether the answer is HELD. */
     bool (*sampled)(void *owner, const struct rp_peer *peer, const struct rp_fetch_action *end);
     void *owner;
 };

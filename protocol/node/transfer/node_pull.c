@@ -84,15 +84,6 @@ bool node_pull_minds_peers(const struct rp_node *node)
     return node->traits->unresponsive_peers == RP_UNRESPONSIVE_ASKED_LAST;
 }
 
-/* After many rotations the registry holds peers that are gone, and dialling them costs a
- * time-out each. So unresponsive peers are asked in the last attempt only, if there are others. */
-static bool drops_unresponsive(const struct node_worker *worker, bool is_any_responsive)
-{
-    const struct rp_node *node = worker->node;
-    bool is_last = worker->attempt >= node->config.replication_retry_max_attempts;
-    return node_pull_minds_peers(node) && is_any_responsive && !is_last;
-}
-
 /* Fills node->pulls->candidates, and returns how many there are. */
 static size_t list_candidates(struct node_worker *worker, bool *is_any_responsive_out)
 {
@@ -110,7 +101,10 @@ static size_t list_candidates(struct node_worker *worker, bool *is_any_responsiv
     size_t count = rp_peers_candidates(node->peers, node->traits, &query, peers, RP_PEER_COUNT_MAX);
     node_source_rank(worker, count);
     *is_any_responsive_out = count > 0 && node_source_is_responsive(peers[0], query.now_ns);
-    bool is_choosy = drops_unresponsive(worker, *is_any_responsive_out);
+    /* After many rotations the registry holds peers that are gone, and dialling them costs a
+     * time-out each. So unresponsive peers are asked in the last attempt only, if there are others. */
+    bool is_choosy = node_pull_minds_peers(node) && *is_any_responsive_out &&
+                     worker->attempt < node->config.replication_retry_max_attempts;
     size_t kept = 0;
     for (size_t row = 0; row < count; row += 1) {
         if (!is_choosy || node_source_is_responsive(peers[row], query.now_ns)) {

@@ -144,7 +144,7 @@ bool node_source_may_sample(void *owner, const struct rp_peer *peer)
     const uint64_t kib = kib_of((uint64_t)worker->entry->size_bytes);
     const bool is_known = peer->source.sample_kib > 0 && now_ns < peer->source.expiry_ns;
     return now_ns >= peer->source.next_sample_ns && node_source_is_responsive(peer, now_ns) &&
-           is_sooner(worker, peer, is_known ? duration(&peer->source, kib) : NODE_SAMPLE_NS);
+           is_sooner(worker, peer, is_known ? duration(&peer->source, kib) : RP_SOURCE_SAMPLE_NS);
 }
 
 /* A holder that is not faster gets a pause, so that all of them together cost about a tenth of a worker. */
@@ -154,9 +154,9 @@ bool node_source_sampled(void *owner, const struct rp_peer *peer, const struct r
     struct rp_node *node = worker->node;
     const uint64_t kib = kib_of((uint64_t)worker->entry->size_bytes);
     if (end->sunk_bytes < SAMPLE_BYTES_MIN || end->outcome == RP_FETCH_CHECKSUM_MISMATCH ||
-        !is_sooner(worker, peer, NODE_SAMPLE_NS / kib_of(end->sunk_bytes) * kib)) {
+        !is_sooner(worker, peer, RP_SOURCE_SAMPLE_NS / kib_of(end->sunk_bytes) * kib)) {
         rp_peers_source(node->peers, peer->id)->next_sample_ns =
-            node_now(node) + MEMORY_FACTOR * NODE_SAMPLE_NS * rp_peers_count(node->peers);
+            node_now(node) + MEMORY_FACTOR * RP_SOURCE_SAMPLE_NS * rp_peers_count(node->peers);
         return false;
     }
     RP_DECIDE(node->observer,
@@ -168,16 +168,20 @@ bool node_source_sampled(void *owner, const struct rp_peer *peer, const struct r
     return true;
 }
 
-/* A download without a place (behaviour.md 7.6) would lose its `outrun_count`, and might change its source for ever. */
+/* A download without a place (behaviour.md 7.6) would lose its `outrun_count`, and might change its source for ever.
+ * The speed so far counts as a result, or new downloads would gather at a slow peer that has finished none. */
 void node_source_review(struct node_worker *worker)
 {
     struct rp_node *node = worker->node;
     const rp_time_ns body_ns = node_now(node) - worker->acked_ns;
+    struct rp_peer_source *source;
     if (body_ns >= worker->review_ns + REVIEW_NS && !node_ask_is_open(&worker->ask) &&
         node->traits->source_choice == RP_SOURCE_FASTEST_FIRST && !node->is_dead &&
         worker->sunk_bytes >= SAMPLE_BYTES_MIN && node->pulls->refused_bytes == 0 &&
-        worker->progress.outrun_count < PROBE_COUNT_MAX) {
+        worker->progress.outrun_count < PROBE_COUNT_MAX &&
+        (source = rp_peers_source(node->peers, node_try_peer(worker))) != NULL) {
         worker->review_ns = body_ns + body_ns / 2;
+        node_source_measure(worker, source, RP_FETCH_OK);
         node_ask_begin(&worker->ask, worker->entry);
     }
 }

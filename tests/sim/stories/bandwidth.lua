@@ -61,9 +61,11 @@ local CASES = {
     expect_copies(c, c:readers(), flush(c, unit), 3)
   end },
   -- The pipe holds two readers to a tenth each, so the third gets the other 0.8 of the writer's link. On that link
-  -- the two run ahead by their window, or by a coarse piece of 2 s.
+  -- the two run ahead by their window, or by a coarse piece of 2 s. The readers cannot fetch from each other.
   others_get_the_rest = { network = function(unit) return { bandwidth = unit } end, run = function(c, unit)
     c.net:link("writer-1", { "reader-1", "reader-2" }, { shared_bandwidth = unit // 5 })
+    c.net:partition({ "reader-1", "reader-2" }, "reader-3")
+    c.net:partition("reader-1", "reader-2")
     local path = flush(c, 4 * unit)
     expect_copies(c, { "reader-3" }, path, 5, 2 * math.max(2 ^ 19 / unit, 0.4) / 0.8)
     expect_copies(c, c:readers(), path, 40)
