@@ -231,7 +231,7 @@ struct check_pull {
     bool has_ack, is_ack_ok, has_tried;
     bool is_offset_refused;
     bool was_found_absent;        /* since the last attempt */
-    bool has_check_failed;        /* the disk failed the last check of the local file */
+    bool may_have_seen_copy;      /* the check before this attempt met a file, or failed */
     bool is_write_refused;        /* the disk refused a write of the last fetch */
     uint64_t sender;              /* hash of the id of the last peer that sent an ok ack, or 0 */
     enum check_ack_says ack_says; /* the ack's content, parsed by check_intake.c */

@@ -49,7 +49,7 @@ static bool is_manifest_current(const struct check_pod *pod)
 /* Returns true if the node may be unable to store the file now. It reserves space for another file (behaviour.md 12.1),
  * its copy may be newer than the version in its manifest (1.9, 7.3), or Arc cannot append to its part file (7.6). */
 static bool is_fetch_deferred(const struct check_pod *pod, struct rp_view path,
-                              bool has_check_failed)
+                              bool may_have_seen_copy)
 {
     const struct candidates_state *state = pod->process_state[CHECK_CANDIDATES];
     if (state->is_short_of_space && !pod->process.is_ready) {
@@ -66,7 +66,7 @@ static bool is_fetch_deferred(const struct check_pod *pod, struct rp_view path,
         return true;
     }
     bool may_have_copy =
-        has_check_failed || check_stored(pod, path) != NULL || check_store_is_exempt(pod, path);
+        may_have_seen_copy || check_stored(pod, path) != NULL || check_store_is_exempt(pod, path);
     return may_have_copy && (!is_manifest_current(pod) || has_flushed(pod, path));
 }
 
@@ -77,13 +77,22 @@ static bool may_have_lost_a_try(const struct check_pod *pod, const struct check_
            pod->config->replication_fetch_timeout_ns / 2;
 }
 
+/* A removal may end between the node's look at the file and its attempt. */
+static void on_called(struct check_pod *pod, enum sim_store_call call, struct rp_view path)
+{
+    struct check_pull *pull = call == SIM_STORE_CALL_STAT ? check_pull_of(pod, path) : NULL;
+    if (pull != NULL) {
+        pull->may_have_seen_copy |= check_stored(pod, path) != NULL;
+    }
+}
+
 /* A check that fails reports the file as absent at the moment of the error. */
 static void on_absent(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct candidates_state *state = pod->process_state[CHECK_CANDIDATES];
     struct check_pull *pull = check_pull_of(pod, seen->path);
     if (pull != NULL) {
-        pull->has_check_failed = state->io_error_ns == check_now(pod->checks);
+        pull->may_have_seen_copy |= state->io_error_ns == check_now(pod->checks);
     }
 }
 
@@ -92,7 +101,8 @@ static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
     struct check_pull *pull = check_pull_of(pod, seen->path);
     if (pull != NULL) {
         pull->may_skip_peers = seen->value >= pod->config->replication_retry_max_attempts &&
-                               is_fetch_deferred(pod, seen->path, pull->has_check_failed);
+                               is_fetch_deferred(pod, seen->path, pull->may_have_seen_copy);
+        pull->may_have_seen_copy = false;
     }
 }
 
@@ -219,6 +229,7 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
 
 const struct checker checker_candidates = {
     .process_bytes = sizeof(struct candidates_state),
+    .called = on_called,
     .on[RP_SEE_ABSENT] = on_absent,
     .on[RP_SEE_ATTEMPT_BEGIN] = on_attempt,
     .on[RP_SEE_DIAL] = on_dial,

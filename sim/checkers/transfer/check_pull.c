@@ -323,6 +323,8 @@ static bool is_too_late(struct check_pod *pod, const struct check_pull *pull)
     rp_time_ns now_ns = check_clock(pod);
     bool is_held_up = sim_store_held_up_until(sim_pod_store(pod->pod)) >= pull->try_ended_ns;
     rp_time_ns due_ns = pull->try_ended_clock_ns + backoff_after(pull->attempt);
+    /* The backoff begins after the last write has ended and the staged file is closed or removed. */
+    due_ns += 2 * sim_store_longest_call(sim_pod_store(pod->pod));
     if (pull->is_retry && pod->process.taken_ns > due_ns) {
         due_ns = pod->process.taken_ns;
     }
