@@ -59,11 +59,6 @@ void rp_presence_free(struct rp_presence *presence)
     rp_release(presence->alloc, presence);
 }
 
-size_t rp_presence_count(const struct rp_presence *presence)
-{
-    return presence->record_count;
-}
-
 uint64_t rp_presence_loss_count(const struct rp_presence *presence)
 {
     return presence->loss_count;

@@ -78,6 +78,4 @@ bool rp_presence_is_fresh(const struct rp_presence *presence, const struct rp_fi
 /* Is another version than this one known to lie under its path? False where nothing is known. */
 bool rp_presence_holds_other(const struct rp_presence *presence, const struct rp_file_entry *entry);
 
-size_t rp_presence_count(const struct rp_presence *presence);
-
 #endif

@@ -54,5 +54,7 @@ void node_recovery_start(struct rp_node *node);
 void node_recovery_again(struct rp_node *node);
 /* Reports that an entry was deleted or replaced, which takes a place in the manifest's memory. */
 void node_recovery_count_removal(struct rp_node *node);
+/* Lowers the clean index below the deletion of this path, whose file is on the disk again. */
+void node_recovery_stand_in_pulled(struct rp_node *node, struct rp_view path);
 
 #endif

@@ -273,11 +273,6 @@ static void on_opened(void *owner, int error)
     NODE_STORE(stat, &recovery->call, on_stat_done, recovery->first->path);
 }
 
-static bool ensure_hasher_open(struct node_recovery *recovery)
-{
-    return recovery->hash != NULL || node_hash_open(recovery->node, &recovery->hash) == 0;
-}
-
 static void open_next_unregistered_file(struct node_recovery *recovery)
 {
     struct rp_node *node = recovery->node;
@@ -286,7 +281,8 @@ static void open_next_unregistered_file(struct node_recovery *recovery)
     }
     if (recovery->first == NULL) {
         save_clean_index(recovery);
-    } else if (!node_registrar_has_room(node, 1) || !ensure_hasher_open(recovery)) {
+    } else if (!node_registrar_has_room(node, 1) ||
+               (recovery->hash == NULL && node_hash_open(node, &recovery->hash) != 0)) {
         schedule_retry(recovery);
     } else {
         NODE_STORE(read_open, &recovery->call, on_opened, recovery->first->path);
@@ -473,13 +469,6 @@ static void on_read_index(void *owner, int error)
     }
 }
 
-static void request_read_index(struct node_recovery *recovery)
-{
-    struct rp_node *node = recovery->node;
-    recovery->phase = ASKING;
-    NODE_CONSENSUS(read_index, &recovery->index_call, node_now(node) + RP_PROPOSE_TIMEOUT_NS);
-}
-
 void node_recovery_run(struct rp_node *node)
 {
     struct node_recovery *recovery = node->flushes->recovery;
@@ -492,7 +481,8 @@ void node_recovery_run(struct rp_node *node)
     /* Without catch-up, nothing else checks whether the manifest is current. */
     bool is_told = rp_readiness_has_barrier(node->readiness) || recovery->barrier_index != 0;
     if (!is_told) {
-        request_read_index(recovery);
+        recovery->phase = ASKING;
+        NODE_CONSENSUS(read_index, &recovery->index_call, node_now(node) + RP_PROPOSE_TIMEOUT_NS);
     } else if (rp_manifest_applied_index(node->manifest) >= recovery->barrier_index) {
         begin_disk_listing(recovery);
     }
@@ -546,6 +536,17 @@ void node_recovery_count_removal(struct rp_node *node)
 {
     node->flushes->recovery->removal_count += 1;
     schedule_listing_if_due(node->flushes->recovery);
+}
+
+void node_recovery_stand_in_pulled(struct rp_node *node, struct rp_view path)
+{
+    struct node_recovery *recovery = node->flushes->recovery;
+    account_for_copy(recovery, path);
+    if (recovery->phase == DONE && node->phase == NODE_RUNNING &&
+        recovery->listed_index < recovery->clean_index) {
+        node_disarm(node, &recovery->retry_timer);
+        save_clean_index(recovery);
+    }
 }
 
 bool node_recovery_has_replayed_log(const struct rp_node *node)

@@ -2,6 +2,7 @@
 
 #include "protocol/node/files/node_copies.h"
 #include "protocol/node/files/node_files.h"
+#include "protocol/node/flush/node_flush.h"
 #include "protocol/node/transfer/node_pull_internal.h"
 #include "protocol/wire/path.h"
 
@@ -357,6 +358,7 @@ static void end_pull(struct rp_node *node, struct node_worker *worker,
     } else if (action->outcome == RP_PULL_PULLED &&
                entry == rp_manifest_replaced(node->manifest, entry->path)) {
         node_delete_take(node, entry); /* the source goes when the merged file arrives */
+        node_recovery_stand_in_pulled(node, entry->path);
     } else if (action->outcome == RP_PULL_OBSOLETE) {
         node->pull_if_missing(node, entry->path); /* it may have given way to a refused flush */
     }

@@ -103,7 +103,7 @@ TEST(wrong_bytes_are_damage)
     ck_assert_int_eq(rp_presence_hashed(presence, &entry, &stat, rp_view_text("h9")),
                      RP_PRESENCE_DAMAGED);
     ck_assert(!rp_presence_holds(presence, &entry));
-    ck_assert_uint_eq(rp_presence_count(presence), 0);
+    ck_assert(!rp_presence_holds_other(presence, &entry));
     teardown();
 }
 
@@ -205,8 +205,8 @@ TEST(many_paths_survive_removals)
     }
     for (int i = 0; i < MANY; i++) {
         ck_assert_int_eq(rp_presence_holds(presence, &entries[i]), i % 3 != 0);
+        ck_assert(!rp_presence_holds_other(presence, &entries[i]));
     }
-    ck_assert_uint_eq(rp_presence_count(presence), MANY - MANY / 3);
     teardown();
 }
 
