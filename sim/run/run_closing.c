@@ -11,7 +11,9 @@
 /* How a run ends (invariants.md, When): all faults end, quiescence, check; a rolling restart, quiescence, check
  * again, because a restart hides many defects of liveness; stop of all, check. */
 
-#define REST_POLL_NS    RP_NS_PER_S
+#define REST_POLL_NS RP_NS_PER_S
+/* The work that a file's arrival causes takes this long, such as the removal of its stand-ins. */
+#define AFTERMATH_NS    (2 * RP_NS_PER_S)
 #define ADDRESS_POLL_NS (30 * RP_NS_PER_S)
 /* A scrub pauses for at least this long between two files. */
 #define PAUSE_POLL_NS RP_NS_PER_MS
@@ -128,6 +130,8 @@ struct rest {
     rp_time_ns since_ns;   /* when it became quiet */
     rp_time_ns began_ns;
     rp_time_ns counted_ns; /* from when the limit counts */
+    bool was_busy;         /* at the last poll */
+    bool has_lingered;     /* see linger */
 };
 
 static bool is_liveness_tolerated(const struct sim_run *run)
@@ -204,6 +208,20 @@ static enum quiet judge_run(struct sim_run *run)
     return quiet;
 }
 
+/* A node that looks for a lost file is never idle, so its other work cannot be seen to end. If that work has only just
+ * stopped delaying the checks, they wait for its aftermath, once. Runs of Arc's releases keep their fingerprints. */
+static void linger(const struct sim_run *run, struct rest *rest, enum quiet quiet)
+{
+    const rp_time_ns now_ns = sim_run_now(run);
+    if (quiet == BUSY_IN_VAIN && rest->was_busy && !rest->has_lingered &&
+        now_ns >= rest->in_vain_ns && run->result.releases == 1U << RP_RELEASE_CURRENT) {
+        rest->has_lingered = true;
+        rest->in_vain_ns = now_ns + AFTERMATH_NS;
+        rest->end_ns += AFTERMATH_NS;
+    }
+    rest->was_busy = quiet == BUSY;
+}
+
 /* Is it at rest now, after all the time that this takes? */
 static bool is_at_rest(struct sim_run *run, struct rest *rest)
 {
@@ -211,6 +229,7 @@ static bool is_at_rest(struct sim_run *run, struct rest *rest)
     if (quiet == QUIET && run->live != NULL && !sim_judge_is_satisfied(run->worlds[0]->checks)) {
         quiet = BUSY;
     }
+    linger(run, rest, quiet);
     if (quiet != QUIET) {
         rest->since_ns = RP_TIME_NEVER;
         return quiet == BUSY_IN_VAIN && sim_run_now(run) >= rest->in_vain_ns;
