@@ -2,6 +2,7 @@
 #include "protocol/base/error.h"
 #include "protocol/raft/generation.h"
 #include "protocol/registration/partition.h"
+#include "protocol/registration/registrar.h"
 #include "sim/checkers/files/files.h"
 
 /* ---- Versions that a node cannot recover ---------------------------------------------------------- */
@@ -16,9 +17,10 @@ struct version_facts {
     /* A node had it intact on its disk, but queued the path with a hash that no flush made. */
     bool is_misread;
     bool is_refused; /* its writer has dropped it as a stale rewrite or a repeated request */
-    /* The log that a restore left has registered and replaced it. The truth knows only that log's result. */
+    /* A restored or forced log has registered it, and then replaced or deleted it. The truth knows only the result. */
     bool is_replaced_in_log;
-    uint64_t waiting_lsn; /* of its registration as the output of a merge, or 0 */
+    bool is_path_changed_in_log; /* such a log has changed its path since the flush */
+    uint64_t waiting_lsn;        /* of its registration as the output of a merge, or 0 */
     /* The log index at which recovery took the version, after it was given up, for a flush of a new name; or 0. */
     uint64_t recovered_index;
 };
@@ -53,10 +55,36 @@ static struct version_facts *record_facts(struct check_pod *pod, const struct si
                         sizeof(struct version_facts));
 }
 
+static void on_history_changed(struct check_pod *pod, const struct rp_manifest *manifest)
+{
+    size_t cursor = 0;
+    const struct sim_version *version;
+    while ((version = sim_truth_next_version(CHECK_TRUTH(pod), &cursor)) != NULL) {
+        const struct rp_file_entry *entry = rp_manifest_file(manifest, version->path);
+        const uint64_t index =
+            entry != NULL ? entry->lsn : rp_manifest_deletion(manifest, version->path);
+        if (!version->was_registered && index > version->listed_lsn) {
+            record_facts(pod, version)->is_path_changed_in_log = true;
+        }
+    }
+}
+
+/* A forced log is applied without callbacks, so only the manifest's memory of former registrations shows what it had. */
+static void on_found_registered(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct version_facts *facts = find_facts(pod, CHECK_VERSION(pod, seen->path, seen->sha256));
+    if (facts != NULL && facts->is_path_changed_in_log) {
+        facts->is_replaced_in_log = true;
+    }
+}
+
 /* behaviour.md 2: a node may give a version up if its manifest has forgotten a deletion after the index that the node
  * names. A flush must stay recoverable at least until the manifest forgets more than it had at that time. */
 static void on_register_done(struct check_pod *pod, const struct rp_observation *seen)
 {
+    if (seen->value == RP_REGISTER_DONE) {
+        on_found_registered(pod, seen);
+    }
     if (seen->error == RP_ERR_OVERTAKEN) {
         record_facts(pod, CHECK_VERSION(pod, seen->path, seen->sha256))->is_refused = true;
     }
@@ -320,6 +348,7 @@ const struct checker checker_forgotten = {
     .on[RP_SEE_FILE_WAITS] = on_output_waits,
     .on[RP_SEE_FLUSH_QUEUED] = on_flush_queued,
     .on[RP_SEE_REGISTER_DONE] = on_register_done,
+    .history_changed = on_history_changed,
     .idle = on_idle,
     .idle_all = on_all_idle,
     .removed = on_file_removed,
