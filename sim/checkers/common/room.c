@@ -40,10 +40,16 @@ static uint64_t reclaimable_bytes(const struct sim_pod *pod)
     return sum_bytes;
 }
 
+bool sim_pod_lacks_space_for(const struct sim_pod *pod, uint64_t size_bytes)
+{
+    const struct fault_disk_spec faults = sim_store_faults(pod->store);
+    return faults.is_full || faults.has_free_bytes ||
+           size_bytes + sim_store_used_bytes(pod->store) > sim_store_capacity(pod->store);
+}
+
 bool sim_pod_lacks_disk_space(const struct sim_pod *pod)
 {
-    return sim_store_faults(pod->store).has_free_bytes ||
-           missing_bytes(pod) + sim_store_used_bytes(pod->store) > sim_store_capacity(pod->store);
+    return sim_pod_lacks_space_for(pod, missing_bytes(pod));
 }
 
 /* Appends an explanation and returns true if the pod lacks space. Otherwise the text stays unchanged. */

@@ -7,6 +7,8 @@
 
 /* Returns true if the registered files that the pod lacks exceed its free space. This scans all files. */
 bool sim_pod_lacks_disk_space(const struct sim_pod *pod);
+/* Returns true if this many bytes do not fit on the pod's volume, or a fault limits its space. */
+bool sim_pod_lacks_space_for(const struct sim_pod *pod, uint64_t size_bytes);
 /* Appends "; the volume of ... is too small ..." to the text, if the registered files would not fit even after
  * removing the merge sources. This scans all files. */
 void sim_pod_explain_disk_shortage(struct sim_pod *pod, char *text, size_t text_bytes);

@@ -192,8 +192,10 @@ static bool is_excused_by_missing_file(struct check_pod *pod)
         const struct sim_truth_file *file = files[row];
         bool is_merge = file->version != NULL && file->version->source_count > 0;
         bool is_old = check_now(pod->checks) - file->commit_ns + SLACK_NS > max_staleness_of(pod);
-        /* A rewritten merge output still takes the place of the sources. */
+        /* A rewritten merge output still takes the place of the sources. A fault may have removed the old copy since the
+         * node looked at it. */
         bool replaces_any = is_merge || check_stored(pod, file->path) != NULL ||
+                            check_store_is_exempt(pod, file->path) ||
                             rp_manifest_has_replaced_any(check_manifest_of(pod), file->path);
         if ((replaces_any && (staleness->was_full || sim_pod_lacks_disk_space(pod->pod))) ||
             (max_staleness_of(pod) != 0 && (is_old || is_merge || file->former != NULL))) {
@@ -381,11 +383,8 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
 static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
-    const struct sim_store *store = sim_pod_store(pod->pod);
-    staleness->was_full |=
-        seen->value == RP_PULL_FAILED &&
-        (check_disk_faults(pod).has_free_bytes ||
-         sim_store_used_bytes(store) + (uint64_t)seen->size_bytes > sim_store_capacity(store));
+    staleness->was_full |= seen->value == RP_PULL_FAILED &&
+                           sim_pod_lacks_space_for(pod->pod, (uint64_t)seen->size_bytes);
 }
 
 const struct checker checker_stale = {

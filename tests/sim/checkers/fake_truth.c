@@ -171,6 +171,13 @@ bool sim_pod_lacks_disk_space(const struct sim_pod *pod)
     return false;
 }
 
+bool sim_pod_lacks_space_for(const struct sim_pod *pod, uint64_t size_bytes)
+{
+    (void)pod;
+    (void)size_bytes;
+    return false;
+}
+
 bool sim_recover_reaches_leader(struct sim_world *world, const struct sim_pod *pod)
 {
     (void)world;
