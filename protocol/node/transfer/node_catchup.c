@@ -533,11 +533,13 @@ void node_ready_check(struct rp_node *node)
 static void follow_leader(struct rp_node *node, const struct rp_consensus_status *status)
 {
     struct node_catchup *catchup = node->catchup;
-    if (status->applied_index >= catchup->awaited_index) {
+    if (!status->has_leader || status->commit_index == 0) {
+        /* A follower may learn only from later entries that a new leader's index was too low. */
+        catchup->awaited_ns = catchup->current_ns;
+    } else if (status->applied_index >= catchup->awaited_index) {
         catchup->current_ns = catchup->awaited_ns;
         catchup->awaited_index = status->commit_index;
-        bool is_known = status->has_leader && status->commit_index != 0;
-        catchup->awaited_ns = is_known ? node_now(node) : catchup->current_ns;
+        catchup->awaited_ns = node_now(node);
     }
     if (status->applied_index >= catchup->awaited_index) {
         catchup->current_ns = catchup->awaited_ns;
