@@ -421,6 +421,9 @@ static void on_registered(struct check_pod *pod, const struct rp_observation *se
         check_rewrite_not_stale(pod, file);
         return;
     }
+    if (file->version->repeat_count > 0 && file->version->parts[0]->is_untraceable) {
+        return; /* A client has flushed the same bytes under this name; see sim_rows_coincide. */
+    }
     for (size_t row = 0; row < file->version->source_count; row += 1) {
         const struct sim_version *source = file->version->sources[row];
         if (!is_registered_or_merged(pod, source)) {
