@@ -280,10 +280,12 @@ int rp_peers_register(struct rp_peers *peers, const struct rp_peer_record *recor
         peers->born_count += 1;
         slot->peer.born_sequence = peers->born_count;
     }
-    /* News of a life that has left, such as of its role, do not bring it back. */
-    const bool is_away = former != NULL && slot->has_left && former->peer.state == RP_PEER_LEAVING;
-    set_state_text(peers, slot,
-                   is_away ? rp_view_text(STATE_NAMES[RP_PEER_LEAVING]) : record->state);
+    /* A new record of a process that has left or failed, as after a change of its role, does not bring it back. */
+    const enum rp_peer_state state = former != NULL ? former->peer.state : RP_PEER_HEALTHY;
+    const bool has_failed = record->keeps_heartbeat && change == RP_PEER_REPLACED &&
+                            (state == RP_PEER_UNHEALTHY || state == RP_PEER_DEAD);
+    const bool is_away = has_failed || (slot->has_left && state == RP_PEER_LEAVING);
+    set_state_text(peers, slot, is_away ? rp_view_text(STATE_NAMES[state]) : record->state);
     /* Last: the record's views may lie in the former one. */
     rp_release(peers->alloc, former);
     tell(peers, slot, change);
