@@ -67,14 +67,13 @@ bool rp_progress_take(struct rp_progress *progress, const struct rp_file_entry *
     return is_known;
 }
 
-bool rp_progress_lists(const struct rp_progress *progress, const struct rp_file_entry *entry,
-                       const struct rp_store_stat *stat)
+bool rp_progress_contradicts(const struct rp_progress *progress, struct rp_view path,
+                             const struct rp_store_stat *stat, struct rp_view sha256)
 {
     for (size_t row = 0; row < progress->count; row += 1) {
         const struct checked_file *file = &progress->files[row];
         if (file->identity == stat->identity && file->mtime_unix_ns == stat->mtime_unix_ns &&
-            rp_view_equal(file->entry->path, entry->path) &&
-            rp_view_equal(file->entry->sha256, entry->sha256)) {
+            rp_view_equal(file->entry->path, path) && !rp_view_equal(file->entry->sha256, sha256)) {
             return true;
         }
     }

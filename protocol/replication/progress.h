@@ -32,9 +32,9 @@ void rp_progress_add(struct rp_progress *progress, const struct rp_file_entry *e
  * a caller that asks again suspects damage and should read the file. */
 bool rp_progress_take(struct rp_progress *progress, const struct rp_file_entry *entry,
                       const struct rp_store_stat *stat);
-/* Returns true if the note would list this file as an intact copy of this version. It searches the whole list. */
-bool rp_progress_lists(const struct rp_progress *progress, const struct rp_file_entry *entry,
-                       const struct rp_store_stat *stat);
+/* Returns true if the note would list this file with another hash than `sha256`. It searches the whole list. */
+bool rp_progress_contradicts(const struct rp_progress *progress, struct rp_view path,
+                             const struct rp_store_stat *stat, struct rp_view sha256);
 /* Returns how many files the note would list. */
 size_t rp_progress_count(const struct rp_progress *progress);
 

@@ -312,8 +312,9 @@ static void end_reading(struct node_check *check)
     char hex[RP_SHA256_HEX];
     struct rp_node *node = check->node;
     rp_hash_finish(check->hash, hex);
-    enum rp_presence_verdict verdict = rp_presence_hashed(
-        node->presence, check->entry, &check->stat, rp_view_make(hex, sizeof hex));
+    const struct rp_view sha256 = rp_view_make(hex, sizeof hex);
+    enum rp_presence_verdict verdict =
+        rp_presence_hashed(node->presence, check->entry, &check->stat, sha256);
     if (verdict == RP_PRESENCE_ABSENT && rp_presence_holds(node->presence, check->entry)) {
         verdict = RP_PRESENCE_PRESENT; /* a repeated flush has stored the same bytes meanwhile */
     }
@@ -321,12 +322,12 @@ static void end_reading(struct node_check *check)
         rp_presence_stamp(node->presence, check->entry->path, node_now(node));
     }
     if (check->is_suspect) {
-        node_copies_record(node, check->entry, &check->stat, rp_view_make(hex, sizeof hex));
+        node_copies_record(node, check->entry, &check->stat, sha256);
     } else if (verdict == RP_PRESENCE_DAMAGED) {
-        remember_damage(check, rp_view_make(hex, sizeof hex));
+        remember_damage(check, sha256);
     }
     if (verdict == RP_PRESENCE_DAMAGED && node->progress->files != NULL &&
-        rp_progress_lists(node->progress->files, check->entry, &check->stat)) {
+        rp_progress_contradicts(node->progress->files, check->entry->path, &check->stat, sha256)) {
         node->progress->is_wrong = true;
         node_progress_run(node);
     }
