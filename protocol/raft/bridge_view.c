@@ -24,11 +24,6 @@ size_t rp_bridge_members(const struct rp_bridge *bridge, struct rp_member_view *
     return configuration->n;
 }
 
-uint64_t rp_bridge_commit_index(const struct rp_bridge *bridge)
-{
-    return bridge->raft.commit_index;
-}
-
 uint64_t rp_bridge_last_index(const struct rp_bridge *bridge)
 {
     return bridge->is_closed ? 0 : bridge->raft.last_stored;

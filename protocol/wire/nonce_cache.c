@@ -8,6 +8,7 @@
 #define SWEEP_NS           (RP_NONCE_SWEEP_S * RP_NS_PER_S)
 #define SLOT_COUNT_MIN     ((size_t)32)
 #define GROUP_CAPACITY_MIN ((size_t)16)
+#define RESERVE_COUNT_MAX  ((size_t)30000) /* 100 heartbeats a second, for five minutes */
 
 /* An expiry is monotonic ns, or a timestamp made unsigned, by the release's rule. */
 struct nonce {
@@ -26,7 +27,7 @@ struct group {
 struct rp_nonce_cache {
     const struct rp_alloc *alloc; /* borrowed */
     const struct rp_traits *traits;
-    size_t count, count_max;
+    size_t count, count_max, fetch_count_max;
     struct nonce *slots; /* owned; open addressing, at most three quarters in use */
     size_t slot_count;
     size_t used_slot_count; /* dead ones included */
@@ -50,6 +51,8 @@ int rp_nonce_cache_new(const struct rp_traits *traits, const struct rp_alloc *al
     cache->alloc = alloc;
     cache->traits = traits;
     cache->count_max = count_max;
+    cache->fetch_count_max =
+        count_max - (count_max / 4 < RESERVE_COUNT_MAX ? count_max / 4 : RESERVE_COUNT_MAX);
     return 0;
 }
 
@@ -266,7 +269,7 @@ static uint64_t ordered_second(int64_t second)
  * with the oldest acceptable second. A stamp that may have been forgotten is stale even when the
  * wall clock was set back since. */
 static enum rp_nonce_verdict track_timestamp(struct rp_nonce_cache *cache, uint64_t key,
-                                             int64_t timestamp, int64_t now_unix_s)
+                                             int64_t timestamp, int64_t now_unix_s, bool is_fetch)
 {
     uint64_t expiry = ordered_second(timestamp);
     if (now_unix_s >= INT64_MIN + RP_MAC_TOLERANCE_S) {
@@ -278,7 +281,9 @@ static enum rp_nonce_verdict track_timestamp(struct rp_nonce_cache *cache, uint6
     if (is_forgotten(cache, expiry)) {
         return RP_NONCE_STALE;
     }
-    return remember(cache, key, expiry);
+    /* wire.md 8.5: a burst of fetches must not lock out heartbeats, joins and writes. */
+    return is_fetch && cache->count >= cache->fetch_count_max ? RP_NONCE_FULL
+                                                              : remember(cache, key, expiry);
 }
 
 static bool is_remembered(enum rp_replay_memory memory, enum rp_auth_kind kind)
@@ -301,6 +306,7 @@ enum rp_nonce_verdict rp_nonce_cache_track(struct rp_nonce_cache *cache, enum rp
         return RP_NONCE_FRESH;
     }
     uint64_t key = key_of(cache, kind, node_id, nonce);
-    return memory == RP_REPLAY_EVERY_KIND ? track_timestamp(cache, key, timestamp, now_unix_s)
+    return memory == RP_REPLAY_EVERY_KIND ? track_timestamp(cache, key, timestamp, now_unix_s,
+                                                            label_of(cache, kind) == RP_AUTH_FETCH)
                                           : track_first_sight(cache, key, now_ns);
 }

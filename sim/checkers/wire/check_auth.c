@@ -132,8 +132,10 @@ static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
     }
     auth->review_count += 1;
     check_require(pod, SIM_PROP_STAYS_AVAILABLE,
-                  !is_faultless(pod, seen->code, frame) || check_nonce_may_refuse(pod), "refused",
-                  "a correctly signed, fresh %.*s request is refused", CHECK_TEXT(seen->code));
+                  !is_faultless(pod, seen->code, frame) ||
+                      check_nonce_may_refuse(pod, frame->type == CHECK_FETCH),
+                  "refused", "a correctly signed, fresh %.*s request is refused",
+                  CHECK_TEXT(seen->code));
 }
 
 /* ---- At rest ---------------------------------------------------------------------------------- */

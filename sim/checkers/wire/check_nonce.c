@@ -8,6 +8,8 @@
 #define SWEEP_S 60
 /* The checker counts the cached nonces once every (this number + half the cache size) requests. */
 #define PAUSE_COUNT 16u
+/* Fetches may not use the last quarter of the cache, or this many entries if that is less. */
+#define RESERVE_COUNT_MAX 30000u
 
 /* Consecutive accepted requests with the same timestamp. */
 struct same_timestamp_requests {
@@ -115,12 +117,16 @@ static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
     (void)sample_wall_clock(pod);
 }
 
-bool check_nonce_may_refuse(const struct check_pod *pod)
+bool check_nonce_may_refuse(const struct check_pod *pod, bool is_fetch)
 {
+    uint64_t count_max = pod->config->nonce_count_max;
+    if (is_fetch) {
+        count_max -= count_max / 4 < RESERVE_COUNT_MAX ? count_max / 4 : RESERVE_COUNT_MAX;
+    }
     const struct nonce_cache_model *nonces = pod->process_state[CHECK_NONCE];
     return sim_pod_wall_s(pod->pod) < nonces->excused_until_s ||
            count_requests_since(nonces, nonces->latest_wall_s - check_tolerance_s(pod) - SWEEP_S) >=
-               pod->config->nonce_count_max;
+               count_max;
 }
 
 static void process_begins(struct check_pod *pod)

@@ -40,7 +40,7 @@ void check_sent_bytes(struct check_pod *pod, struct check_stream *stream, struct
 struct check_signer check_auth_signer(const struct check_pod *pod);
 /* wire.md 8.5: returns true if the node may refuse a valid request, because its nonce cache may be full or its clock
  * was set back. */
-bool check_nonce_may_refuse(const struct check_pod *pod);
+bool check_nonce_may_refuse(const struct check_pod *pod, bool is_fetch);
 /* Returns true if the current process has recently accepted this request. `kind` is the request type as in
  * rp_observation.code, such as "forward". */
 bool check_wire_was_accepted(const struct check_pod *pod, struct rp_view kind,

@@ -340,7 +340,7 @@ local function explain_control(control)
   if options.has_command then return nil end
   if code == "auth" then
     return "the node now refuses valid fetches as not authentic; its clock or secret has changed, "
-      .. "or its nonce_memory_size is below 100000, or this is a bug"
+      .. "or its nonce_memory_size is below 130000, or this is a bug"
   end
   return file.path and (code == "manifest" or code == "not_found")
     and "the node no longer has the file of --file"

@@ -190,7 +190,7 @@ TEST(clock_set_back_reopens_nothing)
 TEST(full_cache_evicts_nothing_alive)
 {
     char nonce[16];
-    use(RP_RELEASE_CURRENT, 100);
+    use(RP_RELEASE_CURRENT, 133); /* a quarter is reserved for other requests */
     for (int index = 0; index < 100; index += 1) {
         snprintf(nonce, sizeof nonce, "%d", index);
         ck_assert_int_eq(fetch_at(nonce, index, 100), RP_NONCE_FRESH);
@@ -201,6 +201,20 @@ TEST(full_cache_evicts_nothing_alive)
     ck_assert_int_eq(fetch_at("more", 100, 301), RP_NONCE_FRESH);
     ck_assert_int_eq(fetch_at("99", 99, 301), RP_NONCE_REPLAY);
     ck_assert_uint_eq(rp_nonce_cache_count(cache), 100);
+}
+
+/* Other requests may use the entries that fetches may not, but no more. */
+TEST(fetches_leave_a_reserve)
+{
+    const struct rp_view node = rp_view_text("n");
+    use(RP_RELEASE_CURRENT, 4);
+    ck_assert_int_eq(fetch_at("a", 0, 0), RP_NONCE_FRESH);
+    ck_assert_int_eq(fetch_at("b", 0, 0), RP_NONCE_FRESH);
+    ck_assert_int_eq(fetch_at("c", 0, 0), RP_NONCE_FRESH);
+    ck_assert_int_eq(fetch_at("d", 0, 0), RP_NONCE_FULL);
+    ck_assert_int_eq(track(RP_AUTH_BOUND_FETCH, node, rp_view_text("d")), RP_NONCE_FULL);
+    ck_assert_int_eq(track(RP_AUTH_HEARTBEAT, node, rp_view_text("e")), RP_NONCE_FRESH);
+    ck_assert_int_eq(track(RP_AUTH_HEARTBEAT, node, rp_view_text("f")), RP_NONCE_FULL);
 }
 
 /* bounded-state: at a steady rate for hours the count stays at rate times acceptable time. */
@@ -331,7 +345,7 @@ TEST(verdicts_agree_with_a_plain_list)
     uint64_t state = 1;
     int64_t wall = 0;
     char text[24];
-    use(RP_RELEASE_CURRENT, model.count_max);
+    use(RP_RELEASE_CURRENT, 200); /* the model has only fetches, which get three quarters */
     for (int round = 0; round < 10000; round += 1) {
         wall += draw(&state, 200) == 0 ? (int64_t)draw(&state, 1000) - 500 : draw(&state, 3);
         size_t nonce = draw(&state, MODEL_NONCES);

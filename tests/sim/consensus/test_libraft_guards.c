@@ -102,7 +102,7 @@ TEST(commit_index_never_falls, .first = 1, .end = 4)
     for (int at = 0; at < 400 && cluster_leader(&cluster) == leader; at += 1) {
         cluster_commit(&cluster, "file");
         cluster_run(&cluster, 2 * RP_NS_PER_MS);
-        const uint64_t now = rp_bridge_commit_index(node_raft_bridge(follower));
+        const uint64_t now = node_raft_bridge(follower)->raft.commit_index;
         ck_assert_uint_ge(now, known);
         known = now;
     }
@@ -181,11 +181,11 @@ TEST(change_before_one_given_up_stays, .first = 1, .end = 5)
                                      .role = rp_view_text("reader"),
                                      .raft_id = 4711,
                                      .is_reached = true};
-    const uint64_t before = rp_bridge_commit_index(node_raft_bridge(leader));
+    const uint64_t before = node_raft_bridge(leader)->raft.commit_index;
     admit.request = (struct rp_consensus_request){.done = outcome_done, .context = &admit};
     leader->port.admit(leader->port.state, &admit.request, &member,
                        sim_clock_now(leader->clock) + RP_NS_PER_S);
-    while (rp_bridge_commit_index(node_raft_bridge(leader)) == before) {
+    while (node_raft_bridge(leader)->raft.commit_index == before) {
         cluster_run(&cluster, STEP_NS);
     }
     for (unsigned at = 0; at < 5; at += 1) {
