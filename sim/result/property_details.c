@@ -114,7 +114,8 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "missing file, or a fault that keeps it from the leader, the log or its disk, is that old. "
         "With a `max_staleness` of up to 10 s or a full disk, a file whose deletion it has not "
         "applied counts as missing. Without catch-up, it may be unready while it verifies its "
-        "copies. A scrub counts as a fault.",
+        "copies. A scrub counts as a fault. After a restore of a volume, or beside Arc's "
+        "releases, it may be unready while a leader contradicts its log.",
     [SIM_PROP_STAYS_AVAILABLE] =
         "`current` may refuse if its nonce memory is full or until a clock that was set back has "
         "caught up, plus the tolerance for timestamps. A ready, idle node must not defer a flush, "

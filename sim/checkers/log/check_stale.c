@@ -248,11 +248,28 @@ static bool is_excused_by_verification(struct check_pod *pod)
     return is_excused && max_staleness_of(pod) != 0 && !check_has_catchup(pod);
 }
 
+/* The state for the cluster is whether a volume was ever restored. */
+static void on_disk_restored(struct check_pod *pod)
+{
+    bool *was_restored = pod->checks->state[CHECK_STALE];
+    *was_restored = true;
+}
+
+/* behaviour.md 15.6: a node is stale while a leader contradicts its committed log. Such a leader can be elected only if
+ * a voter has forgotten entries: its volume was restored, or it runs an Arc release and has lost its volume. */
+static bool is_excused_by_contradiction(const struct check_pod *pod)
+{
+    const bool *was_restored = pod->checks->state[CHECK_STALE];
+    return (*was_restored || !check_are_all_current(pod)) &&
+           sim_pod_consensus_status(pod->pod).is_contradicted;
+}
+
 void check_stale_unready(struct check_pod *pod)
 {
     record_lag_of_log(pod);
     if (!was_delayed_by_fault(pod) && !is_excused_by_missing_file(pod) &&
-        !is_excused_by_deleted_file(pod) && !is_excused_by_verification(pod)) {
+        !is_excused_by_deleted_file(pod) && !is_excused_by_verification(pod) &&
+        !is_excused_by_contradiction(pod)) {
         check_violate(pod, SIM_PROP_STAYS_READY, "ready-lost",
                       "the node became unready without cause");
     }
@@ -389,6 +406,7 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
 
 const struct checker checker_stale = {
     .process_bytes = sizeof(struct staleness_check_state),
+    .cluster_bytes = sizeof(bool),
     .on[RP_SEE_READY] = on_ready,
     .on[RP_SEE_LEADER] = on_leader,
     .on[RP_SEE_ANNOUNCED] = on_file_announced,
@@ -399,6 +417,7 @@ const struct checker checker_stale = {
     .on[RP_SEE_STORE_FAILED] = on_store_failed,
     .on[RP_SEE_GIVEN_UP] = on_pull_given_up,
     .process_begins = process_begins,
+    .disk_restored = on_disk_restored,
     .removed = on_removed,
     .step = on_step,
 };
