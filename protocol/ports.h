@@ -407,9 +407,11 @@ struct rp_consensus_port {
     void (*leave)(void *state, struct rp_consensus_request *request, rp_time_ns deadline_ns);
     /* No more apply, restore or snapshot once this returned; `done` when everything is closed. */
     void (*stop)(void *state, struct rp_consensus_request *request);
-    /* Returns the latest session from which a message of that member came, or 0. It is active if one came within an
-     * election timeout. Only ports with a `session` have this call. */
+    /* Returns the latest session of that member that a message or `fence` has named, or 0. The member is active if a
+     * message came within an election timeout. Only ports with a `session` have this call and the next. */
     uint64_t (*peer_session)(void *state, uint64_t raft_id, bool *is_active_out);
+    /* Ignores all further messages from earlier sessions of that member. */
+    void (*fence)(void *state, uint64_t raft_id, uint64_t session);
 };
 
 /* ---- Log ------------------------------------------------------------------------------------- */

@@ -27,7 +27,7 @@ enum rp_folder_verdict {
     RP_FOLDER_UNRELATED, /* node and peer share no history; either may be misplaced */
     RP_FOLDER_FOREIGN,   /* no shared history, and the peer's cluster takes precedence */
     RP_FOLDER_IN_USE,    /* an earlier process with this raft id still runs */
-    RP_FOLDER_REPLACED,  /* a later process with this raft id has taken part in consensus */
+    RP_FOLDER_REPLACED, /* a later process with this raft id has joined or taken part in consensus */
     RP_FOLDER_VERDICT_COUNT
 };
 
@@ -84,8 +84,8 @@ uint64_t rp_folder_check_id(const struct rp_folder_check *check);
 void rp_folder_generate_cluster_id(struct rp_folder_check *check, int64_t wall_unix_ns,
                                    uint64_t raft_id);
 
-/* Writes the `version` text into `text`: the cluster id, session and member ids for a join, or only the cluster id if
- * `session` is 0. */
+/* Writes the `version` text into `text`: the cluster id, session and member ids, or only the cluster id if `session`
+ * is 0. */
 struct rp_view rp_folder_check_version(const struct rp_folder_check *check, uint64_t session,
                                        char text[RP_FOLDER_VERSION_BYTES]);
 /* Parses the cluster id, session and member ids from the `version` text of a join. Any bytes are accepted. */

@@ -639,6 +639,12 @@ static uint64_t port_peer_session(void *state, uint64_t raft_id, bool *is_active
     return rp_raft_guard_peer_session(bridge->params.guard, raft_id);
 }
 
+static void port_fence(void *state, uint64_t raft_id, uint64_t session)
+{
+    const struct rp_bridge *bridge = state;
+    (void)rp_raft_guard_fence(bridge->params.guard, raft_id, session);
+}
+
 struct rp_consensus_port rp_bridge_port(struct rp_bridge *bridge)
 {
     return (struct rp_consensus_port){
@@ -657,6 +663,7 @@ struct rp_consensus_port rp_bridge_port(struct rp_bridge *bridge)
         .leave = port_leave,
         .stop = port_stop,
         .peer_session = port_peer_session,
+        .fence = port_fence,
     };
 }
 

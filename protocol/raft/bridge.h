@@ -59,9 +59,9 @@ struct rp_bridge_params {
     struct rp_clock_port clock;
     struct raft_io *io; /* borrowed for life, complete but not initialised by raft_init */
     struct rp_bridge_world world;
-    const struct rp_raft_guard *guard; /* of the transport; borrowed until the stop or abandon */
-    uint64_t raft_id;                  /* of the raft folder; never 0 */
-    struct rp_view raft_address;       /* own host:port; copied */
+    struct rp_raft_guard *guard; /* of the transport; borrowed until the stop or abandon */
+    uint64_t raft_id;            /* of the raft folder; never 0 */
+    struct rp_view raft_address; /* own host:port; copied */
     uint32_t election_timeout_ms, heartbeat_interval_ms; /* the latter is libraft's tick */
     rp_time_ns snapshot_interval_ns; /* at most one snapshot in that time; 0: no such bound */
     uint32_t snapshot_threshold;     /* applied entries before a snapshot is taken */

@@ -53,12 +53,6 @@ bool rp_raft_guard_is_meant(const struct rp_raft_guard *guard,
            message->target == guard->raft_id && message->session == guard->session;
 }
 
-static void reset_replay_window(struct rp_raft_replay_window *numbers)
-{
-    numbers->top = 0;
-    memset(numbers->seen, 0, sizeof numbers->seen);
-}
-
 static void advance_replay_window(struct rp_raft_replay_window *numbers, uint64_t number)
 {
     uint64_t step = number - numbers->top;
@@ -83,18 +77,23 @@ static bool accept_sequence_number_once(struct rp_raft_replay_window *numbers, u
     return is_new;
 }
 
+struct rp_raft_guard_peer *rp_raft_guard_fence(struct rp_raft_guard *guard, uint64_t raft_id,
+                                               uint64_t session)
+{
+    struct rp_raft_guard_peer *peer = find_or_add_peer(guard, raft_id);
+    if (peer != NULL && session > peer->session) { /* a new process counts from 1 again */
+        *peer = (struct rp_raft_guard_peer){
+            session, {.sent = peer->messages.sent}, {.sent = peer->snapshots.sent}};
+    }
+    return peer;
+}
+
 bool rp_raft_guard_take(struct rp_raft_guard *guard, const struct rp_raft_message *message)
 {
-    struct rp_raft_guard_peer *peer = find_or_add_peer(guard, message->source);
-    if (peer == NULL || message->source_session < peer->session) {
-        return false;
-    }
-    if (message->source_session > peer->session) { /* a new process counts from 1 again */
-        peer->session = message->source_session;
-        reset_replay_window(&peer->messages);
-        reset_replay_window(&peer->snapshots);
-    }
-    return accept_sequence_number_once(replay_window_for_kind(peer, message->kind),
+    struct rp_raft_guard_peer *peer =
+        rp_raft_guard_fence(guard, message->source, message->source_session);
+    return peer != NULL && peer->session == message->source_session &&
+           accept_sequence_number_once(replay_window_for_kind(peer, message->kind),
                                        message->number);
 }
 

@@ -47,7 +47,10 @@ bool rp_raft_guard_is_meant(const struct rp_raft_guard *guard,
 /* Returns false if the message was accepted before, comes from an earlier process of its sender, or is too old to
  * check, or if memory is short. Pass only authenticated messages, because each sender takes a row. */
 bool rp_raft_guard_take(struct rp_raft_guard *guard, const struct rp_raft_message *message);
-/* Returns the latest session from which a message of that member was accepted, or 0. */
+/* Refuses earlier sessions of that member from now on. Returns the member's state, or NULL if memory is short. */
+struct rp_raft_guard_peer *rp_raft_guard_fence(struct rp_raft_guard *guard, uint64_t raft_id,
+                                               uint64_t session);
+/* Returns the latest known session of that member, or 0. */
 uint64_t rp_raft_guard_peer_session(const struct rp_raft_guard *guard, uint64_t raft_id);
 void rp_raft_guard_clear(struct rp_raft_guard *guard);
 

@@ -159,6 +159,7 @@ static int build_node_record_from_join(struct node_join *join,
     struct rp_node_record *record = &join->record;
     char version[RP_FOLDER_VERSION_BYTES];
     const bool takes_id = node_folder_is_checked(join->node) && request->is_bound_fetch;
+    const uint64_t session = rp_folder_identity_parse(request->version).session;
     const struct {
         struct rp_view from;
         struct rp_view *to;
@@ -169,7 +170,8 @@ static int build_node_record_from_join(struct node_join *join,
         {request->cluster_name, &record->cluster_name},
         {request->coord_addr, &record->address},
         {request->api_addr, &record->api_address},
-        {takes_id ? node_folder_version(join->node, version) : request->version, &record->version},
+        {takes_id ? node_folder_version(join->node, session, version) : request->version,
+         &record->version},
         {request->raft_addr, &record->raft_address},
         {request->auth_nonce, &join->nonce},
     };

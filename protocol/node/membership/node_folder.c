@@ -12,7 +12,7 @@
  * cluster has reached it since the start.
  *
  * A node at a new address sends no consensus message while it is on hold, because peers ignore a process once a later one
- * with its raft id has spoken. */
+ * with its raft id has spoken, or has a node record in their log. */
 
 /* A data folder is refused only after this many election timeouts, in which its own cluster would make contact. */
 #define VERDICT_PATIENCE_COUNT 3u
@@ -29,13 +29,14 @@ void node_folder_take(struct rp_node *node, const struct rp_node_record *record,
 {
     const struct rp_consensus_status status = node_consensus_status(node);
     if (node_folder_is_checked(node) && status.session != 0) {
-        const struct rp_folder_node_record seen = {record->index,
-                                                   record->raft_id,
-                                                   record->address,
-                                                   record->version,
-                                                   record->raft_id == status.raft_id,
-                                                   is_applied};
+        const bool is_own = record->raft_id == status.raft_id;
+        const struct rp_folder_node_record seen = {
+            record->index, record->raft_id, record->address, record->version, is_own, is_applied};
         rp_folder_check_add_node_record(&node->membership->folder, &seen);
+        const uint64_t session = rp_folder_identity_parse(record->version).session;
+        if (session != 0 && record->is_bound_fetch) { /* only the second MAC covers the session */
+            node->ports.consensus.fence(node->ports.consensus.state, record->raft_id, session);
+        }
     }
 }
 
@@ -234,12 +235,13 @@ bool node_folder_take_verdict(struct rp_node *node, struct rp_view nonce,
     return true;
 }
 
-struct rp_view node_folder_version(struct rp_node *node, char text[RP_FOLDER_VERSION_BYTES])
+struct rp_view node_folder_version(struct rp_node *node, uint64_t session,
+                                   char text[RP_FOLDER_VERSION_BYTES])
 {
     const struct rp_consensus_status status = node_consensus_status(node);
     if (node_folder_is_checked(node) && status.session != 0) {
         rp_folder_generate_cluster_id(&node->membership->folder, node_wall_ns(node),
                                       status.raft_id);
     }
-    return rp_folder_check_version(&node->membership->folder, 0, text);
+    return rp_folder_check_version(&node->membership->folder, session, text);
 }

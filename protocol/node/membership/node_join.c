@@ -214,7 +214,7 @@ void node_self_record_check(struct rp_node *node)
     }
     char version[RP_FOLDER_VERSION_BYTES];
     struct rp_node_record record = own_record(node);
-    record.version = node_folder_version(node, version);
+    record.version = node_folder_version(node, node_consensus_status(node).session, version);
     rp_folder_check_clear(&node->membership->folder); /* a new cluster has records from now on */
     rp_buffer_reset(&node->command);
     if (rp_command_encode_node(&node->command, RP_CMD_ADD_NODE, &record) == 0) {

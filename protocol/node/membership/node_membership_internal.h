@@ -134,8 +134,9 @@ bool node_folder_refuse_if_invalid(struct rp_node *node, const struct rp_join_re
 /* Handles the answer to the join with that nonce. Returns false if it has no signed verdict on the data folder. */
 bool node_folder_take_verdict(struct rp_node *node, struct rp_view nonce,
                               const struct rp_leader_info *info);
-/* Returns the `version` text that carries the cluster id. A leader writes it into the record of every replisim node. */
-struct rp_view node_folder_version(struct rp_node *node, char text[RP_FOLDER_VERSION_BYTES]);
+/* Returns the `version` text with the cluster id and that session, for the record of a replisim node. */
+struct rp_view node_folder_version(struct rp_node *node, uint64_t session,
+                                   char text[RP_FOLDER_VERSION_BYTES]);
 
 /* node_join.c */
 /* Reports to observers a join that was sent or accepted. */

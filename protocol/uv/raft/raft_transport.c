@@ -684,8 +684,7 @@ int real_raft_transport_new(const struct rp_alloc *alloc,
     return 0;
 }
 
-const struct rp_raft_guard *
-real_raft_transport_replay_guard(const struct real_raft_transport *transport)
+struct rp_raft_guard *real_raft_transport_replay_guard(struct real_raft_transport *transport)
 {
     return &transport->guard;
 }

@@ -56,8 +56,7 @@ void real_raft_transport_send(struct real_raft_transport *transport, struct rp_v
 bool real_raft_transport_is_sending_snapshot(const struct real_raft_transport *transport,
                                              uint64_t raft_id);
 /* Returns the guard that rejects replayed messages, borrowed until the transport is freed. */
-const struct rp_raft_guard *
-real_raft_transport_replay_guard(const struct real_raft_transport *transport);
+struct rp_raft_guard *real_raft_transport_replay_guard(struct real_raft_transport *transport);
 /* Closes all connections and frees the transport. NULL is allowed. Do not call this from within `received`. */
 void real_raft_transport_free(struct real_raft_transport *transport);
 
