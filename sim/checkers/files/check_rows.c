@@ -3,11 +3,14 @@
 #include "sim/checkers/files/files.h"
 #include "sim/cluster/reads.h"
 
+enum removal { REMOVAL_ASKED = 1, REMOVAL_MET_FAULT };
+
 /* State for one process. */
 struct rows_state {
     /* A version whose rows were read twice during the callbacks of a command or a snapshot, or NULL. No query runs
      * between two callbacks, so only the state after the last one counts. */
     const struct sim_version *suspect;
+    struct check_marks removals; /* -> enum removal */
 };
 
 /* ---- The rows that queries read -------------------------------------------------------------- */
@@ -214,6 +217,10 @@ static void on_published(struct check_pod *pod, struct rp_view path, struct rp_v
                          const struct sim_content *content)
 {
     (void)sha256;
+    struct rows_state *state = pod->process_state[CHECK_ROWS];
+    if (check_marks_get(pod, &state->removals, path) != 0) {
+        check_marks_set(pod, &state->removals, path, 0);
+    }
     const struct sim_version *version =
         sim_truth_shares_rows(CHECK_TRUTH(pod), path) ? CHECK_SHOWN(pod, path, content) : NULL;
     if (version != NULL) {
@@ -250,15 +257,54 @@ static bool substitutes_for_merge_output(struct check_pod *pod, struct rp_view p
            is_only_file_with_rows(pod, path, version->parts[0]);
 }
 
-static bool was_read(struct check_pod *pod, struct rp_view path, const struct sim_content *content)
+/* A node cannot take back a removal that it has asked for. So a fault on the file that replaces this one is to blame,
+ * even if the node notices the fault before the disk has carried the removal out. */
+static void on_removal_asked(struct check_pod *pod, const struct rp_observation *seen)
 {
-    return sim_pod_reads(pod->pod, path) || substitutes_for_merge_output(pod, path, content);
+    const struct rp_view path = seen->path;
+    struct rows_state *state = pod->process_state[CHECK_ROWS];
+    const struct sim_version *version = check_stored_version(pod, path);
+    if (version == NULL) {
+        return;
+    }
+    size_t part = 0;
+    while (part < version->part_count && were_rows_lost_to_fault(pod, path, version->parts[part])) {
+        part += 1;
+    }
+    check_marks_set(pod, &state->removals, path,
+                    part == version->part_count ? REMOVAL_MET_FAULT : REMOVAL_ASKED);
+}
+
+/* Marks the pending removals of the files that the damaged one replaces. */
+static void on_damaged(struct check_pod *pod, struct rp_view path)
+{
+    struct rows_state *state = pod->process_state[CHECK_ROWS];
+    const struct sim_truth_file *file = pod->process.is_open ? CHECK_TRUE_FILE(pod, path) : NULL;
+    const struct sim_version *version = file == NULL ? NULL : file->version;
+    for (size_t part = 0; version != NULL && part < version->part_count; part += 1) {
+        const struct sim_rows *rows = version->parts[part];
+        for (size_t row = 0; row < rows->holder_count && rows->holders[row] != version; row += 1) {
+            struct rp_view source = rows->holders[row]->path;
+            if (check_marks_get(pod, &state->removals, source) == REMOVAL_ASKED) {
+                check_marks_set(pod, &state->removals, source, REMOVAL_MET_FAULT);
+            }
+        }
+    }
+}
+
+/* Returns true if queries read the removed file, and no fault on its replacement is to blame for missing rows. */
+static bool is_removal_judged(struct check_pod *pod, struct rp_view path,
+                              const struct sim_content *content)
+{
+    const struct rows_state *state = pod->process_state[CHECK_ROWS];
+    return check_marks_get(pod, &state->removals, path) != REMOVAL_MET_FAULT &&
+           (sim_pod_reads(pod->pod, path) || substitutes_for_merge_output(pod, path, content));
 }
 
 bool check_rows_are_lost_by_removal(struct check_pod *pod, struct rp_view path,
                                     const struct sim_content *content)
 {
-    return was_read(pod, path, content) &&
+    return is_removal_judged(pod, path, content) &&
            find_unread_rows(pod, path, CHECK_SHOWN(pod, path, content)) != NULL &&
            !check_delete_is_forgotten(pod, CHECK_TRUE_FILE(pod, path));
 }
@@ -266,7 +312,7 @@ bool check_rows_are_lost_by_removal(struct check_pod *pod, struct rp_view path,
 static void on_removed(struct check_pod *pod, struct rp_view path,
                        const struct sim_content *content)
 {
-    if (is_serving_queries(pod) && was_read(pod, path, content)) {
+    if (is_serving_queries(pod) && is_removal_judged(pod, path, content)) {
         check_rows_still_readable(pod, path, CHECK_SHOWN(pod, path, content));
     }
 }
@@ -476,6 +522,8 @@ const struct checker checker_rows = {
     .on[RP_SEE_FILE_REGISTERED] = on_file_registered_or_deleted,
     .on[RP_SEE_FILE_DELETED] = on_file_registered_or_deleted,
     .on[RP_SEE_REGISTER_DONE] = on_register_done,
+    .on[RP_SEE_REMOVED] = on_removal_asked,
     .published = on_published,
+    .damaged = on_damaged,
     .removed = on_removed,
 };

@@ -1,0 +1,26 @@
+-- A reader has asked its disk, which reorders calls, to remove the sources of a merge. Another program then removes the
+-- merged file, and the reader notices that before the sources are gone.
+return {
+  name = "merged-file-vanishes-during-a-removal",
+  about = "A node is not blamed for removing sources whose merged file vanishes meanwhile.",
+  cluster = { writers = 1, readers = 2 },
+  closing = "short",
+  run = function(c)
+    local reader = c:node("reader-1")
+    c:flush{ files = 16, bytes = 100 }
+    c:settle()
+    c:go(function() c:compact{ inputs = 16 } end)
+    c:wait_event("file-deleted", { node = reader })
+    c:sleep("400ms")
+    reader:disk{ reorder = "1s" }
+    c:wait_event("file-removed", { node = reader })
+    c:sleep("1ms")
+    c.net:isolate(reader)
+    reader:remove(c:manifest()[1].path)
+    reader:scrub()
+    c:sleep("2s")
+    c.net:heal()
+    reader:disk{}
+    c:settle("5m")
+  end,
+}
