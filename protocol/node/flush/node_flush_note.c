@@ -23,7 +23,6 @@
 struct tracked_flush_note {
     struct tracked_flush_note *previous, *next;
     bool is_over; /* the note is no longer needed */
-    bool is_own;  /* this process wrote the note; the flushed file may not exist yet */
     char name[RP_FLUSH_NOTE_NAME_BYTES];
 };
 
@@ -102,7 +101,6 @@ void node_flush_note_keep(struct rp_node *node, const char name[RP_FLUSH_NOTE_NA
     struct tracked_flush_note *noted = find_note_by_name(notes, name);
     if (noted != NULL) {
         noted->is_over = false;
-        noted->is_own = true;
         if (noted == notes->tidied) {
             node_call_cancel(&notes->tidy_call);
         }
@@ -114,7 +112,6 @@ void node_flush_noted(struct rp_node *node, const char name[RP_FLUSH_NOTE_NAME_B
     struct tracked_flush_note *noted = find_or_track_note(node->flushes->notes, name);
     if (noted != NULL) {
         noted->is_over = false;
-        noted->is_own = true;
     }
 }
 
@@ -208,12 +205,13 @@ static void retry_reading_notes(struct node_flush_notes *notes)
     }
 }
 
-/* Drops the note at the cursor. A note of this process stays until the registrar is done with its file. */
-static void discard_current_note(struct node_flush_notes *notes)
+/* Drops the note at the cursor, which describes `file` (NULL: it is malformed). The note stays while this process
+ * flushes or registers that version, since the file may not exist yet. */
+static void discard_current_note(struct node_flush_notes *notes, const struct rp_file_record *file)
 {
     struct tracked_flush_note *noted =
         find_note_by_name(notes, (const char *)rp_buffer_view(&notes->cursor).bytes);
-    if (noted != NULL && !noted->is_own) {
+    if (noted != NULL && (file == NULL || !node_flush_has_version(notes->node, file))) {
         noted->is_over = true;
         remove_next_obsolete_note(notes);
     }
@@ -262,7 +260,7 @@ static void on_file_verified(void *owner, bool is_present)
         return;
     }
     if (!is_present) {
-        discard_current_note(notes);
+        discard_current_note(notes, &notes->left.file);
         notes->node->pull_if_missing(notes->node, notes->left.file.path); /* the file may be gone */
     } else if (queue_file_for_registration(notes) == RP_ERR_NOMEM) {
         retry_reading_notes(notes);
@@ -305,7 +303,7 @@ static void on_flush_note_read(void *owner, int error)
     } else if (error != 0) {
         node_log(notes->node, RP_LOG_WARN,
                  "removed the note of an unregistered file: it is malformed");
-        discard_current_note(notes);
+        discard_current_note(notes, NULL);
         read_next_note(notes);
     }
 }
