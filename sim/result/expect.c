@@ -31,6 +31,7 @@ static const struct {
     {SIM_PROP_NO_RESURRECTION, ""},
     {SIM_PROP_MANIFEST_AGREEMENT, ""},
     {SIM_PROP_QUERY_COMPLETE, "/missing"},
+    {SIM_PROP_QUERY_COMPLETE, "/log-lost"},
     {SIM_PROP_NO_REPLAY, "/request"},
     {SIM_PROP_CONVERGES, ""},
     {SIM_PROP_BECOMES_READY, ""},
@@ -52,8 +53,9 @@ static const struct {
 static bool is_shared_outcome(enum sim_property property, const char *place)
 {
     for (size_t row = 0; row < sizeof SHARED_OUTCOMES / sizeof SHARED_OUTCOMES[0]; row += 1) {
-        if (SHARED_OUTCOMES[row].property == property) {
-            return place == NULL || strstr(place, SHARED_OUTCOMES[row].place) != NULL;
+        if (SHARED_OUTCOMES[row].property == property &&
+            (place == NULL || strstr(place, SHARED_OUTCOMES[row].place) != NULL)) {
+            return true;
         }
     }
     return false;

@@ -2,10 +2,12 @@
  * asked for, and until it has passed the node is not ready and keeps the files on its disk. */
 #include "protocol/raft/generation.h"
 #include "sim/checkers/files/files.h"
+#include "sim/checkers/log/log.h"
 
 /* State for the cluster. */
 struct commits {
     uint64_t last_index; /* of the last command that any node has applied */
+    bool was_lost;       /* a leader was elected without that command */
 };
 
 /* State for one process. */
@@ -41,6 +43,23 @@ static void on_history_changed(struct check_pod *source, const struct rp_manifes
     }
 }
 
+/* No barrier can cover entries that the leader lacks. One of Arc's voters may elect such a leader after it has lost its
+ * volume, so the violation gets a place of its own (sim/result/expect.c). */
+static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct commits *commits = pod->checks->state[CHECK_BARRIER];
+    struct sim_pod_log log;
+    if (seen->value2 != 0 && sim_pod_log(pod->pod, &log) && log.last_index < commits->last_index) {
+        commits->was_lost = true;
+    }
+}
+
+bool check_barrier_was_log_lost(const struct check_pod *pod)
+{
+    const struct commits *commits = pod->checks->state[CHECK_BARRIER];
+    return commits->was_lost;
+}
+
 static void on_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct commits *commits = pod->checks->state[CHECK_BARRIER];
@@ -53,10 +72,12 @@ static void on_begin(struct check_pod *pod, const struct rp_observation *seen)
 /* A former majority may answer a node that the forced cluster has not reached yet. */
 static void on_end(struct check_pod *pod, const struct rp_observation *seen)
 {
+    const struct commits *commits = pod->checks->state[CHECK_BARRIER];
     const struct barrier *barrier = pod->process_state[CHECK_BARRIER];
     if (seen->error == 0 && seen->value < barrier->owed_index && needs_barrier(pod) &&
         rp_history_of(pod->process.applied_index) >= rp_history_of(barrier->owed_index)) {
-        check_violate(pod, SIM_PROP_QUERY_COMPLETE, "barrier/behind",
+        check_violate(pod, SIM_PROP_QUERY_COMPLETE,
+                      commits->was_lost ? "barrier/behind/log-lost" : "barrier/behind",
                       "the barrier ends at log entry %llu, but entry %llu was committed before it "
                       "began",
                       (unsigned long long)seen->value, (unsigned long long)barrier->owed_index);
@@ -97,6 +118,7 @@ static void on_publish_begin(struct check_pod *pod, const struct rp_observation 
 const struct checker checker_barrier = {
     .cluster_bytes = sizeof(struct commits),
     .process_bytes = sizeof(struct barrier),
+    .on[RP_SEE_LEADER] = on_leader,
     .on[RP_SEE_BARRIER_BEGIN] = on_begin,
     .on[RP_SEE_BARRIER_END] = on_end,
     .on[RP_SEE_READY] = on_ready,

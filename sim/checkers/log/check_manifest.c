@@ -322,7 +322,9 @@ static void check_complete(struct check_pod *pod)
     }
     if (life->applied_index < applied->commit_index && !is_led_by_former_cluster(pod)) {
         check_violate(
-            pod, SIM_PROP_QUERY_COMPLETE, "ready/manifest-behind",
+            pod, SIM_PROP_QUERY_COMPLETE,
+            check_barrier_was_log_lost(pod) ? "ready/manifest-behind/log-lost"
+                                            : "ready/manifest-behind",
             "the node reports ready at log entry %llu; entry %llu was committed before it started",
             (unsigned long long)life->applied_index, (unsigned long long)applied->commit_index);
     }
