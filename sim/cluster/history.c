@@ -126,6 +126,7 @@ static struct sim_pod *find_member(const struct sim_world *world, uint64_t raft_
  * therefore no longer counts as restored. */
 static void follow_leader(struct sim_pod *pod, struct sim_pod *leader)
 {
+    RP_ASSERT(pod != NULL);
     if (leader != NULL && pod->is_restored && are_all_volumes_restored(pod->world)) {
         adopt_leader_log_as_history(leader);
     } else if (leader != NULL && has_restore_erased_entries(leader)) {

@@ -16,7 +16,7 @@ static inline const char *pull_outcome_name(enum rp_pull_outcome outcome)
 
 static inline const char *serve_refusal_name(enum rp_serve_refusal refusal)
 {
-#define REFUSAL_ROW(name, text) [name] = text,
+#define REFUSAL_ROW(name, text) [name] = (text),
     static const char *const NAMES[] = {RP_SERVE_REFUSAL_TABLE(REFUSAL_ROW)};
 #undef REFUSAL_ROW
     RP_ASSERT(refusal < RP_SERVE_REFUSAL_COUNT);

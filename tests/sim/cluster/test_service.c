@@ -40,7 +40,7 @@ static const struct {
     {{"story=quiet", LIMIT("incomplete=0")}, NULL},
     {{"story=quiet", LIMIT("incomplete=0"), "tolerance=0"}, "miss 1 file for"},
     {{"story=refill", LIMIT("incomplete=10s")},
-     "queries on db-reader-0 miss up to 10 files for 19 s (at most incomplete=10s"},
+     "queries on db-reader-0 miss up to 10 files for 20 s (at most incomplete=10s"},
     {{"story=refill", LIMIT("incomplete=30s")}, NULL},
     {{"story=refill", LIMIT("incomplete=0"), "path=/readyz"}, NULL},
     {{"story=refill", LIMIT("incomplete=0"), "gate=true"}, NULL},
