@@ -19,7 +19,7 @@ struct sim_version {
     rp_time_ns flushed_ns; /* true time of its first flush */
     uint64_t repeat_count; /* later flushes of the same bytes under the same path */
     uint64_t flusher_bits; /* the pods that flushed it, by their numbers modulo 64 */
-    /* These two are from the writer's manifest: how much it had forgotten at the first flush, and its applied index at
+    /* These two are from the writer's manifest: the least that it had forgotten at any flush, and its applied index at
      * the latest one if it did not know the path. `unused_until_index` is 0 if it did. */
     uint64_t forgotten_index, unused_until_index;
     uint64_t listed_lsn;      /* of the entry that this manifest had for the path, or 0 */

@@ -92,8 +92,9 @@ static void record_writer_knowledge(struct sim_version *version, struct sim_pod 
         const struct rp_file_entry *entry = rp_manifest_file(manifest, version->path);
         bool is_unused = entry == NULL && rp_manifest_deletion(manifest, version->path) == 0;
         version->listed_lsn = entry == NULL ? 0 : entry->lsn;
-        if (version->repeat_count == 0) {
-            version->forgotten_index = rp_manifest_forgotten_index(manifest);
+        const uint64_t forgotten_index = rp_manifest_forgotten_index(manifest);
+        if (version->repeat_count == 0 || forgotten_index < version->forgotten_index) {
+            version->forgotten_index = forgotten_index;
         }
         version->unused_until_index = is_unused ? rp_manifest_applied_index(manifest) : 0;
     }
