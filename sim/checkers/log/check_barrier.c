@@ -7,7 +7,7 @@
 /* State for the cluster. */
 struct commits {
     uint64_t last_index; /* of the last command that any node has applied */
-    bool was_lost;       /* a leader was elected without that command */
+    bool was_lost;       /* a leader was elected without that command, or a term had two leaders */
 };
 
 /* State for one process. */
@@ -52,6 +52,12 @@ static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
     if (seen->value2 != 0 && sim_pod_log(pod->pod, &log) && log.last_index < commits->last_index) {
         commits->was_lost = true;
     }
+}
+
+void check_barrier_record_two_leaders(struct check_pod *pod)
+{
+    struct commits *commits = pod->checks->state[CHECK_BARRIER];
+    commits->was_lost = true;
 }
 
 bool check_barrier_was_log_lost(const struct check_pod *pod)

@@ -129,6 +129,7 @@ static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
     if (known->term < seen->value2) {
         *known = (struct term){seen->value2, seen->value};
     } else if (known->term == seen->value2 && known->leader_raft_id != seen->value) {
+        check_barrier_record_two_leaders(pod);
         check_violate(pod, SIM_PROP_CONSENSUS_SAFE, "leader", "term %llu has two leaders",
                       (unsigned long long)seen->value2);
     }
