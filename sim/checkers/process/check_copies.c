@@ -598,10 +598,14 @@ static void check_merge_source_removal(struct check_pod *pod, const struct sim_r
 }
 
 /* Returns true if a fault has damaged or removed a file that took the place of the one at `path`, and its node runs and
- * has not noticed yet. */
+ * has not noticed yet. An unregistered rewrite has the successors of the version that it read, which may be older than
+ * the rewrite. */
 static bool is_successor_damaged_unnoticed(struct check_pod *pod, struct rp_view path,
                                            const struct sim_version *source)
 {
+    while (!source->was_registered && source->source_count > 0 && !sim_version_is_merge(source)) {
+        source = source->sources[0];
+    }
     const struct sim_rows *rows = source->parts[0];
     for (const struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
         for (size_t row = rows->holder_count - 1; rows->holders[row] != source; row -= 1) {

@@ -114,6 +114,22 @@ static void last_copy_removed(struct sim_world *world)
     fake_remove_by_node(world, WRITER, file);
 }
 
+/* The damaged file is older than the version that was rewritten, so it has not misled the node. */
+static void rewrite_removed_after_damage_to_an_older_file(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    const struct fake_file *output = fake_made_from(world, "db/cpu/merged", file);
+    fake_commit(world, output);
+    fake_merge_away(world, "db/cpu/a");
+    fake_commit(world, fake_made_from(world, "db/cpu/merged-again", output));
+    const struct fake_file *rewrite = fake_made_from(world, "db/cpu/merged", output);
+    fake_publish(world, WRITER, rewrite);
+    fake_merge_away(world, "db/cpu/merged");
+    ck_assert_int_eq(
+        sim_store_damage(world->pods[WRITER].store, file->version.path, SIM_STORE_FLIP), 0);
+    fake_remove_by_node(world, WRITER, rewrite);
+}
+
 static void stopped_with_the_last_copy(struct sim_world *world)
 {
     (void)story_flushed(world, "db/cpu/a");
@@ -389,6 +405,8 @@ const struct bad_story bad_of_rows[] = {
     {"merged what was deleted", SIM_PROP_MERGE_IS_CURRENT, merged_a_deleted_file},
     {"replaced what it had not read", SIM_PROP_MERGE_IS_CURRENT, merge_replaced_unread_file},
     {"last copy removed", SIM_PROP_LAST_COPY, last_copy_removed},
+    {"rewrite removed after damage to an older file", SIM_PROP_LAST_COPY,
+     rewrite_removed_after_damage_to_an_older_file},
     {"stopped with the last copy", SIM_PROP_LAST_COPY, stopped_with_the_last_copy},
     {"left early without a peer", SIM_PROP_LAST_COPY, handover_ended_without_a_peer},
     {"relied on a stopping peer", SIM_PROP_LAST_COPY, handed_over_to_stopping_peer},

@@ -63,6 +63,22 @@ static void merge_abandoned(struct sim_world *world)
     fake_remove_by_node(world, WRITER, output);
 }
 
+/* The writer removes its rewrite of a merge source, and cannot know that the only copy of the output is damaged. The
+ * rewrite is newer than the output. */
+static void refused_rewrite_removed_after_damage(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    const struct fake_file *output = fake_made_from(world, "db/cpu/merged", file);
+    const struct fake_file *rewrite = fake_made_from(world, "db/cpu/a", file);
+    fake_publish(world, WRITER, output);
+    fake_publish(world, WRITER, rewrite);
+    fake_commit(world, output);
+    fake_merge_away(world, "db/cpu/a");
+    ck_assert_int_eq(
+        sim_store_damage(world->pods[WRITER].store, output->version.path, SIM_STORE_FLIP), 0);
+    fake_remove_by_node(world, WRITER, rewrite);
+}
+
 /* A node must report a file as missing until it has the file, and may go on doing so until it has verified the file. */
 static void missing_file_counted(struct sim_world *world)
 {
@@ -81,5 +97,6 @@ const struct good_story good_of_rows[] = {
     {"stopped last", last_running_node_stops},
     {"new files on their way", new_files_arrive_after_delay},
     {"merge given up", merge_abandoned},
+    {"refused rewrite removed after damage", refused_rewrite_removed_after_damage},
 };
 const size_t good_of_rows_count = sizeof good_of_rows / sizeof good_of_rows[0];
