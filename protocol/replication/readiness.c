@@ -605,19 +605,14 @@ int64_t rp_catchup_status_value(const struct rp_catchup_status *status, size_t i
     return value;
 }
 
-static int64_t seconds(int64_t unix_ns)
-{
-    return unix_ns / (int64_t)RP_NS_PER_S;
-}
-
 /* behaviour.md 11 */
 void rp_readiness_status(const struct rp_readiness *readiness,
                          const struct rp_pull_counters *counters,
                          struct rp_catchup_status *status_out)
 {
     const struct rp_catchup_counters *catchup = &readiness->catchup;
-    status_out->started_at = seconds(catchup->started_at_unix_ns);
-    status_out->completed_at = seconds(catchup->completed_at_unix_ns);
+    status_out->started_at = catchup->started_at_unix_ns / (int64_t)RP_NS_PER_S;
+    status_out->completed_at = catchup->completed_at_unix_ns / (int64_t)RP_NS_PER_S;
     status_out->entries_walked = (int64_t)catchup->entries_walked;
     status_out->enqueued = (int64_t)catchup->enqueued;
     status_out->skipped_local = (int64_t)catchup->skipped_local;

@@ -129,13 +129,15 @@ void node_registry_take(struct rp_node *node, const struct rp_node_record *recor
     }
 }
 
-static void register_node(struct rp_node *node, const struct rp_node_record *record)
+/* Adds a missing peer, or updates one whose last record could not be taken for lack of memory. */
+static int register_node(struct rp_node *node, const struct rp_node_record *record)
 {
+    const struct rp_peer *peer = rp_peers_get(node->peers, record->id);
     bool has_room = rp_peers_count(node->peers) < RP_PEER_COUNT_MAX;
-    if (rp_peers_get(node->peers, record->id) == NULL &&
-        (has_room || (has_seat(node, record) && make_room(node, record)))) {
-        rp_ignore(add_peer(node, record));
-    }
+    bool is_due = peer != NULL
+                      ? peer->recorded_index != record->index && !is_departure(node, record)
+                      : has_room || (has_seat(node, record) && make_room(node, record));
+    return is_due ? add_peer(node, record) : 0;
 }
 
 /* Members of consensus get the place of a node that is none; other nodes get what is free. */
@@ -144,17 +146,17 @@ static void register_missing(struct rp_node *node)
     const struct rp_node_record *records[PAGE_MAX];
     struct rp_view cursor = rp_view_make(NULL, 0);
     const size_t page_size = rp_limits_page(&node->traits->limits, PAGE_MAX);
-    size_t count;
+    size_t count, failed_count = 0;
     do {
         count = rp_manifest_node_page(node->manifest, cursor, records, page_size);
         for (size_t row = 0; row < count; row += 1) {
-            register_node(node, records[row]);
+            failed_count += register_node(node, records[row]) != 0;
             cursor = records[row]->id;
             rp_node_record_release(records[row]); /* the manifest keeps it through this call */
         }
     } while (count == page_size);
     node->membership->has_unregistered =
-        rp_manifest_node_count(node->manifest) > rp_peers_count(node->peers);
+        failed_count > 0 || rp_manifest_node_count(node->manifest) > rp_peers_count(node->peers);
 }
 
 /* ---- Who has left ------------------------------------------------------------------------------- */
