@@ -122,6 +122,7 @@ void rp_puller_end_job(struct rp_puller *puller, struct job *job, enum rp_pull_o
                        rp_time_ns now_ns)
 {
     job->outcome = outcome;
+    job->has_follower = rp_puller_is_in_flight(puller, job->entry->path);
     count_outcome(puller, outcome, now_ns);
     rp_puller_list_append(&puller->ended, job);
 }

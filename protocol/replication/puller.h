@@ -159,6 +159,7 @@ struct rp_pull_action {
     enum rp_resume resume; /* behaviour.md 7.6: with what this try may go on; NEVER: begin at 0 */
     /* DO_END: */
     enum rp_pull_outcome outcome;
+    bool has_follower; /* another pull of the path was in flight when this one ended */
 };
 
 /* False: none. Order: outcomes, then the workers' actions in the order they came up, then RESCAN. */

@@ -26,6 +26,7 @@ struct job {
     bool is_suspect;   /* see rp_puller_announce_suspect */
     bool is_retry;     /* it came back from a pause */
     bool has_sunk;     /* bytes of it may wait at its worker */
+    bool has_follower; /* see rp_pull_action */
     rp_time_ns due_ns; /* of the next attempt, in a pause or behind a backlog */
     enum rp_pull_outcome outcome;
     enum rp_announce_source source;

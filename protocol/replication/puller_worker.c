@@ -329,6 +329,7 @@ static void give_end(struct rp_puller *puller, struct rp_pull_action *action)
     action->entry = puller->lent = rp_file_entry_retain(job->entry);
     action->attempt = job->attempt;
     action->outcome = job->outcome;
+    action->has_follower = job->has_follower;
     action->source = job->source;
     rp_puller_job_free(puller, job);
 }

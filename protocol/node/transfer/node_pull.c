@@ -103,12 +103,13 @@ static size_t list_candidates(struct node_worker *worker, bool *is_any_responsiv
     node_source_rank(worker, count);
     *is_any_responsive_out = count > 0 && node_source_is_responsive(peers[0], query.now_ns);
     /* After many rotations the registry holds peers that are gone, and dialling them costs a
-     * time-out each. So unresponsive peers are asked in the last attempt only, if there are others. */
+     * time-out each. So peers that send nothing are asked in the last attempt only, if there are others. */
     bool is_choosy = node_pull_minds_peers(node) && *is_any_responsive_out &&
                      worker->attempt < node->config.replication_retry_max_attempts;
     size_t kept = 0;
     for (size_t row = 0; row < count; row += 1) {
-        if (!is_choosy || node_source_is_responsive(peers[row], query.now_ns)) {
+        if (!is_choosy || node_source_is_responsive(peers[row], query.now_ns) ||
+            (peers[row]->is_reached && peers[row]->source.is_slow)) {
             node->pulls->candidates[kept++] =
                 (struct rp_pull_candidate){peers[row]->id, peers[row]->address};
         }
@@ -200,20 +201,15 @@ static void on_greeting_timer(void *context)
     node_settle(node);
 }
 
-static bool is_any_resolving(const struct rp_node *node)
-{
-    bool is_any = false;
-    for (uint32_t index = 0; index < node->pulls->worker_count; index += 1) {
-        is_any |= node->pulls->workers[index].state == NODE_WORKER_RESOLVING;
-    }
-    return is_any;
-}
-
 /* A stopping node has no pull that could wait. One that waits already keeps its deadline, or a peer that joins again
  * and again would hold it up. */
 void node_greetings_begin(struct rp_node *node)
 {
-    if (!node->is_stopping && !is_any_resolving(node)) {
+    bool is_any_resolving = false;
+    for (uint32_t index = 0; index < node->pulls->worker_count; index += 1) {
+        is_any_resolving |= node->pulls->workers[index].state == NODE_WORKER_RESOLVING;
+    }
+    if (!node->is_stopping && !is_any_resolving) {
         node_arm_after(node, &node->pulls->greeting_timer, RP_GREETING_TIMEOUT_NS);
     }
 }
@@ -339,7 +335,8 @@ static void end_pull(struct rp_node *node, struct node_worker *worker,
         rp_puller_note_missing(node->pulls->puller, node_now(node));
     }
     node_see_entry(node, RP_SEE_PULL_END, entry, (uint64_t)action->outcome, action->attempt, 0);
-    bool is_replaced = action->outcome == RP_PULL_OBSOLETE && is_pulled(node, entry->path);
+    bool is_replaced = action->outcome == RP_PULL_OBSOLETE &&
+                       (action->has_follower || is_pulled(node, entry->path));
     if (action->outcome == RP_PULL_PULLED || action->outcome == RP_PULL_FAILED) {
         (void)turn_to_newer(node, action, true);
     }

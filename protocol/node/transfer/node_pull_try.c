@@ -505,6 +505,7 @@ static void judge_peer(struct node_worker *worker, const struct rp_fetch_action 
         source->stalled_ns = 0;
     } else if (is_out_of_time(worker, action)) {
         source->stalled_ns = node_now(worker->node);
+        source->is_slow = worker->sunk_bytes > 0;
     }
 }
 
