@@ -263,10 +263,11 @@ static void conclude(struct node_check *check, enum rp_presence_verdict verdict)
     bool is_present = verdict == RP_PRESENCE_PRESENT && !check->is_cancelled;
     if (is_present) {
         node_delete_arrived(check->node, check->entry->path);
-    }
-    if (!is_present && !check->is_cancelled && check->was_held &&
-        node_file_wanted(check->node, check->entry->path) == check->entry) {
-        check->node->damage_found_ns = node_now(check->node);
+    } else if (!check->is_cancelled && check->was_held) {
+        const struct rp_file_entry *wanted = node_file_wanted(check->node, check->entry->path);
+        if (wanted != NULL && rp_file_entry_same_content(wanted, check->entry)) {
+            check->node->damage_found_ns = node_now(check->node);
+        }
     }
     if (!check->is_cancelled) {
         see(check, is_present, verdict == RP_PRESENCE_DAMAGED);
@@ -408,9 +409,8 @@ static void on_opened(void *owner, int error)
 /* Where the final name is absent its part file may count. */
 static bool turns_to_part(struct node_check *check, int error)
 {
-    bool is_shown = error == 0 && check->call.request.stat.is_present;
-    return !is_shown && !check->is_part && !check->is_cancelled &&
-           rp_presence_counts_staged(check->node->presence);
+    return (error != 0 || !check->call.request.stat.is_present) && !check->is_part &&
+           !check->is_cancelled && rp_presence_counts_staged(check->node->presence);
 }
 
 static void on_stated(void *owner, int error)
@@ -483,9 +483,8 @@ static void begin(struct node_check *check, const struct rp_file_entry *entry, b
 {
     check->entry = entry;
     memset(&check->stat, 0, sizeof check->stat);
-    check->is_cancelled = check->has_failed = check->has_wrong_size = false;
+    check->is_cancelled = check->has_failed = check->has_wrong_size = check->is_part = false;
     check->offset_bytes = 0;
-    check->is_part = false;
     check->is_again = is_again;
     check->is_suspect = is_suspect;
     check->was_held = rp_presence_holds(check->node->presence, entry);

@@ -122,8 +122,9 @@ static void on_verified(void *owner, bool is_present)
         if (rp_presence_holds(node->presence, entry)) {
             rp_presence_forget(node->presence, entry->path);
         }
-        if (rp_manifest_file(node->manifest, entry->path) == entry) {
-            node_pull_announce(node, entry, RP_ANNOUNCE_SCRUB);
+        const struct rp_file_entry *listed = rp_manifest_file(node->manifest, entry->path);
+        if (listed != NULL && rp_file_entry_same_content(listed, entry)) {
+            node_pull_announce(node, listed, RP_ANNOUNCE_SCRUB);
             node_kick(node);
         }
     }
