@@ -120,7 +120,6 @@ struct rp_member_view {
  * whole count, of which at most `max` are written. */
 size_t rp_bridge_members(const struct rp_bridge *bridge, struct rp_member_view *members_out,
                          size_t max);
-uint64_t rp_bridge_last_index(const struct rp_bridge *bridge);
 /* Where the log ends. Of two the fresher one has the higher term, or else the higher index. Zeroes: it is empty, or
  * not read yet. */
 struct rp_log_end {

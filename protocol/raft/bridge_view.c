@@ -24,11 +24,6 @@ size_t rp_bridge_members(const struct rp_bridge *bridge, struct rp_member_view *
     return configuration->n;
 }
 
-uint64_t rp_bridge_last_index(const struct rp_bridge *bridge)
-{
-    return bridge->is_closed ? 0 : bridge->raft.last_stored;
-}
-
 struct rp_log_end rp_bridge_log_end(const struct rp_bridge *bridge)
 {
     if (!bridge->is_started || bridge->is_close_called) {

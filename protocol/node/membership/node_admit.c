@@ -304,11 +304,6 @@ static bool refuse_if_wrong_data_folder(struct node_inbound *inbound,
     return true;
 }
 
-static bool has_our_cluster_name(const struct rp_node *node, const struct rp_join_request *request)
-{
-    return rp_view_equal(request->cluster_name, node->cluster);
-}
-
 static void send_cluster_name_mismatch(struct node_inbound *inbound, struct rp_view theirs)
 {
     struct rp_node *node = inbound->node;
@@ -343,7 +338,7 @@ static bool refuse_if_wrong_cluster_name(struct node_inbound *inbound,
 {
     struct rp_node *node = inbound->node;
     if (node->traits->join_refusal == RP_JOIN_REFUSAL_ALIKE ||
-        has_our_cluster_name(node, request)) {
+        rp_view_equal(request->cluster_name, node->cluster)) {
         return false;
     }
     NODE_SEE(node, .kind = RP_SEE_REQUEST_REFUSED, .code = rp_view_text("join"),
@@ -421,7 +416,7 @@ void node_join_handle_request(struct node_inbound *inbound, const struct rp_mess
     bool is_proven = proof != NODE_JOIN_UNPROVEN || !status.is_leader;
     /* The MAC covers this cluster's name, so a join for any other cluster fails authentication. */
     if (!node_authenticate(node, &tuple, request->auth_hmac, is_proven) ||
-        !has_our_cluster_name(node, request)) {
+        !rp_view_equal(request->cluster_name, node->cluster)) {
         send_join_refusal(inbound, request->auth_nonce,
                           rp_view_text(auth_failure_message(node, request)));
         return;

@@ -107,11 +107,6 @@ static size_t count_healthy_with_role(const struct rp_node *node, const char *ro
     return count;
 }
 
-static bool is_role_holder_healthy(const struct rp_node *node, const struct rp_node_record *holder)
-{
-    return holder != NULL && is_peer_healthy(rp_peers_get(node->peers, holder->id));
-}
-
 /* ---- Warnings ---------------------------------------------------------------------------------- */
 
 static void warn_unless_one_compactor(struct rp_node *node)
@@ -121,7 +116,7 @@ static void warn_unless_one_compactor(struct rp_node *node)
     if (rp_peers_role_count(node->peers, rp_view_text("compactor")) == 0) {
         return;
     }
-    size_t elected_count = active != NULL ? (is_role_holder_healthy(node, active) ? 1 : 0)
+    size_t elected_count = active != NULL ? is_peer_healthy(rp_peers_get(node->peers, active->id))
                                           : count_healthy_with_role(node, "compactor");
     if (rp_role_watch_check(&node->membership->role_watch, node_now(node), elected_count,
                             &warning)) {

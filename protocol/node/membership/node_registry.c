@@ -1,3 +1,5 @@
+#include <stdio.h>
+
 #include "protocol/node/maintenance/node_maintenance.h"
 #include "protocol/node/membership/node_membership_internal.h"
 #include "protocol/node/propose/node_propose.h"
@@ -55,14 +57,9 @@ static const struct rp_peer *find_dispensable(const struct rp_node *node)
 
 /* ---- The registry ------------------------------------------------------------------------------ */
 
-static struct rp_view left_state(void)
-{
-    return rp_view_text(rp_peer_state_name(RP_PEER_LEAVING));
-}
-
 bool node_record_has_left(const struct rp_node_record *record)
 {
-    return rp_view_equal(record->state, left_state());
+    return rp_view_is(record->state, rp_peer_state_name(RP_PEER_LEAVING));
 }
 
 static int add_peer(struct rp_node *node, const struct rp_node_record *record)
@@ -191,7 +188,8 @@ static void tell_departures(struct rp_node *node)
         return;
     }
     rp_buffer_reset(&node->command);
-    if (rp_command_encode_node_state(&node->command, peer->id, left_state()) == 0) {
+    const struct rp_view state = rp_view_text(rp_peer_state_name(RP_PEER_LEAVING));
+    if (rp_command_encode_node_state(&node->command, peer->id, state) == 0) {
         node_membership_propose(node, &membership->departure);
     }
 }
@@ -310,27 +308,17 @@ static bool is_name_lost(const struct rp_node *node, struct rp_view name, uint64
            node->ports.consensus.is_member(node->ports.consensus.state, holder->raft_id);
 }
 
-static void log_alias(struct rp_node *node)
-{
-    struct rp_buffer text;
-    rp_buffer_init(&text, node->ports.alloc, RP_FRAME_LENGTH_MAX);
-    rp_ignore(rp_buffer_append_text(&text,
-                                    "another process has joined with this node's name; "
-                                    "continuing with alias ")); /* no memory: a shorter text */
-    rp_ignore(rp_buffer_append(&text, node->alias));
-    if (node->ports.log.write != NULL) {
-        node->ports.log.write(node->ports.log.state, RP_LOG_WARN, rp_buffer_view(&text));
-    }
-    rp_buffer_clear(&text);
-}
-
 static void take_alias(struct rp_node *node)
 {
     RP_ASSERT(node->alias.length_bytes == 0);
     node->alias = rp_alias_of(node_id(node), node_consensus_status(node).raft_id,
                               node->membership->alias_text);
     NODE_SEE(node, .kind = RP_SEE_ALIAS, .peer_id = node->alias);
-    log_alias(node);
+    char text[RP_ALIAS_BYTES_MAX + 80];
+    (void)snprintf(text, sizeof text,
+                   "another process has joined with this node's name; continuing with alias %.*s",
+                   (int)node->alias.length_bytes, (const char *)node->alias.bytes);
+    node_log(node, RP_LOG_WARN, text);
     node_propose_rename(node);
     node_compact_rename(node);
     rp_peers_rename_self(node->peers, node->alias);

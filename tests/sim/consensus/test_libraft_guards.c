@@ -73,11 +73,11 @@ TEST(failed_write_is_no_write, .first = 1, .end = 4)
     struct cluster cluster;
     open_stable_cluster(&cluster, _i, 3);
     struct node *follower = pick_follower(&cluster);
-    const uint64_t before = rp_bridge_last_index(node_raft_bridge(follower));
+    const uint64_t before = rp_bridge_log_end(node_raft_bridge(follower)).index;
     node_set_disk(follower, (struct fault_disk_spec){.write_error = FAULT_CHANCE_ALWAYS});
     commit_commands(&cluster, 3);
     cluster_run(&cluster, 3 * RP_NS_PER_S);
-    ck_assert_uint_eq(rp_bridge_last_index(node_raft_bridge(follower)), before);
+    ck_assert_uint_eq(rp_bridge_log_end(node_raft_bridge(follower)).index, before);
     node_set_disk(follower, (struct fault_disk_spec){.write_error = 0});
     assert_members_converge(&cluster);
     node_kill(follower, true);
@@ -193,7 +193,7 @@ TEST(change_before_one_given_up_stays, .first = 1, .end = 5)
         node->is_isolated = node != leader && node != follower;
     }
     cluster_run(&cluster, 50 * RP_NS_PER_MS);
-    ck_assert_uint_eq(rp_bridge_last_index(node_raft_bridge(follower)), before + 2);
+    ck_assert_uint_eq(rp_bridge_log_end(node_raft_bridge(follower)).index, before + 2);
     for (unsigned at = 0; at < 5; at += 1) {
         cluster.nodes[at].is_isolated = !cluster.nodes[at].is_isolated;
     }

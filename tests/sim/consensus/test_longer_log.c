@@ -9,7 +9,7 @@
 
 static uint64_t last_index_of(const struct node *node)
 {
-    return rp_bridge_last_index(sim_consensus_raft_bridge(node->member));
+    return rp_bridge_log_end(sim_consensus_raft_bridge(node->member)).index;
 }
 
 /* The one that founded the cluster is in nobody's table until it joins another one that leads. */

@@ -26,7 +26,7 @@ TEST(known_member_is_admitted_without_a_change)
     cluster_run(&cluster, RP_NS_PER_S); /* the last promotion settles */
     struct node *leader = cluster_leader(&cluster);
     struct node *other = &cluster.nodes[leader->number == 1 ? 2 : 1];
-    uint64_t last = rp_bridge_last_index(sim_consensus_raft_bridge(leader->member));
+    uint64_t last = rp_bridge_log_end(sim_consensus_raft_bridge(leader->member)).index;
     struct rp_member member = {.node_id = rp_view_text(other->id),
                                .raft_address = rp_view_text("10.9.9.9:9200"),
                                .role = rp_view_text(other->role),
@@ -36,7 +36,7 @@ TEST(known_member_is_admitted_without_a_change)
     leader->port.admit(leader->port.state, &outcome.request, &member, RP_TIME_NEVER);
     ck_assert(cluster_await(&cluster, &outcome, RP_NS_PER_S));
     ck_assert_int_eq(outcome.error, 0);
-    ck_assert_uint_eq(rp_bridge_last_index(sim_consensus_raft_bridge(leader->member)), last);
+    ck_assert_uint_eq(rp_bridge_log_end(sim_consensus_raft_bridge(leader->member)).index, last);
     cluster_close(&cluster);
 }
 
@@ -134,10 +134,10 @@ TEST(votes_go_to_the_better_roles_and_stay_there, .end = 6)
     ck_assert_uint_eq(cluster_count(&cluster, RP_MEMBER_VOTER), 3);
     ck_assert_uint_eq(writers_that_vote(&cluster), 3);
     struct rp_bridge *bridge = sim_consensus_raft_bridge(cluster_leader(&cluster)->member);
-    uint64_t last = rp_bridge_last_index(bridge);
+    uint64_t last = rp_bridge_log_end(bridge).index;
     cluster_run(&cluster, 600 * RP_NS_PER_S);
     ck_assert_ptr_eq(bridge, sim_consensus_raft_bridge(cluster_leader(&cluster)->member));
-    ck_assert_uint_eq(rp_bridge_last_index(bridge), last);
+    ck_assert_uint_eq(rp_bridge_log_end(bridge).index, last);
     cluster_close(&cluster);
 }
 

@@ -100,7 +100,7 @@ TEST(old_entry_is_not_committed_by_counting, .first = 1, .end = 9)
     create_conflicting_entries(&story, outcomes);
     isolate_only(&story, story.second);
     const struct node *leader = await_leader_among_connected(&story);
-    const uint64_t old_index = rp_bridge_last_index(node_raft_bridge(story.second));
+    const uint64_t old_index = rp_bridge_log_end(node_raft_bridge(story.second)).index;
     while (!has_old_entry(leader)) {
         cluster_run(cluster, STEP_NS);
         ck_assert(cluster_leader(cluster) == leader);
