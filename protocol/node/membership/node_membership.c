@@ -190,9 +190,11 @@ void node_membership_run(struct rp_node *node)
     }
 }
 
+/* A leader without peers asks its seed addresses for a verdict periodically, which is not pending work. */
 bool node_membership_is_idle(const struct rp_node *node)
 {
-    return !node->membership->is_asking;
+    return !node->membership->is_asking ||
+           (node_folder_is_checked(node) && node_consensus_status(node).is_leader);
 }
 
 static int init_part(struct rp_node *node, void *state)
