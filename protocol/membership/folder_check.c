@@ -34,6 +34,8 @@ static const struct {
                                         "folder may hold unregistered files: "
                                         "remove only raft/ from it and start the node as a writer, "
                                         "which joins as a new member and registers them"},
+    [RP_FOLDER_OUTDATED] = {"outdated",
+                            "a copy of the data folder has joined since: not voting for now"},
 };
 
 const char *rp_folder_verdict_name(enum rp_folder_verdict verdict)
@@ -68,8 +70,10 @@ static uint64_t parse_hex_field(struct rp_view version, size_t position)
 
 struct rp_data_folder_identity rp_folder_identity_parse(struct rp_view version)
 {
-    struct rp_data_folder_identity claim = {
-        parse_hex_field(version, 0), parse_hex_field(version, 1), {0}};
+    struct rp_data_folder_identity claim = {parse_hex_field(version, 0),
+                                            parse_hex_field(version, 1),
+                                            {0},
+                                            parse_hex_field(version, 1 + RP_FOLDER_MEMBER_MAX)};
     for (size_t row = 0; row < RP_FOLDER_MEMBER_MAX - 1; row += 1) {
         claim.raft_ids[row] = parse_hex_field(version, 2 + row);
     }
@@ -82,7 +86,7 @@ static void append_hex_field(char text[RP_FOLDER_VERSION_BYTES], uint64_t number
 }
 
 struct rp_view rp_folder_check_version(const struct rp_folder_check *check, uint64_t session,
-                                       char text[RP_FOLDER_VERSION_BYTES])
+                                       uint64_t recorded_index, char text[RP_FOLDER_VERSION_BYTES])
 {
     const bool is_claim = session != 0 && (check->has_records || check->members[1].raft_id != 0);
     memcpy(text, RP_FOLDER_VERSION, sizeof RP_FOLDER_VERSION);
@@ -92,11 +96,13 @@ struct rp_view rp_folder_check_version(const struct rp_folder_check *check, uint
     for (size_t row = 0; is_claim && row < RP_FOLDER_MEMBER_MAX; row += 1) {
         append_hex_field(text, row == 0 ? session : check->members[row].raft_id);
     }
+    if (is_claim && recorded_index != 0) {
+        append_hex_field(text, recorded_index);
+    }
     return rp_view_text(text);
 }
 
-/* Returns the index in `members` of that raft id, or else the index of the oldest record. */
-static size_t member_slot_for_raft_id(const struct rp_folder_check *check, uint64_t raft_id)
+size_t rp_folder_check_member_row(const struct rp_folder_check *check, uint64_t raft_id)
 {
     size_t found = 1;
     for (size_t row = 2; row < RP_FOLDER_MEMBER_MAX && check->members[found].raft_id != raft_id;
@@ -113,7 +119,7 @@ void rp_folder_check_add_node_record(struct rp_folder_check *check,
                                      const struct rp_folder_node_record *record)
 {
     const uint64_t id = parse_hex_field(record->version, 0);
-    const size_t row = record->is_own ? 0 : member_slot_for_raft_id(check, record->raft_id);
+    const size_t row = record->is_own ? 0 : rp_folder_check_member_row(check, record->raft_id);
     check->has_records = true;
     if (id != 0 && !record->is_applied) {
         check->tentative_id = id;
@@ -167,10 +173,11 @@ bool rp_folder_check_apply_verdict(struct rp_folder_check *check, enum rp_folder
                                    bool is_active, rp_time_ns now_ns, rp_time_ns patience_ns)
 {
     check->rounds_due = ROUNDS_AFTER_VERDICT;
-    if (verdict == RP_FOLDER_IN_USE || verdict == RP_FOLDER_REPLACED) {
+    if (verdict != RP_FOLDER_UNRELATED && verdict != RP_FOLDER_FOREIGN) {
         check->duplicate_rounds_due = ROUNDS_AFTER_DUPLICATE;
     }
-    if (verdict == RP_FOLDER_UNRELATED || (verdict == RP_FOLDER_FOREIGN && is_active)) {
+    if (verdict == RP_FOLDER_UNRELATED || verdict == RP_FOLDER_OUTDATED ||
+        (verdict == RP_FOLDER_FOREIGN && is_active)) {
         return false;
     }
     if (check->refusal_ns == 0) {
@@ -207,7 +214,7 @@ void rp_folder_check_clear(struct rp_folder_check *check)
 
 void rp_folder_check_member_asked(struct rp_folder_check *check)
 {
-    if (check->refusal_ns == 0) {
+    if (check->refusal_ns == 0 && check->duplicate_rounds_due == 0) {
         check->is_cleared = true;
         check->rounds_due = 0;
     }

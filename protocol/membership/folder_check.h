@@ -20,7 +20,7 @@
 #define RP_FOLDER_ADDRESS_BYTES_MAX 272u
 #define RP_FOLDER_ADVICE_BYTES_MAX  320u
 #define RP_FOLDER_VERSION           "replisim"
-#define RP_FOLDER_VERSION_BYTES     (sizeof RP_FOLDER_VERSION + (size_t)17 * (1 + RP_FOLDER_MEMBER_MAX))
+#define RP_FOLDER_VERSION_BYTES     (sizeof RP_FOLDER_VERSION + (size_t)17 * (2 + RP_FOLDER_MEMBER_MAX))
 
 enum rp_folder_verdict {
     RP_FOLDER_ACCEPTED,
@@ -28,6 +28,7 @@ enum rp_folder_verdict {
     RP_FOLDER_FOREIGN,   /* no shared history, and the peer's cluster takes precedence */
     RP_FOLDER_IN_USE,    /* an earlier process with this raft id still runs */
     RP_FOLDER_REPLACED, /* a later process with this raft id has joined or taken part in consensus */
+    RP_FOLDER_OUTDATED, /* such a process has joined from another address, and there is no leader */
     RP_FOLDER_VERDICT_COUNT
 };
 
@@ -36,6 +37,7 @@ enum rp_folder_verdict {
 struct rp_data_folder_identity {
     uint64_t cluster_id, session;
     uint64_t raft_ids[RP_FOLDER_MEMBER_MAX - 1];
+    uint64_t recorded_index; /* of the folder's own node record; 0 rules out RP_FOLDER_OUTDATED */
 };
 
 /* The fields of a node record that the check needs. */
@@ -72,6 +74,8 @@ struct rp_folder_check {
     rp_time_ns verdict_ns; /* when the latest rejection came */
 };
 
+/* Returns the index in `members` of another node with that raft id, or else the index of the oldest record. */
+size_t rp_folder_check_member_row(const struct rp_folder_check *check, uint64_t raft_id);
 void rp_folder_check_add_node_record(struct rp_folder_check *check,
                                      const struct rp_folder_node_record *record);
 /* Notes a member of the cluster that has admitted this node. Its joins name such members until it has a log. */
@@ -84,11 +88,11 @@ uint64_t rp_folder_check_id(const struct rp_folder_check *check);
 void rp_folder_generate_cluster_id(struct rp_folder_check *check, int64_t wall_unix_ns,
                                    uint64_t raft_id);
 
-/* Writes the `version` text into `text`: the cluster id, session and member ids, or only the cluster id if `session`
- * is 0. */
+/* Writes the `version` text into `text`: the cluster id, session, member ids and a `recorded_index` other than 0, or
+ * only the cluster id if `session` is 0. */
 struct rp_view rp_folder_check_version(const struct rp_folder_check *check, uint64_t session,
-                                       char text[RP_FOLDER_VERSION_BYTES]);
-/* Parses the cluster id, session and member ids from the `version` text of a join. Any bytes are accepted. */
+                                       uint64_t recorded_index, char text[RP_FOLDER_VERSION_BYTES]);
+/* Parses the `version` text of a join. Any bytes are accepted. */
 struct rp_data_folder_identity rp_folder_identity_parse(struct rp_view version);
 
 /* Applies a peer's verdict, and returns true if the data folder is now refused. `is_active` means that the folder's own

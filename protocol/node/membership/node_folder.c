@@ -114,8 +114,7 @@ static bool knows_member(const struct rp_node *node, uint64_t raft_id)
     bool is_known = rp_manifest_node_by_raft_id(node->manifest, raft_id) != NULL ||
                     node->ports.consensus.is_member(node->ports.consensus.state, raft_id);
     for (size_t row = 0; row < RP_FOLDER_MEMBER_MAX; row += 1) {
-        is_known =
-            is_known || (raft_id != 0 && node->membership->folder.members[row].raft_id == raft_id);
+        is_known |= raft_id != 0 && node->membership->folder.members[row].raft_id == raft_id;
     }
     return is_known;
 }
@@ -167,9 +166,19 @@ static enum rp_folder_verdict check_joiner_data_folder(struct rp_node *node,
         return RP_FOLDER_REPLACED;
     }
     rp_folder_check_member_asked(folder);
-    return heard < claim.session && is_active && record != NULL &&
-                   !rp_view_equal(record->address, request->coord_addr)
-               ? RP_FOLDER_IN_USE
+    /* A member that has lost its name has no record for a while. Only a leader can tell that from an unapplied log. */
+    if (heard < claim.session && is_active &&
+        (record == NULL ? status->is_leader
+                        : !rp_view_equal(record->address, request->coord_addr))) {
+        return RP_FOLDER_IN_USE;
+    }
+    /* The folder lacks the votes and entries of a copy that has joined since, so it must not help to elect a leader. */
+    const size_t row = rp_folder_check_member_row(folder, request->raft_id);
+    return !status->has_leader && claim.recorded_index != 0 &&
+                   folder->members[row].raft_id == request->raft_id &&
+                   folder->members[row].index > claim.recorded_index &&
+                   !rp_view_is(request->coord_addr, folder->members[row].address)
+               ? RP_FOLDER_OUTDATED
                : RP_FOLDER_ACCEPTED;
 }
 
@@ -211,14 +220,14 @@ bool node_folder_take_verdict(struct rp_node *node, struct rp_view nonce,
         rp_auth_check(node->auth, &tuple, info->folder_hmac, 0, 0) != RP_AUTH_OK) {
         return false;
     }
-    const bool is_related = verdict == RP_FOLDER_IN_USE || verdict == RP_FOLDER_REPLACED;
     const struct rp_consensus_status status = node_consensus_status(node);
     const struct rp_view peer = rp_buffer_view(&node->membership->asked_address);
     struct rp_folder_check *folder = &node->membership->folder;
-    if (folder->rounds_due == 0 && !is_related) {
+    if (folder->rounds_due == 0 && verdict != RP_FOLDER_IN_USE && verdict != RP_FOLDER_REPLACED) {
         char text[RP_FOLDER_ADDRESS_BYTES_MAX + RP_FOLDER_ADVICE_BYTES_MAX];
-        (void)snprintf(text, sizeof text, "peer %.*s: %s", (int)peer.length_bytes,
-                       (const char *)peer.bytes, rp_folder_verdict_advice(RP_FOLDER_UNRELATED));
+        (void)snprintf(
+            text, sizeof text, "peer %.*s: %s", (int)peer.length_bytes, (const char *)peer.bytes,
+            rp_folder_verdict_advice(verdict == RP_FOLDER_FOREIGN ? RP_FOLDER_UNRELATED : verdict));
         node_log(node, RP_LOG_WARN, text);
     }
     folder->has_met_original |=
@@ -243,5 +252,5 @@ struct rp_view node_folder_version(struct rp_node *node, uint64_t session,
         rp_folder_generate_cluster_id(&node->membership->folder, node_wall_ns(node),
                                       status.raft_id);
     }
-    return rp_folder_check_version(&node->membership->folder, session, text);
+    return rp_folder_check_version(&node->membership->folder, session, 0, text);
 }

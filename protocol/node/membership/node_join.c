@@ -8,6 +8,8 @@
 #define REDIRECT_MAX           5
 #define LOADING_PAUSE_NS       (10 * RP_NS_PER_MS)
 #define FORMER_DIAL_TIMEOUT_NS RP_NS_PER_S
+/* An outdated folder leaves elections to the others for this long. After that they are taken to need its vote. */
+#define OUTDATED_WAIT_NS (30 * RP_NS_PER_S)
 
 /* ---- Our own record --------------------------------------------------------------------------- */
 
@@ -465,6 +467,10 @@ static int encode_request(struct rp_node *node, struct rp_view *frame_out)
     char bound_mac[RP_SHA256_HEX];
     char version[RP_FOLDER_VERSION_BYTES];
     struct rp_node_record own = own_record(node);
+    const struct rp_folder_check *folder = &node->membership->folder;
+    /* A folder that has moved may lack the record of its own last join, so only one that has stayed can be outdated. */
+    const bool may_be_outdated = rp_view_is(own.address, folder->members[0].address) &&
+                                 node_now(node) - node->membership->began_ns < OUTDATED_WAIT_NS;
     struct rp_message message = {.type = RP_MSG_JOIN_REQUEST};
     struct rp_join_request *request = &message.as.join_request;
     *request = (struct rp_join_request){
@@ -474,8 +480,8 @@ static int encode_request(struct rp_node *node, struct rp_view *frame_out)
         .cluster_name = own.cluster_name,
         .raft_addr = own.raft_address,
         .coord_addr = own.address,
-        .version = rp_folder_check_version(&node->membership->folder,
-                                           node_consensus_status(node).session, version),
+        .version = rp_folder_check_version(folder, node_consensus_status(node).session,
+                                           may_be_outdated ? folder->members[0].index : 0, version),
         .raft_id = own.raft_id,
         .is_bound_fetch = own.is_bound_fetch,
         .can_stage = own.can_stage,

@@ -26,12 +26,13 @@ TEST(claim_names_the_id_and_the_latest_members)
         add_member_record(&check, index, "replisim 00000000000000ab", false);
     }
     const struct rp_data_folder_identity claim =
-        rp_folder_identity_parse(rp_folder_check_version(&check, UINT64_MAX, text));
+        rp_folder_identity_parse(rp_folder_check_version(&check, UINT64_MAX, 7, text));
     for (size_t row = 0; row < RP_FOLDER_MEMBER_MAX - 1; row += 1) {
         sum += claim.raft_ids[row];
     }
     ck_assert_uint_eq(claim.cluster_id, 0xab);
     ck_assert_uint_eq(claim.session, UINT64_MAX);
+    ck_assert_uint_eq(claim.recorded_index, 7);
     ck_assert_uint_eq(sum, 106 + 107 + 108 + 109);
 }
 
@@ -78,7 +79,7 @@ static const struct {
 } VERDICTS[] = {
     {RP_FOLDER_UNRELATED, false, false}, {RP_FOLDER_FOREIGN, true, false},
     {RP_FOLDER_FOREIGN, false, true},    {RP_FOLDER_IN_USE, true, true},
-    {RP_FOLDER_REPLACED, true, true},
+    {RP_FOLDER_REPLACED, true, true},    {RP_FOLDER_OUTDATED, false, false},
 };
 
 static bool verdict_refuses_folder(struct rp_folder_check *check, int row, rp_time_ns now_ns)
@@ -114,7 +115,7 @@ TEST(admitted_node_without_a_log_names_members)
     char text[RP_FOLDER_VERSION_BYTES];
     rp_folder_check_add_admitting_member(&check, 7);
     const struct rp_data_folder_identity claim =
-        rp_folder_identity_parse(rp_folder_check_version(&check, 1, text));
+        rp_folder_identity_parse(rp_folder_check_version(&check, 1, 0, text));
     ck_assert_uint_eq(claim.session, 1);
     ck_assert_uint_eq(claim.raft_ids[0], 7);
 }
