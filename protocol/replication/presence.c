@@ -176,7 +176,7 @@ static void remember(struct rp_presence *presence, const struct rp_file_entry *e
         return; /* costs a hash the next time */
     }
     const struct rp_file_entry *former = record->entry;
-    presence->loss_count += former != NULL && former != entry;
+    presence->loss_count += former != NULL && !rp_file_entry_same_content(former, entry);
     *record = (struct record){rp_file_entry_retain(entry), stat->identity, stat->mtime_unix_ns, 0};
     rp_file_entry_release(former);
 }

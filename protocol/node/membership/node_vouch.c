@@ -172,7 +172,7 @@ static void list_verified_files(struct rp_node *node, const struct rp_heartbeat 
         } else if (!rp_presence_holds(node->presence, entry)) {
             node_pull_stand_in(node, entry);
             node_pull_watch(node, question->node_id, true); /* no silent peer may hold a worker */
-        } else if (vouch->queue != NULL && entry != vouch->verifying) {
+        } else if (vouch->queue != NULL && !node_is_same_version(vouch->verifying, entry)) {
             vouch->queue[vouch->queue_count++] = rp_file_entry_retain(entry);
         }
     }

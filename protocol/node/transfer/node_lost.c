@@ -65,8 +65,8 @@ static bool is_failed_list_unchanged(const struct node_lost *lost)
     size_t row = 0, cursor = 0;
     struct rp_view path;
     while (rp_readiness_next_failed(node->readiness, &cursor, &path)) {
-        if (row == lost->file_count || !rp_view_equal(lost->files[row]->path, path) ||
-            rp_manifest_file(node->manifest, path) != lost->files[row]) {
+        if (row == lost->file_count ||
+            !node_is_same_version(rp_manifest_file(node->manifest, path), lost->files[row])) {
             return false;
         }
         row += 1;
@@ -99,7 +99,8 @@ static void on_holder_search_done(void *owner, enum node_ask_answer answer)
     struct rp_node *node = lost->node;
     const struct rp_file_entry *entry = lost->files[lost->asked_count];
     bool is_lost = answer == NODE_ASK_BY_NONE;
-    if (is_lost && lost->file_count > 1 && rp_manifest_file(node->manifest, entry->path) == entry &&
+    if (is_lost && lost->file_count > 1 &&
+        node_is_same_version(rp_manifest_file(node->manifest, entry->path), entry) &&
         rp_readiness_release_room(node->readiness, entry->path)) {
         if (rp_readiness_has_caught_up(node->readiness)) {
             report_lost_file(lost, entry);

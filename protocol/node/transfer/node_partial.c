@@ -262,7 +262,8 @@ static void on_answered(void *owner, enum node_ask_answer answer)
     const struct rp_file_entry *entry = pulls->room_entry;
     size_t step = pulls->room_step;
     bool is_found = answer == NODE_ASK_HELD;
-    if ((step == 0 && !is_found) || rp_manifest_file(node->manifest, entry->path) != entry ||
+    if ((step == 0 && !is_found) ||
+        !node_is_same_version(rp_manifest_file(node->manifest, entry->path), entry) ||
         node_file_is_here(node, entry) || is_held(node, entry)) {
         (void)node_delete_needed_for(node, entry->path, false);
         node_room_end(node);

@@ -26,6 +26,12 @@ static void on_checked(void *owner, bool is_present)
     node_settle(node);
 }
 
+bool node_is_same_version(const struct rp_file_entry *listed, const struct rp_file_entry *entry)
+{
+    return listed != NULL && listed->lsn == entry->lsn &&
+           rp_file_entry_same_content(listed, entry) && rp_view_equal(listed->path, entry->path);
+}
+
 /* behaviour.md 7.3: no store keeps a file under that name, so it is not here and will not be. */
 static bool is_unusable(const struct rp_node *node, const struct rp_file_entry *entry)
 {
@@ -353,7 +359,7 @@ static void end_pull(struct rp_node *node, struct node_worker *worker,
     if (action->outcome == RP_PULL_FAILED) {
         pull_or_release_sources(node, entry->path, worker != NULL && worker->was_denied);
     } else if (action->outcome == RP_PULL_PULLED &&
-               entry == rp_manifest_replaced(node->manifest, entry->path)) {
+               node_is_same_version(rp_manifest_replaced(node->manifest, entry->path), entry)) {
         node_delete_take(node, entry); /* the source goes when the merged file arrives */
         node_recovery_stand_in_pulled(node, entry->path);
     } else if (action->outcome == RP_PULL_OBSOLETE) {
@@ -482,7 +488,7 @@ void node_pull_stand_in(struct rp_node *node, const struct rp_file_entry *source
 bool node_pull_recheck(struct rp_node *node, const struct rp_file_entry *entry)
 {
     if (node->traits->presence != RP_PRESENT_VERIFIED || !node->config.is_replication_enabled ||
-        node->is_stopping || node_file_wanted(node, entry->path) != entry ||
+        node->is_stopping || !node_is_same_version(node_file_wanted(node, entry->path), entry) ||
         !node_file_is_here(node, entry)) {
         return false;
     }

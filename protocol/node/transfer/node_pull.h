@@ -20,6 +20,8 @@ void node_pull_announce(struct rp_node *node, const struct rp_file_entry *entry,
 #define node_pull_announce(node, entry, source)                                                    \
     (RP_DECIDE((node)->observer, .explains = RP_SEE_ANNOUNCED, .path = (entry)->path),             \
      node_pull_announce(node, entry, source))
+/* Returns true if `listed`, which may be NULL, is this version. A snapshot restore changes the address of every entry. */
+bool node_is_same_version(const struct rp_file_entry *listed, const struct rp_file_entry *entry);
 /* Hashes again a local copy that was considered intact, and pulls it if it is damaged. Returns false if there is no
  * such copy, or the release does not verify copies. */
 bool node_pull_recheck(struct rp_node *node, const struct rp_file_entry *entry);

@@ -111,7 +111,8 @@ static bool must_yield(const struct node_serve *serve)
                         (rival->left_bytes == serve->left_bytes && rival->number < serve->number);
         bool is_better =
             is_late(rival) == is_late(serve) ? is_ahead : is_late(serve) && rival->need_ns > 0;
-        if (rival->left_bytes > 0 && rp_fetch_server_entry(rival->server) == entry &&
+        if (rival->left_bytes > 0 &&
+            node_is_same_version(rp_fetch_server_entry(rival->server), entry) &&
             (is_new ? rival->late_count < 2 : is_better)) {
             return true;
         }
