@@ -208,9 +208,9 @@ void rp_puller_sunk(struct rp_puller *puller, uint32_t worker, uint64_t byte_off
 bool rp_puller_may_publish(const struct rp_puller *puller, uint32_t worker,
                            const struct rp_file_entry *manifest_entry);
 
-/* The worker begins to publish a verified file. Under RP_DEDUP_VERSION that gets a timeout of its own, since the rest of
- * the try's may be too short for every try. */
-void rp_puller_publishing(struct rp_puller *puller, uint32_t worker, rp_time_ns now_ns);
+/* Returns true under RP_DEDUP_VERSION until the worker's job is stopped or obsolete. The node may then let a call of the
+ * store outlast a time-out, because another DO_CANCEL follows if that changes. */
+bool rp_puller_is_wanted(const struct rp_puller *puller, uint32_t worker);
 
 /* Records that some file may be missing, and schedules a rescan unless one is due. */
 void rp_puller_note_missing(struct rp_puller *puller, rp_time_ns now_ns);

@@ -62,7 +62,6 @@ struct worker {
     struct rp_arena arena;   /* of one attempt */
     /* What the node has not taken out yet. */
     bool has_begin, has_action, has_cancel;
-    bool is_cancel_asked;
     bool is_ready; /* in the list of workers with something to take out */
     uint32_t next_ready;
 };

@@ -82,7 +82,6 @@ static void enter(struct rp_puller *puller, struct worker *worker, enum worker_s
     worker->deadline_ns = deadline_ns;
     worker->has_action = state != WORKER_BACKOFF;
     worker->has_cancel = false;
-    worker->is_cancel_asked = false;
     if (worker->has_action) {
         make_ready(puller, worker->job->worker);
     }
@@ -302,6 +301,9 @@ static bool end_if_abandoned(struct rp_puller *puller, struct worker *worker, rp
 void(rp_puller_abandon)(struct rp_puller *puller, struct worker *worker, enum abandonment why,
                         rp_time_ns now_ns)
 {
+    const bool is_news =
+        worker->abandonment == ABANDON_NOT ||
+        (why != ABANDON_TIMEOUT && rp_puller_is_wanted(puller, worker->job->worker));
     if (worker->abandonment < why) {
         worker->abandonment = why;
     }
@@ -309,9 +311,7 @@ void(rp_puller_abandon)(struct rp_puller *puller, struct worker *worker, enum ab
         (void)end_if_abandoned(puller, worker, now_ns);
         return;
     }
-    bool is_cancellable = worker->state == WORKER_CHECKING || worker->state == WORKER_FETCHING;
-    if (is_cancellable && !worker->is_cancel_asked) {
-        worker->is_cancel_asked = true;
+    if (is_news && (worker->state == WORKER_CHECKING || worker->state == WORKER_FETCHING)) {
         worker->has_cancel = true;
         worker->deadline_ns = RP_TIME_NEVER;
         make_ready(puller, worker->job->worker);
@@ -630,12 +630,10 @@ bool rp_puller_may_publish(const struct rp_puller *puller, uint32_t index,
            rp_file_entry_same_content(manifest_entry, worker->job->entry);
 }
 
-void rp_puller_publishing(struct rp_puller *puller, uint32_t index, rp_time_ns now_ns)
+bool rp_puller_is_wanted(const struct rp_puller *puller, uint32_t index)
 {
     RP_ASSERT(index < puller->worker_count);
-    if (rp_puller_is_versioned(puller)) {
-        puller->workers[index].deadline_ns = rp_time_add(now_ns, try_timeout(puller));
-    }
+    return rp_puller_is_versioned(puller) && puller->workers[index].abandonment <= ABANDON_TIMEOUT;
 }
 
 /* ---- Time ------------------------------------------------------------------------------------- */

@@ -144,12 +144,20 @@ static bool keeps_staged(struct node_worker *worker)
     return true;
 }
 
+/* behaviour.md 7.5: a time-out interrupts no call of the store, or a slow disk would never get the file. */
+static void cancel_sink(struct node_worker *worker, bool may_be_late)
+{
+    if (!may_be_late || !rp_puller_is_wanted(worker->node->pulls->puller, worker->index)) {
+        node_sink_cancel(&worker->sink);
+    }
+}
+
 /* The staging object is removed before the next try for this path begins. */
 static void end_try(struct node_worker *worker)
 {
     worker->state = NODE_WORKER_ENDING;
     if (node_sink_is_busy(&worker->sink)) {
-        node_sink_cancel(&worker->sink); /* its answer comes back here */
+        cancel_sink(worker, worker->has_run_out); /* its answer comes back here */
         return;
     }
     if (keeps_staged(worker)) {
@@ -248,7 +256,6 @@ static void publish(struct node_worker *worker)
         return;
     }
     worker->state = NODE_WORKER_PUBLISHING;
-    rp_puller_publishing(node->pulls->puller, worker->index, node_now(node));
     node_delete_cancel(node, worker->entry->path);
     node_see_entry(node, RP_SEE_PUBLISH_BEGIN, worker->entry, 0, 0, 0);
     int error = node_sink_publish(&worker->sink, is_whole(worker), on_published);
@@ -454,10 +461,10 @@ void node_try_cancel(struct node_worker *worker)
             worker->node->pulls->transfer->cancel(worker);
         }
         break;
-    case NODE_WORKER_ENDING: worker->is_cancelled = true; break;
+    case NODE_WORKER_ENDING:
     case NODE_WORKER_PUBLISHING:
         worker->is_cancelled = true;
-        node_sink_cancel(&worker->sink);
+        cancel_sink(worker, true);
         break;
     default: break;
     }
@@ -505,7 +512,7 @@ static void judge_peer(struct node_worker *worker, const struct rp_fetch_action 
         source->stalled_ns = 0;
     } else if (is_out_of_time(worker, action)) {
         source->stalled_ns = node_now(worker->node);
-        source->is_slow = worker->sunk_bytes > 0;
+        source->is_slow = worker->sunk_bytes > 0 || node_sink_is_busy(&worker->sink);
     }
 }
 
