@@ -143,6 +143,18 @@ static size_t put_first(const struct rp_node *node, size_t count, struct rp_view
     return count + (place == count);
 }
 
+/* behaviour.md 7.3: returns true if the attempt must wait, because its first candidate has too many fetches. */
+static bool is_crowded(const struct node_worker *worker, size_t count)
+{
+    const struct node_pulls *pulls = worker->node->pulls;
+    const struct rp_peer *peer =
+        count == 0 || pulls->fetch_limit == 0
+            ? NULL
+            : rp_peers_get(worker->node->peers, pulls->candidates[0].node_id);
+    return peer != NULL && peer->source.fetch_count >= pulls->fetch_limit &&
+           rp_puller_is_wanted(pulls->puller, worker->index);
+}
+
 /* A stalled link makes a peer look unhealthy. The one that sent the beginning of the file is still asked, since any
  * other would start again. Only a holder that has proved faster precedes it. */
 static void answer_resolve(struct node_worker *worker, size_t count)
@@ -158,6 +170,12 @@ static void answer_resolve(struct node_worker *worker, size_t count)
         if (peer->born_sequence == progress->faster_peer && peer->state == RP_PEER_HEALTHY) {
             count = put_first(node, count, peer->id);
         }
+    }
+    if (is_crowded(worker, count)) {
+        if (!rp_timer_is_armed(&node->pulls->resolve_timer)) {
+            node_arm_after(node, &node->pulls->resolve_timer, 100 * RP_NS_PER_MS);
+        }
+        return;
     }
     node_see_entry(node, RP_SEE_ATTEMPT_BEGIN, worker->entry, worker->attempt, count, 0);
     rp_file_entry_release(worker->entry);
@@ -183,7 +201,7 @@ static void resolve(struct node_worker *worker, const struct rp_pull_action *act
                                                     node->pulls->peers[0]->source.fetch_count > 0
                                               : count > 1;
     if (!is_worth_waiting || !node_pull_minds_peers(node) || node->pulls->greeting_count == 0 ||
-        !rp_timer_is_armed(&node->pulls->greeting_timer)) {
+        !rp_timer_is_armed(&node->pulls->resolve_timer)) {
         answer_resolve(worker, count);
     }
 }
@@ -200,7 +218,7 @@ static void resolve_waiting(struct rp_node *node)
     }
 }
 
-static void on_greeting_timer(void *context)
+static void on_resolve_timer(void *context)
 {
     struct rp_node *node = context;
     resolve_waiting(node);
@@ -216,7 +234,7 @@ void node_greetings_begin(struct rp_node *node)
         is_any_resolving |= node->pulls->workers[index].state == NODE_WORKER_RESOLVING;
     }
     if (!node->is_stopping && !is_any_resolving) {
-        node_arm_after(node, &node->pulls->greeting_timer, RP_GREETING_TIMEOUT_NS);
+        node_arm_after(node, &node->pulls->resolve_timer, RP_GREETING_TIMEOUT_NS);
     }
 }
 
@@ -230,7 +248,7 @@ void node_greeting_answered(struct rp_node *node)
     RP_ASSERT(node->pulls->greeting_count > 0);
     node->pulls->greeting_count -= 1;
     if (node->pulls->greeting_count == 0) {
-        node_disarm(node, &node->pulls->greeting_timer);
+        node_disarm(node, &node->pulls->resolve_timer);
         resolve_waiting(node);
         node_settle(node);
     }
@@ -239,16 +257,6 @@ void node_greeting_answered(struct rp_node *node)
 size_t node_greeting_count(const struct rp_node *node)
 {
     return node->pulls->greeting_count;
-}
-
-static void cancel(struct node_worker *worker)
-{
-    switch (worker->state) {
-    case NODE_WORKER_IDLE: break;
-    case NODE_WORKER_RESOLVING: answer_resolve(worker, 0); break;
-    case NODE_WORKER_CHECKING: node_check_cancel(&worker->check); break;
-    default: node_try_cancel(worker); break;
-    }
 }
 
 static bool is_arriving(const struct rp_node *node, struct rp_view path)
@@ -383,7 +391,7 @@ static void carry_out(struct rp_node *node, const struct rp_pull_action *action)
     case RP_PULL_DO_CHECK: begin_check(worker, action); break;
     case RP_PULL_DO_RESOLVE: resolve(worker, action); break;
     case RP_PULL_DO_FETCH: node_try_begin(worker, action); break;
-    case RP_PULL_DO_CANCEL: cancel(worker); break;
+    case RP_PULL_DO_CANCEL: node_worker_cancel(worker); break;
     case RP_PULL_DO_END: end_pull(node, worker, action); break;
     case RP_PULL_DO_RESCAN: node->rescan(node); break;
     }
@@ -621,7 +629,7 @@ static int init_part(struct rp_node *node, void *state)
     node_room_init(node);
     pulls->transfer = &NODE_TRANSFER_NETWORK;
     node_timer_init(&pulls->timer, on_puller_timer, node);
-    node_timer_init(&pulls->greeting_timer, on_greeting_timer, node);
+    node_timer_init(&pulls->resolve_timer, on_resolve_timer, node);
     pulls->peers = rp_allocate(alloc, RP_PEER_COUNT_MAX * sizeof *pulls->peers);
     pulls->candidates = rp_allocate(alloc, RP_PEER_COUNT_MAX * sizeof *pulls->candidates);
     if (pulls->peers == NULL || pulls->candidates == NULL) {
@@ -633,7 +641,7 @@ static int init_part(struct rp_node *node, void *state)
 
 void node_pull_stop(struct rp_node *node)
 {
-    node_disarm(node, &node->pulls->greeting_timer);
+    node_disarm(node, &node->pulls->resolve_timer);
     rp_puller_stop(node->pulls->puller, node_now(node));
     resolve_waiting(node);
     node_pull_run(node);

@@ -110,8 +110,9 @@ struct node_pulls {
     uint32_t worker_count;
     const struct node_transfer_ops *transfer; /* constant memory, or a test's */
     struct rp_timer timer;
-    struct rp_timer greeting_timer; /* armed while answers to greetings are waited for */
+    struct rp_timer resolve_timer; /* armed while workers wait for greetings or a crowded peer */
     size_t greeting_count;
+    size_t fetch_limit;  /* no attempt begins at a peer with this many fetches; 0: no limit */
     rp_time_ns probe_ns; /* until then, no peer is asked on the chance that it has the file */
     const struct rp_peer **peers;         /* scratch, RP_PEER_COUNT_MAX */
     struct rp_pull_candidate *candidates; /* scratch, as many */
@@ -164,7 +165,7 @@ struct rp_hash *node_worker_swap_hash(struct node_worker *worker, struct rp_hash
 bool node_try_is_unlisted(const struct rp_node *node, const struct rp_file_entry *entry);
 /* The puller's answer comes from here, soon or later. */
 void node_try_begin(struct node_worker *worker, const struct rp_pull_action *action);
-void node_try_cancel(struct node_worker *worker);
+void node_worker_cancel(struct node_worker *worker); /* cancels its check or its try */
 /* Breaks the try off and discards what it has staged, because a flush needs the space. */
 void node_try_yield(struct node_worker *worker);
 /* The transfer is broken off unless bytes come within a second. */

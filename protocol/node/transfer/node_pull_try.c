@@ -446,9 +446,10 @@ void node_try_begin(struct node_worker *worker, const struct rp_pull_action *act
     open_sink(worker);
 }
 
-void node_try_cancel(struct node_worker *worker)
+void node_worker_cancel(struct node_worker *worker)
 {
     switch (worker->state) {
+    case NODE_WORKER_CHECKING: node_check_cancel(&worker->check); break;
     case NODE_WORKER_PREPARING:
         worker->is_cancelled = true;
         node_prefix_cancel(&worker->prefix);
@@ -480,6 +481,7 @@ static void see_ack(struct node_worker *worker)
              .value = (uint64_t)ack->size_bytes, .value2 = ack->is_ok ? 1 : 0);
     worker->acked_ns = node_now(worker->node);
     worker->review_ns = worker->disk_ns = 0;
+    worker->node->pulls->fetch_limit += worker->node->pulls->fetch_limit > 0;
     if (ack->is_version_asked) {
         rp_readiness_offered(worker->node->readiness, worker->entry->path);
     }
@@ -493,6 +495,8 @@ static bool is_out_of_time(const struct node_worker *worker, const struct rp_fet
             node_now(worker->node) - worker->began_ns >=
                 worker->node->config.replication_fetch_timeout_ns);
 }
+
+#define FETCH_LIMIT_MIN 16u
 
 /* The registry remembers how the peer did; the next choice of candidates looks at that. A slow peer is
  * asked last like one that stalls, but goes on with what it has begun (behaviour.md 7.6). Only a whole body
@@ -513,6 +517,11 @@ static void judge_peer(struct node_worker *worker, const struct rp_fetch_action 
     } else if (is_out_of_time(worker, action)) {
         source->stalled_ns = node_now(worker->node);
         source->is_slow = worker->sunk_bytes > 0 || node_sink_is_busy(&worker->sink);
+        /* Many requests may congest the link so that none is answered. Each ack raises the limit again. */
+        if (source->fetch_count > FETCH_LIMIT_MIN &&
+            rp_fetch_client_ack(worker->fetch.client) == NULL) {
+            worker->node->pulls->fetch_limit = FETCH_LIMIT_MIN;
+        }
     }
 }
 
