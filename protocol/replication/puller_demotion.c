@@ -1,42 +1,15 @@
 #include "protocol/replication/puller_demotion.h"
 
 struct demoted_path {
-    struct rp_view path;                        /* owned bytes */
-    struct rp_view peers[RP_DEMOTION_PEER_MAX]; /* their names; owned bytes */
+    struct rp_view path;                  /* in `text` */
+    uint64_t peers[RP_DEMOTION_PEER_MAX]; /* see key_of */
     size_t peer_count;
+    uint8_t text[];
 };
 
 void rp_demotions_init(struct rp_demotions *demotions, const struct rp_alloc *alloc)
 {
     rp_table_init(&demotions->paths, alloc);
-}
-
-static bool copy_text(const struct rp_alloc *alloc, struct rp_view source, struct rp_view *copy_out)
-{
-    uint8_t *bytes = rp_allocate(alloc, source.length_bytes + 1);
-    if (bytes == NULL) {
-        return false;
-    }
-    rp_view_copy(bytes, source);
-    *copy_out = rp_view_make(bytes, source.length_bytes);
-    return true;
-}
-
-static void free_text(const struct rp_alloc *alloc, struct rp_view text)
-{
-    rp_release(alloc, (void *)(uintptr_t)text.bytes);
-}
-
-static void free_path(const struct rp_alloc *alloc, struct demoted_path *record)
-{
-    if (record == NULL) {
-        return;
-    }
-    for (size_t i = 0; i < record->peer_count; i += 1) {
-        free_text(alloc, record->peers[i]);
-    }
-    free_text(alloc, record->path);
-    rp_release(alloc, record);
 }
 
 void rp_demotions_clear(struct rp_demotions *demotions)
@@ -52,28 +25,27 @@ void rp_demotions_clear(struct rp_demotions *demotions)
 bool rp_demotions_forget(struct rp_demotions *demotions, struct rp_view path)
 {
     struct demoted_path *record = rp_table_remove(&demotions->paths, path);
-    free_path(demotions->paths.alloc, record);
+    rp_release(demotions->paths.alloc, record);
     return record != NULL;
 }
 
-/* A peer is known by its node id; one without is known by where it was dialled. */
-static struct rp_view name_of(const struct rp_pull_candidate *peer)
+/* A peer is known by the hash of its node id, or else of its address. A collision only changes the order of peers. */
+static uint64_t key_of(const struct rp_pull_candidate *peer)
 {
-    return peer->node_id.length_bytes > 0 ? peer->node_id : peer->address;
+    return rp_table_hash(peer->node_id.length_bytes > 0 ? peer->node_id : peer->address);
 }
 
-static void remove_peer(const struct rp_alloc *alloc, struct demoted_path *record, size_t index)
+static void remove_peer(struct demoted_path *record, size_t index)
 {
-    free_text(alloc, record->peers[index]);
     record->peer_count -= 1;
     memmove(&record->peers[index], &record->peers[index + 1],
             (record->peer_count - index) * sizeof record->peers[0]);
 }
 
-static size_t find_peer(const struct demoted_path *record, struct rp_view name)
+static size_t find_peer(const struct demoted_path *record, uint64_t key)
 {
     size_t index = 0;
-    while (index < record->peer_count && !rp_view_equal(record->peers[index], name)) {
+    while (index < record->peer_count && record->peers[index] != key) {
         index += 1;
     }
     return index;
@@ -91,10 +63,14 @@ static struct demoted_path *open_path(struct rp_demotions *demotions, size_t pat
         const struct demoted_path *oldest = rp_table_next(&demotions->paths, &cursor);
         (void)rp_demotions_forget(demotions, oldest->path);
     }
-    record = rp_allocate_zeroed(demotions->paths.alloc, sizeof *record);
-    if (record == NULL || !copy_text(demotions->paths.alloc, path, &record->path) ||
-        rp_table_put(&demotions->paths, record->path, record, NULL) != 0) {
-        free_path(demotions->paths.alloc, record);
+    record = rp_allocate_zeroed(demotions->paths.alloc, sizeof *record + path.length_bytes);
+    if (record == NULL) {
+        return NULL;
+    }
+    uint8_t *text = record->text;
+    record->path = rp_view_place(&text, path);
+    if (rp_table_put(&demotions->paths, record->path, record, NULL) != 0) {
+        rp_release(demotions->paths.alloc, record);
         return NULL;
     }
     return record;
@@ -103,26 +79,22 @@ static struct demoted_path *open_path(struct rp_demotions *demotions, size_t pat
 void rp_demotions_add(struct rp_demotions *demotions, size_t path_max, struct rp_view path,
                       const struct rp_pull_candidate *peer)
 {
-    struct rp_view name;
     struct demoted_path *record = open_path(demotions, path_max, path);
-    if (record == NULL || !copy_text(demotions->paths.alloc, name_of(peer), &name)) {
+    if (record == NULL) {
         return;
     }
-    size_t known = find_peer(record, name);
-    if (known < record->peer_count) {
-        remove_peer(demotions->paths.alloc, record, known);
-    } else if (record->peer_count == RP_DEMOTION_PEER_MAX) {
-        remove_peer(demotions->paths.alloc, record, 0);
+    size_t known = find_peer(record, key_of(peer));
+    if (known < record->peer_count || record->peer_count == RP_DEMOTION_PEER_MAX) {
+        remove_peer(record, known < record->peer_count ? known : 0);
     }
-    record->peers[record->peer_count] = name;
-    record->peer_count += 1;
+    record->peers[record->peer_count++] = key_of(peer);
 }
 
-/* Brings the candidate of that name, wherever it stands, to the end; the others close up. */
-static void move_to_end(struct rp_pull_candidate *candidates, size_t count, struct rp_view name)
+/* Brings the candidate with this key, wherever it stands, to the end; the others close up. */
+static void move_to_end(struct rp_pull_candidate *candidates, size_t count, uint64_t key)
 {
     for (size_t i = 0; i < count; i += 1) {
-        if (rp_view_equal(name_of(&candidates[i]), name)) {
+        if (key_of(&candidates[i]) == key) {
             struct rp_pull_candidate moved = candidates[i];
             memmove(&candidates[i], &candidates[i + 1], (count - i - 1) * sizeof moved);
             candidates[count - 1] = moved;

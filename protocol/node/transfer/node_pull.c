@@ -218,9 +218,8 @@ static void resolve_waiting(struct rp_node *node)
     }
 }
 
-static void on_resolve_timer(void *context)
+static void on_resolve_timer(void *node)
 {
-    struct rp_node *node = context;
     resolve_waiting(node);
     node_settle(node);
 }
@@ -249,8 +248,7 @@ void node_greeting_answered(struct rp_node *node)
     node->pulls->greeting_count -= 1;
     if (node->pulls->greeting_count == 0) {
         node_disarm(node, &node->pulls->resolve_timer);
-        resolve_waiting(node);
-        node_settle(node);
+        on_resolve_timer(node);
     }
 }
 

@@ -363,15 +363,17 @@ static bool may_fetch(const struct node_worker *worker)
            node_file_ask(worker->node, NODE_USE_FETCH, worker->entry->path) == NODE_FILE_FREE;
 }
 
-static void start_transfer(struct node_worker *worker)
+/* If the staging could not be opened, it refuses every byte. The peer is asked all the same. */
+static void start_transfer(void *owner, int error)
 {
-    int error = worker->sink.open_error;
+    (void)error;
+    struct node_worker *worker = owner;
     /* The models of releases before 27.01 report a dial even after a kill, and their fingerprints include it. */
     const bool is_killed =
         worker->node->is_dead && worker->node->traits->resume == RP_RESUME_PART_AT_ONCE;
     if (worker->is_cancelled || is_killed) {
         fail(worker, RP_TRY_CANCELLED);
-    } else if (error == RP_ERR_UNSUPPORTED && worker->byte_offset > 0) {
+    } else if (worker->sink.open_error == RP_ERR_UNSUPPORTED && worker->byte_offset > 0) {
         fail(worker, RP_TRY_BAD_OFFSET_BACKEND);
     } else if (!may_fetch(worker) || waits_for_place(worker)) {
         fail(worker, RP_TRY_FAILED); /* again, later */
@@ -381,16 +383,10 @@ static void start_transfer(struct node_worker *worker)
     }
 }
 
-static void on_opened(void *owner, int error)
-{
-    (void)error; /* the staging refuses every byte then; the peer is asked all the same */
-    start_transfer(owner);
-}
-
 static void open_sink(struct node_worker *worker)
 {
-    if (!node_sink_begin(&worker->sink, worker->entry, worker->byte_offset, on_opened)) {
-        start_transfer(worker);
+    if (!node_sink_begin(&worker->sink, worker->entry, worker->byte_offset, start_transfer)) {
+        start_transfer(worker, 0);
     }
 }
 
