@@ -340,6 +340,7 @@ static void end_pull(struct rp_node *node, struct node_worker *worker,
     if (action->outcome == RP_PULL_PRESENT) {
         node_partial_forget(node, entry);
     }
+    node->pulls->partial_index = 0; /* A merged file ends the partial downloads of its sources. */
     if ((action->outcome == RP_PULL_PRESENT || action->outcome == RP_PULL_PULLED) &&
         node->traits->presence == RP_PRESENT_VERIFIED && !node_file_is_here(node, entry) &&
         !rp_presence_holds_other(node->presence, entry)) {
@@ -421,10 +422,9 @@ void node_pull_run(struct rp_node *node)
     node_arm_at(node, &node->pulls->timer, rp_puller_deadline(node->pulls->puller));
 }
 
-static void on_puller_timer(void *context)
+static void on_puller_timer(void *node)
 {
-    struct rp_node *node = context;
-    rp_puller_tick(node->pulls->puller, node_now(node));
+    rp_puller_tick(node_puller(node), node_now(node));
     node_work(node);
 }
 
