@@ -102,6 +102,8 @@ struct rp_file_record {
     struct rp_lineage lineage;
     uint64_t
         request_id; /* of the signed request that brought the file (behaviour.md 1.10); 0: none */
+    /* The leader proposes the registration only if the path is unknown (behaviour.md 15.5). Apply ignores this. */
+    bool needs_new_path;
 };
 
 /* Copies the record; one reference, the caller's. Errors: RP_ERR_NOMEM. */

@@ -43,6 +43,7 @@ static int decode_file(struct draft *draft, const struct rp_command_envelope *en
     int error = decode_payload(draft, &RP_FILE_PAYLOAD_SHAPE, envelope->payload.view, &payload);
     if (error == 0) {
         operation->request_id = payload.file.record.request_id;
+        operation->needs_new_path = payload.file.record.needs_new_path;
         operation->replaces = payload.replaces;
         operation->lineage = payload.file.record.lineage;
         error =

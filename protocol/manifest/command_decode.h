@@ -35,7 +35,7 @@ struct rp_command_operation {
     uint64_t replaces;
     struct rp_lineage lineage;
     struct rp_view path, reason, sha256, replaced_by, replaced_by_sha256; /* delete */
-    bool takes_back;
+    bool takes_back, needs_new_path;
     uint64_t request_id; /* 0: none */
 };
 

@@ -37,6 +37,8 @@ static const struct rp_json_field FILE_PAYLOAD_FIELDS[] = {
      .omit_zero = true},
     {RP_JSON_FIELD(struct rp_file_payload, file.record.request_id, "request_id", RP_JSON_UINT),
      .omit_zero = true},
+    {RP_JSON_FIELD(struct rp_file_payload, file.record.needs_new_path, "if_new", RP_JSON_BOOL),
+     .omit_zero = true},
 };
 const struct rp_json_shape RP_FILE_PAYLOAD_SHAPE =
     RP_JSON_SHAPE(struct rp_file_payload, FILE_PAYLOAD_FIELDS);

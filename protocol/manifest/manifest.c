@@ -213,10 +213,16 @@ bool rp_manifest_checks_rewrites(const struct rp_manifest *manifest)
     return rp_merge_is_known(manifest->traits) || manifest->state->is_staging;
 }
 
+static bool knows_path(const struct rp_manifest *manifest, struct rp_view path)
+{
+    return rp_manifest_file(manifest, path) != NULL || find_deletion(manifest, path) != NULL;
+}
+
 bool rp_manifest_is_overtaken(const struct rp_manifest *manifest, const struct rp_file_record *file)
 {
     return rp_manifest_checks_rewrites(manifest) &&
-           rp_state_is_overtaken(manifest->state, file->path, &file->lineage);
+           (rp_state_is_overtaken(manifest->state, file->path, &file->lineage) ||
+            (file->needs_new_path && knows_path(manifest, file->path)));
 }
 
 bool rp_manifest_has_request(const struct rp_manifest *manifest, uint64_t request_id)
@@ -390,7 +396,8 @@ static struct registered look_up(const struct rp_manifest *manifest,
         if (here != NULL && rp_file_entry_same_but_lsn(here, entry)) {
             registered.here_count += 1;
             registered.lsn = here->lsn < registered.lsn ? here->lsn : registered.lsn;
-        } else if (rp_state_had(manifest->state, &file)) {
+        } else if (rp_state_had(manifest->state, &file) ||
+                   (command->operations[i].needs_new_path && knows_path(manifest, entry->path))) {
             registered.former_count += 1;
         } else {
             registered.unknown_count += 1;

@@ -126,7 +126,7 @@ struct rp_view rp_manifest_missing_successor(const struct rp_manifest *manifest,
 RP_MUST_USE int rp_manifest_covered(const struct rp_manifest *manifest, rp_manifest_has_fn *has,
                                     const void *context, struct rp_table *covered);
 
-/* Trait merges: would the manifest refuse this rewrite, because the version that it was made of is not current? */
+/* Returns true for a rewrite whose base is not current, and for a file that needs a new path if its path is known. */
 bool rp_manifest_is_overtaken(const struct rp_manifest *manifest,
                               const struct rp_file_record *file);
 
@@ -137,7 +137,7 @@ bool rp_manifest_was_registered(const struct rp_manifest *manifest,
 /* behaviour.md 1.10: returns true if the signed request with this id has taken effect; false for 0. */
 bool rp_manifest_has_request(const struct rp_manifest *manifest, uint64_t request_id);
 /* Returns true if the command has taken effect before: all of its registrations, or the signed request that it carries
- * out. Returns false for other commands. */
+ * out. A registration that needs a new path also counts if its path is known. Returns false for other commands. */
 bool rp_manifest_is_repetition(const struct rp_manifest *manifest,
                                const struct rp_command *command);
 /* Returns whether the command is a single rewrite or deletes particular versions, and if so whether the manifest would

@@ -179,7 +179,7 @@ static bool keeps_until_seen(const struct rp_registrar *registrar)
 }
 
 int rp_registrar_new(const struct rp_traits *traits, const struct rp_alloc *alloc,
-                     struct rp_registrar **registrar_out)
+                     const struct rp_observer *observer, struct rp_registrar **registrar_out)
 {
     struct rp_registrar *registrar = rp_allocate_zeroed(alloc, sizeof *registrar);
     if (registrar == NULL) {
@@ -187,6 +187,7 @@ int rp_registrar_new(const struct rp_traits *traits, const struct rp_alloc *allo
     }
     registrar->traits = traits;
     registrar->alloc = alloc;
+    registrar->observer = observer;
     registrar->wake_ns = RP_TIME_NEVER;
     registrar->drain_ns = RP_TIME_NEVER;
     registrar->window =
@@ -195,11 +196,6 @@ int rp_registrar_new(const struct rp_traits *traits, const struct rp_alloc *allo
     rp_buffer_init(&registrar->command, alloc, COMMAND_BYTES_MAX);
     *registrar_out = registrar;
     return 0;
-}
-
-void rp_registrar_observe(struct rp_registrar *registrar, const struct rp_observer *observer)
-{
-    registrar->observer = observer;
 }
 
 void rp_registrar_free(struct rp_registrar *registrar)
@@ -472,7 +468,8 @@ static void take_seen(struct rp_registrar *registrar, const struct rp_file_entry
     for (struct item *item = latest_of(registrar, entry->path), *older; item != NULL;
          item = older) {
         older = older_than(item);
-        if (item->state != RESERVED && rp_file_entry_is_flush(entry, &item->file)) {
+        bool is_copy = item->file.needs_new_path && rp_view_equal(entry->sha256, item->file.sha256);
+        if (item->state != RESERVED && (is_copy || rp_file_entry_is_flush(entry, &item->file))) {
             registrar->quiet_ns = 0;       /* somebody leads */
             if (item->state == PROPOSED) { /* a leader sees its own before it gets the answer */
                 widen_window(registrar);
@@ -568,6 +565,7 @@ static void stamp(const struct rp_registrar *registrar, struct item *item)
         return;
     }
     item->unseen_count = 0;
+    item->file.needs_new_path = false;
     *time = rp_wall_time_of(registrar->wall_unix_ns);
 }
 

@@ -103,14 +103,13 @@ struct rp_registrar_counters {
     size_t held_count;      /* of an earlier life; they wait for rp_registrar_compare */
 };
 
-/* `origin_node_id` and `tier` of the records are the flusher's business. `traits` is borrowed.
- * Errors: RP_ERR_NOMEM. */
+/* `origin_node_id` and `tier` of the records are the flusher's business. `traits` is borrowed, and so is
+ * `observer`, which receives the decisions and may be NULL. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int rp_registrar_new(const struct rp_traits *traits, const struct rp_alloc *alloc,
+                                 const struct rp_observer *observer,
                                  struct rp_registrar **registrar_out);
 /* Frees what is left without actions. */
 void rp_registrar_free(struct rp_registrar *registrar);
-/* Reports decisions to the observer, which is borrowed. */
-void rp_registrar_observe(struct rp_registrar *registrar, const struct rp_observer *observer);
 
 /* Copies the record of a file that is about to be stored, so that its EV_FLUSHED needs neither memory nor room in the
  * queue. That event supplies the creation time. Returns NULL if memory is short. */

@@ -1,6 +1,7 @@
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/files/node_presence.h"
 #include "protocol/node/flush/node_flush_internal.h"
+#include "protocol/raft/generation.h"
 #include "protocol/registration/partition.h"
 #include "protocol/wire/json.h"
 #include "protocol/wire/path.h"
@@ -202,6 +203,8 @@ static int register_file(struct node_recovery *recovery)
         .origin_node_id = node_id(node),
         .tier = rp_view_text("hot"),
         .created_at = node_flush_creation_time(&recovery->stat, node_wall_ns(node)),
+        /* In a forced cluster, other nodes may register their copies of the same undone file. */
+        .needs_new_path = rp_history_of(rp_manifest_applied_index(node->manifest)) != 0,
     };
     node_presence_stored(node, &record, &recovery->stat);
     return node_registrar_queue(node, &record, false, NULL);
@@ -314,11 +317,8 @@ static void report_files_in_doubt(struct node_recovery *recovery)
 static int decode_clean_index(struct node_recovery *recovery)
 {
     struct recovery_note note = {0};
-    struct rp_arena arena;
-    rp_arena_init(&arena, recovery->node->ports.alloc);
-    int error =
-        rp_json_decode_object(&NOTE_SHAPE, 0, rp_buffer_view(&recovery->note.text), &arena, &note);
-    rp_arena_clear(&arena);
+    int error = rp_json_decode_object(&NOTE_SHAPE, 0, rp_buffer_view(&recovery->note.text),
+                                      &recovery->arena, &note);
     recovery->clean_index = error == 0 ? note.clean_index : 0;
     return error == RP_ERR_NOMEM ? error : 0;
 }

@@ -172,7 +172,8 @@ void node_registrar_discard(struct rp_node *node, const struct rp_file_record *r
 {
     const struct rp_file_entry *entry = rp_manifest_file(node->manifest, record->path);
     node_log(node, RP_LOG_WARN,
-             "a rewrite or repeated request is dropped: its file was replaced, merged or deleted");
+             "a rewrite, repeated request or recovered file is dropped: its file was replaced, "
+             "merged or deleted");
     if (entry != NULL) {
         node->pull_again(node, entry);
     } else if (node->file_facts[NODE_FILE_IS_UNHEARD_OF](node, record->path) &&
@@ -340,9 +341,7 @@ struct rp_registrar_counters node_registrar_counters(const struct rp_node *node)
 int node_registrar_init(struct rp_node *node)
 {
     node_timer_init(&node->flushes->registrar_timer, on_timer, node);
-    int error = rp_registrar_new(node->traits, node->ports.alloc, &node->flushes->registrar);
-    if (error == 0) {
-        rp_registrar_observe(node->flushes->registrar, node->observer);
-    }
+    int error = rp_registrar_new(node->traits, node->ports.alloc, node->observer,
+                                 &node->flushes->registrar);
     return error != 0 ? error : node_outbox_init(node);
 }

@@ -53,8 +53,7 @@ static void end(struct node_leftovers *leftovers)
 /* A path that is being flushed again is included: its deletion waits for the result. */
 static void judge(struct rp_node *node, struct rp_view path)
 {
-    bool is_left = rp_manifest_deletion(node->manifest, path) != 0 &&
-                   rp_manifest_file(node->manifest, path) == NULL;
+    bool is_left = rp_manifest_deletion(node->manifest, path) != 0;
     struct rp_file_record record = {.path = path};
     const struct rp_file_entry *entry = NULL;
     if (is_left && rp_file_entry_new(node->ports.alloc, &record, 0, &entry) == 0) {

@@ -107,18 +107,6 @@ static int wait_for_log(struct node_commit *commit, struct rp_view command, uint
     return 0;
 }
 
-/* Returns true if the command changes files, or if there is no memory to decode it. */
-static bool may_be_about_files(const struct rp_node *node, struct rp_view command)
-{
-    struct rp_arena arena;
-    uint8_t type = 0;
-    rp_arena_init(&arena, node->ports.alloc);
-    int error = rp_command_peek_type(command, &arena, &type);
-    rp_arena_clear(&arena);
-    return error == RP_ERR_NOMEM || type == RP_CMD_REGISTER_FILE || type == RP_CMD_UPDATE_FILE ||
-           type == RP_CMD_DELETE_FILE || type == RP_CMD_BATCH_FILE_OPS;
-}
-
 /* ---- The owner's side --------------------------------------------------------------------------- */
 
 static bool knows_log(const struct rp_node *node, const struct rp_consensus_status *status)
@@ -154,6 +142,7 @@ int node_commit_begin(struct node_commit *commit, struct rp_view command)
     if (error == RP_ERR_NOMEM) { /* A later decoding may succeed, and would propose it unguarded. */
         return error;
     }
+    const bool changes_files = decoded != NULL && decoded->operation_count != 0;
     if (decoded != NULL) {
         /* An entry that is not applied yet may carry the same signed request (behaviour.md 1.10). */
         commit->is_guarded =
@@ -162,7 +151,7 @@ int node_commit_begin(struct node_commit *commit, struct rp_view command)
              rp_manifest_judge_rewrite(node->manifest, decoded) != RP_REWRITE_NONE);
         rp_command_release(decoded);
     }
-    if (commit->is_guarded || (!knows_log(node, &status) && may_be_about_files(node, command))) {
+    if (commit->is_guarded || (changes_files && !knows_log(node, &status))) {
         return wait_for_log(commit, command, status.term);
     }
     propose_once(commit, command);

@@ -17,6 +17,7 @@ struct flush {
     uint64_t answer_count; /* proposals that a leader had accepted from its maker by then */
     bool is_registered;    /* somebody has seen it */
     bool was_listed;       /* its maker's manifest had these bytes at the time of the flush */
+    bool is_conditional;   /* recovery in a forced cluster has queued it (behaviour.md 15.5) */
     bool is_left;          /* the registrar of the process that flushed it has finished with it */
     bool is_destroyed;     /* the scenario has damaged, removed or overwritten its file */
     bool is_waived;        /* its maker was killed, its file was taken away, or it came too late */
@@ -66,7 +67,8 @@ static bool is_registration_of(const struct flush *flush, const struct rp_observ
         return false;
     }
     const struct sim_version *version = CHECK_VERSION(flush->by, seen->path, seen->sha256);
-    if (version == NULL || !version->parts[0]->is_untraceable || !is_recoverable(flush)) {
+    if (version == NULL || !version->parts[0]->is_untraceable || !is_recoverable(flush) ||
+        flush->is_conditional) {
         return true;
     }
     /* Several pods may have had the origin's name. One that is gone may have left its volume to the pod that owes the
@@ -141,6 +143,10 @@ static void on_flush_queued(struct check_pod *pod, const struct rp_observation *
     flush->is_registered = flush->is_left = flush->is_destroyed = flush->is_waived = false;
     memcpy(flush->sha256, seen->sha256.bytes, RP_SHA256_HEX);
     const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
+    const struct rp_node *node = sim_pod_node(pod->pod);
+    const struct rp_file_record *queued =
+        node == NULL ? NULL : rp_node_unregistered(node, seen->path);
+    flush->is_conditional = queued != NULL && queued->needs_new_path;
     flush->was_listed = is_listed(flush);
     flush->former_lsn = version != NULL ? version->lsn : 0;
     bool is_judged = is_recoverable(flush) && version != NULL && version->repeat_count == 0 &&
@@ -227,6 +233,14 @@ static bool is_overtaken(struct check_pod *pod, const struct rp_observation *see
     return is_refused;
 }
 
+/* The history of a forced cluster prevails over a recovered file. nothing-forgotten judges what becomes of its rows. */
+static bool has_lost_its_path(const struct flush *flush, const struct rp_observation *seen)
+{
+    return flush->is_conditional && seen->error == RP_ERR_OVERTAKEN &&
+           (check_entry(flush->by, flush->path) != NULL ||
+            rp_manifest_deletion(check_manifest_of(flush->by), flush->path) != 0);
+}
+
 static void on_register_done(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct flush *flush = own_flush(pod, seen->path);
@@ -236,7 +250,8 @@ static void on_register_done(struct check_pod *pod, const struct rp_observation 
         if (is_journaled(flush) && (flush->was_listed || is_listed(flush))) {
             flush->is_registered = true;
         }
-        flush->is_waived = flush->is_waived || is_gone(pod, seen) || is_overtaken(pod, seen);
+        flush->is_waived = flush->is_waived || is_gone(pod, seen) || is_overtaken(pod, seen) ||
+                           has_lost_its_path(flush, seen);
     }
 }
 

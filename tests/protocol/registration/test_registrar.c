@@ -52,7 +52,7 @@ static void setup_traits(const struct rp_traits *traits)
     test_alloc_init(&memory);
     story[0] = '\0';
     now_ns = RP_NS_PER_S;
-    ck_assert_int_eq(rp_registrar_new(traits, &memory.alloc, &registrar), 0);
+    ck_assert_int_eq(rp_registrar_new(traits, &memory.alloc, NULL, &registrar), 0);
 }
 
 static void setup(void)
