@@ -12,6 +12,7 @@ struct version_facts {
     struct rp_view key;
     /* A node has rightly reported that it cannot tell whether the version was deleted. */
     bool is_in_doubt;
+    uint64_t doubter_bits; /* the pods that have reported it, by their numbers modulo 64 */
     /* It was flushed before the barrier, so its writer knew that the name might be in use. */
     bool is_early;
     /* A node had it intact on its disk, but queued the path with a hash that no flush made. */
@@ -37,6 +38,18 @@ struct forgotten {
     struct rp_table strays; /* -> struct stray_registration */
 };
 
+/* State for a pod. */
+struct volume_state {
+    bool is_checked; /* by the next on_all_idle */
+    bool
+        is_inherited; /* the volume was restored or is another pod's, so any writer may have flushed its files */
+};
+
+static struct volume_state *volume_of(const struct check_pod *pod)
+{
+    return pod->state[CHECK_FORGOTTEN];
+}
+
 static struct forgotten *state_of(const struct check_pod *pod)
 {
     return pod->checks->state[CHECK_FORGOTTEN];
@@ -53,6 +66,39 @@ static struct version_facts *record_facts(struct check_pod *pod, const struct si
     uintptr_t key = (uintptr_t)version;
     return check_record(&state_of(pod)->facts, pod->checks->alloc, CHECK_KEY(key),
                         sizeof(struct version_facts));
+}
+
+static uint64_t bit_of(const struct check_pod *pod)
+{
+    return UINT64_C(1) << (sim_pod_number(pod->pod) % 64);
+}
+
+/* Several writers may flush equal bytes under one path. Returns the pod's own flush if its copy cannot stem from
+ * another one, or else NULL. */
+static const struct sim_flusher *find_own_flush(const struct check_pod *pod,
+                                                const struct sim_version *version)
+{
+    if (version->repeat_count == 0 || version->was_registered || version->source_count != 0 ||
+        volume_of(pod)->is_inherited) {
+        return NULL;
+    }
+    const struct sim_flusher *flusher = version->flushers;
+    while (flusher != NULL && flusher->pod != sim_pod_number(pod->pod)) {
+        flusher = flusher->next;
+    }
+    return flusher;
+}
+
+static void on_disk_restored(struct check_pod *pod)
+{
+    volume_of(pod)->is_inherited = true;
+}
+
+static void on_disk_moved(struct check_pod *from, struct check_pod *to)
+{
+    if (to != NULL && to != from) {
+        volume_of(to)->is_inherited = true;
+    }
 }
 
 static void on_history_changed(struct check_pod *pod, const struct rp_manifest *manifest)
@@ -93,9 +139,13 @@ static void on_register_done(struct check_pod *pod, const struct rp_observation 
     }
     const struct sim_version *version = check_stored_version(pod, seen->path);
     uint64_t forgotten_index = rp_manifest_forgotten_index(check_manifest_of(pod));
+    const struct sim_flusher *own = version == NULL ? NULL : find_own_flush(pod, version);
     if (version != NULL && forgotten_index > seen->lsn &&
-        (version->was_undone || forgotten_index != version->forgotten_index)) {
-        record_facts(pod, version)->is_in_doubt = true;
+        (version->was_undone ||
+         forgotten_index != (own != NULL ? own->forgotten_index : version->forgotten_index))) {
+        struct version_facts *facts = record_facts(pod, version);
+        facts->is_in_doubt = true;
+        facts->doubter_bits |= bit_of(pod);
         if (!version->was_registered) {
             sim_world_warn(pod->checks->world,
                            "A flush was not recovered, because its node had missed more deletions "
@@ -211,7 +261,8 @@ bool check_forgotten_is_excused(struct check_pod *pod, const struct sim_version 
         version = version->parts[0]->holders[0]; /* the flush that it descends from */
         facts = find_facts(pod, version);
     }
-    if (facts != NULL && facts->is_in_doubt) {
+    if (facts != NULL && facts->is_in_doubt &&
+        ((facts->doubter_bits & bit_of(pod)) != 0 || find_own_flush(pod, version) == NULL)) {
         return true;
     }
     return (facts == NULL || !facts->is_early) && has_lost_its_name(pod, version);
@@ -278,8 +329,7 @@ static void on_file_removed(struct check_pod *pod, struct rp_view path,
 /* Marks the pod for the check in on_all_idle, provided that a leader can be elected. */
 static void on_idle(struct check_pod *pod, struct check_idle *idle)
 {
-    bool *is_checked = pod->state[CHECK_FORGOTTEN];
-    *is_checked = idle->is_live;
+    volume_of(pod)->is_checked = idle->is_live;
 }
 
 static bool are_rows_in_manifest(const struct check_pod *pod, const struct sim_rows *rows)
@@ -306,8 +356,7 @@ static bool is_undone_for_good(struct check_pod *pod, const struct sim_version *
  * flushed (the property `registers-all` covers those) and files that the scenario put on the disk. */
 static bool holds_unregistered_version(struct check_pod *pod, const struct sim_version *version)
 {
-    const bool *is_checked = pod->state[CHECK_FORGOTTEN];
-    return *is_checked && !is_undone_for_good(pod, version) &&
+    return volume_of(pod)->is_checked && !is_undone_for_good(pod, version) &&
            !check_forgotten_is_excused(pod, version) &&
            check_store_holds(pod, version->path, version->sha256) &&
            sim_store_is_durable(sim_pod_store(pod->pod), version->path) &&
@@ -336,19 +385,20 @@ static void on_all_idle(struct sim_checks *checks, bool is_live)
         }
     }
     for (struct check_pod *pod = checks->pods; pod != NULL; pod = pod->next) {
-        bool *is_checked = pod->state[CHECK_FORGOTTEN];
-        *is_checked = false;
+        volume_of(pod)->is_checked = false;
     }
 }
 
 const struct checker checker_forgotten = {
-    .pod_bytes = sizeof(bool),
+    .pod_bytes = sizeof(struct volume_state),
     .cluster_bytes = sizeof(struct forgotten),
     .on[RP_SEE_FILE_REGISTERED] = on_registered,
     .on[RP_SEE_FILE_WAITS] = on_output_waits,
     .on[RP_SEE_FLUSH_QUEUED] = on_flush_queued,
     .on[RP_SEE_REGISTER_DONE] = on_register_done,
     .history_changed = on_history_changed,
+    .disk_restored = on_disk_restored,
+    .disk_moved = on_disk_moved,
     .idle = on_idle,
     .idle_all = on_all_idle,
     .removed = on_file_removed,

@@ -1,5 +1,6 @@
 /* Stories that break what is said of the manifest, of the walk, and of crashes. */
 #include "protocol/base/error.h"
+#include "protocol/manifest/manifest_state.h"
 #include "tests/sim/checkers/bad_story.h"
 
 /* ---- Entries ---------------------------------------------------------------------------------- */
@@ -224,19 +225,57 @@ static void flush_undone_after_a_crash(struct sim_world *world)
     story_finish_pull(world, WRITER, file, 1);
 }
 
+static void report_forgotten(struct sim_world *world, int pod, const struct fake_file *file)
+{
+    fake_see(world, pod,
+             &(struct rp_observation){.kind = RP_SEE_REGISTER_DONE,
+                                      .error = RP_ERR_FORGOTTEN,
+                                      .path = file->version.path,
+                                      .value = RP_REGISTER_REFUSED});
+}
+
 /* The manifest has forgotten nothing, so the report excuses nothing. */
 static void flush_given_up_without_cause(struct sim_world *world)
 {
     const struct fake_file *file = story_flush(world, "db/cpu/a");
     story_crash(world, WRITER);
     fake_life_begins(world, WRITER);
-    fake_see(world, WRITER,
-             &(struct rp_observation){.kind = RP_SEE_REGISTER_DONE,
-                                      .error = RP_ERR_FORGOTTEN,
-                                      .path = file->version.path,
-                                      .value = RP_REGISTER_REFUSED});
+    report_forgotten(world, WRITER, file);
     story_all_ready(world);
     story_rest(world);
+}
+
+/* Two writers have flushed equal bytes. The manifest has forgotten deletions since the flush of OTHER, but not since
+ * that of WRITER. So the report of neither excuses the copy of WRITER. */
+static void give_up_equal_flushes(struct sim_world *world, int reporter)
+{
+    struct sim_flusher other = {world->pods[OTHER].number, 0, NULL};
+    struct sim_flusher writer = {world->pods[WRITER].number, 5, &other};
+    const struct fake_file *file = story_flush(world, "db/cpu/a");
+    world->truth.versions[0].version.repeat_count = 1;
+    world->truth.versions[0].version.origin_pod = world->pods[reporter].number;
+    world->truth.versions[0].version.flushers = &writer;
+    story_crash(world, WRITER);
+    fake_life_begins(world, WRITER);
+    fake_publish(world, reporter, file);
+    struct rp_state *state =
+        (struct rp_state *)(uintptr_t)rp_manifest_state(world->pods[reporter].node.manifest);
+    state->forgotten_index = 5;
+    report_forgotten(world, reporter, file);
+    state->forgotten_index = 0;
+    story_all_ready(world);
+    story_rest(world);
+    world->truth.versions[0].version.flushers = NULL;
+}
+
+static void flush_given_up_for_another_writers_cause(struct sim_world *world)
+{
+    give_up_equal_flushes(world, WRITER);
+}
+
+static void flush_left_after_another_writers_report(struct sim_world *world)
+{
+    give_up_equal_flushes(world, OTHER);
 }
 
 /* ---- What catch-up owes ----------------------------------------------------------------------- */
@@ -351,6 +390,10 @@ const struct bad_story bad_of_state[] = {
     {"rewrite undone after a crash", SIM_PROP_NOTHING_FORGOTTEN, rewrite_undone_after_a_crash},
     {"flush undone after a crash", SIM_PROP_NOTHING_FORGOTTEN, flush_undone_after_a_crash},
     {"flush given up without cause", SIM_PROP_NOTHING_FORGOTTEN, flush_given_up_without_cause},
+    {"flush given up for another writer's cause", SIM_PROP_NOTHING_FORGOTTEN,
+     flush_given_up_for_another_writers_cause},
+    {"flush left after another writer's report", SIM_PROP_NOTHING_FORGOTTEN,
+     flush_left_after_another_writers_report},
     {"announced and not owed", SIM_PROP_OUTCOME_ACCOUNTING, announced_and_not_owed},
     {"failure that is forgotten", SIM_PROP_OUTCOME_ACCOUNTING, failure_that_is_forgotten},
     {"deleted and still owed", SIM_PROP_OUTCOME_ACCOUNTING, deleted_and_still_owed},
