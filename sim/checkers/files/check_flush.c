@@ -124,6 +124,28 @@ static bool is_listed(const struct flush *flush)
     return entry != NULL && is_version(flush, entry->sha256);
 }
 
+/* A log that was rolled back uses the indexes after its end again. */
+static void limit_former_lsn(struct flush *flush)
+{
+    const uint64_t last_index = sim_truth_last_index(CHECK_TRUTH(flush->by));
+    flush->former_lsn = flush->former_lsn < last_index ? flush->former_lsn : last_index;
+}
+
+static void on_history_changed(struct check_pod *pod, const struct rp_manifest *manifest)
+{
+    (void)manifest;
+    size_t cursor = 0;
+    struct flush *flush;
+    while ((flush = rp_table_next(latest_of(pod->checks), &cursor)) != NULL) {
+        limit_former_lsn(flush);
+    }
+    for (struct check_pod *maker = pod->checks->pods; maker != NULL; maker = maker->next) {
+        for (flush = *overtaken_by_others(maker); flush != NULL; flush = flush->next) {
+            limit_former_lsn(flush);
+        }
+    }
+}
+
 /* A newer flush of a path takes the place of an older one, as it does in the registrar. */
 static void on_flush_queued(struct check_pod *pod, const struct rp_observation *seen)
 {
@@ -149,6 +171,7 @@ static void on_flush_queued(struct check_pod *pod, const struct rp_observation *
     flush->is_conditional = queued != NULL && queued->needs_new_path;
     flush->was_listed = is_listed(flush);
     flush->former_lsn = version != NULL ? version->lsn : 0;
+    limit_former_lsn(flush);
     bool is_judged = is_recoverable(flush) && version != NULL && version->repeat_count == 0 &&
                      version->flushed_ns >= sim_pod_life_began(pod->pod);
     flush->stamp_unix_ns =
@@ -415,6 +438,7 @@ const struct checker checker_flush = {
     .on[RP_SEE_FLUSH_QUEUED] = on_flush_queued,
     .on[RP_SEE_PUBLISH_BEGIN] = on_publish_begin,
     .on[RP_SEE_REGISTER_DONE] = on_register_done,
+    .history_changed = on_history_changed,
     .damaged = on_damaged,
     .put = on_damaged,
     .process_ends = life_ends,
