@@ -46,19 +46,13 @@ void rp_manifest_free(struct rp_manifest *manifest)
 
 /* ---- Callbacks ------------------------------------------------------------------------------- */
 
-static void tell_registered(const struct rp_manifest *manifest, const struct rp_file_entry *entry,
-                            const struct rp_file_entry *before)
+static void tell_file(const struct rp_manifest *manifest, bool is_waiting,
+                      const struct rp_file_entry *entry, const struct rp_file_entry *before)
 {
-    if (manifest->events.file_registered != NULL) {
-        manifest->events.file_registered(manifest->events.context, entry, before);
-    }
-}
-
-static void tell_waits(const struct rp_manifest *manifest, const struct rp_file_entry *entry,
-                       const struct rp_file_entry *before)
-{
-    if (manifest->events.file_waits != NULL) {
+    if (is_waiting && manifest->events.file_waits != NULL) {
         manifest->events.file_waits(manifest->events.context, entry, before);
+    } else if (!is_waiting && manifest->events.file_registered != NULL) {
+        manifest->events.file_registered(manifest->events.context, entry, before);
     }
 }
 
@@ -86,9 +80,11 @@ static void tell_effects(const struct rp_manifest *manifest, const struct rp_eff
     for (size_t i = 0; effects != NULL && i < effects->count; i++) {
         const struct rp_effect *effect = &effects->items[i];
         switch (effect->kind) {
-        case RP_EFFECT_FILE_WAITS: tell_waits(manifest, effect->file, effect->file_before); break;
+        case RP_EFFECT_FILE_WAITS:
+            tell_file(manifest, true, effect->file, effect->file_before);
+            break;
         case RP_EFFECT_FILE_REGISTERED:
-            tell_registered(manifest, effect->file, effect->file_before);
+            tell_file(manifest, false, effect->file, effect->file_before);
             break;
         case RP_EFFECT_FILE_DELETED:
             tell_deleted(manifest, effect->file_before, effect->reason);
@@ -608,11 +604,7 @@ static void announce_file(const struct rp_manifest *manifest, const struct rp_st
     if (is_same && is_waiting == rp_merge_is_waiting(before, entry->path)) {
         return;
     }
-    if (is_waiting) {
-        tell_waits(manifest, entry, known);
-    } else {
-        tell_registered(manifest, entry, is_same ? entry : known);
-    }
+    tell_file(manifest, is_waiting, entry, is_same && !is_waiting ? entry : known);
 }
 
 /* `is_coming_told`: also of files that are new or another version, not only of those that are gone. */

@@ -1,5 +1,5 @@
--- A writer starts from an old snapshot, and pulls a file that its earlier process had removed. When it has replayed its
--- log, the manifest has forgotten that deletion. The copy must not be taken for an unregistered flush.
+-- A writer starts from an old snapshot, and fetches a file that its earlier process had removed. When it has replayed
+-- its log, the manifest has forgotten that deletion. No copy may be taken for an unregistered flush.
 return {
   name = "replay-pulls-a-forgotten-file",
   about = "A file that is pulled again during the replay of the log stays deleted.",
@@ -20,7 +20,7 @@ return {
     writer:kill()
     c.net:partition(writer, others)
     writer:start()
-    c:wait_event("download-published", { node = writer })
+    c:wait_event("download-published", { node = writer, timeout = "30s" })
     c.net:heal()
     c:sleep("15s")
     c:check(#c:manifest() == 0, "the deleted file is registered again")

@@ -1,4 +1,4 @@
--- A writer starts from an old snapshot, and pulls a version that was later replaced and then deleted. When it has
+-- A writer starts from an old snapshot, and fetches a version that was later replaced and deleted. When it has
 -- replayed its log, the manifest has forgotten that deletion, which names another hash than the copy has.
 return {
   name = "replay-pulls-a-replaced-version",
@@ -22,7 +22,7 @@ return {
     writer:kill()
     c.net:partition(writer, others)
     writer:start()
-    c:wait_event("download-published", { node = writer })
+    c:wait_event("download-published", { node = writer, timeout = "30s" })
     c.net:heal()
     c:sleep("15s")
     c:check(#c:manifest() == 0, "the deleted file is registered again")

@@ -343,31 +343,23 @@ static void write_more(struct node_flush *flush)
 {
     struct rp_node *node = flush->node;
     struct rp_flush_request *request = flush->request;
-    if (flush->offset_bytes == request->size_bytes && needs_late_note(flush)) {
+    const bool is_written = flush->offset_bytes == request->size_bytes;
+    if (is_written && needs_late_note(flush)) {
         write_note(flush);
-        return;
-    }
-    if (flush->offset_bytes == request->size_bytes && !reserve_registration(flush)) {
+    } else if (is_written && !reserve_registration(flush)) {
         give_up(flush, RP_ERR_NOMEM);
-        return;
-    }
-    if (flush->offset_bytes == request->size_bytes && would_overwrite_newer(flush)) {
+    } else if (is_written && would_overwrite_newer(flush)) {
         give_up(flush, RP_ERR_OVERTAKEN);
-        return;
+    } else if (is_written && flush->chunk.length_bytes == 0) {
+        node_delete_cancel(node, request->path);
+        NODE_STORE(stage_publish, &flush->call, on_published, flush->writer);
+    } else if (flush->chunk.length_bytes == 0 &&
+               !request->read(request->context, flush->offset_bytes, RP_BODY_CHUNK_BYTES,
+                              &flush->chunk)) {
+        give_up(flush, RP_ERR_IO);
+    } else {
+        NODE_STORE(stage_write, &flush->call, on_written, flush->writer, flush->chunk);
     }
-    if (flush->chunk.length_bytes == 0) {
-        if (flush->offset_bytes == request->size_bytes) {
-            node_delete_cancel(node, request->path);
-            NODE_STORE(stage_publish, &flush->call, on_published, flush->writer);
-            return;
-        }
-        if (!request->read(request->context, flush->offset_bytes, RP_BODY_CHUNK_BYTES,
-                           &flush->chunk)) {
-            give_up(flush, RP_ERR_IO);
-            return;
-        }
-    }
-    NODE_STORE(stage_write, &flush->call, on_written, flush->writer, flush->chunk);
 }
 
 static void on_staged(void *owner, int error)
@@ -452,12 +444,10 @@ static bool must_wait(const struct rp_node *node, const struct rp_flush_request 
 static bool collides(const struct rp_node *node, const struct rp_flush_request *request)
 {
     const bool knows_merges = rp_manifest_knows_merges(node->manifest);
-    const struct node_flush *flush = node->flushes->first;
-    while (flush != NULL &&
-           !(rp_view_equal(flush->request->path, request->path) &&
-             ((flush->is_unregistered && knows_merges) ||
-              memcmp(flush->request->sha256, request->sha256, RP_SHA256_HEX) == 0))) {
-        flush = flush->next;
+    const struct node_flush *flush = find_flush(node->flushes->first, request->path);
+    while (flush != NULL && !(flush->is_unregistered && knows_merges) &&
+           memcmp(flush->request->sha256, request->sha256, RP_SHA256_HEX) != 0) {
+        flush = find_flush(flush->next, request->path);
     }
     return flush != NULL && (knows_merges || node->flushes->outbox != NULL);
 }

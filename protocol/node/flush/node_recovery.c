@@ -15,7 +15,7 @@
  * neither names nor remembers as deleted was never in it, and is registered like a new
  * one.
  *
- *   wait -> list -> for each such file: open, hash, register -> save the clean index
+ *   read the clean index -> wait -> list -> for each such file: open, hash, register -> save the clean index
  *
  * The copy of a file whose deletion the manifest has forgotten looks the same. So the node saves a *clean index*: the
  * disk holds no copy of a file that was deleted up to that log index. While the manifest remembers all later
@@ -29,7 +29,7 @@
 #define NOTE_BYTES_MAX 64
 #define RETRY_NS       RP_NS_PER_S
 
-enum phase { WAITING, ASKING, LISTING, READING, SAVING, DONE };
+enum phase { STARTING, WAITING, ASKING, LISTING, READING, SAVING, DONE };
 
 struct unregistered_file {
     struct unregistered_file *next;
@@ -42,7 +42,8 @@ struct node_recovery {
     bool is_again;       /* another listing must register files */
     bool is_registering; /* the current listing registers files */
     bool is_stopped;
-    bool knows_log; /* the manifest has reached barrier_index */
+    bool knows_clean_index; /* the read at the start has succeeded, or found no note */
+    bool knows_log;         /* the manifest has reached barrier_index */
     struct node_call call;
     struct node_note note;
     struct rp_timer retry_timer;
@@ -331,7 +332,11 @@ static void on_clean_index_read(void *owner, int error)
     }
     recovery->clean_index = 0;
     error = error == 0 ? decode_clean_index(recovery) : error;
-    if (error != 0 && error != RP_ERR_NOT_FOUND && error != RP_ERR_TOO_LARGE) {
+    if (recovery->phase == STARTING) {
+        recovery->knows_clean_index = error == 0 || error == RP_ERR_NOT_FOUND;
+        recovery->phase = WAITING;
+        node_recovery_run(recovery->node);
+    } else if (error != 0 && error != RP_ERR_NOT_FOUND && error != RP_ERR_TOO_LARGE) {
         schedule_retry(recovery);
     } else if (!node_recovery_can_find_flushes(recovery->node)) {
         if (recovery->is_registering) {
@@ -497,6 +502,7 @@ static void on_retry(void *context)
     case LISTING: begin_disk_listing(recovery); break;
     case READING: open_next_unregistered_file(recovery); break;
     case SAVING: save_clean_index(recovery); break;
+    case STARTING:
     case ASKING: break;
     }
 }
@@ -507,8 +513,9 @@ void node_recovery_start(struct rp_node *node)
 {
     struct node_recovery *recovery = node->flushes->recovery;
     if (node_flush_recovers_on_restart(node)) {
-        recovery->phase = WAITING;
+        recovery->phase = STARTING;
         recovery->is_again = true;
+        node_note_read(&recovery->note, rp_view_text(NOTE_NAME), on_clean_index_read);
     }
 }
 
@@ -516,8 +523,8 @@ void node_recovery_again(struct rp_node *node)
 {
     struct node_recovery *recovery = node->flushes->recovery;
     recovery->is_again = true;
-    if (recovery->phase == DONE && node->phase == NODE_RUNNING) {
-        node_recovery_start(node);
+    if (recovery->phase == DONE && !recovery->is_stopped && node->phase == NODE_RUNNING) {
+        recovery->phase = node_flush_recovers_on_restart(node) ? WAITING : DONE;
         node_kick(node);
     }
 }
@@ -566,6 +573,15 @@ static bool is_unjudged(const struct rp_node *node, struct rp_view path)
     return !node_recovery_is_idle(node) && node->file_facts[NODE_FILE_IS_UNHEARD_OF](node, path);
 }
 
+static bool may_be_deleted(const struct rp_node *node, struct rp_view path)
+{
+    const struct node_recovery *recovery = node->flushes->recovery;
+    return node_flush_recovers_on_restart(node) &&
+           (!recovery->knows_clean_index ||
+            rp_manifest_applied_index(node->manifest) < recovery->clean_index) &&
+           node->file_facts[NODE_FILE_IS_UNCERTAIN](node, path);
+}
+
 bool node_recovery_is_using_disk(const struct rp_node *node)
 {
     const struct node_recovery *recovery = node->flushes->recovery;
@@ -577,6 +593,7 @@ static int init_part(struct rp_node *node, void *state)
     struct node_recovery *recovery = state;
     node->flushes->recovery = recovery;
     node->file_facts[NODE_FILE_IS_UNJUDGED] = is_unjudged;
+    node->file_facts[NODE_FILE_MAY_BE_DELETED] = may_be_deleted;
     recovery->node = node;
     recovery->phase = DONE;
     node_call_init(&recovery->call, node, recovery);
