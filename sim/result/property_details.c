@@ -184,8 +184,8 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "deletion of it. Even without a crash, the disk of `current` must let a restart make the "
         "same registration. A flush may be dropped if another node's merge output held its name, "
         "even briefly, or if it is refused and its rows cannot be traced. It may be overwritten if "
-        "the disk has ignored any sync since. The removal of an undone merge of several files is "
-        "not checked.",
+        "the disk has ignored any sync since, and dropped with a warning if that has cost its "
+        "note. The removal of an undone merge of several files is not checked.",
     [SIM_PROP_STAYS_COMPLETE] =
         "The limit is ten minutes plus that of `converges`, counted while no fault prevents the "
         "fetch. Damage that keeps the size is left to the scrub. With `max_staleness`, a node that "

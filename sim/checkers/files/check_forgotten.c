@@ -1,6 +1,7 @@
 /* Checks the property `nothing-forgotten`: reports files that were flushed to disk but that no manifest lists. */
 #include "protocol/base/error.h"
 #include "protocol/raft/generation.h"
+#include "protocol/registration/flush_note.h"
 #include "protocol/registration/partition.h"
 #include "protocol/registration/registrar.h"
 #include "sim/checkers/files/files.h"
@@ -244,6 +245,28 @@ static bool has_lost_its_name(struct check_pod *pod, const struct sim_version *v
     return other != NULL;
 }
 
+/* Returns true after a warning if only its note could show that the version is a flush, and a crash has destroyed that.
+ * This takes a disk that ignores syncs, since crash-durable demands that every note is synced. */
+static bool warn_if_note_is_lost(struct check_pod *pod, const struct sim_version *version)
+{
+    struct rp_partition partition;
+    if (CHECK_TRUE_FILE(pod, version->path) == NULL &&
+        rp_partition_parse_path(version->path, &partition)) {
+        return false;
+    }
+    char name[RP_FLUSH_NOTE_NAME_BYTES];
+    rp_flush_note_name(&(struct rp_file_record){.path = version->path, .sha256 = version->sha256},
+                       name);
+    const struct check_damage *damage = check_store_damage(pod, rp_view_make(name, sizeof name));
+    if (damage == NULL || !damage->is_by_crash) {
+        return false;
+    }
+    sim_world_warn(
+        pod->checks->world,
+        "A flush was not recovered, because its disk ignored a sync and lost the flush note.");
+    return true;
+}
+
 bool check_forgotten_is_excused(struct check_pod *pod, const struct sim_version *version)
 {
     if (version == NULL) {
@@ -251,7 +274,8 @@ bool check_forgotten_is_excused(struct check_pod *pod, const struct sim_version 
     }
     const struct version_facts *facts = find_facts(pod, version);
     if (!version->was_registered &&
-        ((facts != NULL && facts->is_replaced_in_log) || is_flushed_over(pod, version))) {
+        ((facts != NULL && facts->is_replaced_in_log) || is_flushed_over(pod, version) ||
+         warn_if_note_is_lost(pod, version))) {
         return true;
     }
     if (facts != NULL && facts->is_refused && !facts->is_in_doubt && version->part_count > 0) {
