@@ -143,9 +143,9 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "It is also violated if a former cluster changes files beside a forced one, or if only "
         "some volumes were restored and a leader lacks committed entries that another volume has. "
         "A restored voter may vote again in terms that it has forgotten. Durability is checked for "
-        "up to 16 nodes, except for entries older than the loss of a volume. A double vote by a "
-        "data folder and its copy is seen only in their latest term. A node of `current` must have "
-        "synced each term, vote and entry that its messages vouch for.",
+        "up to 16 nodes, except for entries older than a volume's loss or restore. A double vote "
+        "by a data folder and its copy is seen only in their latest term. A node of `current` must "
+        "have synced each term, vote and entry that its messages vouch for.",
     [SIM_PROP_ROWS_STAY] =
         "Arc's releases answer from all files on the disk, and `current` by its manifest. A node "
         "may drop rows to make room while it is unready. Unrelated flushes with equal bytes under "

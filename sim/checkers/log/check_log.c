@@ -145,6 +145,8 @@ static void on_promised(struct check_pod *pod, const struct sim_raft_promise *pr
                         const struct sim_raft_promise *stored)
 {
     const struct log *log = pod->checks->state[CHECK_LOG];
+    uint64_t *confirmed_index = pod->state[CHECK_LOG];
+    *confirmed_index = promise->index > *confirmed_index ? promise->index : *confirmed_index;
     const char *lost = promise->term > stored->term ? "term" : NULL;
     if (promise->term == stored->term && promise->vote != 0 && promise->vote != stored->vote) {
         lost = "vote";
@@ -209,7 +211,7 @@ static bool has_majority(const struct sim_checks *checks, uint64_t index,
 /* properties.md, consensus-safe: nothing is acknowledged before it is durable: what is applied
  * anywhere is on the disks of a majority. While the voters change, the leader may count by the new ones, and
  * some or all disks that have the entry tell of the old ones still: a majority of either will do. A volume
- * that was lost since may have confirmed the entries that existed then, so those are not judged. */
+ * that was lost or restored since may have confirmed the entries that existed then, so those are not judged. */
 static void check_durable(struct check_pod *pod, uint64_t index)
 {
     const struct log *log = pod->checks->state[CHECK_LOG];
@@ -257,6 +259,14 @@ static void on_disk_moved(struct check_pod *pod, struct check_pod *successor)
             log->lost_index = own.last_index;
         }
     }
+}
+
+/* The leader still counts the confirmations that the pod sent before its volume was restored. */
+static void on_disk_restored(struct check_pod *pod)
+{
+    struct log *log = pod->checks->state[CHECK_LOG];
+    const uint64_t confirmed_index = *(const uint64_t *)pod->state[CHECK_LOG];
+    log->lost_index = confirmed_index > log->lost_index ? confirmed_index : log->lost_index;
 }
 
 /* properties.md, consensus-safe: once a new cluster is forced, no other goes on beside it. Its own first snapshot does
@@ -442,6 +452,7 @@ static void finish_all(struct sim_checks *checks)
 }
 
 const struct checker checker_log = {
+    .pod_bytes = sizeof(uint64_t), /* the highest index that the pod has confirmed */
     .cluster_bytes = sizeof(struct log),
     .on[RP_SEE_LEADER] = on_leader,
     .on[RP_SEE_APPLIED] = on_applied,
@@ -449,6 +460,7 @@ const struct checker checker_log = {
     .on[RP_SEE_FILE_DELETED] = on_file_changed,
     .finish_all = finish_all,
     .disk_moved = on_disk_moved,
+    .disk_restored = on_disk_restored,
     .votes_forgotten = on_votes_forgotten,
     .command = on_command,
     .history_changed = on_history_changed,
