@@ -42,6 +42,9 @@ static const struct {
     {NODE_USE_REMOVE_DELETED, NODE_FILE_STANDS_IN, NODE_FILE_LATER},
     {NODE_USE_REMOVE_ORPHAN, NODE_FILE_STANDS_IN, NODE_FILE_LATER},
 
+    /* A node without catch-up may reconcile before it has replayed a later registration of the path. */
+    {NODE_USE_REMOVE_ORPHAN, NODE_FILE_IS_UNCERTAIN, NODE_FILE_LATER},
+
     /* A file that is on its way into the manifest, or to this disk, is not an orphan. */
     {NODE_USE_REMOVE_ORPHAN, NODE_FILE_IS_FLUSHED, NODE_FILE_LATER},
     {NODE_USE_REMOVE_ORPHAN, NODE_FILE_IS_UNLISTED, NODE_FILE_LATER},

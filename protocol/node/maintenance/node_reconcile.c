@@ -87,15 +87,6 @@ static int64_t host_wall_unix_ns(void *context)
     return node_wall_ns(context);
 }
 
-/* ---- Observations ------------------------------------------------------------------------------- */
-
-static void see_entry(struct rp_node *node, const struct rp_file_entry *entry, rp_time_ns age_ns)
-{
-    NODE_SEE(node, .kind = RP_SEE_RECONCILE_DELETE, .path = entry->path, .sha256 = entry->sha256,
-             .size_bytes = entry->size_bytes, .lsn = entry->lsn, .value = RP_RECONCILE_ENTRY,
-             .value2 = age_ns);
-}
-
 /* ---- Storage ------------------------------------------------------------------------------------ */
 
 static void on_listed(void *owner, int error)
@@ -215,7 +206,8 @@ static void propose(struct node_reconcile *reconcile, const struct rp_reconcile_
         return;
     }
     for (size_t row = 0; row < action->entry_count; row += 1) {
-        see_entry(node, action->entries[row], action->ages_ns[row]);
+        node_see_entry(node, RP_SEE_RECONCILE_DELETE, action->entries[row], RP_RECONCILE_ENTRY,
+                       action->ages_ns[row], 0);
     }
     rp_node_propose(node, &reconcile->proposal, rp_buffer_view(&reconcile->command));
 }
