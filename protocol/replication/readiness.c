@@ -31,7 +31,7 @@ struct rp_readiness {
     uint64_t unmarked_drops; /* refused by the queue and by memory: kept as a number */
     bool is_started, is_stopped, has_puller;
     bool is_walk_complete, has_barrier, is_vote_settled, is_walking_without;
-    bool has_untracked; /* see rp_readiness_take_untracked */
+    bool has_untracked; /* since the last rescan began */
     bool was_ready;     /* in this life */
     bool is_ready_told, is_contradicted, is_held;
     struct rp_catchup_counters catchup;
@@ -353,7 +353,7 @@ void rp_readiness_rescanned(struct rp_readiness *readiness, uint64_t untagged_co
 {
     const uint64_t found_count = is_all_present ? readiness->unmarked_drops : 0;
     readiness->unmarked_drops -= is_careful(readiness) ? untagged_count : found_count;
-    readiness->untracked_ns = is_all_present ? 0 : readiness->untracked_ns;
+    readiness->untracked_ns = readiness->has_untracked ? readiness->untracked_ns : 0;
 }
 
 /* ---- Staleness -------------------------------------------------------------------------------- */
@@ -387,11 +387,14 @@ void rp_readiness_track_unmarked(struct rp_readiness *readiness, struct rp_view 
     }
 }
 
-bool rp_readiness_take_untracked(struct rp_readiness *readiness)
+bool rp_readiness_has_untracked(const struct rp_readiness *readiness)
 {
-    bool has_untracked = readiness->has_untracked;
+    return readiness->untracked_ns != 0;
+}
+
+void rp_readiness_rescan_began(struct rp_readiness *readiness)
+{
     readiness->has_untracked = false;
-    return has_untracked;
 }
 
 void rp_readiness_offered(struct rp_readiness *readiness, struct rp_view path)

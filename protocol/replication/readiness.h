@@ -91,8 +91,9 @@ void rp_readiness_set_contradicted(struct rp_readiness *readiness, bool is_contr
 /* Tracks a missing file until it arrives, is deleted, or is given up. It counts as missing since `current_ns`, unless
  * it is tracked already. Without memory it is not tracked. */
 void rp_readiness_track(struct rp_readiness *readiness, struct rp_view path);
-/* Returns true if memory was too short to track a file since the last call. A rescan finds that file. */
-bool rp_readiness_take_untracked(struct rp_readiness *readiness);
+/* Returns true if memory was too short to track a file, until a rescan has tracked all missing files. */
+bool rp_readiness_has_untracked(const struct rp_readiness *readiness);
+void rp_readiness_rescan_began(struct rp_readiness *readiness);
 /* Tracks a missing file without a record, if memory was too short to track one. It counts as missing since then. */
 void rp_readiness_track_unmarked(struct rp_readiness *readiness, struct rp_view path);
 /* A peer offers this file. If it was given up, it is tracked again. */

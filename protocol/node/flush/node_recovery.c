@@ -608,7 +608,6 @@ static int init_part(struct rp_node *node, void *state)
 static void clear_part(struct rp_node *node)
 {
     struct node_recovery *recovery = node->flushes->recovery;
-    recovery->is_again = false;
     recovery->is_stopped = true;
     finish_recovery(recovery);
     node_note_clear(&recovery->note);

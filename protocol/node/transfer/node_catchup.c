@@ -437,9 +437,12 @@ static bool rescan_page(struct rp_node *node)
     size_t taken = 0;
     for (; taken < count; taken += 1) {
         const struct rp_file_entry *entry = node->catchup->page[taken];
-        if (node->catchup->untagged_count != 0 && !is_known_here(node, entry) &&
-            !rp_manifest_is_waiting(node->manifest, entry->path)) {
-            rp_readiness_lost(node->readiness, entry->path); /* also if it is being pulled */
+        /* Records that memory was too short for are made now, also for a file that is being pulled. */
+        if (!is_known_here(node, entry) && !rp_manifest_is_waiting(node->manifest, entry->path)) {
+            rp_readiness_track_unmarked(node->readiness, entry->path);
+            if (node->catchup->untagged_count != 0) {
+                rp_readiness_lost(node->readiness, entry->path);
+            }
         }
         if (!may_be_missing(node, entry)) {
             continue;
@@ -497,6 +500,7 @@ static void on_rescan_timer(void *context)
  * own. */
 static void begin_rescan(struct rp_node *node)
 {
+    rp_readiness_rescan_began(node->readiness);
     node->catchup->is_rescanning = true;
     node->catchup->missing_count = 0;
     node->catchup->untagged_count = rp_readiness_untagged_count(node->readiness);
@@ -584,7 +588,7 @@ static void on_staleness_timer(void *context)
     rp_time_ns oldest_ns = rp_readiness_expire(node->readiness, cutoff_ns, is_covered, &coverage);
     rp_table_clear(&coverage.paths);
     if (now_ns - catchup->hastened_ns > bound_ns / 4 + RP_NS_PER_S &&
-        (rp_readiness_take_untracked(node->readiness) || oldest_ns < cutoff_ns + bound_ns / 2)) {
+        (rp_readiness_has_untracked(node->readiness) || oldest_ns < cutoff_ns + bound_ns / 2)) {
         catchup->hastened_ns = now_ns;
         node_pull_hope(node);
     }

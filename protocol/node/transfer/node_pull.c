@@ -413,9 +413,10 @@ void node_pull_run(struct rp_node *node)
     while (rp_puller_next(node->pulls->puller, &action)) {
         carry_out(node, &action);
     }
-    if (rp_readiness_untagged_count(node->readiness) != 0 &&
+    if ((rp_readiness_untagged_count(node->readiness) != 0 ||
+         rp_readiness_has_untracked(node->readiness)) &&
         !rp_puller_is_missing_any(node->pulls->puller)) {
-        /* Only a rescan opens the gate. */
+        /* Only a rescan opens the gate, or tracks the file. */
         rp_puller_note_missing(node->pulls->puller, node_now(node));
     }
     node_partial_tidy(node);
@@ -449,9 +450,6 @@ enum rp_announce_result node_pull_offer(struct rp_node *node, const struct rp_fi
             ? rp_puller_announce_suspect(node->pulls->puller, entry, source, node_now(node))
             : rp_puller_announce(node->pulls->puller, entry, source, node_now(node));
     node_see_entry(node, RP_SEE_ANNOUNCED, entry, (uint64_t)result, (uint64_t)source, 0);
-    if (source == RP_ANNOUNCE_RESCAN && is_timed(node, entry->path)) {
-        rp_readiness_track_unmarked(node->readiness, entry->path);
-    }
     return result;
 }
 
