@@ -103,7 +103,7 @@ void rp_readiness_inherit(struct rp_readiness *readiness, struct rp_view source,
                           struct rp_view output);
 /* Files that have been missing since before `cutoff_ns` make the node stale. Returns the earliest time of all tracked
  * files, or RP_TIME_NEVER. Linear in their number. The time of a file begins again instead if `is_covered` says that
- * queries read all its rows from stand-ins. */
+ * queries read all its rows, from the file or its stand-ins. */
 rp_time_ns rp_readiness_expire(struct rp_readiness *readiness, rp_time_ns cutoff_ns,
                                bool (*is_covered)(void *context, struct rp_view path),
                                void *context);

@@ -144,7 +144,6 @@ static void save_clean_index(struct node_recovery *recovery)
         finish_recovery(recovery);
         return;
     }
-    struct rp_buffer json;
     recovery->phase = SAVING;
     recovery->is_registering = false;
     if (recovery->listed_index < recovery->clean_index) {
@@ -154,14 +153,14 @@ static void save_clean_index(struct node_recovery *recovery)
         schedule_retry(recovery);
         return;
     }
-    rp_buffer_init(&json, node->ports.alloc, NOTE_BYTES_MAX);
+    struct rp_buffer *json = &recovery->note.text;
+    rp_buffer_reset(json);
     int error = rp_json_encode_object(&NOTE_SHAPE, 0,
-                                      &(struct recovery_note){recovery->listed_index}, &json);
+                                      &(struct recovery_note){recovery->listed_index}, json);
     if (error == 0) {
-        error = node_note_write(&recovery->note, rp_view_text(NOTE_NAME), rp_buffer_view(&json),
+        error = node_note_write(&recovery->note, rp_view_text(NOTE_NAME), rp_buffer_view(json),
                                 on_clean_index_saved);
     }
-    rp_buffer_clear(&json);
     if (error != 0) {
         finish_recovery(recovery);
     }
@@ -404,9 +403,8 @@ static int collect_unregistered_files(struct node_recovery *recovery,
             error = add_unregistered_file(recovery, &page->items[i]);
         }
     }
-    rp_buffer_reset(&recovery->cursor);
     if (error == 0 && page->item_count > 0) {
-        error = rp_buffer_append(&recovery->cursor, page->items[page->item_count - 1].path);
+        error = rp_buffer_set(&recovery->cursor, page->items[page->item_count - 1].path);
     }
     return error;
 }

@@ -557,16 +557,18 @@ struct coverage {
     bool is_filled;
 };
 
-/* Without memory nothing is covered. */
+/* Returns true if the file is known to be here, or its stand-ins are. Without memory, stand-ins do not count. */
 static bool is_covered(void *context, struct rp_view path)
 {
     struct coverage *coverage = context;
     const struct rp_node *node = coverage->node;
-    if (!coverage->is_filled) {
+    const struct rp_file_entry *entry = rp_manifest_file(node->manifest, path);
+    const bool is_here = entry != NULL && node_file_is_here(node, entry);
+    if (!is_here && !coverage->is_filled) {
         rp_ignore(rp_manifest_covered(node->manifest, node_file_is_here, node, &coverage->paths));
         coverage->is_filled = true;
     }
-    return rp_table_get(&coverage->paths, path) != NULL;
+    return is_here || rp_table_get(&coverage->paths, path) != NULL;
 }
 
 /* behaviour.md 11: max_staleness. Rescans are minutes apart, so they come sooner when half of the time is over. */
