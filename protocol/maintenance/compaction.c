@@ -201,8 +201,7 @@ static struct plan plan_ending(const struct rp_compaction_watcher *compaction,
     if (is_here && !sight->is_merged && sight->left_count > 0) {
         return plan_replacing(compaction, job);
     }
-    struct plan plan = {.step = is_here || sight->is_merged ? STEP_DONE : STEP_GIVE_UP};
-    return plan;
+    return (struct plan){.step = is_here || sight->is_merged ? STEP_DONE : STEP_GIVE_UP};
 }
 
 static struct plan plan_merge(const struct rp_compaction_watcher *compaction, const struct job *job,

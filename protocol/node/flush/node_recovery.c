@@ -189,7 +189,7 @@ static int register_file(struct node_recovery *recovery)
         !rp_partition_parse_path(recovery->first->path, &partition)) {
         return 0; /* it is registered already */
     }
-    /* A node that replays its log may pull a file again that was deleted before the clean index. */
+    /* A copy may still await its removal when the manifest has forgotten the deletion. */
     if (node_delete_is_pending(node, recovery->first->path, rp_view_make(sha256, sizeof sha256))) {
         return 0;
     }

@@ -571,6 +571,9 @@ static void look(struct node_compaction *compaction)
     if (is_current && !compaction->is_stopping) {
         take_back_abandoned(compaction);
     }
+    /* A node without catch-up counts as current at once, and would remove the output of a merge that is in force. */
+    is_current = is_current && (rp_compaction_removes_sources(compaction->watcher) ||
+                                node_has_replayed_log(node));
     rp_compaction_look(compaction->watcher, node_now(node), node->manifest, is_current);
     pump(compaction);
 }
@@ -578,13 +581,11 @@ static void look(struct node_compaction *compaction)
 static void on_look(void *context)
 {
     struct node_compaction *compaction = context;
-    struct rp_node *node = compaction->node;
-    if (node_is_ended(node)) {
-        return;
+    if (!node_is_ended(compaction->node)) {
+        look(compaction);
+        arm_look(compaction);
+        node_stop_advance(compaction->node);
     }
-    look(compaction);
-    arm_look(compaction);
-    node_stop_advance(node);
 }
 
 static void look_at(struct node_compaction *compaction, rp_time_ns at_ns)
