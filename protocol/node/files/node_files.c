@@ -37,6 +37,9 @@ static const struct {
     {NODE_USE_REMOVE_DELETED, NODE_FILE_IS_UNLISTED, NODE_FILE_LATER},
     {NODE_USE_REMOVE_DELETED, NODE_FILE_IS_UNJUDGED, NODE_FILE_LATER},
 
+    /* A publication that ends after the removal would record a copy that is gone. */
+    {NODE_USE_REMOVE_DELETED, NODE_FILE_IS_ARRIVING, NODE_FILE_LATER},
+
     /* A merge source holds the same rows as the merged file, so queries read it until the merged file is on this
      * disk. */
     {NODE_USE_REMOVE_DELETED, NODE_FILE_STANDS_IN, NODE_FILE_LATER},
