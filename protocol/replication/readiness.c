@@ -447,13 +447,14 @@ void rp_readiness_set_contradicted(struct rp_readiness *readiness, bool is_contr
     readiness->is_contradicted = is_contradicted && is_careful(readiness);
 }
 
-void rp_readiness_evict(struct rp_readiness *readiness, struct rp_view output)
+bool rp_readiness_evict(struct rp_readiness *readiness, struct rp_view output)
 {
     struct mark *mark = track(readiness, output, 0);
     if (mark != NULL) {
         mark->is_evicting = true;
         set(&mark->is_away, &readiness->away_count, true);
     }
+    return mark != NULL;
 }
 
 bool rp_readiness_is_evicting(const struct rp_readiness *readiness, struct rp_view output)

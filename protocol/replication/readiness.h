@@ -108,8 +108,8 @@ rp_time_ns rp_readiness_expire(struct rp_readiness *readiness, rp_time_ns cutoff
                                bool (*is_covered)(void *context, struct rp_view path),
                                void *context);
 /* The stand-ins of this merged file are to make room for it, so the node is stale until the file is here. Without
- * memory nothing changes. */
-void rp_readiness_evict(struct rp_readiness *readiness, struct rp_view output);
+ * memory it returns false, and nothing may be removed. */
+bool rp_readiness_evict(struct rp_readiness *readiness, struct rp_view output);
 bool rp_readiness_is_evicting(const struct rp_readiness *readiness, struct rp_view output);
 /* Is the room that stand-ins have left reserved for other files than this one? */
 bool rp_readiness_is_room_reserved(const struct rp_readiness *readiness, struct rp_view path);

@@ -578,11 +578,11 @@ void(node_delete_take)(struct rp_node *node, const struct rp_file_entry *entry)
 void node_delete_evict(struct rp_node *node, const struct rp_file_entry *entry, bool has_copy)
 {
     const struct node_delete *latest = node->deletes->first;
-    if (has_copy && (node_file_ask(node, NODE_USE_REMOVE_ORPHAN, entry->path) != NODE_FILE_FREE ||
-                     !node_is_manifest_current(node))) {
+    if ((has_copy && (node_file_ask(node, NODE_USE_REMOVE_ORPHAN, entry->path) != NODE_FILE_FREE ||
+                      !node_is_manifest_current(node))) ||
+        !rp_readiness_evict(node->readiness, entry->path)) {
         return;
     }
-    rp_readiness_evict(node->readiness, entry->path);
     release_group(node, entry->path, 0);
     if (has_copy) {
         take_with_grace(node, entry);
