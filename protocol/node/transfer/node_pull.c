@@ -369,8 +369,12 @@ static void end_pull(struct rp_node *node, struct node_worker *worker,
                node_is_same_version(rp_manifest_replaced(node->manifest, entry->path), entry)) {
         node_delete_take(node, entry); /* the source goes when the merged file arrives */
         node_recovery_stand_in_pulled(node, entry->path);
-    } else if (action->outcome == RP_PULL_OBSOLETE) {
-        node->pull_if_missing(node, entry->path); /* it may have given way to a refused flush */
+    }
+    /* The pull may have given way to a refused flush, or have hidden a dropped newer version from a rescan. */
+    if (action->outcome == RP_PULL_OBSOLETE ||
+        (action->outcome == RP_PULL_PULLED &&
+         !node_is_same_version(rp_manifest_file(node->manifest, entry->path), entry))) {
+        node->pull_if_missing(node, entry->path);
     }
 }
 
