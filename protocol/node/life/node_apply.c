@@ -54,7 +54,7 @@ static void on_registered(void *context, const struct rp_file_entry *entry,
     node_delete_registered(node, entry, replaced);
     see_file(node, RP_SEE_FILE_REGISTERED, entry, has_waited);
     if (replaced != NULL && entry->lsn < replaced->lsn && node->are_callbacks_attached) {
-        node_pull_undone(node, entry->path);
+        rp_puller_deleted(node_puller(node), entry->path, node_now(node)); /* it is undone */
     }
     if (replaced != NULL && !has_waited) {
         node_recovery_count_removal(node);
@@ -183,7 +183,7 @@ static void end_pulls_of_stand_ins(struct rp_node *node)
     for (; source != NULL; source = rp_manifest_next_replaced(node->manifest, source->path)) {
         if (node->are_callbacks_attached &&
             rp_manifest_file(node->manifest, source->path) == NULL) {
-            node_pull_undone(node, source->path);
+            rp_puller_deleted(node_puller(node), source->path, node_now(node));
         }
     }
 }

@@ -124,8 +124,7 @@ static void on_verified(void *owner, bool is_present)
         }
         const struct rp_file_entry *listed = rp_manifest_file(node->manifest, entry->path);
         if (listed != NULL && rp_file_entry_same_content(listed, entry)) {
-            node_pull_announce(node, listed, RP_ANNOUNCE_SCRUB);
-            node_kick(node);
+            node->pull_again(node, listed);
         }
     }
     rp_file_entry_release(entry);

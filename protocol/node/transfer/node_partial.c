@@ -19,7 +19,6 @@ void node_partial_free(struct node_partial *partial)
         return;
     }
     struct rp_node *node = partial->node;
-    const struct rp_alloc *alloc = node->ports.alloc;
     node->pulls->partial_count -= partial->has_place;
     if (partial->has_place && node->pulls->refused_bytes > 0 && !node->is_dead &&
         !node->is_stopping) {
@@ -28,7 +27,7 @@ void node_partial_free(struct node_partial *partial)
     }
     rp_file_entry_release(partial->entry);
     rp_hash_close(partial->hash);
-    rp_release(alloc, partial);
+    rp_release(node->ports.alloc, partial);
 }
 
 /* The pointer to it in the list; NULL lies there when there is none. */

@@ -571,11 +571,6 @@ void node_pull_deleted(struct rp_node *node, struct rp_view path)
     rp_readiness_deleted(node->readiness, path);
 }
 
-void node_pull_undone(struct rp_node *node, struct rp_view path)
-{
-    rp_puller_deleted(node->pulls->puller, path, node_now(node));
-}
-
 void(node_pull_hope)(struct rp_node *node)
 {
     rp_puller_hasten_rescan(node->pulls->puller, node_now(node));
