@@ -13,8 +13,6 @@ struct rp_bridge_contact rp_bridge_contact(struct rp_bridge *bridge)
         contact.silence_ns =
             (raft->io->time(raft->io) - bridge->guards.leader_heard_at) * RP_NS_PER_MS;
     }
-    for (unsigned row = 0; row < raft->configuration.n; row += 1) {
-        contact.voter_count += raft->configuration.servers[row].role == RAFT_VOTER;
-    }
+    contact.voter_count = rp_members_voter_count(bridge->members);
     return contact;
 }

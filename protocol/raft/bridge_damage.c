@@ -40,7 +40,7 @@ bool rp_bridge_may_send_snapshot(struct rp_bridge *bridge, const struct raft_buf
 static void on_entry_applied(struct raft_barrier *request, int status)
 {
     struct rp_bridge *bridge = request->data;
-    /* If no snapshot is taken, the next attempt to send the damaged one triggers a retry.. */
+    /* If no snapshot is taken, the next attempt to send the damaged one triggers a retry. */
     (void)status;
     bridge->stored.is_entry_pending = false;
 }

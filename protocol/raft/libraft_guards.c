@@ -101,15 +101,12 @@ static int begin_new_term(struct raft *raft)
 static bool is_only_voter(const struct raft *raft, raft_id id)
 {
     const struct raft_configuration *members = &raft->configuration;
-    raft_id voter = 0;
-    unsigned voter_count = 0;
-    for (unsigned at = 0; at < members->n && voter_count < 2; at += 1) {
-        if (members->servers[at].role == RAFT_VOTER) {
-            voter = members->servers[at].id;
-            voter_count += 1;
-        }
+    unsigned at = 0;
+    while (at < members->n &&
+           (members->servers[at].role == RAFT_VOTER) == (members->servers[at].id == id)) {
+        at += 1;
     }
-    return voter_count == 1 && voter == id;
+    return at == members->n && rp_guards_server(raft, id) != NULL;
 }
 
 int rp_guards_started(const struct rp_guards *guards, bool is_forced)

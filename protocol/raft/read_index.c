@@ -64,9 +64,6 @@ static void run_soon(struct rp_read_index *read_index)
 
 /* ---- Questions of our own -------------------------------------------------------------------- */
 
-/* What is to happen to a question now: RP_OK goes on waiting, anything else ends it. */
-enum verdict { VERDICT_WAIT, VERDICT_DONE, VERDICT_LATE };
-
 static void ask_leader(struct rp_read_index *read_index, struct question *question,
                        uint64_t leader_raft_id)
 {
@@ -99,23 +96,6 @@ static void ask(struct rp_read_index *read_index, struct question *question)
     } else {
         question->state = QUESTION_NEW; /* the next leader_changed asks */
     }
-}
-
-static enum verdict judge(struct rp_read_index *read_index, struct question *question)
-{
-    if (question->state == QUESTION_WAITING &&
-        rp_bridge_applied(read_index->bridge) >= question->index) {
-        return VERDICT_DONE;
-    }
-    rp_time_ns now_ns = rp_bridge_now(read_index->bridge);
-    if (now_ns >= question->deadline_ns) {
-        return VERDICT_LATE;
-    }
-    bool is_lost = question->state == QUESTION_ASKED && now_ns >= question->retry_at_ns;
-    if (question->state == QUESTION_NEW || is_lost) {
-        ask(read_index, question);
-    }
-    return VERDICT_WAIT;
 }
 
 static void end(struct rp_read_index *read_index, struct question *question, int error)
@@ -152,14 +132,20 @@ static void on_timer(void *context)
     struct question **link = &read_index->first;
     while (*link != NULL) {
         struct question *question = *link;
-        enum verdict verdict = judge(read_index, question);
-        if (verdict == VERDICT_WAIT) {
-            link = &question->next;
+        const rp_time_ns now_ns = rp_bridge_now(read_index->bridge);
+        const bool is_done = question->state == QUESTION_WAITING &&
+                             rp_bridge_applied(read_index->bridge) >= question->index;
+        if (is_done || now_ns >= question->deadline_ns) {
+            const int late = question->was_asked ? RP_ERR_TIMEOUT : RP_ERR_NO_LEADER;
+            *link = question->next;
+            end(read_index, question, is_done ? 0 : late);
             continue;
         }
-        *link = question->next;
-        int late = question->was_asked ? RP_ERR_TIMEOUT : RP_ERR_NO_LEADER;
-        end(read_index, question, verdict == VERDICT_DONE ? 0 : late);
+        const bool is_lost = question->state == QUESTION_ASKED && now_ns >= question->retry_at_ns;
+        if (question->state == QUESTION_NEW || is_lost) {
+            ask(read_index, question);
+        }
+        link = &question->next;
     }
     start_barrier(read_index);
     arm_next(read_index);

@@ -367,10 +367,8 @@ static struct wish *wish_new(struct rp_members *members, enum wish_kind kind,
         rp_bridge_finish(members->bridge, request, RP_ERR_NOMEM);
         return NULL;
     }
-    wish->kind = kind;
-    wish->request = request;
-    wish->raft_id = raft_id;
-    wish->deadline_ns = deadline_ns;
+    *wish = (struct wish){
+        .kind = kind, .request = request, .raft_id = raft_id, .deadline_ns = deadline_ns};
     struct wish **link = &members->wishes;
     while (*link != NULL) {
         link = &(*link)->next;

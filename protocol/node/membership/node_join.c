@@ -327,28 +327,18 @@ static void register_answered(struct rp_node *node, const struct rp_join_respons
     }
 }
 
-/* behaviour.md 17.2: a member whose log has not arrived yet must not enter a second cluster with its raft id. */
-static void note_admitting_members(struct rp_node *node, const struct rp_join_response *response)
-{
-    const uint64_t own = node_consensus_status(node).raft_id;
-    for (size_t row = 0; node_folder_is_checked(node) && row < response->node_count; row += 1) {
-        if (response->nodes[row].raft_id != own) {
-            rp_folder_check_add_admitting_member(&node->membership->folder,
-                                                 response->nodes[row].raft_id);
-        }
-    }
-}
-
 /* wire.md 5.1: a join response gives addresses to dial, nothing that must be believed. A leader knows
  * them better, and to it a route means that the member is back. */
-static void take_routes(struct rp_node *node, const struct rp_join_response *response)
+static void take_members(struct rp_node *node, const struct rp_join_response *response)
 {
-    if (node_consensus_status(node).is_leader) {
-        return;
-    }
+    const struct rp_consensus_status status = node_consensus_status(node);
     for (size_t row = 0; row < response->node_count; row += 1) {
         const struct rp_node_info *info = &response->nodes[row];
-        if (info->raft_id != 0 && info->raft_addr.length_bytes != 0) {
+        /* behaviour.md 17.2: a member whose log has not arrived yet must not enter a second cluster with its raft id. */
+        if (node_folder_is_checked(node) && info->raft_id != status.raft_id) {
+            rp_folder_check_add_admitting_member(&node->membership->folder, info->raft_id);
+        }
+        if (!status.is_leader && info->raft_id != 0 && info->raft_addr.length_bytes != 0) {
             node->ports.consensus.route(node->ports.consensus.state, info->raft_id,
                                         info->raft_addr);
         }
@@ -422,18 +412,17 @@ static void on_reply(struct rp_node *node, const struct rp_frame *reply)
         return;
     }
     if (message.type == RP_MSG_LEADER_INFO &&
-        node_folder_take_verdict(node, nonce, &message.as.leader_info)) {
-        ask_next_seed(node);
-    } else if (message.type == RP_MSG_LEADER_INFO && !node_consensus_status(node).is_leader) {
+        !node_folder_take_verdict(node, nonce, &message.as.leader_info) &&
+        !node_consensus_status(node).is_leader) {
         on_redirect(node, &message.as.leader_info);
     } else if (message.type == RP_MSG_LEADER_INFO && node_folder_is_checked(node)) {
-        ask_next_seed(node); /* a leader asks only for verdicts */
+        ask_next_seed(
+            node); /* the answer was a verdict, or this node leads and asks only for those */
     } else if (message.type == RP_MSG_JOIN_RESPONSE) {
         if (message.as.join_response.is_success) {
             node->is_joined = node->membership->has_joined = true;
             rp_folder_check_clear(&node->membership->folder);
-            note_admitting_members(node, &message.as.join_response);
-            take_routes(node, &message.as.join_response);
+            take_members(node, &message.as.join_response);
             register_answered(node, &message.as.join_response);
             node_kick(node); /* the leader may have an address now */
         } else {
