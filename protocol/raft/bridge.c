@@ -356,13 +356,12 @@ static int load_between(struct raft_io *io, raft_term *term, raft_id *vote,
 int rp_bridge_address_make(struct rp_view host, uint64_t raft_id,
                            char text_out[RP_BRIDGE_ADDRESS_BYTES])
 {
-    const size_t text_bytes = RP_BRIDGE_ADDRESS_BYTES;
-    if (host.length_bytes + 1 + ID_HEX + 1 > text_bytes || rp_view_has_byte(host, '#') ||
-        rp_view_has_byte(host, 0)) {
+    if (host.length_bytes + 1 + ID_HEX + 1 > RP_BRIDGE_ADDRESS_BYTES ||
+        rp_view_has_byte(host, '#') || rp_view_has_byte(host, 0)) {
         return RP_ERR_INVALID;
     }
     rp_view_copy(text_out, host);
-    snprintf(text_out + host.length_bytes, text_bytes - host.length_bytes, "#%016llx",
+    snprintf(text_out + host.length_bytes, RP_BRIDGE_ADDRESS_BYTES - host.length_bytes, "#%016llx",
              (unsigned long long)raft_id);
     return 0;
 }
@@ -424,6 +423,12 @@ static void start_library(struct rp_bridge *bridge)
         rp_bridge_fail(bridge, "the manifest snapshot does not match its log index");
     } else if (rp_bridge_is_leader(bridge) && is_superseded(&bridge->raft)) {
         rp_guards_step_down(&bridge->guards); /* an only voter leads without an election */
+    } else if (rp_bridge_is_leader(bridge) && bridge->raft.configuration.n > 1 &&
+               bridge->params.voter_max > 1 && !bridge->params.is_vote_by_join &&
+               raft_last_index(&bridge->raft) % RP_HISTORY_INDEXES > 1) {
+        /* behaviour.md 15.6: the log may be restored from before other members got their votes. A cluster that has
+         * only just been formed or forced announces itself at once. */
+        rp_guards_listen_first(&bridge->guards);
     }
     look_around(bridge);
 }

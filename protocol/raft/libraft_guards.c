@@ -55,6 +55,8 @@
 
 #include <string.h>
 
+#include "protocol/raft/generation.h"
+
 /* The minimum time between heartbeats. With 1 ms, libraft would send a snapshot twice. */
 #define HEARTBEAT_GAP_MS         5
 #define ENTRIES_ON_THEIR_WAY_MAX 1024
@@ -122,6 +124,23 @@ int rp_guards_started(const struct rp_guards *guards, bool is_forced)
     return raft->state == RAFT_LEADER || has_led_unrecorded ? begin_new_term(raft) : 0;
 }
 
+void rp_guards_listen_first(struct rp_guards *guards)
+{
+    struct raft *raft = guards->raft;
+    guards->required_index = raft_last_index(raft);
+    raft->current_term -= 1; /* stepping down must not raise the new term above a leader's */
+    rp_guards_step_down(guards);
+    raft->election_timer_start -=
+        raft->follower_state.randomized_election_timeout - raft->election_timeout / 2;
+}
+
+/* Nothing is committed without a sole voter, so a commit index beyond its log proves that the log has gone back. */
+static bool is_outdated_sole_voter(const struct rp_guards *guards)
+{
+    struct raft *raft = guards->raft;
+    return raft_last_index(raft) < guards->required_index && is_only_voter(raft, raft->id);
+}
+
 /* A sole voter must store a new term before it leads. If that fails, it tries again at the next tick. */
 void rp_guards_tick(const struct rp_guards *guards)
 {
@@ -133,7 +152,7 @@ void rp_guards_tick(const struct rp_guards *guards)
     const bool will_lead = raft->state == RAFT_FOLLOWER &&
                            raft->io->time(raft->io) >= raft_timeout(raft) &&
                            is_only_voter(raft, raft->id);
-    if (!will_lead || begin_new_term(raft) == 0) {
+    if (!will_lead || (!is_outdated_sole_voter(guards) && begin_new_term(raft) == 0)) {
         guards->tick(raft->io);
     }
 }
@@ -358,6 +377,10 @@ static bool deliver_first_entries(struct rp_guards *guards, struct raft_message 
 static void receive_entries(struct rp_guards *guards, struct raft_message *message)
 {
     struct raft_append_entries *request = &message->append_entries;
+    if (guards->required_index != 0 && request->leader_commit > guards->required_index &&
+        rp_history_of(request->leader_commit) == rp_history_of(guards->required_index)) {
+        guards->required_index = request->leader_commit;
+    }
     skip_entries_in_snapshot(guards->raft, request);
     while (request->n_entries > 0) {
         const unsigned count = count_until_config_change(request);
@@ -392,7 +415,8 @@ static void receive_vote_request(struct rp_guards *guards, struct raft_message *
 {
     struct raft *raft = guards->raft;
     struct raft_server *seat = rp_guards_server(raft, raft->id);
-    if (seat == NULL || seat->role == RAFT_VOTER || raft->state != RAFT_FOLLOWER) {
+    if (seat == NULL || (seat->role == RAFT_VOTER && !is_outdated_sole_voter(guards)) ||
+        raft->state != RAFT_FOLLOWER) {
         guards->receive(raft->io, message);
         return;
     }

@@ -16,6 +16,7 @@ struct rp_guards {
         raft_time at;
     } sent[RP_GUARDS_SENT_MAX];
     raft_time leader_heard_at; /* when a current leader last sent a message */
+    raft_index required_index; /* what a sole voter's log must reach; 0 unless it listened first */
     bool votes_without_log;    /* vote even with an empty log, as Arc does (behaviour.md 15.1) */
     bool resends_on_timeout;   /* Arc's models resend entries after an election timeout */
     bool is_request_outdated;  /* libraft is answering a leader of an earlier term */
@@ -30,6 +31,9 @@ void rp_guards_init(struct rp_guards *guards, struct raft *raft);
 /* Call this after libraft has started. `is_forced` says that this process has just stored the snapshot of a forced
  * cluster; it then leads without a further write. Errors: those of the raft_io when it cannot write a term. */
 int rp_guards_started(const struct rp_guards *guards, bool is_forced);
+/* Makes a sole voter that has just started follow for half an election timeout. If a leader has committed entries that
+ * it lacks, it then votes but does not stand. In a longer time, a forced cluster's former members could elect a leader. */
+void rp_guards_listen_first(struct rp_guards *guards);
 /* Runs libraft's periodic tick. */
 void rp_guards_tick(const struct rp_guards *guards);
 /* Passes a received message to libraft, which takes ownership of its payload. */

@@ -416,8 +416,7 @@ static void on_reply(struct rp_node *node, const struct rp_frame *reply)
         !node_consensus_status(node).is_leader) {
         on_redirect(node, &message.as.leader_info);
     } else if (message.type == RP_MSG_LEADER_INFO && node_folder_is_checked(node)) {
-        ask_next_seed(
-            node); /* the answer was a verdict, or this node leads and asks only for those */
+        ask_next_seed(node); /* after a verdict, or as a leader, which asks only for those */
     } else if (message.type == RP_MSG_JOIN_RESPONSE) {
         if (message.as.join_response.is_success) {
             node->is_joined = node->membership->has_joined = true;
