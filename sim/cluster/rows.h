@@ -43,7 +43,7 @@ struct sim_version {
     /* A disk lied about the sync of this merge's completion file, and then lost it with the power. */
     bool has_unsynced_job, has_lost_job;
     bool was_recovered; /* since either, a node has registered it as a plain file */
-    bool is_overruled;  /* a log that lacked it or its merge had a deletion of its path */
+    bool is_overruled;  /* a log that lacked it or a successor had changed its path */
     /* The versions from which it was made, and the rows that it contains. Both arrays use the version's allocator. */
     const struct sim_version **sources;
     struct sim_rows **parts;

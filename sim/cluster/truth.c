@@ -479,16 +479,22 @@ static void take_short_lived(struct sim_truth *truth, const struct rp_manifest *
     }
 }
 
-/* Marks the undone versions that a deletion prevails over, since the manifest may forget that deletion later. */
+/* Marks the undone versions that a deletion prevails over, since the manifest may forget that deletion later. A version
+ * that the manifest has deleted or replaced is also marked if only a later holder of its rows was undone. */
 static void mark_overruled_versions(struct sim_truth *truth, const struct rp_manifest *manifest)
 {
     for (size_t number = 0; number < truth->version_count; number += 1) {
         struct sim_version *version = truth->versions.items[number];
+        const struct rp_file_entry *entry = rp_manifest_file(manifest, version->path);
+        const bool has_undone_rows = version->part_count == 1 && version->parts[0]->is_undone;
         if (version->was_registered && rp_manifest_deletion(manifest, version->path) != 0) {
             version->is_overruled =
                 version->was_undone ||
-                (version->part_count == 1 && version->parts[0]->is_undone &&
+                (has_undone_rows &&
                  rp_manifest_successor(manifest, version->path).length_bytes == 0);
+        } else if (version->was_registered && !version->was_undone && has_undone_rows &&
+                   entry != NULL && !rp_view_equal(entry->sha256, version->sha256)) {
+            version->is_overruled = true;
         }
     }
 }
