@@ -145,6 +145,7 @@ void check_folder_crossed(struct check_pod *pod, const struct sim_check_consensu
 {
     struct sim_pod_log log = {0};
     (void)sim_pod_log(pod->pod, &log);
+    check_barrier_record_two_leaders(pod); /* The pod may now lead members with the other log. */
     if (has_joined_both(pod->checks, log.raft_id) || has_joined_both(pod->checks, seen->source)) {
         sim_world_warn(
             pod->checks->world,

@@ -36,9 +36,9 @@ bool check_folder_takes_foreign(struct check_pod *pod, const struct rp_observati
 /* Checks a Raft message that a pod on another cluster's volume has accepted from a member of this cluster. */
 void check_folder_crossed(struct check_pod *pod, const struct sim_check_consensus *seen);
 
-/* Records that a term has two leaders. Each of them lacks the commands that the other commits. */
+/* Records that a term has two leaders, or that two clusters have merged. Each leader lacks the other's commands. */
 void check_barrier_record_two_leaders(struct check_pod *pod);
-/* Returns true if a leader was elected whose log lacked a committed command, or a term had two leaders. */
+/* Returns true if a leader was elected whose log lacked a committed command, or there were two leaders. */
 bool check_barrier_was_log_lost(const struct check_pod *pod);
 
 #endif

@@ -714,18 +714,26 @@ TEST(both_broken_properties_are_reported, .end = (int)(DOUBLE_COUNT + bad_by_hos
     fake_cluster_free(world);
 }
 
-/* The second leader is of the same term in the first row, and of the next term in the second. */
-TEST(barrier_is_blamed_on_the_log_only_if_a_term_had_two_leaders, .end = 2)
+/* The second leader is of the same term in the first row, and of the next term in the others. In the third row, a
+ * message has also crossed between two clusters. */
+TEST(barrier_is_blamed_on_the_log_only_if_there_were_two_leaders, .end = 3)
 {
     struct sim_world *world = fake_cluster_new();
     fake_see_value(world, WRITER, RP_SEE_LEADER, 11, 3);
-    fake_see_value(world, OTHER, RP_SEE_LEADER, 12, 3 + (uint64_t)_i);
+    fake_see_value(world, OTHER, RP_SEE_LEADER, 12, _i == 0 ? 3 : 4);
+    const struct sim_check_consensus message = {.kind = "AppendEntries",
+                                                .is_authentic = true,
+                                                .is_of_cluster = true,
+                                                .is_across_folders = _i == 2,
+                                                .is_addressed_here = true,
+                                                .is_of_session = true};
+    SIM_CHECK_PORT.consensus(world->pods[OTHER].checked, &message);
     (void)story_flushed(world, "db/cpu/a");
     fake_see_value(world, READER, RP_SEE_BARRIER_BEGIN, 0, 0);
     fake_see_value(world, READER, RP_SEE_BARRIER_END, world->truth.last_index - 1, 0);
     ck_assert_uint_eq(fake_violations(world, SIM_PROP_QUERY_COMPLETE), 1);
     const char *place = world->seen[world->seen_count - 1].place;
-    ck_assert_msg((strstr(place, "/log-lost") != NULL) == (_i == 0), "%s", place);
+    ck_assert_msg((strstr(place, "/log-lost") != NULL) == (_i != 1), "%s", place);
     fake_cluster_free(world);
 }
 
