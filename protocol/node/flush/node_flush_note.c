@@ -191,10 +191,11 @@ static void finish_reading_notes(struct node_flush_notes *notes)
     node_kick(notes->node);
 }
 
-/* Reads all notes again. Files that the registrar already has are not affected. */
+/* Resumes at the note that the cursor names, since a disk with frequent errors would never allow a whole pass. A name
+ * sorts after its own prefix. Files that the registrar already has are not affected. */
 static void retry_reading_notes(struct node_flush_notes *notes)
 {
-    rp_buffer_reset(&notes->cursor);
+    notes->cursor.length_bytes -= notes->cursor.length_bytes == RP_FLUSH_NOTE_NAME_BYTES;
     notes->failed_count += 1;
     if (notes->failed_count < READ_COUNT_MAX) {
         node_arm_after(notes->node, &notes->retry_timer, READ_PAUSE_NS);

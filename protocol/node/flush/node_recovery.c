@@ -482,8 +482,7 @@ void node_recovery_run(struct rp_node *node)
         return;
     }
     /* Without catch-up, nothing else checks whether the manifest is current. */
-    bool is_told = rp_readiness_has_barrier(node->readiness) || recovery->barrier_index != 0;
-    if (!is_told) {
+    if (!rp_readiness_has_barrier(node->readiness) && recovery->barrier_index == 0) {
         recovery->phase = ASKING;
         NODE_CONSENSUS(read_index, &recovery->index_call, node_now(node) + RP_PROPOSE_TIMEOUT_NS);
     } else if (rp_manifest_applied_index(node->manifest) >= recovery->barrier_index) {
