@@ -337,13 +337,27 @@ static bool is_spare_output(struct check_pod *pod, const struct sim_version *ver
             check_stored_version(pod, version->sources[0]->path) == version->sources[0]);
 }
 
+/* Returns true if the cluster's history prevails over an undone version. An unregistered rewrite shares the fate of the
+ * version that it read. */
+static bool may_drop_undone(struct check_pod *pod, const struct sim_version *version)
+{
+    while (!is_undone_and_superseded(pod, version) && !is_undone_and_seems_deleted(pod, version)) {
+        if (version->was_registered || version->source_count == 0 ||
+            sim_version_is_merge(version)) {
+            return false;
+        }
+        version = version->sources[0];
+    }
+    return true;
+}
+
 static void on_file_removed(struct check_pod *pod, struct rp_view path,
                             const struct sim_content *content)
 {
     const struct sim_version *version = CHECK_SHOWN(pod, path, content);
     if (version != NULL && version->part_count == 1 && are_rows_unregistered(version->parts[0]) &&
-        !is_undone_and_superseded(pod, version) && !is_undone_and_seems_deleted(pod, version) &&
-        !is_spare_output(pod, version) && !check_forgotten_is_excused(pod, version)) {
+        !may_drop_undone(pod, version) && !is_spare_output(pod, version) &&
+        !check_forgotten_is_excused(pod, version)) {
         check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "vanished",
                       "the node removes %.*s, which was flushed and never registered",
                       CHECK_TEXT(path));
