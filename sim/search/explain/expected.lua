@@ -53,7 +53,7 @@ local DUTIES = {
     opens = is_kind "pull-begin", closes = is_kind "pull-end pull-paused" },
   { "finish its shutdown", "advance node_stop.c", topic = "stop",
     opens = is_kind "stop-begin", closes = is_kind "stopped" },
-  { "pass its barrier", "ask_barrier node_catchup.c, judge read_index.c", topic = "start",
+  { "pass its barrier", "ask_barrier node_catchup.c, on_timer read_index.c", topic = "start",
     opens = is_kind "barrier-begin",
     closes = function(event) return event.kind == "barrier-end" and not event.error end },
   { "finish its walk", "go_on catchup.c", topic = "start",

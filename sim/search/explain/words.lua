@@ -107,7 +107,7 @@ words.KINDS = {
   ["barrier-begin"] = { "start", "waits for an up-to-date manifest", "ask_barrier catchup.c",
     is_minor = true },
   ["barrier-end"] = { "start", either("error", "fails to pass its barrier",
-    "passes its barrier at log entry $index"), "check_applied catchup.c, judge read_index.c" },
+    "passes its barrier at log entry $index"), "check_applied catchup.c, on_timer read_index.c" },
   ["walk-begin"] = { "start", "starts walking the $files files of log entry $index",
     "begin_walk catchup.c" },
   ["walk-end"] = { "start", either("is_complete", "has walked $files files",
