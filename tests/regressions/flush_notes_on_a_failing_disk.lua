@@ -1,5 +1,5 @@
 -- A writer is killed with several unregistered flushes of known paths, and restarts on a disk that fails many calls.
--- It has no leader, so all their notes stay. No single pass reads them all, and after ten minutes it would give up.
+-- The writer has no leader, so all flush notes stay. No single pass reads them all within the limit of ten minutes.
 return {
   name = "flush-notes-on-a-failing-disk",
   about = "After a disk error, the reading of flush notes resumes where it failed.",
