@@ -382,8 +382,9 @@ void rp_readiness_track(struct rp_readiness *readiness, struct rp_view path)
 
 void rp_readiness_track_unmarked(struct rp_readiness *readiness, struct rp_view path)
 {
-    if (readiness->untracked_ns != 0 && rp_table_get(&readiness->marks, path) == NULL) {
-        (void)track(readiness, path, readiness->untracked_ns);
+    if (is_careful(readiness) && rp_table_get(&readiness->marks, path) == NULL) {
+        (void)track(readiness, path,
+                    readiness->untracked_ns != 0 ? readiness->untracked_ns : readiness->current_ns);
     }
 }
 

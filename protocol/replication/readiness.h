@@ -94,7 +94,7 @@ void rp_readiness_track(struct rp_readiness *readiness, struct rp_view path);
 /* Returns true if memory was too short to track a file, until a rescan has tracked all missing files. */
 bool rp_readiness_has_untracked(const struct rp_readiness *readiness);
 void rp_readiness_rescan_began(struct rp_readiness *readiness);
-/* Tracks a missing file without a record, if memory was too short to track one. It counts as missing since then. */
+/* Tracks a missing file unless it has a record. If memory was too short to track one, it counts as missing since then. */
 void rp_readiness_track_unmarked(struct rp_readiness *readiness, struct rp_view path);
 /* A peer offers this file. If it was given up, it is tracked again. */
 void rp_readiness_offered(struct rp_readiness *readiness, struct rp_view path);

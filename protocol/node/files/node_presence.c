@@ -261,6 +261,9 @@ static void see(struct node_check *check, bool is_present, bool is_damaged)
 static void conclude(struct node_check *check, enum rp_presence_verdict verdict)
 {
     bool is_present = verdict == RP_PRESENCE_PRESENT && !check->is_cancelled;
+    check->has_found_loss =
+        !is_present && !check->has_failed && !check->is_cancelled &&
+        (check->was_held || check->has_wrong_size || verdict == RP_PRESENCE_DAMAGED);
     if (is_present) {
         node_delete_arrived(check->node, check->entry->path);
     } else if (!check->is_cancelled && check->was_held) {

@@ -34,6 +34,7 @@ struct node_check {
     bool is_overdue;             /* the call in flight has passed its deadline */
     bool is_cancelled;
     bool has_wrong_size; /* and the file is not known to be another version */
+    bool has_found_loss; /* the copy is damaged, or it counted as present and is gone */
     bool has_failed;     /* the store failed, so nothing is known */
     void (*done)(void *owner, bool is_present);
     void *owner;

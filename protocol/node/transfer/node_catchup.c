@@ -439,7 +439,9 @@ static bool rescan_page(struct rp_node *node)
         const struct rp_file_entry *entry = node->catchup->page[taken];
         /* Records that memory was too short for are made now, also for a file that is being pulled. */
         if (!is_known_here(node, entry) && !rp_manifest_is_waiting(node->manifest, entry->path)) {
-            rp_readiness_track_unmarked(node->readiness, entry->path);
+            if (rp_readiness_has_untracked(node->readiness)) {
+                rp_readiness_track_unmarked(node->readiness, entry->path);
+            }
             if (node->catchup->untagged_count != 0) {
                 rp_readiness_lost(node->readiness, entry->path);
             }

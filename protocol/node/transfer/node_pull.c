@@ -11,10 +11,21 @@
 
 /* ---- The puller's actions ---------------------------------------------------------------------- */
 
+/* Returns true if the manifest lists the path, and not as a waiting merge output. */
+static bool is_live(const struct rp_node *node, struct rp_view path)
+{
+    return rp_manifest_file(node->manifest, path) != NULL &&
+           !rp_manifest_is_waiting(node->manifest, path);
+}
+
 static void on_checked(void *owner, bool is_present)
 {
     struct node_worker *worker = owner;
     struct rp_node *node = worker->node;
+    /* behaviour.md 7.4: this may have been the last copy, and only a tracked file is reported as lost. */
+    if (worker->check.has_found_loss && is_live(node, worker->entry->path)) {
+        rp_readiness_track_unmarked(node->readiness, worker->entry->path);
+    }
     worker->state = NODE_WORKER_IDLE;
     rp_file_entry_release(worker->entry);
     worker->entry = NULL;
@@ -314,8 +325,7 @@ static void pull_or_release_sources(struct rp_node *node, struct rp_view merged,
 /* Does the absence of this file count towards max_staleness? */
 static bool is_timed(const struct rp_node *node, struct rp_view path)
 {
-    return node->config.max_staleness_ns != 0 && rp_manifest_file(node->manifest, path) != NULL &&
-           !rp_manifest_is_waiting(node->manifest, path);
+    return node->config.max_staleness_ns != 0 && is_live(node, path);
 }
 
 /* A pull that failed for lack of time, not of peers, is repeated at once. */
