@@ -10,6 +10,11 @@ static inline struct rp_view rp_view_skip(struct rp_view view, size_t count)
     return rp_view_make(view.bytes + count, view.length_bytes - count);
 }
 
+static inline bool rp_is_digit(uint8_t byte)
+{
+    return byte >= '0' && byte <= '9';
+}
+
 static inline bool rp_view_has_byte(struct rp_view view, uint8_t byte)
 {
     return view.length_bytes > 0 && memchr(view.bytes, byte, view.length_bytes) != NULL;

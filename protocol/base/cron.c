@@ -33,11 +33,6 @@ struct field {
     bool is_star;
 };
 
-static bool is_digit(uint8_t byte)
-{
-    return byte >= '0' && byte <= '9';
-}
-
 static bool take_byte(struct rp_view *text, uint8_t byte)
 {
     if (text->length_bytes == 0 || text->bytes[0] != byte) {
@@ -52,7 +47,7 @@ static bool take_digits(struct rp_view *text, unsigned *value_out)
     unsigned value = 0;
     size_t count = 0;
     (void)take_byte(text, '+');
-    while (count < text->length_bytes && is_digit(text->bytes[count])) {
+    while (count < text->length_bytes && rp_is_digit(text->bytes[count])) {
         /* Beyond the range of every field, all numbers mean the same. */
         value = value > 1000 ? value : value * 10 + (unsigned)(text->bytes[count] - '0');
         count += 1;
@@ -81,7 +76,7 @@ static bool take_word(struct rp_view *text, const struct field_rule *rule, unsig
 
 static bool take_value(struct rp_view *text, const struct field_rule *rule, unsigned *value_out)
 {
-    if (text->length_bytes > 0 && (is_digit(text->bytes[0]) || text->bytes[0] == '+')) {
+    if (text->length_bytes > 0 && (rp_is_digit(text->bytes[0]) || text->bytes[0] == '+')) {
         return take_digits(text, value_out) && *value_out >= rule->low && *value_out <= rule->max;
     }
     return take_word(text, rule, value_out);

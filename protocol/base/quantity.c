@@ -18,11 +18,6 @@ static void skip_spaces(struct rp_view *text)
     }
 }
 
-static bool is_digit(uint8_t byte)
-{
-    return byte >= '0' && byte <= '9';
-}
-
 static uint8_t to_lower_ascii(uint8_t byte)
 {
     return byte >= 'A' && byte <= 'Z' ? (uint8_t)(byte | 0x20) : byte;
@@ -66,7 +61,7 @@ static bool parse_decimal(struct rp_view *text, struct decimal *decimal_out)
             has_point = true;
             continue;
         }
-        if (!is_digit(byte)) {
+        if (!rp_is_digit(byte)) {
             break;
         }
         if (count == DIGITS_MAX) {
@@ -214,7 +209,7 @@ static uint64_t parse_duration_unit(struct rp_view *text)
         struct rp_view rest = *text;
         char exact = strcmp(name, "m") == 0 ? 'm' : 0;
         if (consume_word(&rest, name, exact) &&
-            (rest.length_bytes == 0 || rest.bytes[0] == ' ' || is_digit(rest.bytes[0]))) {
+            (rest.length_bytes == 0 || rest.bytes[0] == ' ' || rp_is_digit(rest.bytes[0]))) {
             *text = rest;
             return DURATION_UNITS[row].ns;
         }

@@ -149,7 +149,7 @@ static int read_text(struct rp_json_reader *reader, struct rp_view *out)
 static int read_number(struct rp_json_reader *reader, struct rp_view *raw_out)
 {
     *raw_out = rp_view_make(NULL, 0);
-    if (!rp_json_is_digit(rp_json_peek(reader)) && rp_json_peek(reader) != '-') {
+    if (!rp_is_digit(rp_json_peek(reader)) && rp_json_peek(reader) != '-') {
         return refuse_value(reader, RP_ERR_TYPE);
     }
     return rp_json_scan_number(reader, raw_out);
@@ -160,7 +160,7 @@ static bool parse_digits(struct rp_view digits, uint64_t *value_out)
 {
     uint64_t value = 0;
     for (size_t i = 0; i < digits.length_bytes; i++) {
-        if (!rp_json_is_digit(digits.bytes[i])) {
+        if (!rp_is_digit(digits.bytes[i])) {
             return false;
         }
         uint64_t digit = (uint64_t)(digits.bytes[i] - '0');

@@ -1,6 +1,5 @@
 #include "protocol/wire/json_scan.h"
 
-#include "protocol/base/bytes.h"
 #include "protocol/wire/lanes.h"
 
 /* ---- Characters ------------------------------------------------------------------------------ */
@@ -221,7 +220,7 @@ static bool skip_digits(struct rp_json_reader *reader)
 {
     const uint8_t *start = reader->at;
     const uint8_t *at = start;
-    while (at < reader->end && rp_json_is_digit(*at)) {
+    while (at < reader->end && rp_is_digit(*at)) {
         at += 1;
     }
     reader->at = at;

@@ -3,6 +3,7 @@
 #ifndef REPLISIM_PROTOCOL_WIRE_JSON_SCAN_H
 #define REPLISIM_PROTOCOL_WIRE_JSON_SCAN_H
 
+#include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/wire/json.h"
@@ -58,11 +59,6 @@ static inline int rp_json_enter(struct rp_json_reader *reader)
     reader->at += 1;
     reader->depth += 1;
     return reader->depth > RP_JSON_DEPTH_MAX ? RP_ERR_SYNTAX : RP_OK;
-}
-
-static inline bool rp_json_is_digit(uint8_t byte)
-{
-    return byte >= '0' && byte <= '9';
 }
 
 /* Exactly this word. Errors: RP_ERR_SYNTAX. */

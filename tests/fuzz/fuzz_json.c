@@ -106,7 +106,7 @@ static void compare_value(struct rp_arena *arena, struct rp_view text, const jso
     case JSON_TRUE: RP_ASSERT(rp_view_equal(text, rp_view_text("true"))); break;
     case JSON_FALSE: RP_ASSERT(rp_view_equal(text, rp_view_text("false"))); break;
     case JSON_NULL: RP_ASSERT(rp_view_equal(text, rp_view_text("null"))); break;
-    default: RP_ASSERT(text.bytes[0] == '-' || rp_json_is_digit(text.bytes[0])); break;
+    default: RP_ASSERT(text.bytes[0] == '-' || rp_is_digit(text.bytes[0])); break;
     }
 }
 

@@ -153,11 +153,6 @@ static void on_session_timer(void *context)
     step_session(context, &event);
 }
 
-static int64_t host_now_unix_s(void *context)
-{
-    return node_wall_s(context);
-}
-
 static bool host_track_nonce(void *context, struct rp_view sender, struct rp_view nonce,
                              int64_t timestamp)
 {
@@ -247,7 +242,7 @@ void node_forwarded_begin(struct node_inbound *inbound, struct rp_view payload, 
         .self_id = node_id(node),
         .alloc = node->ports.alloc,
         .context = node,
-        .now_unix_s = host_now_unix_s,
+        .now_unix_s = node_propose_now_unix_s,
         .track_nonce = host_track_nonce,
         .has_consensus = host_has_consensus,
         .find_sender = node_find_sender,

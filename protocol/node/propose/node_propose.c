@@ -382,7 +382,7 @@ static void on_forward_timer(void *context)
     step_forward(context, &event);
 }
 
-static int64_t now_unix_s(void *context)
+int64_t node_propose_now_unix_s(void *context)
 {
     return node_wall_s(context);
 }
@@ -502,7 +502,7 @@ static int init_part(struct rp_node *node, void *state)
         .alloc = node->ports.alloc,
         .stamp_context = node,
         .stamp = stamp,
-        .now_unix_s = now_unix_s,
+        .now_unix_s = node_propose_now_unix_s,
     };
     node_consensus_call_init(&proposals->settling_call, node, on_log_applied, node);
     node_link_init(&proposals->link, node, &FORWARD_VTABLE, node);

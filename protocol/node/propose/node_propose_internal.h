@@ -68,5 +68,6 @@ void node_commit_give_up(struct node_commit *commit);
 /* node_forwarded.c: looks up the role of a node that forwards a command. `context` is this node. Returns false if
  * this release does not know the sender. */
 bool node_find_sender(void *context, struct rp_view sender, struct rp_view *role_out);
+int64_t node_propose_now_unix_s(void *context); /* `context` is this node */
 
 #endif
