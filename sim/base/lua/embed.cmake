@@ -1,9 +1,12 @@
 # Writes the C file that embeds Lua modules: cmake -DROOT=folder -DMODULES=a.lua;b.lua -DOUTPUT=file -P embed.cmake
 set(rows "")
 foreach(path IN LISTS MODULES)
-    file(READ ${ROOT}/${path} hex HEX)
-    file(SIZE ${ROOT}/${path} size)
-    string(REGEX REPLACE "(..)" "\\\\x\\1" source "${hex}")
+    file(READ ${ROOT}/${path} source)
+    string(LENGTH "${source}" size)
+    foreach(character "\\" "\"" "?") # Two question marks could begin a trigraph.
+        string(REPLACE "${character}" "\\${character}" source "${source}")
+    endforeach()
+    string(REPLACE "\n" "\\n" source "${source}")
     string(REGEX REPLACE "\\.lua$" "" name ${path})
     string(REPLACE "/" "." name ${name})
     string(APPEND rows "    {\"${name}\", \"@${path}\", \"${source}\", ${size}},\n")
