@@ -307,7 +307,8 @@ static void take_out(struct sim_truth *truth, struct file_record *record,
     truth->removal_index = truth->last_index;
     record->file.is_registered = false;
     record->file.delete_ns = sim_world_true_now(truth->world);
-    (void)recount(truth, record, true);
+    /* The count must match the holders, which can also change through another path to the same name on a disk. */
+    record->file.copies.count = recount(truth, record, true);
     for (size_t place = 0; place < truth->world->pod_count; place += 1) {
         sim_lag_lapses(truth->world->run->copies, record->file.path,
                        truth->world->pods[place]->number, SIM_LAG_DELETED, record->file.delete_ns);
@@ -601,6 +602,18 @@ void sim_truth_visible(struct sim_truth *truth, struct sim_pod *pod, struct rp_v
         arrival = note_copy(truth, record, pod, content);
     }
     sim_ledger_path_changed(truth->world, pod, path, arrival);
+}
+
+void sim_truth_written(struct sim_truth *truth, struct sim_pod *pod, struct rp_view path)
+{
+    /* Almost no staging name is a known path, and find_file would intern each of them. */
+    const struct file_record *record =
+        rp_table_get(&truth->paths->table, path) == NULL ? NULL : find_file(truth, path);
+    const struct sim_content *content = record == NULL ? NULL : sim_store_content(pod->store, path);
+    if (record != NULL && is_holder_of(record, pod->number) !=
+                              sim_content_is_version(content, record->file.version)) {
+        sim_truth_visible(truth, pod, path, content, SIM_LOSS_OVERWRITTEN);
+    }
 }
 
 void sim_truth_pod_added(struct sim_truth *truth, struct sim_pod *pod)

@@ -106,6 +106,8 @@ void sim_truth_expect_deletion(struct sim_truth *truth, struct rp_view path);
  * `cause`: why what the path showed before is gone, unless the pod knows better. */
 void sim_truth_visible(struct sim_truth *truth, struct sim_pod *pod, struct rp_view path,
                        const struct sim_content *content, enum sim_loss_cause cause);
+/* Updates the holders after a node has written a staging file, since its name may be that of a committed file. */
+void sim_truth_written(struct sim_truth *truth, struct sim_pod *pod, struct rp_view path);
 void sim_truth_pod_added(struct sim_truth *truth, struct sim_pod *pod);
 void sim_truth_life_begins(struct sim_truth *truth, struct sim_pod *pod);
 void sim_truth_volume_changed(struct sim_truth *truth, struct sim_pod *pod);

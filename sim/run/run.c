@@ -90,6 +90,13 @@ static void on_damaged(void *context, struct sim_store *store, struct rp_view pa
     pod->world->check->damaged(pod->checked, path);
 }
 
+static void on_written(void *context, struct sim_store *store, struct rp_view path)
+{
+    (void)context;
+    struct sim_pod *pod = sim_store_owner(store);
+    sim_truth_written(pod->world->truth, pod, path);
+}
+
 /* ---- Death ---------------------------------------------------------------------------------------- */
 
 static void clear_result(struct sim_result *result)
@@ -248,7 +255,7 @@ static void make_net_and_disks(struct sim_run *run, const struct sim_world_spec 
         .bodies = run->bodies,
         .reach = &run->result.reach,
         .seed = spec->seed,
-        .watch = {run, on_visible, on_vanished, on_called, on_damaged, on_staged},
+        .watch = {run, on_visible, on_vanished, on_called, on_damaged, on_staged, on_written},
         .coarse = &run->coarse,
         .complete_route = sim_pod_complete_route,
     };

@@ -58,6 +58,8 @@ struct sim_store_watch {
     /* A staging object for that version grew: what is behind its byte `from_bytes` is new. */
     void (*staged)(void *context, struct sim_store *store, struct rp_view path,
                    struct rp_view sha256, const struct sim_content *content, uint64_t from_bytes);
+    /* A plain file of that name was opened for writing, written to, or renamed to another name. */
+    void (*written)(void *context, struct sim_store *store, struct rp_view path);
 };
 
 struct sim_disks_spec {

@@ -22,7 +22,7 @@ struct store_object {
 struct store_record {
     struct rp_view name;           /* in `text` */
     uint32_t number;               /* its place in the `objects` of every table */
-    uint32_t holder_count;         /* tables that have an object under it */
+    uint32_t holder_count;         /* tables that have an object under it, and its writers */
     struct store_object *last_put; /* owned reference, or NULL: what sim_store_put made last */
     bool is_plain;                 /* every release stores the path `name` under this name */
     uint8_t text[];
@@ -80,7 +80,7 @@ struct store_handle {
     struct store_stage *stage;       /* a writer */
     struct store_object *object;     /* a reader, or a plain file's writer: owned reference */
     struct store_transfer *transfer; /* owned, or NULL */
-    bool is_file_writer;
+    struct store_record *written;    /* the name under which a plain file was opened, or NULL */
 };
 
 struct sim_disks {

@@ -16,6 +16,14 @@ static void tell_call(struct sim_store *store, enum sim_store_call call, struct 
     }
 }
 
+static void report_written(struct sim_store *store, const struct store_record *record)
+{
+    const struct sim_store_watch *watch = &store->disks->spec.watch;
+    if (watch->written != NULL) {
+        watch->written(watch->context, store, record->name);
+    }
+}
+
 /* The key of a staging object begins with the hash of its file. */
 static struct rp_view hash_of(const struct store_stage *stage)
 {
@@ -90,6 +98,9 @@ static void handle_close(struct sim_store *store, struct store_handle *handle)
     store_coarse_end(store, handle);
     if (handle->stage != NULL) {
         handle->stage->is_open = false;
+    }
+    if (handle->written != NULL) {
+        handle->written->holder_count -= 1;
     }
     store_object_release(store_alloc(store), handle->object);
     *handle = (struct store_handle){.generation = handle->generation + 1};
@@ -321,7 +332,7 @@ static int apply_stage_write(struct sim_store *store, struct store_op *op)
 {
     struct store_handle *handle = handle_find(store, op->call.handle);
     op->request->taken_bytes = 0;
-    bool is_writer = handle != NULL && (handle->stage != NULL || handle->is_file_writer);
+    bool is_writer = handle != NULL && (handle->stage != NULL || handle->written != NULL);
     if (!is_writer) {
         return RP_ERR_IO;
     }
@@ -344,6 +355,7 @@ static int apply_stage_write(struct sim_store *store, struct store_op *op)
     } else {
         store->used_bytes += handle->object->is_named ? taken : 0;
         touch(store, handle->object);
+        report_written(store, handle->written);
     }
     return 0;
 }
@@ -409,7 +421,7 @@ static int apply_read_open(struct sim_store *store, struct store_op *op)
 static int apply_read(struct sim_store *store, struct store_op *op)
 {
     struct store_handle *handle = handle_find(store, op->call.handle);
-    bool is_reader = handle != NULL && handle->object != NULL && !handle->is_file_writer;
+    bool is_reader = handle != NULL && handle->object != NULL && handle->written == NULL;
     if (!is_reader) {
         return RP_ERR_IO;
     }
@@ -479,8 +491,10 @@ static int apply_file_open(struct sim_store *store, struct store_op *op)
     }
     object->reference_count += 1;
     handle->object = object;
-    handle->is_file_writer = true;
+    handle->written = record;
+    record->holder_count += 1;
     handle_open(op, handle, &object->content);
+    report_written(store, record);
     return 0;
 }
 
@@ -501,6 +515,7 @@ static int apply_file_rename(struct sim_store *store, struct store_op *op)
     object->reference_count += 1; /* the old name's goes, the new one takes this */
     store_unname(store, object);
     store_table_remove(&store->table, record);
+    report_written(store, record);
     touch(store, object);
     object->durable_ns = store_durable_ns(store, is_synced(op));
     int error = store_show(store, to, rp_view_text(NULL), object, true);
