@@ -6,7 +6,7 @@ add_test(NAME reports.browser COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_browse
 set_tests_properties(reports.browser PROPERTIES LABELS "slow;nightly" TIMEOUT 300 SKIP_RETURN_CODE 77)
 replisim_add_test(reports.many
     SOURCES test_many.c ../sim/search/sweep_files.c ../sim/search/sweep_runs.c
-    LINK replisim_lag_reports replisim_sweep PkgConfig::SQLITE3 LABELS unit)
+    LINK replisim_lag_reports replisim_sweep PkgConfig::SQLITE3 LABELS sim)
 replisim_add_test(reports.timeline SOURCES test_timeline.c LINK replisim_lua LABELS unit)
 add_test(NAME reports.interaction COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_interaction.py $<TARGET_FILE:replisim>)
 set_tests_properties(reports.interaction PROPERTIES LABELS "slow;nightly" TIMEOUT 120 SKIP_RETURN_CODE 77)

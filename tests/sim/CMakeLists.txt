@@ -114,7 +114,7 @@ replisim_add_test(sim.second_secret SOURCES cluster/test_second_secret.c LINK re
 replisim_add_test(sim.preflight_runs SOURCES preflight/test_preflight_runs.c LINK replisim_lua LABELS unit)
 replisim_add_test(sim.preflight_patch SOURCES preflight/test_preflight_patch.c LINK replisim_lua LABELS unit)
 replisim_add_test(sim.shown SOURCES result/test_shown.c LINK replisim_script LABELS sim TIMEOUT 300)
-replisim_add_test(sim.shrink SOURCES search/test_shrink.c search/shrink_lua.c LINK replisim_shrink LABELS unit)
+replisim_add_test(sim.shrink SOURCES search/test_shrink.c search/shrink_lua.c LINK replisim_shrink LABELS sim)
 replisim_add_test(sim.shrink_record SOURCES search/test_shrink_record.c search/shrink_lua.c
     LINK replisim_shrink LABELS sim TIMEOUT 120)
 replisim_add_test(sim.spawn SOURCES base/test_spawn.c LINK replisim_process LABELS unit)
