@@ -359,6 +359,9 @@ static bool has_joined(const struct sim_world *world, const struct sim_pod *pod)
 
 static bool has_taker(struct sim_world *world, struct sim_pod *pod, bool is_newcomer_one)
 {
+    if (pod->judgement == RP_CONFIG_STANDALONE) {
+        return false; /* behaviour.md 13.1: a standalone node opens no port */
+    }
     size_t index = 0;
     while (index < world->pod_count &&
            !(is_partner(world, pod, world->pods[index]) &&
