@@ -3,6 +3,7 @@
 #include "protocol/membership/folder_check.h"
 #include "sim/checkers/log/log.h"
 #include "sim/cluster/recover.h"
+#include "sim/cluster/world_state.h"
 
 /* State for one process. */
 struct copied_volume_state {
@@ -83,7 +84,8 @@ static void on_started(struct check_pod *pod, const struct rp_observation *seen)
     const struct sim_pod *other = sim_pod_running_original(pod->pod);
     (void)seen;
     copied->began_foreign = sim_pod_is_foreign(pod->pod);
-    if (other != NULL && !has_displaced(pod, other)) {
+    /* behaviour.md 17.3: an original that knows no leader is still unreachable, even if its links work again. */
+    if (other != NULL && sim_pod_consensus_status(other).has_leader && !has_displaced(pod, other)) {
         copied->original = other;
         copied->original_incarnation = sim_pod_life(other);
     }

@@ -44,6 +44,7 @@ static void ready_on_a_foreign_volume(struct sim_world *world)
 static void ready_on_a_copy(struct sim_world *world)
 {
     world->pods[READER].original = &world->pods[0];
+    world->pods[0].has_leader = true;
     see(world, RP_SEE_STARTED);
     story_all_ready(world);
 }
