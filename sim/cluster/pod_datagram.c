@@ -12,7 +12,8 @@ struct message_block {
     struct sim_raft_message *message;
     const struct rp_alloc *alloc;
     bool is_authentic;
-    uint64_t bytes_hash;     /* 0: it never was bytes */
+    bool is_from_foreign; /* the sender ran on another cluster's volume, which may be gone by now */
+    uint64_t bytes_hash;  /* 0: it never was bytes */
     char mac[RP_SHA256_HEX]; /* the MAC that those bytes ended with */
 };
 
@@ -42,6 +43,7 @@ static struct message_block *block_new(struct sim_world *world, struct sim_raft_
     holder->alloc = &world->alloc;
     holder->message = sim_raft_message_retain(message);
     holder->is_authentic = is_authentic;
+    holder->is_from_foreign = false;
     holder->bytes_hash = bytes_hash;
     return holder;
 }
@@ -68,7 +70,9 @@ void sim_pod_send_message(void *context, struct rp_view address, struct sim_raft
     const struct sim_raft_promise promise = sim_raft_message_promise(message),
                                   stored = sim_raft_folder_promise(pod->folder);
     pod->world->check->promised(pod->checked, &promise, &stored);
-    struct rp_block *block = &block_new(pod->world, message, true, 0)->block;
+    struct message_block *holder = block_new(pod->world, message, true, 0);
+    holder->is_from_foreign = sim_pod_is_foreign(pod);
+    struct rp_block *block = &holder->block;
     address = sim_pod_connected_address(pod, message, address);
     sim_net_datagram(pod->endpoint, address, rp_chunk_of(block), size_bytes);
     rp_block_release(block);
@@ -128,6 +132,7 @@ static void tell_checks(struct sim_pod *pod, const struct message_block *holder,
         .has_other_secret = !sim_secrets_accept(pod->life_secrets, message->secrets),
         .is_of_cluster = rp_view_is(message->wire.cluster_name, pod->world->spec.cluster.name),
         .is_across_folders =
+            !holder->is_from_foreign &&
             is_across_folders(pod, message->wire.source, sim_raft_message_kind(message)),
         .is_addressed_here = message->wire.target == sim_raft_folder_raft_id(pod->folder),
         .is_of_session = (message->wire.session == 0 ? arrival->session : message->wire.session) ==
