@@ -355,6 +355,29 @@ static void on_entry_changed(struct check_pod *pod, const struct rp_observation 
     }
 }
 
+static bool merge_has_source(const struct sim_version *holder, const struct sim_version *version)
+{
+    const struct sim_version *merge = find_ancestor_merge(holder);
+    size_t row = 0;
+    while (row < merge->source_count && merge->sources[row] != version) {
+        row += 1;
+    }
+    return row < merge->source_count;
+}
+
+/* Returns true if a merge replaced the version, which may be NULL, after its last registration and before `index`. */
+static bool was_merged_before(const struct sim_version *version, uint64_t index)
+{
+    for (size_t row = 0; version != NULL && row < version->parts[0]->holder_count; row += 1) {
+        const struct sim_version *holder = version->parts[0]->holders[row];
+        if (sim_version_is_merge(holder) && merge_has_source(holder, version) &&
+            version->lsn < holder->lsn && holder->lsn < index) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Checks that registering a reused path does not make queries read deleted rows from an old copy on the disk. A copy
  * that stands in for a merged file was read before too, and its rows go when that file arrives or is deleted. A rewrite
  * of the registered version is not an old copy, even if a later entry deletes its rows. A snapshot that has forgotten
@@ -369,7 +392,10 @@ static void check_not_resurrected(struct check_pod *pod, const struct rp_observa
         return;
     }
     const struct sim_version *shown = check_stored_version(pod, seen->path);
-    if (file->departure == SIM_MERGED && rp_node_has_outdated(sim_pod_node(pod->pod), seen->path)) {
+    /* If the new file has left the manifest too, `departure` no longer describes the old one. */
+    const bool was_merged = file->departure == SIM_MERGED ||
+                            (!file->is_registered && was_merged_before(shown, seen->lsn));
+    if (was_merged && rp_node_has_outdated(sim_pod_node(pod->pod), seen->path)) {
         return;
     }
     if (shown != NULL && shown->parts[0] != file->version->parts[0] &&
@@ -389,16 +415,6 @@ static bool is_registered_or_merged(const struct check_pod *pod, const struct si
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, version->path);
     return file != NULL && file->version == version &&
            (file->is_registered || file->departure == SIM_MERGED);
-}
-
-static bool merge_has_source(const struct sim_version *holder, const struct sim_version *version)
-{
-    const struct sim_version *merge = find_ancestor_merge(holder);
-    size_t row = 0;
-    while (row < merge->source_count && merge->sources[row] != version) {
-        row += 1;
-    }
-    return row < merge->source_count;
 }
 
 static void report_merge_violation(struct check_pod *pod, const struct sim_version *merge,
