@@ -11,6 +11,8 @@ struct rows_state {
      * between two callbacks, so only the state after the last one counts. */
     const struct sim_version *suspect;
     struct check_marks removals; /* -> enum removal */
+    struct check_marks
+        refused; /* -> 1 if the manifest has refused the flush that is stored there */
 };
 
 /* ---- The rows that queries read -------------------------------------------------------------- */
@@ -58,9 +60,20 @@ static bool warn_if_merge_was_recovered(struct check_pod *pod, const struct sim_
     return false;
 }
 
+/* Returns the log index that dates a repeated flush. A writer's queries read its flush over a listed file before it is
+ * registered. On that writer it therefore dates from the entry that it overwrites, unless the manifest refuses it. */
+static uint64_t repeated_flush_lsn(struct check_pod *pod, const struct sim_version *version)
+{
+    const struct rows_state *state = pod->process_state[CHECK_ROWS];
+    const bool is_pending = version->listed_lsn > version->lsn &&
+                            version->origin_pod == sim_pod_number(pod->pod) &&
+                            check_marks_get(pod, &state->refused, version->path) == 0;
+    return is_pending ? version->listed_lsn : version->lsn;
+}
+
 /* Returns true if a client has flushed a source again, with the same name and bytes, after it was merged. Those are new
  * rows, but the simulator identifies a version by its path and hash. */
-static bool was_source_flushed_again(const struct sim_rows *rows)
+static bool was_source_flushed_again(struct check_pod *pod, const struct sim_rows *rows)
 {
     uint64_t repeated_lsn = 0;
     for (size_t row = 0; row < rows->holder_count; row += 1) {
@@ -68,8 +81,8 @@ static bool was_source_flushed_again(const struct sim_rows *rows)
         if (sim_version_is_merge(holder) && holder->was_registered && holder->lsn < repeated_lsn) {
             return true;
         }
-        if (holder->repeat_count > 0 && holder->lsn > repeated_lsn) {
-            repeated_lsn = holder->lsn;
+        if (holder->repeat_count > 0 && repeated_flush_lsn(pod, holder) > repeated_lsn) {
+            repeated_lsn = repeated_flush_lsn(pod, holder);
         }
     }
     return false;
@@ -83,7 +96,7 @@ static const struct sim_rows *find_duplicated_rows(struct check_pod *pod,
          part += 1) {
         const struct sim_rows *rows = version->parts[part];
         if (rows->holder_count > 1 && sim_rows_must_be_retained(rows) &&
-            sim_pod_read_count(pod->pod, rows) > 1 && !was_source_flushed_again(rows) &&
+            sim_pod_read_count(pod->pod, rows) > 1 && !was_source_flushed_again(pod, rows) &&
             !warn_if_merge_was_recovered(pod, rows)) {
             return rows;
         }
@@ -211,6 +224,11 @@ static void on_register_done(struct check_pod *pod, const struct rp_observation 
             "a repeated request has overwritten the last copy of the current version of %.*s",
             CHECK_TEXT(seen->path));
     }
+    if (version != NULL && repeated_flush_lsn(pod, version) != version->lsn) {
+        struct rows_state *state = pod->process_state[CHECK_ROWS];
+        check_marks_set(pod, &state->refused, seen->path, 1);
+        (void)check_rows_not_duplicated(pod, version);
+    }
 }
 
 static void on_published(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
@@ -220,6 +238,9 @@ static void on_published(struct check_pod *pod, struct rp_view path, struct rp_v
     struct rows_state *state = pod->process_state[CHECK_ROWS];
     if (check_marks_get(pod, &state->removals, path) != 0) {
         check_marks_set(pod, &state->removals, path, 0);
+    }
+    if (check_marks_get(pod, &state->refused, path) != 0) {
+        check_marks_set(pod, &state->refused, path, 0);
     }
     const struct sim_version *version =
         sim_truth_shares_rows(CHECK_TRUTH(pod), path) ? CHECK_SHOWN(pod, path, content) : NULL;

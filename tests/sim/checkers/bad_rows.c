@@ -62,6 +62,26 @@ static void snapshot_shows_output_and_source(struct sim_world *world)
     story_restore_writer_snapshot(world);
 }
 
+/* The writer stores a merged source again, over a newer file. Its rows count as new until the manifest refuses it. */
+static void refused_repetition_beside_output(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    story_become_ready(world, WRITER);
+    const struct fake_file *output = fake_made_from(world, "db/cpu/merged", file);
+    fake_merge_into(world, "db/cpu/a", output);
+    const struct fake_file *newer = story_flushed(world, "db/cpu/a");
+    fake_publish(world, WRITER, output);
+    world->truth.versions[0].version.repeat_count = 1;
+    world->truth.versions[0].version.listed_lsn = newer->lsn;
+    fake_publish(world, WRITER, file);
+    ck_assert_uint_eq(world->seen_count, 0);
+    fake_see(world, WRITER,
+             &(struct rp_observation){.kind = RP_SEE_REGISTER_DONE,
+                                      .path = file->version.path,
+                                      .sha256 = file->version.sha256,
+                                      .error = RP_ERR_OVERTAKEN});
+}
+
 /* ---- What a merge replaces --------------------------------------------------------------------- */
 
 static void merged_an_older_version(struct sim_world *world)
@@ -398,6 +418,8 @@ const struct bad_story bad_of_rows[] = {
     {"merged file beside its source", SIM_PROP_ROWS_STAY, output_and_source_both_visible},
     {"ready with duplicate rows", SIM_PROP_ROWS_STAY, ready_with_output_and_source},
     {"duplicate rows after a snapshot", SIM_PROP_ROWS_STAY, snapshot_shows_output_and_source},
+    {"refused repetition beside the merged file", SIM_PROP_ROWS_STAY,
+     refused_repetition_beside_output},
     {"merged an older version", SIM_PROP_MERGE_IS_CURRENT, merged_an_older_version},
     {"rewrote an older version", SIM_PROP_MERGE_IS_CURRENT, rewrote_an_older_version},
     {"deleted rows back under a reused name", SIM_PROP_ROWS_STAY,
