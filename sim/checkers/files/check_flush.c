@@ -67,6 +67,12 @@ static bool is_registration_of(const struct flush *flush, const struct rp_observ
         return false;
     }
     const struct sim_version *version = CHECK_VERSION(flush->by, seen->path, seen->sha256);
+    /* The ground truth marks a version when its entry is first applied. Without the mark, a node is replaying an entry
+     * from before the flush that has the same hash. */
+    if (version != NULL && !version->was_registered && flush->stamp_unix_ns != 0 &&
+        flush->stamp_unix_ns != seen->stamp_unix_ns) {
+        return false;
+    }
     if (version == NULL || !version->parts[0]->is_untraceable || !is_recoverable(flush) ||
         flush->is_conditional) {
         return true;

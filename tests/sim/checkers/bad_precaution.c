@@ -257,6 +257,7 @@ static void registered_with_a_new_time(struct sim_world *world)
                                    file->version.length_bytes, 5),
                      0);
     fake_see_file(world, WRITER, RP_SEE_FLUSH_QUEUED, file, 1, 0);
+    world->truth.versions[0].version.was_registered = true;
     fake_see(world, READER,
              &(struct rp_observation){.kind = RP_SEE_FILE_REGISTERED,
                                       .path = file->version.path,
