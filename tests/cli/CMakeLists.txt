@@ -8,7 +8,7 @@ foreach(script IN LISTS scripts)
 endforeach()
 # The sanitizers skip these tests. The tests of sim/ and reports/ cover the first row, and the others check files,
 # scripts and docs around the program.
-set_tests_properties(cli.check_fixes cli.shrink cli.sweep cli.explore cli.explain cli.loss cli.report cli.check_operations
+set_tests_properties(cli.check_fixes cli.shrink cli.sweep cli.explore cli.explain cli.loss cli.report
     cli.check_output cli.check_placement cli.check_delivery cli.check_services cli.check_sizes cli.check_upgrade
     cli.each_step cli.explain_necessary cli.explain_story cli.shrink_cluster cli.check_fields cli.import_setup
     cli.action cli.install cli.recipes cli.ci cli.deploy cli.api_page cli.docs_commands cli.complete cli.describe cli.config cli.lag cli.matrix
@@ -30,7 +30,8 @@ set_tests_properties(cli.bad_input cli.decisions cli.declare
     cli.encodings cli.import_formats cli.import_k8s cli.options cli.stored cli.values
     PROPERTIES LABELS input)
 # Every submission runs these without the sanitizers. The second label keeps them out of the sanitizers' shares.
-set_property(TEST cli.check_admission cli.check_baseline cli.check_input cli.stored_check APPEND PROPERTY LABELS nightly)
+set_property(TEST cli.check_admission cli.check_baseline cli.check_input cli.stored_check cli.verdict
+    APPEND PROPERTY LABELS nightly)
 # An example in the help is a live run of a minute, so this test starts first.
 set_tests_properties(cli.run PROPERTIES COST 1000)
 set_property(TEST cli.conform_optional cli.arc_mock cli.bundled cli.explain_necessary cli.install cli.lag cli.live_scenarios cli.recipes
@@ -39,7 +40,7 @@ set_property(TEST cli.conform_optional cli.arc_mock cli.bundled cli.explain_nece
     APPEND PROPERTY LABELS nightly)
 # These tests take 20 to 50 s each, which a submission cannot afford.
 set_tests_properties(cli.check_problems cli.check_clients cli.check_output cli.describe cli.docs_commands
-    PROPERTIES LABELS "slow;nightly")
+    cli.check_operations PROPERTIES LABELS "slow;nightly")
 set_tests_properties(cli.editor_types PROPERTIES LABELS lint)
 add_test(NAME cli.docs_commands_all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_docs_commands.sh $<TARGET_FILE:replisim>
     ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR} all)

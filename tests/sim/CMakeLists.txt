@@ -83,7 +83,7 @@ replisim_add_test(sim.old_term SOURCES consensus/test_old_term.c consensus/conse
 replisim_add_test(sim.mixed_up SOURCES checkers/test_mixed_up.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.nemesis SOURCES nemesis/test_nemesis.c LINK replisim_script LABELS sim TIMEOUT 600)
 replisim_add_test(sim.everything SOURCES nemesis/test_everything.c search/shrink_lua.c LINK replisim_shrink
-    LABELS slow TIMEOUT 600)
+    LABELS slow nightly TIMEOUT 600)
 replisim_add_test(sim.net SOURCES net/test_net.c LINK replisim_sim LABELS unit)
 set(compare_queues python3 ${CMAKE_CURRENT_SOURCE_DIR}/net/compare_queues.py $<TARGET_FILE:replisim>
     ${CMAKE_CURRENT_SOURCE_DIR}/stories/queue.lua)
@@ -198,4 +198,6 @@ add_test(NAME sim.stop_during_a_staged_download
     COMMAND replisim run ${CMAKE_CURRENT_SOURCE_DIR}/stories/stop_during_a_staged_download.lua --json)
 set_tests_properties(sim.stop_during_a_staged_download PROPERTIES LABELS sim FAIL_REGULAR_EXPRESSION "count/files")
 
+# Every submission runs these without the sanitizers. The second label keeps them out of the sanitizers' shares.
+set_property(TEST sim.matters sim.shrink APPEND PROPERTY LABELS nightly)
 replisim_assign_shares()
