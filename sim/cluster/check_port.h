@@ -45,7 +45,7 @@ struct sim_check_consensus {
 enum sim_rest_end {
     SIM_REST_LATE,   /* the cluster did not become quiescent in time */
     SIM_REST_QUIET,  /* the cluster is quiescent */
-    SIM_REST_EXCUSED /* no leader is possible (sim/cluster/recover.h), so only safety is required */
+    SIM_REST_EXCUSED /* no leader is possible (sim/truth/recover.h), so only safety is required */
 };
 
 struct sim_check_port {

@@ -3,10 +3,10 @@
 #include "protocol/decision.h"
 #include "protocol/raft/bridge.h"
 #include "sim/base/memory.h"
-#include "sim/cluster/history.h"
+#include "sim/truth/history.h"
 #include "sim/cluster/pod_memory.h"
-#include "sim/cluster/reads.h"
-#include "sim/cluster/recover.h"
+#include "sim/truth/reads.h"
+#include "sim/truth/recover.h"
 #include "sim/cluster/world_internal.h"
 #include "sim/engine/heap.h"
 

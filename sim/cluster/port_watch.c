@@ -6,7 +6,7 @@
  * It lies next to the node, so it sees what the node itself does, not what faults make of it. */
 #include "protocol/decision.h"
 #include "protocol/raft/bridge.h"
-#include "sim/cluster/history.h"
+#include "sim/truth/history.h"
 #include "sim/cluster/world_internal.h"
 
 struct sim_port_watch {

@@ -1,6 +1,6 @@
 #include "sim/cluster/volume_snapshot.h"
 
-#include "sim/cluster/recover.h"
+#include "sim/truth/recover.h"
 #include "sim/cluster/world_internal.h"
 #include "sim/consensus/snapshot_damage.h"
 

@@ -6,7 +6,7 @@
 #include "sim/base/json_value.h"
 #include "sim/base/builder.h"
 #include "sim/base/memory.h"
-#include "sim/cluster/history.h"
+#include "sim/truth/history.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
 

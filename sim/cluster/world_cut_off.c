@@ -6,7 +6,7 @@
 #include "protocol/limits.h"
 #include "protocol/registration/forward_server.h"
 #include "sim/base/memory.h"
-#include "sim/cluster/recover.h"
+#include "sim/truth/recover.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
 #include "sim/result/cut_off.h"

@@ -1,4 +1,4 @@
-/* Functions that the files of sim/cluster share with each other only. */
+/* Functions that the files of sim/cluster and sim/truth share with each other only. */
 #ifndef REPLISIM_SIM_CLUSTER_WORLD_INTERNAL_H
 #define REPLISIM_SIM_CLUSTER_WORLD_INTERNAL_H
 

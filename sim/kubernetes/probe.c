@@ -7,7 +7,7 @@
  * restarts that probe's timer. It syncs when it sees a new container, when a probe's result changes, and periodically.
  *
  * Not modelled: the time that a process needs before it listens, and periodic syncs that only shift a timer's phase. */
-#include "sim/cluster/reads.h"
+#include "sim/truth/reads.h"
 #include "sim/kubernetes/kubernetes_internal.h"
 
 /* The kubelet lists its containers once a second, and probes none before it has seen it. */

@@ -1,5 +1,5 @@
 /* Reports the time from the acknowledgement of a write until a node could return it (docs/results.md). The ledger
- * (sim/cluster/ledger.h) supplies the samples. The members of result.json have the shapes of those of lag. */
+ * (sim/truth/ledger.h) supplies the samples. The members of result.json have the shapes of those of lag. */
 #ifndef REPLISIM_SIM_LAG_VISIBLE_H
 #define REPLISIM_SIM_LAG_VISIBLE_H
 

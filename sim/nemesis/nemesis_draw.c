@@ -1,8 +1,8 @@
 /* Drawing one decision: the variant, whom it is done to, and its numbers. All that a decision needs
  * is written into it; what is possible is asked of the world as it is now. What may be taken away
- * is bounded by the nemesis' own limit, and by what would come back by itself (sim/cluster/recover.h). */
+ * is bounded by the nemesis' own limit, and by what would come back by itself (sim/truth/recover.h). */
 #include "sim/base/memory.h"
-#include "sim/cluster/recover.h"
+#include "sim/truth/recover.h"
 #include "sim/nemesis/nemesis_internal.h"
 #include "sim/workload/compact.h"
 #include "sim/workload/workload.h"

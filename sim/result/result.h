@@ -91,7 +91,7 @@ struct sim_cut_off {
     char note[160];       /* of a node alone: why, in words; "" else */
 };
 
-/* What the run was not owed, because nothing could bring it back (sim/cluster/recover.h). */
+/* What the run was not owed, because nothing could bring it back (sim/truth/recover.h). */
 struct sim_unrecoverable {
     const char *what; /* "leader", "file", or "files" for those beyond a bound; constant memory */
     char *cluster;    /* name of a further cluster; "": the scenario's own */
@@ -99,7 +99,7 @@ struct sim_unrecoverable {
     char *reason;
 };
 
-/* A file that a node had accepted, and that no disk has any more (sim/cluster/loss.h). */
+/* A file that a node had accepted, and that no disk has any more (sim/truth/loss.h). */
 struct sim_lost {
     char *path;
     char *cluster; /* name of a further cluster; "": the scenario's own */
@@ -151,10 +151,10 @@ struct sim_result {
     uint64_t lost_count, lost_bytes;
     struct sim_lost *lost; /* the first of them, in the order of their times */
     size_t lost_listed_count;
-    struct json_t *service; /* see sim/cluster/service.h; NULL without controllers and clients */
+    struct json_t *service; /* see sim/truth/service.h; NULL without controllers and clients */
     struct json_t *steps; /* the calls of c:step, which become `service.steps`; NULL without any */
     /* These members of result.json are NULL in a live run. */
-    struct json_t *writes, *availability; /* see sim/cluster/ledger.h and sim/run */
+    struct json_t *writes, *availability; /* see sim/truth/ledger.h and sim/run */
     struct json_t *load, *recovery;       /* see sim/lag/usage.h */
     struct json_t *states;                /* see sim/run/state.h; NULL without `run --at` */
     struct json_t *live; /* the member `live` of result.json; NULL in a simulated run */

@@ -1,6 +1,6 @@
 /* Measures when the scenario's cluster took no writes or answered no queries, and which nodes were its leader and
  * its primary writer: the member `availability` of a result. It needs no Kubernetes controllers, and samples as
- * sim/cluster/service.h does. */
+ * sim/truth/service.h does. */
 #include "sim/lag/timeline.h"
 #include "sim/run/run_internal.h"
 

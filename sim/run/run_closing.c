@@ -2,7 +2,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/checkers/common/converge.h"
-#include "sim/cluster/recover.h"
+#include "sim/truth/recover.h"
 #include "sim/judge/judge.h"
 #include "sim/run/run_internal.h"
 #include "sim/nemesis/nemesis.h"

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "sim/base/json_value.h"
-#include "sim/cluster/recover.h"
+#include "sim/truth/recover.h"
 #include "sim/checkers/common/room.h"
 #include "sim/run/run_internal.h"
 #include "sim/result/cut_off.h"

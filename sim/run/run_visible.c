@@ -11,7 +11,7 @@
  * - A wait that a removal ended is ignored only if another sample is at least as long. */
 #include <stdlib.h>
 
-#include "sim/cluster/ledger_state.h"
+#include "sim/truth/ledger_state.h"
 #include "sim/run/run_internal.h"
 
 /* How a write first became visible on a node. */

@@ -4,7 +4,7 @@
 
 #include "sim/base/json_value.h"
 #include "sim/base/memory.h"
-#include "sim/cluster/recover.h"
+#include "sim/truth/recover.h"
 #include "sim/lag/distribution.h"
 #include "sim/run/run_internal.h"
 

@@ -2,7 +2,7 @@
  *
  * Writes take turns among the pods of a Service, and skip those that cannot take a connection. A write is refused if
  * no pod is left, if a node without a buffer cannot store it, or by a fence (fence.h). The ledger
- * (sim/cluster/ledger.h) records each one. The cluster also counts as having no writer while a write to any pod of a
+ * (sim/truth/ledger.h) records each one. The cluster also counts as having no writer while a write to any pod of a
  * Service would fail at a fence or on its way to the primary, and while a write has waited for its answer for longer
  * than the lag tolerance.
  * Queries are not sent: the ledger knows at every instant what each pod would return.

@@ -1,6 +1,6 @@
 #include "sim/workload/query.h"
 
-#include "sim/cluster/reads.h"
+#include "sim/truth/reads.h"
 #include "sim/cluster/world_state.h"
 
 #define PAGE_MAX 256

@@ -1,4 +1,4 @@
-/* What a query on a node would see (sim/cluster/reads.h).
+/* What a query on a node would see (sim/truth/reads.h).
  *
  * Judged by what was committed: a file is missing when neither it nor all that it was made of is read, by
  * its right bytes, whether the node has heard of it or not. A file that is read beside the output that it

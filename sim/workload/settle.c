@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "sim/base/builder.h"
-#include "sim/cluster/recover.h"
+#include "sim/truth/recover.h"
 #include "sim/cluster/world_state.h"
 #include "sim/workload/clients.h"
 #include "sim/workload/workload.h"

@@ -52,6 +52,10 @@ fault/a.c|#include "protocol/b.h"|-
 fault/a.c|#include "sim/cluster/world.h"|sim/cluster/world.h
 sim/cluster/a.c|#include "fault/link.h"|-
 sim/cluster/a.c|#include "sim/checkers/check.h"|check.h
+sim/cluster/a.c|#include "sim/truth/truth.h"|-
+sim/truth/a.c|#include "sim/cluster/world_internal.h"|-
+sim/truth/a.c|#include "sim/checkers/check.h"|check.h
+sim/net/a.c|#include "sim/truth/truth.h"|truth.h
 sim/cluster/a.c|#include "sim/cli/common/cli.h"|sim/cli/common/cli.h
 reports/lag/a.c|#include "sim/search/sweep/db.h"|sim/search/sweep/db.h
 sim/engine/a.c|#include <pthread.h>|pthread.h

@@ -11,19 +11,25 @@ BEGIN {
     only["^(sys/socket|pthread|threads)[.]h$"] = "^(protocol/uv|sim/(base/process|live|node|peer|cli))"
 }
 
+# Returns the folder of folders.txt that a file belongs to.
 function folder_of(path)
 {
     if (path ~ /^tests\//)
         return "tests"
-    sub(/\/?[^\/]*$/, "", path)
-    return path
+    sub(/[.][ch]$/, "", path)
+    if (!(path in owner_of))
+        sub(/\/?[^\/]*$/, "", path)
+    return path in owner_of ? owner_of[path] : path
 }
 
 FNR == NR {
     if ($0 !~ /^#/) {
         level++
-        for (i = 1; i <= NF; i++)
-            level_of[$i] = level
+        for (i = 1; i <= NF; i++) {
+            for (part = split($i, parts, "+"); part > 1; part--)
+                owner_of[parts[part]] = parts[1]
+            level_of[parts[1]] = level
+        }
     }
     next
 }

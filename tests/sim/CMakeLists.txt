@@ -61,7 +61,7 @@ replisim_add_test(sim.matters SOURCES script/test_matters.c LINK replisim_script
 replisim_add_test(sim.leave SOURCES consensus/test_leave.c consensus/consensus_harness.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.libraft_guards SOURCES consensus/test_libraft_guards.c consensus/consensus_harness.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.longer_log SOURCES consensus/test_longer_log.c consensus/consensus_harness.c LINK replisim_sim LABELS sim)
-replisim_add_test(sim.history SOURCES cluster/test_history.c LINK replisim_script LABELS sim TIMEOUT 120)
+replisim_add_test(sim.history SOURCES truth/test_history.c LINK replisim_script LABELS sim TIMEOUT 120)
 add_test(NAME sim.clients
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/workload/clients.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
 add_test(NAME sim.fence
@@ -72,12 +72,12 @@ add_test(NAME sim.clients.random.many_seeds
     COMMAND replisim sweep ${CMAKE_CURRENT_SOURCE_DIR}/stories/clients_random.lua --seeds 9..500 --quiet)
 set_tests_properties(sim.clients sim.fence sim.clients.random PROPERTIES LABELS sim TIMEOUT 120)
 set_tests_properties(sim.clients.random.many_seeds PROPERTIES LABELS long TIMEOUT 900)
-replisim_add_test(sim.service SOURCES cluster/test_service.c LINK replisim_script LABELS sim slow TIMEOUT 120)
-replisim_add_test(sim.ledger SOURCES cluster/test_ledger.c LINK replisim_script)
+replisim_add_test(sim.service SOURCES truth/test_service.c LINK replisim_script LABELS sim slow TIMEOUT 120)
+replisim_add_test(sim.ledger SOURCES truth/test_ledger.c LINK replisim_script)
 add_test(NAME sim.ledger.long COMMAND test_sim_ledger)
 set_tests_properties(sim.ledger.long PROPERTIES LABELS long TIMEOUT 1800
     ENVIRONMENT "CK_TIMEOUT_MULTIPLIER=30;LEDGER_SEEDS=1000:200")
-replisim_add_test(sim.loss SOURCES cluster/test_loss.c LINK replisim_script LABELS sim TIMEOUT 120)
+replisim_add_test(sim.loss SOURCES truth/test_loss.c LINK replisim_script LABELS sim TIMEOUT 120)
 replisim_add_test(sim.members SOURCES consensus/test_members.c consensus/consensus_harness.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.old_term SOURCES consensus/test_old_term.c consensus/consensus_harness.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.mixed_up SOURCES checkers/test_mixed_up.c LINK replisim_sim LABELS sim)
@@ -102,7 +102,7 @@ replisim_add_test(sim.proxy SOURCES live/test_proxy.c LINK replisim_live LABELS 
 replisim_add_test(sim.raft_wire SOURCES consensus/test_raft_wire.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.reach SOURCES result/test_reach.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.prefix SOURCES store/test_prefix.c LINK replisim_script LABELS sim)
-replisim_add_test(sim.recover SOURCES cluster/test_recover.c LINK replisim_script LABELS sim TIMEOUT 120)
+replisim_add_test(sim.recover SOURCES truth/test_recover.c LINK replisim_script LABELS sim TIMEOUT 120)
 replisim_add_test(sim.releases SOURCES cluster/test_releases.c LINK replisim_script LABELS sim TIMEOUT 300)
 replisim_add_test(sim.result SOURCES result/test_result.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.rng SOURCES engine/test_rng.c LINK replisim_sim LABELS unit)

@@ -15,7 +15,7 @@
 #include "sim/checkers/common/numbered.h"
 #include "sim/cluster/check_port.h"
 #include "sim/cluster/pod.h"
-#include "sim/cluster/truth.h"
+#include "sim/truth/truth.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/engine/paths.h"
 #include "sim/result/reach.h"
@@ -436,7 +436,7 @@ struct check_files {
 /* Returns an entry that is borrowed from the manifest, or NULL at the end. */
 const struct rp_file_entry *check_files_next(struct check_files *files);
 
-/* ---- The true state: these macros call sim/cluster/truth.h for the pod's cluster -------------- */
+/* ---- The true state: these macros call sim/truth/truth.h for the pod's cluster -------------- */
 
 #define CHECK_TRUTH(pod)                 sim_world_truth((pod)->checks->world)
 #define CHECK_TRUE_FILE(pod, path)       sim_truth_file(CHECK_TRUTH(pod), path)

@@ -12,7 +12,7 @@
 #ifndef REPLISIM_SIM_CHECKERS_COMMON_CONVERGE_H
 #define REPLISIM_SIM_CHECKERS_COMMON_CONVERGE_H
 
-#include "sim/cluster/truth.h"
+#include "sim/truth/truth.h"
 #include "sim/cluster/world.h"
 
 struct sim_converge {

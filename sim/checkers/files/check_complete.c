@@ -4,7 +4,7 @@
  * every minute until it arrives or is no longer needed. Time counts only while nothing prevents a fetch. */
 #include "sim/checkers/files/files.h"
 #include "sim/checkers/common/converge.h"
-#include "sim/cluster/recover.h"
+#include "sim/truth/recover.h"
 
 #define CHECK_INTERVAL_NS (60 * RP_NS_PER_S)
 /* At most this many missing files are tracked when a node becomes ready. */

@@ -1,7 +1,7 @@
 /* Follows rows through merges and rewrites: rows-stay and merge-is-current. The checks use the versions that a merge
  * really read, and the files that a query on the node would read. */
 #include "sim/checkers/files/files.h"
-#include "sim/cluster/reads.h"
+#include "sim/truth/reads.h"
 
 enum removal { REMOVAL_ASKED = 1, REMOVAL_MET_FAULT };
 
@@ -446,7 +446,7 @@ static void report_merge_violation(struct check_pod *pod, const struct sim_versi
                   text, CHECK_TEXT(path));
 }
 
-/* Returns true if the version's last registration was rolled back (sim/cluster/history.h), whether the version was
+/* Returns true if the version's last registration was rolled back (sim/truth/history.h), whether the version was
  * current at that time or had been replaced or deleted. */
 static bool is_rolled_back(const struct sim_version *version)
 {

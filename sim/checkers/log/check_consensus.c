@@ -5,7 +5,7 @@
 #include "protocol/limits.h"
 #include "sim/base/hash_set.h"
 #include "sim/checkers/log/log.h"
-#include "sim/cluster/recover.h"
+#include "sim/truth/recover.h"
 
 /* A message that an attacker has. */
 struct recording {

@@ -2,7 +2,7 @@
  * copy of a running node's volume. A node must not refuse any other data folder. */
 #include "protocol/membership/folder_check.h"
 #include "sim/checkers/log/log.h"
-#include "sim/cluster/recover.h"
+#include "sim/truth/recover.h"
 #include "sim/cluster/world_state.h"
 
 /* State for one process. */

@@ -6,7 +6,7 @@
 #include "protocol/manifest/command_decode.h"
 #include "sim/checkers/common/checker.h"
 #include "sim/cluster/pod_memory.h"
-#include "sim/cluster/recover.h"
+#include "sim/truth/recover.h"
 #include "sim/net/net.h"
 
 /* An outranked node must not get a role after the first limit, nor keep one after the second. Each is a number of health

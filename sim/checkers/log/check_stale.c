@@ -4,8 +4,8 @@
  * A node with max_staleness is sampled once a second. It is judged by the committed log and by its disk. */
 #include "sim/checkers/files/files.h"
 #include "sim/checkers/log/log.h"
-#include "sim/cluster/reads.h"
-#include "sim/cluster/recover.h"
+#include "sim/truth/reads.h"
+#include "sim/truth/recover.h"
 #include "sim/cluster/world_state.h"
 #include "sim/checkers/common/room.h"
 

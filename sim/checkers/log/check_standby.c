@@ -1,7 +1,7 @@
 /* Checks that an idle cluster has replaced a node that is gone: another node has its role (fails-over) and its vote
  * (keeps-majority). A cluster that has not still works, until the next failure. */
 #include "sim/checkers/common/checker.h"
-#include "sim/cluster/recover.h"
+#include "sim/truth/recover.h"
 
 /* behaviour.md 4: a role moves at the second health check without its holder. */
 #define VACANCY_INTERVALS 4u

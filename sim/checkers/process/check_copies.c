@@ -5,7 +5,7 @@
 #include "protocol/manifest/manifest_staging.h"
 #include "sim/checkers/files/files.h"
 #include "sim/checkers/log/log.h"
-#include "sim/cluster/recover.h"
+#include "sim/truth/recover.h"
 
 #define PAGE_MAX    256u
 #define IDLE_MAX_NS (20 * RP_NS_PER_S)

@@ -3,7 +3,7 @@
  * The messages of the stopping node serve as a clock. Time counts while each sample finds no reason to wait. */
 #include "sim/checkers/common/checker.h"
 #include "sim/cluster/pod_memory.h"
-#include "sim/cluster/recover.h"
+#include "sim/truth/recover.h"
 
 #define SAMPLE_NS     (100 * RP_NS_PER_MS)
 #define GAP_MAX_NS    RP_NS_PER_S /* a longer gap between samples may hide a fault */

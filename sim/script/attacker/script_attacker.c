@@ -7,7 +7,7 @@
 #include "protocol/wire/message.h"
 #include "sim/attack/flood.h"
 #include "sim/cluster/live_port.h"
-#include "sim/cluster/truth.h"
+#include "sim/truth/truth.h"
 #include "sim/script/attacker/script_message.h"
 #include "sim/script/calls/calls.h"
 

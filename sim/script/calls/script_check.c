@@ -1,6 +1,6 @@
 /* A scenario's own checks, samples and states worth reaching. */
 #include "sim/base/json_value.h"
-#include "sim/cluster/service.h"
+#include "sim/truth/service.h"
 #include "sim/script/calls/calls.h"
 
 #define WINDOWS_KEY "script.windows" /* names, in their order */

@@ -1,11 +1,11 @@
 /* The cluster's handle: nodes, manifest, workload and rotation (docs/calls.md). */
-#include "sim/cluster/truth.h"
+#include "sim/truth/truth.h"
 #include "sim/script/calls/calls.h"
 
 #include <stdlib.h>
 
 #include "protocol/base/quantity.h"
-#include "sim/cluster/recover.h"
+#include "sim/truth/recover.h"
 #include "sim/workload/rotate.h"
 #include "sim/workload/settle.h"
 

@@ -1,6 +1,6 @@
 /* c:compact, n:rewrite and n:query (docs/calls.md). */
 #include "protocol/node/node.h"
-#include "sim/cluster/truth.h"
+#include "sim/truth/truth.h"
 #include "sim/script/calls/calls.h"
 #include "sim/workload/compact.h"
 #include "sim/workload/query.h"

@@ -1,6 +1,6 @@
 /* c:nemesis (docs/scenario-api.md, Random faults). A nemesis with actions or events is scheduled by
  * sim/nemesis/driver.lua, and this file gives that module what the ordinary calls do not offer. */
-#include "sim/cluster/recover.h"
+#include "sim/truth/recover.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_state.h"
 #include "sim/kubernetes/kubernetes.h"

@@ -3,10 +3,10 @@
 
 #include "protocol/node/node.h"
 #include "protocol/raft/generation.h"
-#include "sim/cluster/history.h"
+#include "sim/truth/history.h"
 #include "sim/cluster/live_port.h"
 #include "sim/cluster/report.h"
-#include "sim/cluster/truth.h"
+#include "sim/truth/truth.h"
 #include "sim/kubernetes/kubernetes.h"
 #include "sim/script/calls/calls.h"
 

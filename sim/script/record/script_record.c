@@ -5,7 +5,7 @@
 
 #include "sim/base/json_value.h"
 #include "sim/base/literal.h"
-#include "sim/cluster/recover.h"
+#include "sim/truth/recover.h"
 #include "sim/run/run.h"
 
 struct script_record {

@@ -3,7 +3,7 @@
 #include <jansson.h>
 #include <stdlib.h>
 
-#include "sim/cluster/service.h"
+#include "sim/truth/service.h"
 #include "sim/nemesis/node_fault.h"
 #include "sim/script/record/script_record.h"
 #include "sim/script/scheduler/script_story_internal.h"

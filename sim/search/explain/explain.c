@@ -11,7 +11,7 @@
 #include "sim/base/json_value.h"
 #include "sim/base/lua/host.h"
 #include "sim/base/memory.h"
-#include "sim/cluster/loss.h"
+#include "sim/truth/loss.h"
 #include "sim/cluster/pod.h"
 #include "sim/cluster/world.h"
 #include "sim/consensus/raft_wire.h"

@@ -5,7 +5,7 @@
 
 #include "protocol/base/table.h"
 #include "sim/base/json_value.h"
-#include "sim/cluster/recover.h"
+#include "sim/truth/recover.h"
 #include "sim/run/state.h"
 
 /* Both members are hashes: of a node and a path, and of the event's kind, error, code and enumerated values. */

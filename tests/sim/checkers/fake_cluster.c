@@ -2,7 +2,7 @@
 
 #include "sim/cluster/volume_snapshot.h"
 
-#include "sim/cluster/recover.h"
+#include "sim/truth/recover.h"
 #include "sim/net/net.h"
 
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* A cluster without nodes, for tests of the checkers: pods whose observations the test writes by
  * hand, over real disks, real bodies and real manifests. It implements those functions of
- * sim/cluster/world.h, sim/cluster/pod.h, sim/cluster/truth.h and protocol/node/node.h that the checkers call. */
+ * sim/cluster/world.h, sim/cluster/pod.h, sim/truth/truth.h and protocol/node/node.h that the checkers call. */
 #ifndef REPLISIM_TESTS_SIM_CHECKERS_FAKE_CLUSTER_H
 #define REPLISIM_TESTS_SIM_CHECKERS_FAKE_CLUSTER_H
 
@@ -10,8 +10,8 @@
 #include "protocol/node/node.h"
 #include "protocol/replication/fetch_client.h"
 #include "sim/checkers/check.h"
-#include "sim/cluster/recover.h"
-#include "sim/cluster/truth.h"
+#include "sim/truth/recover.h"
+#include "sim/truth/truth.h"
 #include "sim/base/alloc.h"
 #include "sim/engine/paths.h"
 #include "sim/result/reach.h"

@@ -1,7 +1,7 @@
 /* Implements the checkers' ground-truth queries from the files of a fake cluster. */
 #include "sim/checkers/common/converge.h"
 #include "sim/cluster/pod_memory.h"
-#include "sim/cluster/recover.h"
+#include "sim/truth/recover.h"
 #include "sim/checkers/common/room.h"
 #include "tests/sim/checkers/fake_cluster.h"
 
@@ -15,7 +15,7 @@ bool sim_pod_lacked_memory_since(const struct sim_pod *pod, rp_time_ns since_ns)
     return pod->lacked_memory_ns != 0 && pod->lacked_memory_ns >= since_ns;
 }
 
-/* ---- sim/cluster/truth.h ------------------------------------------------------------------------------ */
+/* ---- sim/truth/truth.h ------------------------------------------------------------------------------ */
 
 const struct sim_version *sim_truth_version(const struct sim_truth *truth, struct rp_view path,
                                             struct rp_view sha256)
@@ -147,7 +147,7 @@ uint64_t sim_truth_missing_count(const struct sim_truth *truth, const struct sim
     return count;
 }
 
-/* ---- sim/cluster/recover.h, converge.h ------------------------------------------------------------- */
+/* ---- sim/truth/recover.h, converge.h ------------------------------------------------------------- */
 
 bool sim_recover_is_within_reach(struct sim_world *world, struct sim_pod *pod,
                                  const struct sim_truth_file *file, uint64_t *rate_out)

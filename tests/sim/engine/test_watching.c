@@ -1,6 +1,6 @@
 /* Tests the containers that observers of a run use, each against a naive implementation:
  * sim/engine/paths.c, dense.c, sim/checkers/common/numbered.c, sim/base/hash_set.c, and the sorted
- * files of sim/cluster/truth.c. */
+ * files of sim/truth/truth.c. */
 #include <stdio.h>
 #include <stdlib.h>
 

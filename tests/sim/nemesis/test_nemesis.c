@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/cluster/recover.h"
+#include "sim/truth/recover.h"
 #include "fault/snapshot.h"
 #include "sim/nemesis/nemesis_internal.h"
 #include "sim/net/net_internal.h"

@@ -1,4 +1,4 @@
--- The cases of tests/sim/cluster/test_ledger.c. `story` selects one.
+-- The cases of tests/sim/truth/test_ledger.c. `story` selects one.
 local stories = {}
 
 function stories.quiet(c)

@@ -1,4 +1,4 @@
--- The cases of tests/sim/cluster/test_service.c. `story` selects one.
+-- The cases of tests/sim/truth/test_service.c. `story` selects one.
 local stories = {}
 
 local function statefulsets(c, reader_fields)

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/cluster/truth.h"
+#include "sim/truth/truth.h"
 #include "sim/cluster/world.h"
 #include "sim/script/script.h"
 #include "tests/lib/test.h"

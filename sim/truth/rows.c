@@ -1,4 +1,4 @@
-#include "sim/cluster/rows.h"
+#include "sim/truth/rows.h"
 
 #include "protocol/base/panic.h"
 #include "sim/base/memory.h"

@@ -2,7 +2,7 @@
  * committed. It knows nothing of the committed manifest, which is in truth.c. */
 #include "protocol/maintenance/completion.h"
 #include "sim/base/arena.h"
-#include "sim/cluster/truth_internal.h"
+#include "sim/truth/truth_internal.h"
 
 struct put_file {
     struct put_file *former; /* the previous one of this path, or NULL */

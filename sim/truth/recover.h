@@ -4,10 +4,10 @@
  *
  * Pods that are down and not about to boot count as staying so: a story's end restarts nobody. Pods
  * that are booting, frozen or stopping by an order to restart count as up. */
-#ifndef REPLISIM_SIM_CLUSTER_RECOVER_H
-#define REPLISIM_SIM_CLUSTER_RECOVER_H
+#ifndef REPLISIM_SIM_TRUTH_RECOVER_H
+#define REPLISIM_SIM_TRUTH_RECOVER_H
 
-#include "sim/cluster/truth.h"
+#include "sim/truth/truth.h"
 
 /* ---- The log --------------------------------------------------------------------------------- */
 

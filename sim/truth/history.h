@@ -1,8 +1,8 @@
 /* A cluster can give up committed entries in two ways, both on an operator's order: a new cluster is forced from one
  * log (behaviour.md 15.5), or volumes are restored from snapshots and no other volume still has the entries. The true
  * state and the checkers then follow the new history. Any other loss of a committed entry violates consensus-safe. */
-#ifndef REPLISIM_SIM_CLUSTER_HISTORY_H
-#define REPLISIM_SIM_CLUSTER_HISTORY_H
+#ifndef REPLISIM_SIM_TRUTH_HISTORY_H
+#define REPLISIM_SIM_TRUTH_HISTORY_H
 
 #include "protocol/observe.h"
 #include "sim/cluster/pod.h"

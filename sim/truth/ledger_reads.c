@@ -2,8 +2,8 @@
  *
  * The cost follows the number of changes. Rows are examined when a file that has them reaches a disk. If the node
  * cannot return them yet, they wait for a change of its manifest or of its state. */
-#include "sim/cluster/ledger_state.h"
-#include "sim/cluster/reads.h"
+#include "sim/truth/ledger_state.h"
+#include "sim/truth/reads.h"
 
 /* ---- What a node returns now ------------------------------------------------------------------ */
 

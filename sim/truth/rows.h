@@ -1,10 +1,10 @@
 /* Tracks rows and the file versions that contain them. The rows of one flush form one indivisible unit. A merge
  * contains the rows of all its sources, and a rewrite contains those of the version that it changes. */
-#ifndef REPLISIM_SIM_CLUSTER_ROWS_H
-#define REPLISIM_SIM_CLUSTER_ROWS_H
+#ifndef REPLISIM_SIM_TRUTH_ROWS_H
+#define REPLISIM_SIM_TRUTH_ROWS_H
 
 #include "protocol/base/types.h"
-#include "sim/cluster/loss.h"
+#include "sim/truth/loss.h"
 #include "sim/store/body.h"
 
 struct sim_rows;

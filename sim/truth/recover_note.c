@@ -6,8 +6,8 @@
 #include "sim/base/builder.h"
 #include "sim/base/json_value.h"
 #include "sim/base/memory.h"
-#include "sim/cluster/history.h"
-#include "sim/cluster/recover.h"
+#include "sim/truth/history.h"
+#include "sim/truth/recover.h"
 #include "sim/cluster/world_internal.h"
 #include "sim/base/printable.h"
 

@@ -1,4 +1,4 @@
-#include "sim/cluster/loss.h"
+#include "sim/truth/loss.h"
 
 #include <inttypes.h>
 #include <stdio.h>

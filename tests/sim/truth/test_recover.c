@@ -1,4 +1,4 @@
-/* sim/cluster/recover.c: what could not come right is no violation, and the result says what it was; what
+/* sim/truth/recover.c: what could not come right is no violation, and the result says what it was; what
  * could is owed. Each row runs a story of tests/sim/stories/recover.lua. */
 #include <stdio.h>
 #include <stdlib.h>
@@ -6,7 +6,7 @@
 
 #include "sim/checkers/common/converge.h"
 #include "sim/cluster/pod.h"
-#include "sim/cluster/recover.h"
+#include "sim/truth/recover.h"
 #include "sim/script/script.h"
 #include "tests/lib/test.h"
 

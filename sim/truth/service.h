@@ -3,11 +3,11 @@
  * The measurement only observes. Changes mark it as stale, and it samples the cluster before the first event of the
  * next instant, so that a state which lasts no time does not count. Functions that take a world do nothing unless it is
  * being measured. Endpoints follow readiness at once here, and a client can reach every pod. */
-#ifndef REPLISIM_SIM_CLUSTER_SERVICE_H
-#define REPLISIM_SIM_CLUSTER_SERVICE_H
+#ifndef REPLISIM_SIM_TRUTH_SERVICE_H
+#define REPLISIM_SIM_TRUTH_SERVICE_H
 
 #include "sim/cluster/pod.h"
-#include "sim/cluster/rows.h"
+#include "sim/truth/rows.h"
 
 struct sim_service;
 struct sim_service_pod;

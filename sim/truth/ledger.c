@@ -1,11 +1,11 @@
 /* The part of the ledger that records writes, and the places that have their rows. */
-#include "sim/cluster/ledger.h"
+#include "sim/truth/ledger.h"
 
 #include <stdlib.h>
 
 #include "sim/base/json_value.h"
-#include "sim/cluster/ledger_state.h"
-#include "sim/cluster/reads.h"
+#include "sim/truth/ledger_state.h"
+#include "sim/truth/reads.h"
 #include "sim/cluster/world_internal.h"
 
 struct sim_ledger *sim_ledger_new(struct sim_run *run)

@@ -1,11 +1,11 @@
-#include "sim/cluster/truth.h"
+#include "sim/truth/truth.h"
 
 #include <stdlib.h>
 
 #include "protocol/maintenance/reconcile.h"
 #include "protocol/manifest/command_decode.h"
 #include "sim/base/arena.h"
-#include "sim/cluster/truth_internal.h"
+#include "sim/truth/truth_internal.h"
 
 /* A path and its present, and the set of pods whose disk shows that, as bits by pod number. */
 struct file_record {

@@ -1,4 +1,4 @@
-/* Tests sim/cluster/history.c, volume_snapshot.c and their node-side code: the outcome of a run
+/* Tests sim/truth/history.c, volume_snapshot.c and their node-side code: the outcome of a run
  * that forces a new cluster or restores volumes. Each row runs a case of
  * tests/sim/stories/history.lua. */
 #include <stdio.h>

@@ -1,4 +1,4 @@
-/* sim/cluster/loss.c: which files a run has lost, and why. Each row runs a case of
+/* sim/truth/loss.c: which files a run has lost, and why. Each row runs a case of
  * tests/sim/stories/loss.lua. */
 #include <math.h>
 #include <stdio.h>

@@ -5,8 +5,8 @@
  * withdrawn if a copy reappears or the path is registered with another version. A later deletion of the entry
  * changes nothing, because reconciliation deletes entries whose file nobody has. An entry whose bytes never existed
  * is not a loss. sim/run/run_lost.c also ignores files whose rows are in merged files. */
-#ifndef REPLISIM_SIM_CLUSTER_LOSS_H
-#define REPLISIM_SIM_CLUSTER_LOSS_H
+#ifndef REPLISIM_SIM_TRUTH_LOSS_H
+#define REPLISIM_SIM_TRUTH_LOSS_H
 
 #include "protocol/base/types.h"
 

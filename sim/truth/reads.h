@@ -4,11 +4,11 @@
  * there (rp_node_merged_into). `current` follows its manifest: it reads the current files,
  * and copies that stand in for a merged file that has not arrived yet (rp_manifest_stands_in_for). An old copy under
  * a reused name counts only as such a stand-in. */
-#ifndef REPLISIM_SIM_CLUSTER_READS_H
-#define REPLISIM_SIM_CLUSTER_READS_H
+#ifndef REPLISIM_SIM_TRUTH_READS_H
+#define REPLISIM_SIM_TRUTH_READS_H
 
 #include "sim/cluster/pod.h"
-#include "sim/cluster/rows.h"
+#include "sim/truth/rows.h"
 
 /* Returns true if a query would read the file of that name. The node must be running. */
 bool sim_pod_reads(struct sim_pod *pod, struct rp_view path);

@@ -1,7 +1,7 @@
-#include "sim/cluster/reads.h"
+#include "sim/truth/reads.h"
 
 #include "protocol/node/node.h"
-#include "sim/cluster/truth.h"
+#include "sim/truth/truth.h"
 #include "sim/cluster/world_state.h"
 #include "sim/store/store.h"
 

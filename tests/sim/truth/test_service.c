@@ -1,9 +1,9 @@
-/* sim/cluster/service.c: what the clients of pods see. The cases are in tests/sim/stories/service.lua. */
+/* sim/truth/service.c: what the clients of pods see. The cases are in tests/sim/stories/service.lua. */
 #include <stdio.h>
 #include <string.h>
 
 #include "sim/base/json_value.h"
-#include "sim/cluster/reads.h"
+#include "sim/truth/reads.h"
 #include "sim/cluster/world_state.h"
 #include "sim/script/script.h"
 #include "sim/workload/query.h"

@@ -1,12 +1,12 @@
 /* The simulator's own record, out of reach of protocol code: which bytes each version of a path has,
  * what was committed in which order, and who holds what, intact, right now. */
-#ifndef REPLISIM_SIM_CLUSTER_TRUTH_H
-#define REPLISIM_SIM_CLUSTER_TRUTH_H
+#ifndef REPLISIM_SIM_TRUTH_TRUTH_H
+#define REPLISIM_SIM_TRUTH_TRUTH_H
 
 #include "protocol/observe.h"
-#include "sim/cluster/loss.h"
+#include "sim/truth/loss.h"
 #include "sim/cluster/pod.h"
-#include "sim/cluster/rows.h"
+#include "sim/truth/rows.h"
 #include "sim/result/result.h"
 
 struct sim_truth;

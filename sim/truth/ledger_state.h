@@ -1,7 +1,7 @@
 /* The state of the ledger (ledger.h). ledger.c records the writes, ledger_reads.c what nodes can return, and
  * sim/run/run_visible.c computes `visible` from both. All times are true virtual time. */
-#ifndef REPLISIM_SIM_CLUSTER_LEDGER_STATE_H
-#define REPLISIM_SIM_CLUSTER_LEDGER_STATE_H
+#ifndef REPLISIM_SIM_TRUTH_LEDGER_STATE_H
+#define REPLISIM_SIM_TRUTH_LEDGER_STATE_H
 
 #include "sim/base/arena.h"
 #include "sim/cluster/world_state.h"

@@ -1,4 +1,4 @@
-/* sim/cluster/ledger.h, and the measures that sim/run derives from it. The cases are in tests/sim/stories/ledger.lua.
+/* sim/truth/ledger.h, and the measures that sim/run derives from it. The cases are in tests/sim/stories/ledger.lua.
  *
  * LEDGER_SEEDS=FIRST:COUNT selects the generated runs in which queries are compared with the ledger. */
 #include <math.h>

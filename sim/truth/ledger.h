@@ -9,12 +9,12 @@
  * A plain flush is a write that is acknowledged when its file is stored. A rewrite adds no rows, so it is not a write.
  * Only writes during the scenario count. The ledger creates no event and draws no random number. Every function takes
  * effect at the current time, and a write lives as long as the run. */
-#ifndef REPLISIM_SIM_CLUSTER_LEDGER_H
-#define REPLISIM_SIM_CLUSTER_LEDGER_H
+#ifndef REPLISIM_SIM_TRUTH_LEDGER_H
+#define REPLISIM_SIM_TRUTH_LEDGER_H
 
 #include "protocol/observe.h"
 #include "sim/cluster/pod.h"
-#include "sim/cluster/rows.h"
+#include "sim/truth/rows.h"
 
 struct sim_ledger;
 struct sim_run;

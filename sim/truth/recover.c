@@ -1,4 +1,4 @@
-#include "sim/cluster/recover.h"
+#include "sim/truth/recover.h"
 
 #include "protocol/limits.h"
 #include "sim/cluster/volume_snapshot.h"

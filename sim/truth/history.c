@@ -1,4 +1,4 @@
-#include "sim/cluster/history.h"
+#include "sim/truth/history.h"
 
 #include "protocol/raft/bridge.h"
 #include "protocol/raft/generation.h"

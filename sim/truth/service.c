@@ -1,8 +1,8 @@
-#include "sim/cluster/service.h"
+#include "sim/truth/service.h"
 
 #include "sim/base/json_value.h"
 #include "sim/base/memory.h"
-#include "sim/cluster/reads.h"
+#include "sim/truth/reads.h"
 #include "sim/lag/timeline.h"
 #include "sim/cluster/world_internal.h"
 

@@ -1,6 +1,6 @@
 /* The state of the ground truth (truth.h), and the functions that truth_versions.c offers to truth.c. */
-#ifndef REPLISIM_SIM_CLUSTER_TRUTH_INTERNAL_H
-#define REPLISIM_SIM_CLUSTER_TRUTH_INTERNAL_H
+#ifndef REPLISIM_SIM_TRUTH_TRUTH_INTERNAL_H
+#define REPLISIM_SIM_TRUTH_TRUTH_INTERNAL_H
 
 #include "protocol/base/buffer.h"
 #include "sim/cluster/world_internal.h"
