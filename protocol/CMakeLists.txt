@@ -1,5 +1,5 @@
 replisim_library(replisim_protocol
-    FOLDERS . base wire membership manifest registration replication maintenance node node/*
+    FOLDERS . base wire membership manifest registration replication maintenance node node/* arc_models
     DEPENDS PkgConfig::LIBCRYPTO)
 replisim_library(replisim_raft FOLDERS raft DEPENDS replisim_protocol PkgConfig::RAFT)
 

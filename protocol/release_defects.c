@@ -175,7 +175,7 @@ static void ask_older_voters(struct rp_traits *traits)
     }
 }
 
-/* protocol/node/membership/node_failover.c. In the other releases a standby takes writes, so no hand-over is needed. */
+/* protocol/arc_models/node_failover.c. In the other releases a standby takes writes, so no hand-over is needed. */
 static void hand_over_primary_at_stop(struct rp_traits *traits)
 {
     if (traits->failover == RP_FAILOVER_COUNTED) {

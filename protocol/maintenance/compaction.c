@@ -3,7 +3,7 @@
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/limits.h"
-#include "protocol/maintenance/compaction_staged.h"
+#include "protocol/arc_models/compaction_staged.h"
 #include "protocol/manifest/command.h"
 
 /* What a job needs next. */

@@ -3,7 +3,7 @@
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/manifest/manifest_merge.h"
-#include "protocol/manifest/manifest_staging.h"
+#include "protocol/arc_models/manifest_staging.h"
 
 struct rp_manifest {
     const struct rp_traits *traits;

@@ -2,7 +2,7 @@
 #include "protocol/base/panic.h"
 #include "protocol/limits.h"
 #include "protocol/manifest/manifest_merge.h"
-#include "protocol/manifest/manifest_staging.h"
+#include "protocol/arc_models/manifest_staging.h"
 #include "protocol/manifest/manifest_state.h"
 
 /* Applies a command to a state, and reports the changes through callbacks (behaviour.md 1.3). */

@@ -67,6 +67,9 @@ reports/run/a.c|#include "sim/result/result.h"|sim/result/result.h
 reports/run/a.lua|local format = require "sim.base.lua.format"|-
 reports/run/a.lua|local view = require("sim.cli.view")|may not require "sim.cli.view"
 protocol/node/files/a.c|#include "protocol/node/flush/node_flush.h"|node_flush.h
+protocol/arc_models/node_outbox.c|#include "protocol/node/flush/node_flush_internal.h"|-
+protocol/arc_models/node_copies.c|#include "protocol/arc_models/node_sweep.h"|node_sweep.h
+protocol/arc_models/a.c|#include <stdio.h>|no folder protocol/arc_models
 tests/sim/a.c|#include "sim/net/net_internal.h"|-
 ROWS
 

@@ -1,6 +1,6 @@
 #include "protocol/node/files/node_presence.h"
 
-#include "protocol/node/files/node_copies.h"
+#include "protocol/arc_models/node_copies.h"
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/node_context.h"
 #include "protocol/replication/progress.h"

@@ -1,6 +1,6 @@
 #include "protocol/base/list.h"
 #include "protocol/manifest/command_decode.h"
-#include "protocol/manifest/manifest_staging.h"
+#include "protocol/arc_models/manifest_staging.h"
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/files/node_presence.h"
 #include "protocol/node/flush/node_flush_internal.h"

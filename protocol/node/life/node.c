@@ -13,7 +13,7 @@
 #include "protocol/node/transfer/node_catchup.h"
 #include "protocol/node/transfer/node_pull.h"
 #include "protocol/node/transfer/node_serve.h"
-#include "protocol/node/transfer/node_sweep.h"
+#include "protocol/arc_models/node_sweep.h"
 #include "protocol/role.h"
 
 /* ---- Work ---------------------------------------------------------------------------------------- */

@@ -1,16 +1,16 @@
 #include "protocol/node/life/node_life.h"
 
-#include "protocol/node/files/node_copies.h"
+#include "protocol/arc_models/node_copies.h"
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/flush/node_flush.h"
 #include "protocol/node/maintenance/node_maintenance.h"
 #include "protocol/node/membership/node_membership.h"
 #include "protocol/node/node_context.h"
-#include "protocol/node/propose/node_barrier.h"
+#include "protocol/arc_models/node_barrier.h"
 #include "protocol/node/propose/node_propose.h"
 #include "protocol/node/transfer/node_catchup.h"
 #include "protocol/node/transfer/node_pull.h"
-#include "protocol/node/transfer/node_unchanged.h"
+#include "protocol/arc_models/node_unchanged.h"
 
 /* What the replicated log says, and what follows from it (behaviour.md 1.3).
  *

@@ -2,7 +2,7 @@
 
 #include "protocol/base/list.h"
 #include "protocol/maintenance/compaction.h"
-#include "protocol/manifest/manifest_staging.h"
+#include "protocol/arc_models/manifest_staging.h"
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/flush/node_flush.h"
 #include "protocol/node/node_context.h"

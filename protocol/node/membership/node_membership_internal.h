@@ -9,7 +9,7 @@
 #include "protocol/node/membership/node_membership.h"
 #include "protocol/node/node_context.h"
 #include "protocol/node/node_inbound.h"
-#include "protocol/node/propose/node_barrier.h"
+#include "protocol/arc_models/node_barrier.h"
 
 /* A command that this node proposes. Its success is seen in the manifest, not reported. One command at a time. */
 struct membership_proposal {

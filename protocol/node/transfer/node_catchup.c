@@ -4,8 +4,8 @@
 #include "protocol/node/flush/node_flush.h"
 #include "protocol/node/node_context.h"
 #include "protocol/node/transfer/node_pull.h"
-#include "protocol/node/transfer/node_sweep.h"
-#include "protocol/node/transfer/node_unchanged.h"
+#include "protocol/arc_models/node_sweep.h"
+#include "protocol/arc_models/node_unchanged.h"
 #include "protocol/replication/query_gate.h"
 
 /* A list of the manifest, for releases whose walk does not look at the manifest itself. */

@@ -1,6 +1,6 @@
 #include "protocol/node/transfer/node_pull.h"
 
-#include "protocol/node/files/node_copies.h"
+#include "protocol/arc_models/node_copies.h"
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/flush/node_flush.h"
 #include "protocol/node/transfer/node_pull_internal.h"

@@ -1,7 +1,7 @@
 #include "protocol/node/transfer/node_serve.h"
 
 #include "protocol/base/list.h"
-#include "protocol/manifest/manifest_staging.h"
+#include "protocol/arc_models/manifest_staging.h"
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/node_context.h"
 #include "protocol/node/node_inbound.h"

@@ -1,5 +1,5 @@
 /* What a node asks of its disk: path-confined, staging-discipline, apply-nonblocking. */
-#include "protocol/manifest/manifest_staging.h"
+#include "protocol/arc_models/manifest_staging.h"
 #include "protocol/limits.h"
 #include "protocol/wire/path.h"
 #include "sim/checkers/files/files.h"

@@ -1,6 +1,6 @@
 /* Disks and what is served from them: intact-bytes, atomic-publish, publish-current,
  * serve-manifest-only. */
-#include "protocol/manifest/manifest_staging.h"
+#include "protocol/arc_models/manifest_staging.h"
 #include "protocol/replication/progress.h"
 #include "sim/checkers/files/files.h"
 

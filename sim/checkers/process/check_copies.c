@@ -2,7 +2,7 @@
  * leaves unregistered. */
 #include "protocol/registration/flush_note.h"
 #include "protocol/limits.h"
-#include "protocol/manifest/manifest_staging.h"
+#include "protocol/arc_models/manifest_staging.h"
 #include "sim/checkers/files/files.h"
 #include "sim/checkers/log/log.h"
 #include "sim/truth/recover.h"

@@ -4,7 +4,7 @@
  * to its end, whatever becomes of the version. A version that is registered meanwhile has to be announced by the log
  * or by the walk. */
 #include "protocol/limits.h"
-#include "protocol/manifest/manifest_staging.h"
+#include "protocol/arc_models/manifest_staging.h"
 #include "sim/checkers/common/checker.h"
 
 /* The marks of a path. */

@@ -1,5 +1,5 @@
 -- Tests the journal and the retries with which a writer of arc-27.01 registers its files
--- (protocol/node/flush/node_outbox.c). writer-1 leads, and writer-2 flushes.
+-- (protocol/arc_models/node_outbox.c). writer-1 leads, and writer-2 flushes.
 local OLD, NEW = "arc-26.09", "arc-27.01"
 
 ---@type table<string, fun(c: replisim.Cluster, writer: replisim.Node)>

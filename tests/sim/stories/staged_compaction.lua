@@ -1,4 +1,4 @@
--- Tests staged compaction in arc-27.01 (protocol/node/maintenance/node_staged.c). The leader compacts, so it knows of a
+-- Tests staged compaction in arc-27.01 (protocol/arc_models/node_staged.c). The leader compacts, so it knows of a
 -- staged output before the readers ask for it.
 
 ---@type table<string, fun(c: replisim.Cluster)>

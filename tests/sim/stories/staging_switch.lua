@@ -1,4 +1,4 @@
--- Tests the one-way switch of arc-27.01 to staged compaction (protocol/node/membership/node_capability.c).
+-- Tests the one-way switch of arc-27.01 to staged compaction (protocol/arc_models/node_capability.c).
 local OLD, NEW = "arc-26.09", "arc-27.01"
 
 ---@type table<string, fun(c: replisim.Cluster)>

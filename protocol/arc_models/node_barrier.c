@@ -1,4 +1,4 @@
-#include "protocol/node/propose/node_barrier.h"
+#include "protocol/arc_models/node_barrier.h"
 
 static void end_at_once(struct node_barrier *barrier, int error)
 {

@@ -9,8 +9,8 @@
  *
  * Not modelled: Arc refuses to stage a job whose inputs have changed, or belong to another staged job. Here only the
  * compactor and the commit check them, so such an output can be fetched in vain. */
-#ifndef REPLISIM_PROTOCOL_MANIFEST_MANIFEST_STAGING_H
-#define REPLISIM_PROTOCOL_MANIFEST_MANIFEST_STAGING_H
+#ifndef REPLISIM_PROTOCOL_ARC_MODELS_MANIFEST_STAGING_H
+#define REPLISIM_PROTOCOL_ARC_MODELS_MANIFEST_STAGING_H
 
 #include "protocol/manifest/command_decode.h"
 

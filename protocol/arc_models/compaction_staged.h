@@ -4,8 +4,8 @@
  *
  * Not modelled: Arc hashes the staged file once, and drops a damaged job at once. Here the fetches fail until the job
  * is aborted, and a compactor without another replica commits the damaged file. */
-#ifndef REPLISIM_PROTOCOL_MAINTENANCE_COMPACTION_STAGED_H
-#define REPLISIM_PROTOCOL_MAINTENANCE_COMPACTION_STAGED_H
+#ifndef REPLISIM_PROTOCOL_ARC_MODELS_COMPACTION_STAGED_H
+#define REPLISIM_PROTOCOL_ARC_MODELS_COMPACTION_STAGED_H
 
 #include "protocol/maintenance/completion.h"
 #include "protocol/manifest/manifest.h"

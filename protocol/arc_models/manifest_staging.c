@@ -1,4 +1,4 @@
-#include "protocol/manifest/manifest_staging.h"
+#include "protocol/arc_models/manifest_staging.h"
 
 #include "protocol/base/bytes.h"
 #include "protocol/base/error.h"

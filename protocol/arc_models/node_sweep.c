@@ -1,8 +1,8 @@
-#include "protocol/node/transfer/node_sweep.h"
+#include "protocol/arc_models/node_sweep.h"
 
-#include "protocol/node/files/node_copies.h"
+#include "protocol/arc_models/node_copies.h"
 #include "protocol/node/files/node_files.h"
-#include "protocol/node/propose/node_barrier.h"
+#include "protocol/arc_models/node_barrier.h"
 
 #define REMOVAL_COUNT_MAX 10000 /* in one pass */
 #define BREAKER_COUNT_MIN 1000  /* fewer copies are removed whatever their share is */

@@ -1,7 +1,7 @@
-#include "protocol/maintenance/compaction_staged.h"
+#include "protocol/arc_models/compaction_staged.h"
 
 #include "protocol/limits.h"
-#include "protocol/manifest/manifest_staging.h"
+#include "protocol/arc_models/manifest_staging.h"
 
 /* A job waits this long for a holder, plus the time that its output takes at this rate. */
 #define HOLDER_WAIT_S      600u

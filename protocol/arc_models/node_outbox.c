@@ -14,7 +14,7 @@
  * journal if an attempt outlasts the stop, so there a power loss after such a stop can lose entries. */
 #include "protocol/base/list.h"
 #include "protocol/node/flush/node_flush_internal.h"
-#include "protocol/node/propose/node_barrier.h"
+#include "protocol/arc_models/node_barrier.h"
 
 /* These are Arc's constants. */
 #define RETRY_FIRST_NS      (200 * RP_NS_PER_MS)

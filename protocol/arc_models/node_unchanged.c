@@ -1,6 +1,6 @@
-#include "protocol/node/transfer/node_unchanged.h"
+#include "protocol/arc_models/node_unchanged.h"
 
-#include "protocol/node/files/node_copies.h"
+#include "protocol/arc_models/node_copies.h"
 #include "protocol/node/node_context.h"
 #include "protocol/node/transfer/node_pull.h"
 

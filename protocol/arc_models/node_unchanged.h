@@ -8,8 +8,8 @@
  * Where the node keeps a journal of its copies, that has the checksum of each file.
  * A run covers a second of checks and one queue of files at most. A change of the disk is therefore noticed as by a pass
  * that began that much earlier. */
-#ifndef REPLISIM_PROTOCOL_NODE_TRANSFER_NODE_UNCHANGED_H
-#define REPLISIM_PROTOCOL_NODE_TRANSFER_NODE_UNCHANGED_H
+#ifndef REPLISIM_PROTOCOL_ARC_MODELS_NODE_UNCHANGED_H
+#define REPLISIM_PROTOCOL_ARC_MODELS_NODE_UNCHANGED_H
 
 #include "protocol/node/node.h"
 #include "protocol/replication/catchup.h"

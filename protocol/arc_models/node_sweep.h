@@ -7,8 +7,8 @@
  *
  * Not modelled: Arc also keeps the inputs of a staged job, and a file whose rewrite has not arrived, so it can keep a
  * deleted file for longer. */
-#ifndef REPLISIM_PROTOCOL_NODE_TRANSFER_NODE_SWEEP_H
-#define REPLISIM_PROTOCOL_NODE_TRANSFER_NODE_SWEEP_H
+#ifndef REPLISIM_PROTOCOL_ARC_MODELS_NODE_SWEEP_H
+#define REPLISIM_PROTOCOL_ARC_MODELS_NODE_SWEEP_H
 
 #include "protocol/node/node_context.h"
 

@@ -6,8 +6,8 @@
  * time, so it does not notice damage in place. Nodes without replication or without catch-up keep no journal.
  *
  * Not modelled: the time and the failures of the journal's I/O, and the cluster name in its header. */
-#ifndef REPLISIM_PROTOCOL_NODE_FILES_NODE_COPIES_H
-#define REPLISIM_PROTOCOL_NODE_FILES_NODE_COPIES_H
+#ifndef REPLISIM_PROTOCOL_ARC_MODELS_NODE_COPIES_H
+#define REPLISIM_PROTOCOL_ARC_MODELS_NODE_COPIES_H
 
 #include "protocol/node/node_context.h"
 

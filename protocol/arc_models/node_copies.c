@@ -1,4 +1,4 @@
-#include "protocol/node/files/node_copies.h"
+#include "protocol/arc_models/node_copies.h"
 
 /* Returns a number that stands for the checksum, and is never 0. */
 static uint64_t checksum_of(struct rp_view sha256_hex)

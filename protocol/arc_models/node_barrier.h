@@ -1,7 +1,7 @@
 /* The barrier of Arc's background tasks. It proposes a command that changes nothing, and waits until this node has
  * applied it. The node's manifest then has everything that was committed before the barrier began. */
-#ifndef REPLISIM_PROTOCOL_NODE_PROPOSE_NODE_BARRIER_H
-#define REPLISIM_PROTOCOL_NODE_PROPOSE_NODE_BARRIER_H
+#ifndef REPLISIM_PROTOCOL_ARC_MODELS_NODE_BARRIER_H
+#define REPLISIM_PROTOCOL_ARC_MODELS_NODE_BARRIER_H
 
 #include "protocol/node/node_context.h"
 
