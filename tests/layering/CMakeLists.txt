@@ -25,3 +25,9 @@ add_test(NAME docs.named_tests_fires
     COMMAND sh ${named} ${CMAKE_SOURCE_DIR} ${CMAKE_CURRENT_BINARY_DIR}/wrong.md)
 set_tests_properties(docs.named_tests docs.named_tests_fires PROPERTIES LABELS "unit;source" TIMEOUT 60)
 set_tests_properties(docs.named_tests_fires PROPERTIES WILL_FAIL TRUE)
+
+# Check that the paths and functions named in the guides to the code exist, and that this check reports wrong names.
+set(named_code ${CMAKE_CURRENT_SOURCE_DIR}/named_code.py)
+add_test(NAME docs.named_code COMMAND python3 ${named_code} ${CMAKE_SOURCE_DIR} docs/tour.md docs/architecture.md)
+add_test(NAME docs.named_code_fires COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_named_code.sh ${named_code})
+set_tests_properties(docs.named_code docs.named_code_fires PROPERTIES LABELS "unit;source" TIMEOUT 60)
