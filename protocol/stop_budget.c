@@ -11,7 +11,7 @@ struct rp_stop_budget rp_stop_budget_of(const struct rp_traits *traits, rp_time_
     return (struct rp_stop_budget){
         .delay_ns = share_ns < delay_max_ns ? share_ns : delay_max_ns,
         .flush_ns = total_ns / 2,
-        .deletes_ns = is_divided ? 10 * RP_NS_PER_S : 0,
+        .deletes_ns = traits->local_deletes >= RP_DELETES_LISTED ? 10 * RP_NS_PER_S : 0,
         .total_ns = total_ns,
     };
 }

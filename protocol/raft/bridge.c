@@ -709,7 +709,6 @@ static int create_library(struct rp_bridge *bridge)
     raft_set_max_catch_up_round_duration(&bridge->raft, 2 * params->election_timeout_ms);
     rp_guards_init(&bridge->guards, &bridge->raft);
     bridge->guards.votes_without_log = params->is_vote_by_join;
-    bridge->guards.resends_on_timeout = params->is_vote_by_join;
     if (params->snapshot_timeout_ms != 0) {
         raft_set_install_snapshot_timeout(&bridge->raft, params->snapshot_timeout_ms);
     }

@@ -197,7 +197,7 @@ static size_t sent_slot(const struct rp_guards *guards, raft_id id)
 {
     const struct raft_server *member = rp_guards_server(guards->raft, id);
     const size_t row = member == NULL ? id : (size_t)(member - guards->raft->configuration.servers);
-    return (guards->resends_on_timeout ? id : row) % RP_GUARDS_SENT_MAX;
+    return row % RP_GUARDS_SENT_MAX;
 }
 
 /* Omits the entries that the member was sent already. If they were lost, it refuses the request that continues after them. */
@@ -205,13 +205,10 @@ static void skip_recently_sent_entries(struct rp_guards *guards, raft_id id,
                                        struct raft_append_entries *request)
 {
     const raft_index last_index = request->prev_log_index + request->n_entries;
-    const raft_time now = guards->raft->io->time(guards->raft->io);
     const size_t place = sent_slot(guards, id);
     const raft_index sent_index = guards->sent[place].last_index;
-    const bool is_overdue = guards->resends_on_timeout &&
-                            now - guards->sent[place].at >= guards->raft->election_timeout;
     if (guards->sent[place].id == id && sent_index > request->prev_log_index &&
-        sent_index <= last_index && !is_overdue) {
+        sent_index <= last_index) {
         const unsigned count = (unsigned)(sent_index - request->prev_log_index);
         request->prev_log_index = sent_index;
         request->prev_log_term = request->entries[count - 1].term;
@@ -221,7 +218,6 @@ static void skip_recently_sent_entries(struct rp_guards *guards, raft_id id,
     if (request->n_entries > 0) {
         guards->sent[place].id = id;
         guards->sent[place].last_index = last_index;
-        guards->sent[place].at = now;
     }
 }
 

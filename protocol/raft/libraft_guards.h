@@ -9,16 +9,14 @@
 
 struct rp_guards {
     struct raft *raft; /* borrowed */
-    /* The latest entries sent to each member, and when. A member whose slot changes is sent them once more. */
+    /* The latest entries sent to each member. A member whose slot changes is sent them once more. */
     struct {
         raft_id id;
         raft_index last_index;
-        raft_time at;
     } sent[RP_GUARDS_SENT_MAX];
     raft_time leader_heard_at; /* when a current leader last sent a message */
     raft_index required_index; /* what a sole voter's log must reach; 0 unless it listened first */
     bool votes_without_log;    /* vote even with an empty log, as Arc does (behaviour.md 15.1) */
-    bool resends_on_timeout;   /* Arc's models resend entries after an election timeout */
     bool is_request_outdated;  /* libraft is answering a leader of an earlier term */
     raft_io_tick_cb tick;      /* the library's tick callback */
     raft_io_recv_cb receive;

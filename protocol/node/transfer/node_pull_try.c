@@ -210,13 +210,11 @@ bool node_try_is_unlisted(const struct rp_node *node, const struct rp_file_entry
            rp_manifest_file(node->manifest, entry->path) == NULL;
 }
 
-/* The download has succeeded, so a time-out during the removal must not send the pull to another peer. The models of
- * releases before 27.01 let it, and their fingerprints include that. */
+/* The download has succeeded, so a time-out during the removal must not send the pull to another peer. */
 static void on_unlisted_removed(void *owner, int error)
 {
     struct node_worker *worker = owner;
-    worker->is_cancelled =
-        worker->is_cancelled && worker->node->traits->dedup != RP_DEDUP_SUCCESSOR;
+    worker->is_cancelled = false;
     on_removed(worker, error);
 }
 
@@ -368,10 +366,7 @@ static void start_transfer(void *owner, int error)
 {
     (void)error;
     struct node_worker *worker = owner;
-    /* The models of releases before 27.01 report a dial even after a kill, and their fingerprints include it. */
-    const bool is_killed =
-        worker->node->is_dead && worker->node->traits->resume == RP_RESUME_PART_AT_ONCE;
-    if (worker->is_cancelled || is_killed) {
+    if (worker->is_cancelled || worker->node->is_dead) {
         fail(worker, RP_TRY_CANCELLED);
     } else if (worker->sink.open_error == RP_ERR_UNSUPPORTED && worker->byte_offset > 0) {
         fail(worker, RP_TRY_BAD_OFFSET_BACKEND);
