@@ -450,6 +450,16 @@ static inline bool rp_release_manages_votes(const struct rp_traits *traits)
     return traits->suffrage == RP_SUFFRAGE_MANAGED;
 }
 
+static inline bool rp_release_chooses_fittest(const struct rp_traits *traits)
+{
+    return traits->role_holder == RP_ROLE_HOLDER_FITTEST;
+}
+
+static inline bool rp_release_hands_over(const struct rp_traits *traits)
+{
+    return traits->stop_order == RP_STOP_DRAINS_FIRST;
+}
+
 static inline bool rp_release_can_stage(const struct rp_traits *traits)
 {
     return traits->compaction_commit == RP_COMMIT_STAGED;

@@ -119,7 +119,7 @@ static bool may_stop_at_once(const struct judge_pod *pod)
         if (other != pod && (!judge_are_peers(pod, other) || !judge_is_link_sound(pod, other) ||
                              !other->process.is_ready || other->process.leaderless_ns != 0 ||
                              other->had_disk_fault || other->has_lost_log ||
-                             sim_pod_release(other->pod) != RP_RELEASE_CURRENT ||
+                             !rp_release_hands_over(judge_traits(other)) ||
                              sim_truth_missing_count(judge_truth(pod), other->pod) > 0)) {
             return false;
         }
@@ -179,7 +179,7 @@ void judge_stop_ends(struct judge_pod *pod, bool is_killed)
     const rp_time_ns timeout_ns = process->config.shutdown_timeout_ns;
     const rp_time_ns delay_ns =
         rp_stop_budget_of(traits, process->config.given_shutdown_timeout_ns).delay_ns;
-    const bool hands_over = traits->stop_order == RP_STOP_DRAINS_FIRST;
+    const bool hands_over = rp_release_hands_over(traits);
     const rp_time_ns handover_max_ns = timeout_ns == RP_SHUTDOWN_TIMEOUT_NS ? grace_ns : timeout_ns;
     const bool is_early = took_ns < grace_ns / 2 && took_ns < timeout_ns * 9 / 10;
     const bool was_paused = sim_pod_state(pod->pod) == SIM_POD_PAUSED ||
@@ -268,7 +268,7 @@ static void check_node(struct judge_pod *pod, const struct judge_pod *leader)
         }
         if (other->pod == leader->process.primary && process->is_ready &&
             rp_view_is(sim_pod_role(pod->pod), "writer") &&
-            sim_pod_release(leader->pod) == RP_RELEASE_CURRENT) {
+            rp_release_chooses_fittest(judge_traits(leader))) {
             const rp_time_ns limit_ns = 18 * process->config.health_check_interval_ns + SPREAD_NS;
             judge_check(
                 pod, SIM_PROP_FAILS_OVER,

@@ -134,31 +134,16 @@ struct rest {
     bool has_lingered;     /* see linger */
 };
 
-static bool is_liveness_tolerated(const struct sim_run *run)
-{
-    const bool has_arc = (run->result.releases & ~(1U << RP_RELEASE_CURRENT)) != 0;
-    return has_arc && run->worlds[0]->spec.is_judging_current_only;
-}
-
-/* Arc's nodes may never converge. A scenario that accepts this waits for two minutes at most. */
-static rp_time_ns longest_wait_ns(const struct sim_run *run)
-{
-    return run->live != NULL            ? run->live_rest_ns
-           : is_liveness_tolerated(run) ? 2 * RP_RESCAN_FIRST_NS
-                                        : REST_BOUND_NS;
-}
-
-/* Returns the longest time between two rescans of the nodes that keep a journal of their copies, or 0. Arc 26.09
- * rescans at the same interval, but a longer wait would change its fingerprints. */
+/* Returns the longest time that a running node may take to look for a missing file again. Rescans either have a fixed
+ * interval, or become rarer while faults last. */
 static rp_time_ns longest_rescan_interval_ns(const struct sim_run *run)
 {
-    rp_time_ns longest_ns = 0;
+    rp_time_ns longest_ns = RP_RESCAN_MAX_NS;
     for (size_t index = 0; index < run->pod_count; index += 1) {
         const struct sim_pod *pod = run->pods[index];
         const rp_time_ns interval_ns = pod->config.replication_reconciliation_interval_ns;
-        if (sim_pod_is_up(pod) &&
-            rp_release_traits(pod->life_release)->copy_journal != RP_COPY_JOURNAL_NONE &&
-            interval_ns > longest_ns) {
+        if (sim_pod_is_up(pod) && interval_ns > longest_ns &&
+            sim_world_traits(pod->world, pod->life_release)->rescan == RP_RESCAN_INTERVAL) {
             longest_ns = interval_ns;
         }
     }
@@ -175,12 +160,9 @@ static struct rest begin_rest(struct sim_run *run)
         health_ns = converge.health_ns > health_ns ? converge.health_ns : health_ns;
     }
     run->result.t_conv_s = (double)t_conv_ns / 1e9;
-    /* While faults last, rescans come ever more rarely: one may be due only after so long. */
-    rp_time_ns bound_ns = t_conv_ns + RP_RESCAN_MAX_NS - RP_RESCAN_FIRST_NS;
-    /* With short fetch timeouts, that ends before Arc's next rescan. */
-    const rp_time_ns rescanned_ns = longest_rescan_interval_ns(run) + RP_RESCAN_FIRST_NS;
-    bound_ns = bound_ns > rescanned_ns ? bound_ns : rescanned_ns;
-    const rp_time_ns longest_ns = longest_wait_ns(run);
+    /* T_conv allows only for the shortest interval between rescans. */
+    const rp_time_ns bound_ns = t_conv_ns - RP_RESCAN_FIRST_NS + longest_rescan_interval_ns(run);
+    const rp_time_ns longest_ns = run->live != NULL ? run->live_rest_ns : REST_BOUND_NS;
     return (struct rest){
         .needed_ns = health_ns,
         .end_ns = sim_run_now(run) + (bound_ns < longest_ns ? bound_ns : longest_ns),
@@ -202,6 +184,9 @@ static enum quiet judge_run(struct sim_run *run)
     enum quiet quiet = QUIET;
     for (size_t row = 0; row < run->world_count && quiet != BUSY; row += 1) {
         struct sim_world *world = run->worlds[row];
+        if (sim_recover_is_standalone_neighbour(world)) {
+            continue;
+        }
         enum quiet its = can_have_leader(world) ? judge_world(world) : BUSY_IN_VAIN;
         quiet = its > quiet ? its : quiet;
     }
@@ -209,12 +194,12 @@ static enum quiet judge_run(struct sim_run *run)
 }
 
 /* A node that looks for a lost file is never idle, so its other work cannot be seen to end. If that work has only just
- * stopped delaying the checks, they wait for its aftermath, once. Runs of Arc's releases keep their fingerprints. */
+ * stopped delaying the checks, they wait for its aftermath, once. */
 static void linger(const struct sim_run *run, struct rest *rest, enum quiet quiet)
 {
     const rp_time_ns now_ns = sim_run_now(run);
     if (quiet == BUSY_IN_VAIN && rest->was_busy && !rest->has_lingered &&
-        now_ns >= rest->in_vain_ns && run->result.releases == 1U << RP_RELEASE_CURRENT) {
+        now_ns >= rest->in_vain_ns) {
         rest->has_lingered = true;
         rest->in_vain_ns = now_ns + AFTERMATH_NS;
         rest->end_ns += AFTERMATH_NS;
@@ -271,12 +256,11 @@ static bool awaits_file_behind_shared_address(const struct sim_run *run)
 }
 
 /* Revises the limit when it is reached, and returns true if there is time left. Writers may have registered their
- * backlog only after the faults ended. Runs of Arc's releases keep their limit, which is part of their fingerprints. */
+ * backlog only after the faults ended. */
 static bool extend_rest(struct sim_run *run, struct rest *rest)
 {
     const rp_time_ns now_ns = sim_run_now(run);
-    if (run->result.releases != 1U << RP_RELEASE_CURRENT || run->live != NULL ||
-        now_ns - rest->began_ns >= REST_BOUND_NS) {
+    if (run->live != NULL || now_ns - rest->began_ns >= REST_BOUND_NS) {
         return false;
     }
     rest->end_ns = rest->counted_ns + (begin_rest(run).end_ns - now_ns);
@@ -290,7 +274,7 @@ static bool come_to_rest(struct sim_run *run)
      * asks ever less often. */
     const rp_time_ns merge_end_ns = sim_run_now(run) + 3 * RP_ABSENT_NS;
     while (sim_run_now(run) < rest.end_ns || extend_rest(run, &rest)) {
-        if (rest.end_ns < merge_end_ns && !is_liveness_tolerated(run) && has_waiting_output(run)) {
+        if (rest.end_ns < merge_end_ns && has_waiting_output(run)) {
             rest.end_ns = merge_end_ns;
         }
         const rp_time_ns waited_ns = sim_run_now(run) - rest.began_ns;
@@ -349,8 +333,7 @@ static bool await_sweep(struct sim_run *run)
     const rp_time_ns began_ns = sim_run_now(run);
     const rp_time_ns end_ns =
         began_ns + RP_SWEEP_CONFIRM_NS + 2 * RP_SWEEP_INTERVAL_NS + SWEEP_POLL_NS;
-    while (!is_liveness_tolerated(run) && sim_run_now(run) < end_ns && awaits_sweep(run) &&
-           sim_run_for(run, SWEEP_POLL_NS)) {
+    while (sim_run_now(run) < end_ns && awaits_sweep(run) && sim_run_for(run, SWEEP_POLL_NS)) {
     }
     return sim_run_now(run) > began_ns;
 }
@@ -407,9 +390,7 @@ static bool is_back(struct sim_world *world, struct sim_pod *pod)
 static void wait_for_back(struct sim_world *world, struct sim_pod *const *pods, size_t count)
 {
     struct sim_run *run = world->run;
-    rp_time_ns bound_ns =
-        sim_run_now(run) +
-        (is_liveness_tolerated(run) || run->live != NULL ? 30 : 5 * 60) * RP_NS_PER_S;
+    rp_time_ns bound_ns = sim_run_now(run) + (run->live != NULL ? 30 : 5 * 60) * RP_NS_PER_S;
     while (sim_run_now(run) < bound_ns) {
         size_t back = 0;
         for (size_t row = 0; row < count; row += 1) {

@@ -90,13 +90,12 @@ bool sim_run_for(struct sim_run *run, rp_time_ns duration_ns)
 #define FILL_BYTES_PER_FILE UINT64_C(2048)
 
 /* Returns true if registering the preloaded files may saturate the leader's link. A rehearsal would cost a large
- * cluster too much, and would change the fingerprints of Arc's releases. */
+ * cluster too much. */
 static bool is_fill_slow(const struct sim_world_spec *spec)
 {
     const uint64_t node_count = sim_cluster_node_count(&spec->cluster);
     const uint64_t bytes_per_s = spec->network.bandwidth_bytes_per_s;
-    return spec->cluster.release == RP_RELEASE_CURRENT && node_count <= SIM_SMALL_NODE_COUNT_MAX &&
-           bytes_per_s != 0 &&
+    return node_count <= SIM_SMALL_NODE_COUNT_MAX && bytes_per_s != 0 &&
            spec->cluster.file_count * FILL_BYTES_PER_FILE * node_count / bytes_per_s >
                sim_fill_length(&spec->cluster) / RP_NS_PER_S;
 }
@@ -128,9 +127,9 @@ static rp_time_ns founded_length(const struct sim_cluster_spec *cluster)
     return (length_s > FOUNDED_MIN_S ? length_s : FOUNDED_MIN_S) * RP_NS_PER_S;
 }
 
-static bool are_all_current_and_alike(const struct sim_cluster_spec *cluster)
+static bool are_all_alike(const struct sim_cluster_spec *cluster)
 {
-    bool are_alike = cluster->release == RP_RELEASE_CURRENT;
+    bool are_alike = true;
     for (size_t row = 0; are_alike && row < cluster->exception_count; row += 1) {
         const struct sim_node_spec *exception = &cluster->exceptions[row];
         are_alike = !exception->has_release && exception->config == NULL;
@@ -139,12 +138,15 @@ static bool are_all_current_and_alike(const struct sim_cluster_spec *cluster)
 }
 
 /* Only where it is certain that each node would be let in, and soon, and that the first voters would keep their
- * votes. Older releases may take the word of a leader for a sign that they have joined. */
-static bool is_founded(const struct sim_world_spec *spec)
+ * votes. A node that stops joining once it knows a leader would never get its record. */
+static bool is_founded(const struct sim_world *world)
 {
+    const struct sim_world_spec *spec = &world->spec;
+    const struct rp_traits *traits = sim_world_traits(world, spec->cluster.release);
     return spec->cluster.consensus == SIM_CONSENSUS_RAFT &&
            sim_cluster_node_count(&spec->cluster) > SIM_SMALL_NODE_COUNT_MAX &&
-           spec->cluster.leader == NULL && are_all_current_and_alike(&spec->cluster) &&
+           spec->cluster.leader == NULL && are_all_alike(&spec->cluster) &&
+           rp_release_manages_votes(traits) && traits->discovery == RP_DISCOVERY_UNTIL_RECORDED &&
            spec->network.loss == 0 && is_quick(spec);
 }
 
@@ -248,7 +250,7 @@ static int set_up(struct sim_run *run, char note_out[160])
     struct sim_world *world = run->worlds[0];
     struct setup length = {run->zero_ns, sim_fill_length(&world->spec.cluster)};
     int error = 0;
-    if (is_founded(&world->spec)) {
+    if (is_founded(world)) {
         length.up_ns = founded_length(&world->spec.cluster);
     } else if (!is_quick(&world->spec)) {
         error = rehearse(run, &length, note_out);
@@ -261,7 +263,7 @@ static int set_up(struct sim_run *run, char note_out[160])
     if (error != 0) {
         return error;
     }
-    if (is_founded(&world->spec)) {
+    if (is_founded(world)) {
         sim_world_found(world);
     } else {
         sim_world_boot_all(world);

@@ -226,6 +226,15 @@ enum sim_recover_leader sim_recover_leader(struct sim_world *world)
     return judge_leader(judge_log(world, &NOBODY));
 }
 
+bool sim_recover_is_standalone_neighbour(const struct sim_world *world)
+{
+    size_t index = 0;
+    while (index < world->pod_count && world->pods[index]->judgement == RP_CONFIG_STANDALONE) {
+        index += 1;
+    }
+    return index == world->pod_count && !sim_world_is_first(world);
+}
+
 bool sim_recover_is_voter(struct sim_world *world, const struct sim_pod *pod)
 {
     if (world->spec.cluster.consensus == SIM_CONSENSUS_IDEAL) {
@@ -405,7 +414,8 @@ bool sim_recover_has_substitute(struct sim_world *world, const struct sim_pod *p
         if (other == pod || !sim_pod_is_up(other)) {
             continue;
         }
-        if (other->life_release != RP_RELEASE_CURRENT || !is_partner(world, pod, other)) {
+        if (!rp_release_chooses_fittest(sim_world_traits(world, other->life_release)) ||
+            !is_partner(world, pod, other)) {
             return false;
         }
         is_found =

@@ -29,6 +29,8 @@ struct sim_recover_log {
 
 struct sim_recover_log sim_recover_log(struct sim_world *world);
 enum sim_recover_leader sim_recover_leader(struct sim_world *world);
+/* Returns true for a cluster besides the scenario's own whose nodes all run standalone. They need no leader. */
+bool sim_recover_is_standalone_neighbour(const struct sim_world *world);
 /* A pod of the group that the cluster goes on with: of the voters that run and accept each other's
  * requests the most; of equal groups the one of the oldest pod. NULL: no voter runs. */
 const struct sim_pod *sim_recover_core(const struct sim_world *world);
@@ -38,7 +40,7 @@ bool sim_recover_is_voter(struct sim_world *world, const struct sim_pod *pod);
 /* Writes up to `max` raft ids of the voters in the freshest log, and returns how many it wrote. */
 size_t sim_recover_voters(struct sim_world *world, uint64_t *ids_out, size_t max);
 /* Returns true if another running pod has that role (empty: any), and could take over from this one: the others are
- * sound, run `current`, reach each other and have a majority. */
+ * sound, give roles to the fittest node, reach each other and have a majority. */
 bool sim_recover_has_substitute(struct sim_world *world, const struct sim_pod *pod,
                                 struct rp_view role);
 

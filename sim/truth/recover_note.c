@@ -66,7 +66,7 @@ json_t *sim_recover_no_leader(struct sim_world *world)
 {
     const struct sim_recover_log log = sim_recover_log(world);
     const enum sim_recover_leader leader = sim_recover_leader(world);
-    if (leader == SIM_RECOVER_LEADER_POSSIBLE) {
+    if (leader == SIM_RECOVER_LEADER_POSSIBLE || sim_recover_is_standalone_neighbour(world)) {
         return NULL;
     }
     const bool is_lost = log.voter_count > 0 && leader == SIM_RECOVER_LEADER_LOST;

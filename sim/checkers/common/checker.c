@@ -206,6 +206,17 @@ bool check_is_first_callback(const struct check_pod *pod, const struct rp_observ
     return sim_truth_is_from(truth, pod->pod) && seen->value == sim_truth_last_index(truth);
 }
 
+bool check_all_releases(const struct check_pod *pod, bool (*behaves)(const struct rp_traits *))
+{
+    RP_FOR_EACH_RELEASE (release) {
+        if ((pod->checks->releases & 1U << release) != 0 &&
+            !behaves(sim_world_traits(pod->checks->world, release))) {
+            return false;
+        }
+    }
+    return true;
+}
+
 const struct rp_traits *check_traits(const struct check_pod *pod)
 {
     return sim_world_traits(pod->checks->world, sim_pod_release(pod->pod));

@@ -403,7 +403,10 @@ rp_time_ns check_clock(const struct check_pod *pod);
 /* Returns the time that has passed since a check_clock() time. */
 rp_time_ns check_elapsed(const struct check_pod *pod, rp_time_ns began_ns);
 const struct rp_traits *check_traits(const struct check_pod *pod);
-/* These functions return true if the node runs release `current`, and if no other release has run in its cluster. */
+/* Returns true if every release that has run in the node's cluster has this behaviour. */
+bool check_all_releases(const struct check_pod *pod, bool (*behaves)(const struct rp_traits *));
+/* These functions return true if the node runs release `current`, and if no other release has run in its cluster. They
+ * guard rules about the internals of `current`. Time limits and final checks ask for a trait instead. */
 bool check_is_current(const struct check_pod *pod);
 bool check_are_all_current(const struct check_pod *pod);
 /* Returns true if the observed callback comes from the first node that applies its log entry. */

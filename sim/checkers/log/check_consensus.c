@@ -388,7 +388,7 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
 {
     (void)seen;
     struct duties *duties = pod->process_state[CHECK_CONSENSUS];
-    if (!duties->has_store_failed || !check_is_current(pod) ||
+    if (!duties->has_store_failed || !rp_release_chooses_fittest(check_traits(pod)) ||
         check_clock(pod) - duties->judged_ns < RP_NS_PER_S) {
         return;
     }

@@ -70,7 +70,7 @@ static const char *flaw_of(const struct check_pod *pod)
 
 static bool is_ordinary(const struct check_pod *pod, rp_time_ns since_ns)
 {
-    return check_is_current(pod) && !sim_pod_has_twin(pod->pod) &&
+    return rp_release_chooses_fittest(check_traits(pod)) && !sim_pod_has_twin(pod->pod) &&
            !sim_pod_lacked_memory_since(pod->pod, since_ns);
 }
 

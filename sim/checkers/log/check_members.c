@@ -285,14 +285,20 @@ static void check_peer_records(struct check_pod *pod)
     }
 }
 
+static bool binds_fetches(const struct rp_traits *traits)
+{
+    return traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE;
+}
+
 /* wire.md 8.7: a leader of Arc records a node without `bound_fetch`. Peers then take it for an older release, and do not
  * hand files over to it. So the node must ask the first leader of `current` for a new record. */
 static void check_own_record(struct check_pod *pod, const struct check_pod *leader)
 {
     const struct rp_node_record *own =
         rp_manifest_node(check_manifest_of(pod), sim_pod_goes_by(pod->pod));
-    if (leader == NULL || own == NULL || own->is_bound_fetch || !check_is_current(pod) ||
-        !check_is_current(leader) || sim_pod_has_twin(pod->pod) || !pod->process.is_ready) {
+    if (leader == NULL || own == NULL || own->is_bound_fetch || !binds_fetches(check_traits(pod)) ||
+        !binds_fetches(check_traits(leader)) || sim_pod_has_twin(pod->pod) ||
+        !pod->process.is_ready) {
         return;
     }
     const rp_time_ns now_ns = check_now(pod->checks);
@@ -323,7 +329,7 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
     if (!idle->is_late) {
         check_own_record(pod, leader);
     }
-    if (!idle->is_late && check_are_all_current(pod)) {
+    if (!idle->is_late && check_all_releases(pod, rp_release_chooses_fittest)) {
         check_peer_records(pod);
     }
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {

@@ -255,12 +255,17 @@ static void on_disk_restored(struct check_pod *pod)
     *was_restored = true;
 }
 
+static bool identifies_members_by_log(const struct rp_traits *traits)
+{
+    return traits->member_identity == RP_MEMBER_IS_LOG_FOLDER;
+}
+
 /* behaviour.md 15.6: a node is stale while a leader contradicts its committed log. Such a leader can be elected only if
  * a voter has forgotten entries: its volume was restored, or it runs an Arc release and has lost its volume. */
 static bool is_excused_by_contradiction(const struct check_pod *pod)
 {
     const bool *was_restored = pod->checks->state[CHECK_STALE];
-    return (*was_restored || !check_are_all_current(pod)) &&
+    return (*was_restored || !check_all_releases(pod, identifies_members_by_log)) &&
            sim_pod_consensus_status(pod->pod).is_contradicted;
 }
 

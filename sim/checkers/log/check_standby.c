@@ -25,9 +25,10 @@ struct standby_state {
     rp_time_ns vacant_ns[ROLE_COUNT]; /* since when this leader has lacked a healthy holder, or 0 */
 };
 
-static bool is_current_leader(const struct check_pod *pod)
+static bool is_choosing_leader(const struct check_pod *pod)
 {
-    return check_is_current(pod) && sim_world_leader(pod->checks->world) == pod->pod;
+    return rp_release_chooses_fittest(check_traits(pod)) &&
+           sim_world_leader(pod->checks->world) == pod->pod;
 }
 
 static bool is_healthy(struct check_pod *pod, struct rp_view id)
@@ -39,7 +40,7 @@ static bool is_healthy(struct check_pod *pod, struct rp_view id)
 static void sample_roles(struct check_pod *pod)
 {
     struct standby_state *state = pod->process_state[CHECK_STANDBY];
-    bool is_leader = is_current_leader(pod);
+    bool is_leader = is_choosing_leader(pod);
     state->sampled_ns = check_clock(pod);
     for (size_t row = 0; row < ROLE_COUNT; row += 1) {
         const struct rp_node_record *holder = ROLES[row].holder(check_manifest_of(pod));
@@ -93,7 +94,7 @@ static void check_role(struct check_pod *pod, size_t row)
 static void check_voters(struct check_pod *pod)
 {
     rp_time_ns limit_ns = VOTE_ELECTIONS * pod->config->raft_election_timeout_ns + VOTE_SLACK_NS;
-    if (!check_are_all_current(pod) ||
+    if (!check_all_releases(pod, rp_release_manages_votes) ||
         RP_HEARTBEAT_INTERVALS * pod->config->health_check_interval_ns < limit_ns) {
         return;
     }
@@ -110,7 +111,7 @@ static void check_voters(struct check_pod *pod)
 
 static void on_idle(struct check_pod *pod, struct check_idle *idle)
 {
-    if (!idle->is_live || idle->is_late || !is_current_leader(pod)) {
+    if (!idle->is_live || idle->is_late || !is_choosing_leader(pod)) {
         return;
     }
     sample_roles(pod);

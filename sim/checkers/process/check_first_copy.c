@@ -94,7 +94,7 @@ static void on_body_sent(struct check_pod *pod, uint64_t conn, const struct sim_
                          uint64_t left_bytes)
 {
     struct first_copies *state = pod->process_state[CHECK_FIRST_COPY];
-    if (!pod->process.is_handing_over || !check_are_all_current(pod) ||
+    if (!pod->process.is_handing_over || !check_all_releases(pod, rp_release_hands_over) ||
         sim_pod_clock_ns(pod->pod) >= pod->process.handover_deadline_ns) {
         return;
     }

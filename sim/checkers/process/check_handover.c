@@ -87,7 +87,8 @@ static void on_signed(struct check_pod *pod, const struct rp_observation *seen)
     (void)seen;
     struct handover_state *state = pod->process_state[CHECK_HANDOVER];
     if (!pod->process.is_handing_over || check_clock(pod) - state->sampled_ns < SAMPLE_NS ||
-        !check_are_all_current(pod) || sim_world_pod_count(pod->checks->world) > POD_COUNT_MAX) {
+        !check_all_releases(pod, rp_release_hands_over) ||
+        sim_world_pod_count(pod->checks->world) > POD_COUNT_MAX) {
         return;
     }
     rp_time_ns now_ns = check_clock(pod);

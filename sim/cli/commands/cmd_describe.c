@@ -30,7 +30,9 @@ static void print_bound(void)
            "           + files per worker x (connect + answer + size / speed of the slowest link)\n"
            "           + 3 health intervals\n"
            "  and up to %" PRIu64
-           " s later when faults lasted long, because rescans then become rare.\n  All workers of "
+           " s later when faults lasted long, because rescans then become rare.\n  If a node "
+           "rescans at a fixed interval that is longer, the final checks wait for that.\n  All "
+           "workers of "
            "all nodes share the slowest link; disks and hashing count as links.\n  Files without "
            "an intact copy on a running node are ignored: `unrecoverable` in the\n  result lists "
            "them. To compute the time for a scenario:\n    replisim describe converges FILE.lua "

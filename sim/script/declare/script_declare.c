@@ -434,12 +434,6 @@ static void read_accept(const struct script_value *value)
     }
 }
 
-static void read_judge(const struct script_value *value)
-{
-    script_read_value(value);
-    script_of(value->lua)->spec.is_judging_current_only = *(bool *)value->target;
-}
-
 static void read_lag_tolerance(const struct script_value *value)
 {
     script_of(value->lua)->spec.lag_tolerance_ns =
@@ -455,7 +449,7 @@ static const struct script_option expect_options[] = {
     {"accept", SCRIPT_LIST, .read = read_accept, .pass = 1,
      .summary =
          "releases, or ranges such as \"arc..\", whose known violations do not fail the run"},
-    {"judge", SCRIPT_EITHER, .to = EXPECT(is_judging_current_only), .read = read_judge,
+    {"judge", SCRIPT_EITHER, .to = EXPECT(is_judging_current_only),
      .words = SCRIPT_WORDS("all", "current"), .by_default = "all",
      .summary = "\"current\" limits a run with Arc's releases to what nodes of `current` cause by "
                 "themselves"},
