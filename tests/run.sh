@@ -1,13 +1,12 @@
 #!/bin/sh
 # Installs what is missing, builds with warnings as errors and runs the quick tests: do this before a commit.
 #
-# usage: sh tests/run.sh [--slow] [--lint] [--no-nightly] [CTEST OPTION...]
+# usage: sh tests/run.sh [--slow] [--lint] [CTEST OPTION...]
 #        sh tests/run.sh --sanitize | --clang | --bench | --long [CTEST OPTION...]
 #        sh tests/run.sh --sanitize-share NUMBER [CTEST OPTION...]
 #        sh tests/run.sh --nemesis [RUNS [FIRST_SEED [SCENARIO.lua...]]]
 #   --slow      instead, the slow and heavy tests, such as those of real processes
 #   --lint      instead, the linters and type checkers; with LINT_SINCE=COMMIT, only on what changed since
-#   --no-nightly  with --slow, omits the costly tests that are labelled nightly
 #   --sanitize  the quick and heavy tests, under AddressSanitizer and UndefinedBehaviorSanitizer
 #   --sanitize-share  likewise, but only unit tests, corpora, tests of input, and the share of the other quick tests
 #               that NUMBER selects
@@ -40,11 +39,10 @@ while :; do
         ;;
     --clang) preset=clang ;;
     --slow) only="${only:+$only|}slow|heavy" ;;
-    --no-nightly) left_out=nightly ;;
     --lint) only="${only:+$only|}lint" ;;
     --bench | --long | --nemesis) only=${1#--} ;;
     -h | --help)
-        sed -n '2,19s/^# \{0,1\}//p' "$0"
+        sed -n '2,18s/^# \{0,1\}//p' "$0"
         exit 0
         ;;
     *) break ;;
@@ -55,7 +53,12 @@ done
 # shellcheck disable=SC2086 # lists of words
 setup_packages $setup_build_packages $setup_test_packages
 case $only in
+*slow*) setup_packages chromium fish zsh ;;
+bench) setup_packages g++ libns3-dev python3-simpy3 time ;;
+esac
+case $only in
 *lint*)
+    setup_packages g++ libns3-dev # One benchmark's source needs these headers.
     setup_conda_tool "$root/build/tools" lua-language-server lua-language-server=3.17
     setup_conda_tool "$root/build/actionlint" actionlint actionlint=1.7
     setup_conda_tool "$root/build/deno" deno deno=2.8
@@ -120,6 +123,9 @@ count()
     sed -n "s/.*<testsuite.*//;s/^[[:space:]]*$1=\"\([0-9]*\)\".*/\1/p" "$report" | head -n 1
 }
 if [ -f "$report" ]; then
+    echo "The slowest tests:"
+    sed -n 's/.*<testcase name="\([^"]*\)".* time="\([0-9.]*\)".*/\2 \1/p' "$report" | sort -rn |
+        awk 'NR <= 10 { printf "%8.1f s  %s\n", $1, $2 }'
     total=$(count tests)
     failed=$(count failures)
     skipped=$(($(count skipped) + $(count disabled)))

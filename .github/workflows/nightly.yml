@@ -1,5 +1,5 @@
 # The nightly sweep: every scenario with seeds that no night has had before, in four shards, 20,000 seeds of
-# the generator, and every test of the repository.
+# the generator, and the parts of `.ci/run release`.
 name: nightly
 on:
   schedule:
@@ -148,11 +148,11 @@ jobs:
   tests:
     runs-on: ubuntu-latest
     container: debian:12
-    timeout-minutes: 300
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
-        tier: [all, long, bench]
+        part: [lint, sanitizers, seeds, defects, builds, long, bench]
     steps:
       # With git the checkout has its history.
       - name: git
@@ -165,4 +165,4 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - run: .ci/run ${{ matrix.tier }}
+      - run: .ci/run release ${{ matrix.part }}

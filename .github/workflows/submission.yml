@@ -12,7 +12,7 @@ jobs:
   tests:
     runs-on: ubuntu-latest
     container: debian:12
-    timeout-minutes: 30
+    timeout-minutes: 60
     steps:
       # With git the checkout has its history.
       - name: git

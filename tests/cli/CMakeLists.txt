@@ -6,11 +6,11 @@ foreach(script IN LISTS scripts)
         ${CMAKE_BINARY_DIR})
     set_tests_properties(${name} PROPERTIES LABELS sim TIMEOUT 300 SKIP_RETURN_CODE 77)
 endforeach()
-# The sanitizers skip these tests. The tests of sim/ and reports/ cover the first row, and the others check files,
-# scripts and docs around the program.
-set_tests_properties(cli.check_fixes cli.shrink cli.sweep cli.explore cli.explain cli.loss cli.report
-    cli.check_output cli.check_placement cli.check_delivery cli.check_services cli.check_sizes cli.check_upgrade
-    cli.each_step cli.explain_necessary cli.explain_story cli.shrink_cluster cli.check_fields cli.import_setup
+# The sanitizers skip the slow tests. The tests of sim/ and reports/ cover the commands that these run.
+set_tests_properties(cli.check_clients cli.check_delivery cli.check_fields cli.check_fixes cli.check_operations
+    cli.check_output cli.check_placement cli.check_problems cli.check_services cli.check_sizes cli.check_upgrade
+    cli.shrink cli.sweep cli.explore cli.explain cli.loss cli.report
+    cli.each_step cli.explain_necessary cli.explain_story cli.shrink_cluster cli.import_setup
     cli.action cli.install cli.recipes cli.ci cli.deploy cli.api_page cli.docs_commands cli.complete cli.describe cli.config cli.lag cli.matrix
     cli.capacity cli.capacity_limits cli.reworded
     PROPERTIES LABELS slow)
@@ -20,32 +20,23 @@ set_tests_properties(cli.arc_mock cli.calibrate cli.conform cli.conform_listen c
     cli.node cli.node_drill cli.node_force cli.node_operations cli.node_stale cli.node_trace cli.node_unwritable
     cli.stored_nodes cli.stuck cli.traces
     PROPERTIES LABELS heavy)
-set_tests_properties(cli.bundled cli.live_verdicts PROPERTIES LABELS heavy)
-set_tests_properties(cli.fuzz_command cli.fuzz_leaks cli.fuzz_verdicts cli.fuzz_waits cli.peer_mistakes
-    PROPERTIES LABELS "heavy;nightly")
+set_tests_properties(cli.bundled cli.live_verdicts cli.fuzz_command cli.fuzz_leaks cli.fuzz_verdicts cli.fuzz_waits
+    cli.peer_mistakes PROPERTIES LABELS heavy)
 # This test waits for two minutes, so it starts first.
 set_tests_properties(cli.live_scenarios PROPERTIES LABELS slow COST 1000 TIMEOUT 600)
 # These tests feed the program files and arguments, so every submission runs them under the sanitizers.
 set_tests_properties(cli.bad_input cli.decisions cli.declare
     cli.encodings cli.import_formats cli.import_k8s cli.options cli.stored cli.values
     PROPERTIES LABELS input)
-# Every submission runs these without the sanitizers. The second label keeps them out of the sanitizers' shares.
-set_property(TEST cli.check_admission cli.check_baseline cli.check_input cli.stored_check cli.verdict
-    APPEND PROPERTY LABELS nightly)
 # An example in the help is a live run of a minute, so this test starts first.
 set_tests_properties(cli.run PROPERTIES COST 1000)
-set_property(TEST cli.conform_optional cli.arc_mock cli.bundled cli.explain_necessary cli.install cli.lag cli.live_scenarios cli.recipes
-    cli.check_placement cli.check_delivery cli.check_services cli.check_sizes cli.shrink cli.shrink_cluster cli.stuck cli.traces
-    cli.check_upgrade cli.check_fields cli.check_fixes cli.import_setup cli.capacity_limits cli.reworded
-    APPEND PROPERTY LABELS nightly)
-# These tests take 20 to 50 s each, which a submission cannot afford.
-set_tests_properties(cli.check_problems cli.check_clients cli.check_output cli.describe cli.docs_commands
-    cli.check_operations PROPERTIES LABELS "slow;nightly")
 set_tests_properties(cli.editor_types PROPERTIES LABELS lint)
 add_test(NAME cli.docs_commands_all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_docs_commands.sh $<TARGET_FILE:replisim>
     ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR} all)
 set_tests_properties(cli.docs_commands_all cli.check_apply cli.check_edits cli.check_samples cli.fuzz_package
-    PROPERTIES LABELS long TIMEOUT 3600)
+    PROPERTIES LABELS long TIMEOUT 1800)
+# determinism.builds compares the program that this test builds.
+set_tests_properties(cli.fuzz_package PROPERTIES FIXTURES_SETUP package)
 
 # The program with defects planted in it, for cli.diff, cli.hashes and cli.shrink.
 add_executable(replisim_planted planted.c $<TARGET_OBJECTS:replisim>)

@@ -10,5 +10,5 @@ add_test(NAME determinism.runs
     COMMAND ${determinism} ${CMAKE_CURRENT_BINARY_DIR}/runs $<TARGET_FILE:replisim>)
 add_test(NAME determinism.builds
     COMMAND ${determinism} ${CMAKE_CURRENT_BINARY_DIR}/builds $<TARGET_FILE:replisim> every)
-set_tests_properties(determinism.runs PROPERTIES LABELS "sim;slow;nightly" TIMEOUT 600)
-set_tests_properties(determinism.builds PROPERTIES LABELS long TIMEOUT 3600)
+set_tests_properties(determinism.runs PROPERTIES LABELS slow TIMEOUT 600)
+set_tests_properties(determinism.builds PROPERTIES LABELS long TIMEOUT 1800 FIXTURES_REQUIRED package)

@@ -4,8 +4,8 @@
 #
 # usage: test_determinism.sh SOURCES FOLDER PROGRAM [every]
 #   FOLDER  for its files
-#   every   also builds the program in FOLDER, by each compiler with and without optimisation and as the preset
-#           `fast` does, and compares these (kept, so the second time is quick)
+#   every   also builds the program in FOLDER, by gcc without optimisation and by clang with and without it (kept, so
+#           the second time is quick). It compares these and the profile-guided program of the preset `package`.
 # A variant whose tool is absent is skipped with a word.
 set -eu
 
@@ -121,12 +121,10 @@ while read -r scenario mark; do
 done <"$folder/other.txt"
 
 if [ -n "$every" ]; then
-    for compiler in gcc clang; do
-        for level in O0 O2; do
-            variant "$compiler-$level" "$compiler" -DCMAKE_BUILD_TYPE=None "-DCMAKE_C_FLAGS=-$level"
-        done
-    done
-    variant gcc-fast gcc -DCMAKE_BUILD_TYPE=RelWithDebInfo -DREPLISIM_PROFILE_GUIDED=ON
+    variant gcc-O0 gcc -DCMAKE_BUILD_TYPE=None -DCMAKE_C_FLAGS=-O0
+    variant clang-O0 clang -DCMAKE_BUILD_TYPE=None -DCMAKE_C_FLAGS=-O0
+    variant clang-O2 clang -DCMAKE_BUILD_TYPE=None -DCMAKE_C_FLAGS=-O2
+    compare package "$sources/build/package/sim/cli/replisim"
 fi
 
 if ! has setarch; then

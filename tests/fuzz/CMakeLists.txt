@@ -30,6 +30,11 @@ if(REPLISIM_FUZZ)
     add_executable(fuzz_empty empty.c)
     target_link_libraries(fuzz_empty PRIVATE replisim_protocol)
     replisim_link_fuzzer(empty)
+else()
+    # This library is never built. It gives the linter the compiler options of the files that only the fuzzers have.
+    add_library(fuzz_only_sources OBJECT EXCLUDE_FROM_ALL empty.c engine.c)
+    target_compile_definitions(fuzz_only_sources PRIVATE FUZZ_QUARANTINE_MB="1" FUZZ_ENTROPIC="1")
+    target_link_libraries(fuzz_only_sources PRIVATE replisim_protocol)
 endif()
 
 foreach(target ${fuzz_targets})

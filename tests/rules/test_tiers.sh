@@ -1,6 +1,6 @@
 #!/bin/sh
-# The tiers that the nightly workflow names run every test between them. A submission runs every quick test, and eight
-# commits take those not labelled nightly through the sanitizers. Nothing runs: ctest only lists the tests.
+# A submission runs every test that is not labelled long or bench, and eight commits take the quick ones through the
+# sanitizers. The parts that the nightly workflow names run all the rest. Nothing runs here: ctest only lists the tests.
 # usage: test_tiers.sh SOURCES BUILD
 set -eu
 sources=$1
@@ -39,10 +39,12 @@ listed()
     [ -s "$preset.txt" ] || { echo "FAILED: no test for $*" && exit 1; }
 }
 
-# tier COMMIT [TIER]: adds the tests that a tier runs to check.txt and asan.txt.
+# tier COMMIT [TIER [PART]]: adds the tests that a tier runs to check.txt and asan.txt.
 tier()
 {
-    COMMIT=$1 PATH=$scratch/bin:$PATH bash .ci/run "${2:-submission}" >log.txt 2>&1 || { cat log.txt && exit 1; }
+    hash=$1
+    shift
+    COMMIT=$hash PATH=$scratch/bin:$PATH bash .ci/run "$@" >log.txt 2>&1 || { cat log.txt && exit 1; }
 }
 
 # covers PRESET WHAT [CTEST OPTION...]: checks that PRESET.txt has all the tests that these options select.
@@ -57,8 +59,7 @@ covers()
 }
 
 tier 0
-covers check "a submission omits" -LE 'nightly|long|bench'
-covers check "a submission omits the quick tests" -LE 'heavy|lint|slow|bench|long'
+covers check "a submission omits" -LE 'long|bench'
 covers asan "a submission does not sanitize" -L '^(unit|fuzz|input)$' -LE 'source|slow'
 sed -n 's/^found by: sanitized //p' "$sources"/tests/mutants/*.patch | tr ' /' '\n.' | sed 's/^/scenarios./' >planted.txt
 if [ ! -s planted.txt ] || grep -vxFf asan.txt planted.txt; then
@@ -69,14 +70,18 @@ first_count=$(wc -l <asan.txt)
 for commit in 1 2 3 4 5 6 f; do
     tier $commit
 done
-covers asan "no share has" -LE 'source|lint|slow|heavy|nightly|bench|long'
+covers asan "no share has" -LE 'source|lint|slow|heavy|bench|long'
 [ $((first_count * 2)) -lt "$(wc -l <wanted.txt)" ] || { echo "FAILED: one share has $first_count tests" && failures=1; }
 
 rm check.txt asan.txt
-sed -n 's/^ *tier: \[\(.*\)\]$/\1/p' "$sources/.github/workflows/nightly.yml" | tr -d , | tr ' ' '\n' >tiers.txt
+sed -n 's/^ *part: \[\(.*\)\]$/\1/p' "$sources/.github/workflows/nightly.yml" | tr -d , | tr ' ' '\n' >parts.txt
 while read -r name; do
-    tier 0 "$name" </dev/null
-done <tiers.txt
-covers check "no nightly tier runs"
-covers asan "no nightly tier sanitizes" -LE 'source|lint|slow|bench|long'
+    tier 0 release "$name" </dev/null
+done <parts.txt
+covers check "no part of the nightly workflow runs" -L 'lint|long|bench'
+covers asan "no part of the nightly workflow sanitizes" -LE 'source|lint|slow|bench|long'
+
+mv check.txt nightly.txt
+tier 0 release
+cmp -s check.txt nightly.txt || { echo "FAILED: the release tier differs from its parts" && failures=1; }
 exit "$failures"

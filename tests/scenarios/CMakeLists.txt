@@ -90,11 +90,7 @@ seeds_test(scenarios.rotation.stop_together.forty_seeds scenarios/rotation/stop_
 # Check what the scenarios claim about Arc's releases. Under sanitizers, sim.releases covers them instead.
 add_test(NAME scenarios.matrix COMMAND replisim matrix scenarios --jobs 2
     WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-set_tests_properties(scenarios.matrix PROPERTIES LABELS "slow;nightly" TIMEOUT 600)
-# A submission reproduces only the defects of the folder reference/.
-add_test(NAME scenarios.matrix_reference COMMAND replisim matrix scenarios/reference --jobs 2
-    WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-set_tests_properties(scenarios.matrix_reference PROPERTIES LABELS "slow;nightly" TIMEOUT 600)
+set_tests_properties(scenarios.matrix PROPERTIES LABELS slow TIMEOUT 900)
 
 # The header of a Kubernetes scenario states the expected verdict of each release.
 foreach(scenario IN LISTS found)
@@ -112,7 +108,11 @@ set_tests_properties(scenarios.verdicts PROPERTIES LABELS sim TIMEOUT 120)
 
 add_test(NAME scenarios.arc_model
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_arc_model.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
-set_tests_properties(scenarios.arc_model PROPERTIES LABELS "sim;nightly" TIMEOUT 120)
+set_tests_properties(scenarios.arc_model PROPERTIES LABELS sim TIMEOUT 120)
+
+add_test(NAME scenarios.alike
+    COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_alike.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
+set_tests_properties(scenarios.alike PROPERTIES LABELS sim TIMEOUT 300)
 
 add_test(NAME scenarios.defects
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_defects.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})

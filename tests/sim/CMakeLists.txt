@@ -83,14 +83,15 @@ replisim_add_test(sim.old_term SOURCES consensus/test_old_term.c consensus/conse
 replisim_add_test(sim.mixed_up SOURCES checkers/test_mixed_up.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.nemesis SOURCES nemesis/test_nemesis.c LINK replisim_script LABELS sim TIMEOUT 600)
 replisim_add_test(sim.everything SOURCES nemesis/test_everything.c search/shrink_lua.c LINK replisim_shrink
-    LABELS slow nightly TIMEOUT 600)
+    LABELS slow TIMEOUT 600)
 replisim_add_test(sim.net SOURCES net/test_net.c LINK replisim_sim LABELS unit)
 set(compare_queues python3 ${CMAKE_CURRENT_SOURCE_DIR}/net/compare_queues.py $<TARGET_FILE:replisim>
     ${CMAKE_CURRENT_SOURCE_DIR}/stories/queue.lua)
 add_test(NAME sim.queues COMMAND ${compare_queues} shared 1 0.5:2000)
 set_tests_properties(sim.queues PROPERTIES LABELS slow TIMEOUT 300)
-add_test(NAME sim.queues.long COMMAND ${compare_queues} node,shared 1001 0.5:16000 0.75:64000 0.9:400000)
-set_tests_properties(sim.queues.long PROPERTIES LABELS long TIMEOUT 3600)
+# At 90 % load, the formula would need 400,000 files to overcome the sampling error. The ideal queue has no such error.
+add_test(NAME sim.queues.long COMMAND ${compare_queues} node,shared 1001 0.5:16000 0.75:32000 0.9:16000)
+set_tests_properties(sim.queues.long PROPERTIES LABELS long TIMEOUT 1200)
 replisim_add_test(sim.novelty SOURCES result/test_novelty.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.property SOURCES checkers/test_property.c checkers/bad_catchup.c checkers/bad_config.c checkers/bad_connection.c checkers/bad_consensus.c checkers/bad_log.c checkers/bad_message.c checkers/bad_model.c checkers/bad_precaution.c checkers/bad_reconcile.c checkers/bad_rows.c checkers/bad_state.c checkers/bad_transfer.c checkers/bad_wire.c checkers/bad_work.c checkers/fake_cluster.c checkers/fake_story.c checkers/fake_truth.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.property_quiet SOURCES checkers/test_property_quiet.c checkers/good_rows.c checkers/fake_cluster.c checkers/fake_story.c checkers/fake_truth.c LINK replisim_sim LABELS sim)
@@ -144,8 +145,6 @@ set_property(TEST sim.nemesis sim.sandbox sim.sweep_db sim.world APPEND PROPERTY
 add_test(NAME sim.prefix_states COMMAND test_sim_prefix states)
 set_tests_properties(sim.prefix_states PROPERTIES LABELS slow TIMEOUT 300)
 set_tests_properties(sim.catalog sim.chosen sim.clusters sim.faults sim.shown PROPERTIES LABELS slow)
-set_property(TEST sim.catalog sim.chosen sim.faults sim.nemesis sim.pieces sim.prefix_states sim.sandbox sim.sweep_db
-    sim.world APPEND PROPERTY LABELS nightly)
 # The judge finds a deletion that real nodes of phase2 only log.
 add_test(NAME sim.judge_live COMMAND replisim run ${CMAKE_SOURCE_DIR}/scenarios/reference/deletes_only_logged.lua
     --set release=phase2 --live replisim)
@@ -166,7 +165,7 @@ add_executable(replisim_heir ${CMAKE_CURRENT_BINARY_DIR}/heir_release.c $<TARGET
 target_link_libraries(replisim_heir PRIVATE $<TARGET_PROPERTY:replisim,LINK_LIBRARIES>)
 add_test(NAME sim.inheritance COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_inheritance.sh $<TARGET_FILE:replisim>
     ${CMAKE_SOURCE_DIR} $<TARGET_FILE:replisim_heir>)
-set_tests_properties(sim.inheritance PROPERTIES LABELS "slow;nightly" TIMEOUT 300)
+set_tests_properties(sim.inheritance PROPERTIES LABELS slow TIMEOUT 300)
 
 foreach(case slow_reader_keeps_inputs input_deleted no_holder compactor_killed snapshot_keeps_output single_node
         failed_fetch_keeps_inputs holder_1_lost holder_2_lost compactor_gone barrier_at_each_poll output_removed
@@ -198,6 +197,4 @@ add_test(NAME sim.stop_during_a_staged_download
     COMMAND replisim run ${CMAKE_CURRENT_SOURCE_DIR}/stories/stop_during_a_staged_download.lua --json)
 set_tests_properties(sim.stop_during_a_staged_download PROPERTIES LABELS sim FAIL_REGULAR_EXPRESSION "count/files")
 
-# Every submission runs these without the sanitizers. The second label keeps them out of the sanitizers' shares.
-set_property(TEST sim.matters sim.shrink APPEND PROPERTY LABELS nightly)
 replisim_assign_shares()
