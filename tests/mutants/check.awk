@@ -32,6 +32,12 @@ FILENAME ~ /^scenarios/ {
     if (!/^ *--/ && /(breaks|violates) = /) { named[item] = 1 }
     next
 }
+# A patch may name a regression scenario, by its path from scenarios/. These scenarios need no patch.
+FILENAME ~ /^tests\/regressions/ {
+    item = "scenario ../" substr(FILENAME, 1, length(FILENAME) - 4)
+    needed[item] = named[item] = 1
+    next
+}
 FILENAME ~ /score.tsv$/ {
     if (FNR > 1 && $2 != "-") {
         scored[$1] = $2

@@ -6,6 +6,8 @@ check=$1
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT INT TERM
 mkdir -p "$scratch/docs" "$scratch/sim/peer/conform" "$scratch/tests/mutants" "$scratch/scenarios/fetch"
+mkdir "$scratch/tests/regressions"
+echo 'return {}' >"$scratch/tests/regressions/fixed.lua"
 patch=tests/mutants/a-b.patch
 catalogue=sim/peer/conform/server.lua
 puller=sim/peer/conform/puller.lua
@@ -30,8 +32,8 @@ expect()
     sed -i "$3" "$scratch/$2"
     code=0
     said=$(sh "$check" "$scratch") || code=$?
-    case $code$said in
-    "0$1" | "1$1"*) ;;
+    case ${1:+fails}:$code$said in
+    :0 | "fails:1$1"*) ;;
     *) echo "$2 with $3: expected '$1', got $code '$said'" && exit 1 ;;
     esac
 }
@@ -41,12 +43,14 @@ expect "$patch: does not apply" a.c s/two/three/
 for wrong in /^defect/d s/no-replay/no-such/ s/no-replay/wire.md/; do
     expect "$patch: its head is not" $patch "$wrong"
 done
-expect '' $patch 's/no-replay/wire.md 8.5/'
+expect '' $patch '/^invariant/s/no-replay/wire.md 8.5/'
 expect "$patch: its head is not" $patch 's/by: conform.*/by: luck/'
 expect "$patch: there is no conform fetch" $patch 's/conform replay/& fetch/'
 expect 'no patch is found by conform other' $catalogue 'p;s/replay/other/'
 expect 'no patch is found by listen other' $puller 'p;s/fetch/other/'
 expect "$patch: there is no scenario fetch/gone" $patch 's,fetch/plain,& fetch/gone,'
+expect '' $patch 's,fetch/plain,& ../tests/regressions/fixed,'
+expect "$patch: there is no scenario ../tests/regressions/gone" $patch 's,fetch/plain,& ../tests/regressions/gone,'
 expect 'no patch is found by scenario fetch/older' scenarios/fetch/older.lua 's/^/-- /'
 expect "$patch: score.tsv has another difficulty" $patch 's/difficulty: 2/difficulty: 3/'
 expect 'score.tsv has a row for a-c' $score '2p;2s/a-b/a-c/'
