@@ -1,5 +1,8 @@
--- A writer starts from an old snapshot, and fetches a file that its earlier process had removed. When it has replayed
--- its log, the manifest has forgotten that deletion. No copy may be taken for an unregistered flush.
+-- A node starts from an old snapshot, and fetches a file that its earlier process had removed. When it has replayed its
+-- log, the manifest has forgotten that deletion. The copy must not be taken for an unregistered flush.
+--
+-- A writer would not store this download (killed_after_an_early_pull.lua). A reader ignores the clean index, so the node
+-- fetches the file as a reader, and then restarts as a writer.
 return {
   name = "replay-pulls-a-forgotten-file",
   about = "A file that is pulled again during the replay of the log stays deleted.",
@@ -15,13 +18,24 @@ return {
     c:delete(old)
     for _ = 1, 3 do
       for _, path in ipairs(c:flush{ files = 4, bytes = 100 }) do c:delete(path) end
-      c:sleep("2s")
+      c:sleep("2s") -- The writer advances its clean index.
     end
+    c:check(not writer:sha256(old), "the writer has not removed the deleted file")
     writer:kill()
     c.net:partition(writer, others)
-    writer:start()
-    c:wait_event("download-published", { node = writer, timeout = "30s" })
+    writer:start{ config = { role = "reader" } }
+    c:wait(function() return writer:sha256(old) ~= nil end, "2m", "the node fetches the deleted file")
+    writer:kill()
+    writer:start{ config = { role = "writer" } }
+    c:check(select(2, c:wait_event("pull-end", { node = writer })) == old, "the writer does not verify the copy")
+
+    -- With an outdated clean index, recovery would report the copy and leave it alone for that reason.
+    c:go(function()
+      local _, path = c:wait_event("registration-done", { node = writer })
+      c:check(path ~= old, "recovery has registered the copy, or reported that it cannot judge it")
+    end)
     c.net:heal()
+    c:wait(function() return writer:ready() and not writer:sha256(old) end, "1m", "the writer removes the copy")
     c:sleep("15s")
     c:check(#c:manifest() == 0, "the deleted file is registered again")
   end,
