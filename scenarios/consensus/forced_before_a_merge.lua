@@ -10,7 +10,14 @@ return {
 
   run = function(c)
     local writer, survivor = c:node("writer-1"), c:node("reader-2")
-    writer:flush{ files = 3 }
+    local sources = writer:flush{ files = 3 }
+    local function count_survivors_sources()
+      local count = 0
+      for _, path in ipairs(sources) do
+        if survivor:has(path) then count = count + 1 end
+      end
+      return count
+    end
     c:settle("1m")
     c:transfer_leader("reader-1")
     local before = #writer:files()
@@ -19,10 +26,12 @@ return {
       writer:kill{ host = false }
     end)
     c:compact{ inputs = 3 }
-    c:sleep("2s")
+    c:wait(function() return count_survivors_sources() == 0 end, "1m", "the survivor removes the sources")
     for _, id in ipairs{ "compactor-1", "reader-1", "reader-3" } do c:node(id):kill{} end
     writer:start{ force_new_cluster = true }
-    c:sleep("30s")
+    -- The survivor may first ask the three dead nodes, and wait 10 s for each.
+    c:wait(function() return count_survivors_sources() == 3 end, "1m", "the survivor fetches the sources again")
+    c:sleep("30s") -- The merge must not complete later either.
     c:check(#c:manifest() == 3, "the merge was not rolled back")
     c:check(survivor:query{}.missing == 0, "the survivor lacks a source")
   end,

@@ -16,6 +16,9 @@ return {
     for _ = 1, c.params.rounds do
       reader:restart{ down = "1s" } -- it forgets the writer's timeout, and asks the writer first again
       c:settle("1m")
+      -- A peer that has not answered a heartbeat yet would be asked last.
+      a:capture{ type = "HeartbeatAck", from = writer }
+      c:sleep("100ms") -- That answer arrives.
       c.net:reuse_handles(true)
       c.net:late(writer, reader, "2500ms")
       -- The others are slow, so that the reader's four workers have a second's work with each file.
