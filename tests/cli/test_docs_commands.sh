@@ -7,7 +7,7 @@ set -eu
 . "$2/tests/cli/lib.sh"
 # shellcheck source=tests/cli/lib_page.sh
 . "$2/tests/cli/lib_page.sh"
-slow='replisim (check -.*--data|fuzz|calibrate|shrink)|machine\.toml|--each-step|(lag|new)\.db|--seed 42|jump_back|nemesis'
+slow='replisim (check -.*--data|fuzz|calibrate|shrink)|machine\.toml|--each-step|(lag|new)\.db|--seed 42|nemesis'
 [ "${4:-}" != all ] || slow=
 
 # enter NAME: changes to an empty folder. Its quick start skips the build, and runs the rest of the real script.
