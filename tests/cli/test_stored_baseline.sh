@@ -1,0 +1,67 @@
+#!/bin/sh
+# The baselines with scenarios that a released version of `replisim check` wrote still work (tests/data/stored/check).
+# usage: test_stored_baseline.sh PROGRAM SOURCES
+set -eu
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+# shellcheck source=tests/cli/lib_json.sh
+. "$2/tests/cli/lib_json.sh"
+cp "$sources"/tests/data/stored/check/* .
+
+# check MANIFESTS BASELINE OPTION...
+check()
+{
+    manifests=$1 baseline=$2
+    shift 2
+    run check "$manifests" --baseline "$baseline" --no-fixes --out out --json "$@"
+}
+
+# This Python expression maps the id of each failure to its comparison with the baseline.
+compared='{s["id"]: s["baseline"] for o in r["operations"] for s in o["symptoms"] if s["is_failure"]}'
+
+# ---- The baseline supplies its conditions, and accepts its findings and what it did not judge ----
+check operations.yaml operations.json --only node-drain,delete-all --strict
+expect 0 '' "unchanged manifests"
+holds out.txt "unchanged manifests" \
+    'r["seeds"] == [1] and r["load"] == json.load(open("operations.json"))["load"]' \
+    '[(item["name"], item["is_accepted"]) for item in r["not_judged"]] == [("shared-node/db", True)]' \
+    "${compared}['node-drain/stuck/db']['status'] == 'listed'" \
+    "${compared}['delete-all/stuck/db']['status'] == 'listed'" \
+    "[each['status'] for id, each in $compared.items() if '/lost/' in id] in (['listed'], ['shared'])"
+
+# ---- Each stored scenario ends as it did ----
+extract_scenarios operations.json
+for operation in rolling-restart pod-crash node-loss partition scale; do
+    run run "$operation.lua" --json
+    expect 0 '' "$operation"
+    holds out.txt "$operation" 'r["metrics"]["takes"]["count"] == 1' 'r["writes"]["acknowledged"] > 10'
+done
+run run node-drain.lua --json
+expect 1 '' node-drain
+holds out.txt node-drain '"a disruption budget forbids evicting pod db-0" in r["reason"]'
+run run delete-all.lua --json
+expect 1 '' delete-all
+holds out.txt delete-all 'r["lost"]["count"] >= 16'
+
+# ---- A new failure is confirmed by running the stored scenario ----
+sed '/ARC_CLUSTER_MAX_STALENESS/{p;s/MAX_STALENESS/RAFT_ELECTION_TIMEOUT/;s/5m/12s/;}' operations.yaml >changed.yaml
+check changed.yaml operations.json --only pod-crash
+expect 1 '' "slower elections"
+election="${compared}['pod-crash/no_leader/db']"
+holds out.txt "slower elections" "${election}['status'] == 'new'" "${election}['before']['failures'] == 0" \
+    "0 < ${election}['before']['seconds'] < 10 < ${election}['after']['seconds']"
+
+# ---- A failure of the runs with less data is compared by their stored scenario ----
+# In this copy of the baseline those runs never failed, and the scenario at full size does not run.
+python3 -c 'import json, sys
+document = json.load(sys.stdin)
+operation = document["operations"][0]
+operation["scenario"] = "error()"
+operation["symptoms"][0].update(small_failed_seeds=[], mean={"failures": 1, "seconds": 1000, "files": 0})
+json.dump(document, sys.stdout)' <small.json >doubtful.json
+check sizes.yaml doubtful.json --only partition
+expect 0 '' "runs with less data"
+election="${compared}['partition/no_leader/db']"
+holds out.txt "runs with less data" 'r["at_most"] == json.load(open("small.json"))["at_most"]' \
+    "${election}['status'] == 'listed'" "0 < ${election}['before']['seconds'] < 10"
+finish
