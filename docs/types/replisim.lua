@@ -176,6 +176,7 @@
 ---@class (exact) replisim.Cluster.clients
 ---@field rate? replisim.Frequency # writes, which do not wait for each other
 ---@field arrivals? "even"|"poisson"
+---@field every? replisim.Duration # the time between two writes, in place of `rate` and `arrivals`
 ---@field bytes? replisim.Size # what one write adds to a file
 ---@field rows? replisim.Count # of one write; see `ingest.max_buffer_size`
 ---@field measurement? string # each has its own buffer and files

@@ -309,9 +309,11 @@ static void on_write_due(void *context, uint64_t argument)
         return;
     }
     sim_clients_write(clients);
-    (void)sim_world_after(clients->world,
-                          sim_arrivals_gap(spec->arrivals, spec->interval_ns, &clients->rng),
-                          SIM_EVENT_WORKLOAD, on_write_due, clients, 0);
+    const rp_time_ns gap_ns =
+        spec->every_ns.high > 0
+            ? sim_rng_range(&clients->rng, spec->every_ns)
+            : sim_arrivals_gap(spec->arrivals, spec->interval_ns, &clients->rng);
+    (void)sim_world_after(clients->world, gap_ns, SIM_EVENT_WORKLOAD, on_write_due, clients, 0);
 }
 
 /* ---- Starting and stopping --------------------------------------------------------------------- */

@@ -32,6 +32,8 @@ struct sim_selector {
 struct sim_clients_spec {
     rp_time_ns interval_ns; /* the mean time between two writes */
     enum sim_arrivals arrivals;
+    struct sim_range
+        every_ns; /* unless it is zero, each time between two writes is drawn from it */
     struct sim_range size_bytes;
     uint64_t row_count;
     const char *measurement; /* is copied */

@@ -131,6 +131,20 @@ static void read_measurement(const struct script_value *value)
     *(const char **)value->target = name;
 }
 
+static void read_every(const struct script_value *value)
+{
+    struct sim_clients_spec *spec = value->table->target;
+    script_read_value(value);
+    if (spec->every_ns.high < INTERVAL_MIN_NS) {
+        luaL_error(value->lua, "%s: must be at least 1ms; use larger writes", value->what);
+    }
+    if (script_get(value->lua, value->table->index, "rate") ||
+        script_get(value->lua, value->table->index, "arrivals")) {
+        luaL_error(value->lua, "%s: cannot be combined with rate or arrivals", value->what);
+    }
+    spec->interval_ns = (spec->every_ns.low + spec->every_ns.high) / 2;
+}
+
 #define CLIENTS(member) SCRIPT_MEMBER(struct sim_clients_spec, member)
 #define SELECTOR                                                                                   \
     .read = read_selector, .annotation = "replisim.Controller|string|(replisim.Controller|string)" \
@@ -141,6 +155,8 @@ static const struct script_option clients_options[] = {
      .summary = "writes, which do not wait for each other"},
     {"arrivals", SCRIPT_WORD, .to = CLIENTS(arrivals), .words = SCRIPT_WORDS("even", "poisson"),
      .by_default = "even"},
+    {"every", SCRIPT_DURATION_RANGE, .to = CLIENTS(every_ns), .read = read_every,
+     .summary = "the time between two writes, in place of `rate` and `arrivals`"},
     {"bytes", SCRIPT_FILE_SIZE, .to = CLIENTS(size_bytes), .by_default = "64KiB",
      .summary = "what one write adds to a file"},
     {"rows", SCRIPT_COUNT, .to = CLIENTS(row_count), .max = UINT32_MAX,

@@ -9,14 +9,16 @@
 
 /* ---- Native functions of settings.lua ---------------------------------------------------------- */
 
-/* Returns the seconds of a duration, the bytes of a size, the bytes a second of a rate, a share of one, or nil. */
+/* Returns the seconds of a duration, the bytes of a size, the bytes a second of a rate, a share of one, or nil.
+ * The second result is true for a duration. */
 static int native_quantity(lua_State *lua)
 {
     const struct rp_view text = script_view(lua, 1);
     int64_t duration_ns = 0;
     uint64_t bytes = 0;
     double number = 0;
-    if (rp_quantity_duration(text, 0, &duration_ns) == 0) {
+    const bool is_duration = rp_quantity_duration(text, 0, &duration_ns) == 0;
+    if (is_duration) {
         number = (double)duration_ns / (double)RP_NS_PER_S;
     } else if (rp_quantity_size(text, 1, &bytes) == 0 || rp_quantity_rate(text, &bytes) == 0) {
         number = (double)bytes;
@@ -24,7 +26,8 @@ static int native_quantity(lua_State *lua)
         return 0;
     }
     lua_pushnumber(lua, number);
-    return 1;
+    lua_pushboolean(lua, is_duration);
+    return 2;
 }
 
 static int native_flag(lua_State *lua)
@@ -115,7 +118,8 @@ char *script_push_params(lua_State *lua, int defaults, const char *const *sets, 
         lua_pushstring(lua, sets[index]);
         lua_rawseti(lua, -2, (lua_Integer)index + 1);
     }
-    script_call_helper(lua, &settings, "apply", 2, 2);
+    lua_pushboolean(lua, script->uses_operations);
+    script_call_helper(lua, &settings, "apply", 3, 2);
     lua_insert(lua, -2);
     lua_setfield(lua, LUA_REGISTRYINDEX, SCRIPT_SETTINGS_KEY);
     script->release = script_push_setting(lua, "release") ? lua_tostring(lua, -1) : NULL;

@@ -18,6 +18,17 @@ local DEPTHS = {
   limits = 1, releases = 1, zone_bandwidth = 1, zones = 1,
 }
 
+local DURATION = 'a duration such as "90s" or "10m"'
+local SIZE, COUNT = 'a size such as "64KiB"', 'a number such as "12"'
+local RATE = 'a rate such as "100MiB/s" or "1Gbit/s"'
+-- The scenarios that use replisim.operations declare these parameters as plain numbers, which do not show their kind.
+local OPERATION_PARAMETERS = {
+  every = { DURATION, is_positive = true, takes_range = true }, patience = { DURATION },
+  bytes = { SIZE, takes_range = true }, data = { SIZE }, file_size = { SIZE, is_positive = true },
+  disk = { RATE, is_positive = true }, network = { RATE, is_positive = true },
+  files = { COUNT }, merge = { COUNT }, pieces = { COUNT, is_positive = true },
+}
+
 ---@class script.Settings
 ---@field sections table<string, any>? by full key, such as "storage.write"
 ---@field config table<string, string>?
@@ -27,6 +38,21 @@ local DEPTHS = {
 
 local function refuse(set, problem)
   error("--set " .. set .. ": " .. problem)
+end
+
+local function to_integer_if_exact(number)
+  return math.abs(number) <= 2 ^ 53 and math.tointeger(number) or number
+end
+
+--- Returns the number for a row of OPERATION_PARAMETERS. A range stays a string, which the operations read.
+local function read_kind(set, text, kind)
+  local upper_end = kind.takes_range and match(text, "%.%.(.*)")
+  local quantity, is_duration = native.quantity(upper_end or text)
+  local number = tonumber(upper_end or text) or is_duration == (kind[1] == DURATION) and quantity
+  if not number or number < 0 or number == math.huge or number == 0 and kind.is_positive then
+    refuse(set, "expected " .. kind[1] .. (kind.is_positive and ", above 0" or ", 0 or more"))
+  end
+  return upper_end and text or to_integer_if_exact(number)
 end
 
 --- Returns the text as a value of the type of the parameter's default.
@@ -43,7 +69,7 @@ local function read_parameter(set, text, default)
   -- The meaning of "1m" depends on what the parameter counts, which is not known here.
   local is_ambiguous = find(text, "^[%d. ]+m *$")
   if not is_ambiguous then number = native.quantity(text) end
-  if number then return math.abs(number) <= 2 ^ 53 and math.tointeger(number) or number end
+  if number then return to_integer_if_exact(number) end
   refuse(set, 'the parameter is a number: "12", "64Ki" (bytes), "90s" or "1m30s" (seconds), "25%"'
     .. (is_ambiguous and "; 'm' alone may be minutes (write min), thousandths or millions" or ""))
 end
@@ -56,10 +82,12 @@ local function read_section_value(key, text)
   return tonumber(text) or text
 end
 
-local function add_set(kept, params, set)
+local function add_set(kept, params, kinds, set)
   local key, text = match(set, "^([^=]+)=(.*)")
   if not key then refuse(set, "expected key=value") end
-  if params[key] ~= nil then
+  if kinds[key] then
+    params[key] = read_kind(set, text, kinds[key])
+  elseif params[key] ~= nil then
     params[key] = read_parameter(set, text, params[key])
   elseif key == "release" then
     local problem = native.release_problem(text)
@@ -100,14 +128,18 @@ end
 --- Changes the parameters. Returns the other settings, and all values that the result shows as parameters.
 ---@param params table<string, any>
 ---@param sets string[]
+---@param uses_operations boolean the scenario has loaded replisim.operations
 ---@return script.Settings, table<string, any>
-function settings.apply(params, sets)
-  local kept = {}
+function settings.apply(params, sets, uses_operations)
+  local kept, kinds = {}, {}
+  for key, kind in pairs(uses_operations and OPERATION_PARAMETERS or {}) do
+    kinds[key] = type(params[key]) == "number" and kind or nil
+  end
   for _, set in ipairs(sets) do
     if find(set, "^%-%-config ") then
       add_config(kept, set)
     elseif not find(set, "^%-%-at%-most ") then
-      add_set(kept, params, set)
+      add_set(kept, params, kinds, set)
     end
   end
   local shown = native.merged(params, kept.sections)

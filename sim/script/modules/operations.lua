@@ -1,13 +1,15 @@
 -- The module "replisim.operations": the steps and waits of the scenarios that `replisim check` and `import-k8s` write
 -- (docs/scenario-api.md, Operations). It runs in the sandbox, and uses only the calls that any scenario has. Users keep
 -- those scenarios, so a function here must keep its meaning.
-local release_facts = require("replisim.tables").release_facts
+local tables = require "replisim.tables"
+local parse, release_facts = tables.parse, tables.release_facts
 
 local operations = {}
 
 local FILE_ROWS = 50000 -- the default of Arc's ingest.max_buffer_size
 local BUFFER_WAIT_S = 6 -- a little more than the default of Arc's ingest.max_buffer_age_ms
 local SOAK_S = 30 -- Arc's leader tries three times in this period to turn staged compaction on.
+local WRITES_PER_S_MAX = 1000 -- the limit of c:clients
 local JOIN_WAIT_S, PAUSE_ROUNDS = 15, 3
 
 --- An operation on the controllers of a cluster, under the load of clients.
@@ -25,8 +27,8 @@ Operation.__index = Operation
 ---@class operations.Options
 ---@field patience number the seconds without progress after which a wait fails
 ---@field merge? integer the inputs of the merge that accompanies each step
----@field every number clients write `bytes` in this many seconds
----@field bytes number
+---@field every number|string clients write `bytes` in this time; a duration, or a range of durations
+---@field bytes number|string a size, or a range of sizes
 ---@field pieces? integer the number of writes in that time; the default is 1
 
 --- The controllers and pods behind the clients' Services, as in c:clients.
@@ -49,18 +51,42 @@ end
 
 -- ---- Clients ------------------------------------------------------------------------------------
 
+--- Returns the two ends of an option in seconds or bytes. They are equal unless it is a range.
+local function read_ends(options, name, kind)
+  local value = options[name]
+  if type(value) == "number" then return value, value end
+  parse(kind, value, name) -- This rejects an invalid range as a whole.
+  local low, high = value:match("^(.-)%.%.(.*)")
+  return parse(kind, low or value), parse(kind, high or value)
+end
+
+--- Returns the options of c:clients that produce the load. Each write has at least one byte, and a load that needs
+--- more than WRITES_PER_S_MAX arrives in fewer and larger writes.
+local function client_options(options)
+  local shortest_s, longest_s = read_ends(options, "every", "duration")
+  local smallest, largest = read_ends(options, "bytes", "size")
+  local pieces = math.min(options.pieces or 1, longest_s * WRITES_PER_S_MAX)
+  local function piece_bytes(bytes) return math.max(math.ceil(bytes / pieces), 1) end
+  return {
+    rate = shortest_s == longest_s and pieces / longest_s or nil,
+    every = shortest_s < longest_s
+      and ("%.9f..%.9f"):format(shortest_s / pieces, longest_s / pieces) or nil,
+    bytes = smallest == largest and piece_bytes(largest)
+      or piece_bytes(smallest) .. ".." .. piece_bytes(largest),
+    rows = math.ceil(FILE_ROWS / pieces),
+  }
+end
+
 --- Starts the clients, or moves them to other Services. A file's bytes and rows arrive in `pieces` writes, so that
 --- Arc's write buffers are rarely empty.
 ---@param services operations.Services
 function Operation:connect(services)
-  local options, pieces = self.options, self.options.pieces or 1
   if self.clients then
     self.clients:move(services)
   else
-    self.clients = self.c:clients{
-      rate = pieces / options.every, bytes = math.ceil(options.bytes / pieces),
-      rows = math.ceil(FILE_ROWS / pieces), writes = services.writes, queries = services.queries,
-    }
+    local options = client_options(self.options)
+    options.writes, options.queries = services.writes, services.queries
+    self.clients = self.c:clients(options)
   end
   self.is_queried = services.queries and {}
   for _, item in ipairs(services.queries or {}) do

@@ -425,6 +425,7 @@ static int require_file(lua_State *lua)
     if (strcmp(module, SCRIPT_TABLES_MODULE) == 0 && script_of(lua)->push_tables != NULL) {
         lua_pushcfunction(lua, script_of(lua)->push_tables);
     } else if (strcmp(module, "replisim.operations") == 0) {
+        script_of(lua)->uses_operations = true;
         script_load_embedded(lua, "sim.script.modules.operations");
     } else if (strncmp(module, NEMESIS_MODULES, strlen(NEMESIS_MODULES)) == 0) {
         sim_lua_load_module(lua, module);

@@ -130,6 +130,9 @@ refused 'a list for each Service' 'c:statefulset{ name = "a", role = "writer" } 
 refused 'expected a controller' 'c:clients{}:move{ writes = { { { "a" } } } }'
 refused 'expected a controller' 'c:clients{ queries = { c:node("reader-1") } }'
 refused 'at most 1000/s' "c:clients{ rate = '1001/s' }"
+refused 'every: must be at least 1ms' "c:clients{ every = '0s..999us' }"
+refused 'every: cannot be combined' "c:clients{ every = '1s', rate = '1/s' }"
+refused 'every: cannot be combined' "c:clients{ every = '1s', arrivals = 'poisson' }"
 refused 'bytes: must be at least 1' 'c:clients{ bytes = 0 }'
 refused 'bytes: must be at least 1' 'c:clients{ bytes = "0B..1KiB" }'
 refused 'only letters' "c:clients{ measurement = '../x' }"
