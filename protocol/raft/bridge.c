@@ -294,6 +294,8 @@ static void on_receive(struct raft_io *io, struct raft_message *message)
         return; /* after such a refusal the library would send that member nothing more */
     }
     if (message->type == RAFT_APPEND_ENTRIES_RESULT) {
+        rp_members_answered(bridge->members, message->server_id,
+                            message->append_entries_result.term);
         rp_bridge_watch_answer(bridge, message->server_id, &message->append_entries_result);
     }
     if (message->type == RAFT_APPEND_ENTRIES &&
@@ -320,6 +322,8 @@ static int send_between(struct raft_io *io, struct raft_io_send *request,
     if (bridge->is_close_called || rp_bridge_hold(bridge) >= RP_HOLD_MESSAGES) {
         copy.server_id = 0; /* the io completes a message without an address, and drops it */
         copy.server_address = "";
+    } else {
+        rp_members_repeat_leave(bridge->members, message->server_id);
     }
     return rp_guards_send(&bridge->guards, request, &copy, done);
 }

@@ -13,7 +13,8 @@ static bool is_idle(struct rp_bridge *bridge)
     return raft->last_stored == index && raft->last_applied == index &&
            raft_last_index(raft) == index && raft->transfer == NULL && !raft->snapshot.installing &&
            !raft->legacy.snapshot_taking && bridge->contradicted_index == 0 &&
-           bridge->members->leave_request == NULL && rp_bridge_hold(bridge) == RP_HOLD_NONE;
+           bridge->members->leave_request == NULL && !bridge->members->has_left &&
+           rp_bridge_hold(bridge) == RP_HOLD_NONE;
 }
 
 /* The leader's policy also runs after each answer while it awaits something. Arc's policy always does, but without
@@ -62,6 +63,7 @@ void rp_bridge_repeat_heartbeat(struct rp_bridge *leader, struct rp_bridge *foll
     follower->leader_commit_until_ns = now_ns + 3 * follower->election_timeout_ns;
     renew_contact(follower, leader->raft.id, now_ns);
     renew_contact(leader, raft->id, rp_bridge_now(leader));
+    rp_members_answered(leader->members, raft->id, raft->current_term);
 }
 
 void rp_bridge_resume_with_other_members(struct rp_bridge *leader, rp_time_ns ago_ns)

@@ -39,6 +39,7 @@ struct rp_contact *rp_contacts_obtain(struct rp_contacts *contacts, uint64_t raf
     contacts->rows[place] = (struct rp_contact){
         .raft_id = raft_id,
         .heard_ns = RP_TIME_NEVER,
+        .answered_ns = RP_TIME_NEVER,
         .steady_ns = RP_TIME_NEVER,
         .admitted_ns = RP_TIME_NEVER,
         .departed_ns = RP_TIME_NEVER,

@@ -8,6 +8,7 @@
 struct rp_contact {
     uint64_t raft_id;
     rp_time_ns heard_ns;    /* RP_TIME_NEVER: not yet */
+    rp_time_ns answered_ns; /* its last answer to our AppendEntries; RP_TIME_NEVER: none counts */
     rp_time_ns steady_ns;   /* since when without a silence; RP_TIME_NEVER: not yet */
     rp_time_ns admitted_ns; /* RP_TIME_NEVER: not by us */
     rp_time_ns pause_until_ns;

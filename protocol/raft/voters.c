@@ -75,6 +75,14 @@ void rp_members_heard(struct rp_members *members, uint64_t raft_id)
     }
 }
 
+void rp_members_answered(struct rp_members *members, uint64_t raft_id, uint64_t term)
+{
+    struct rp_contact *contact = rp_contacts_find(&members->contacts, raft_id);
+    if (contact != NULL && term == members->raft->current_term) {
+        contact->answered_ns = members_now(members);
+    }
+}
+
 void rp_members_departed(struct rp_members *members, uint64_t raft_id)
 {
     struct rp_contact *contact = members_contact(members, raft_id);
@@ -88,6 +96,9 @@ void rp_members_returned(struct rp_members *members, uint64_t raft_id)
 {
     struct rp_contact *contact = rp_contacts_find(&members->contacts, raft_id);
     if (contact != NULL) {
+        if (contact->is_due_back) { /* the join may be a late one of the process that has left */
+            contact->answered_ns = RP_TIME_NEVER;
+        }
         contact->departed_ns = RP_TIME_NEVER;
         contact->asked_ns = RP_TIME_NEVER;
         contact->is_due_back = false;
@@ -117,7 +128,8 @@ bool members_is_reachable(const struct rp_members *members, uint64_t raft_id)
         return false;
     }
     if (members_asks_leave(members, contact)) {
-        return members_has_spoken(members, contact); /* else the leader before us let it go */
+        /* An earlier leader may have let it go. */
+        return members_has_confirmed(members, raft_id, RP_TIME_NEVER);
     }
     return !members_has_departed(members, contact);
 }
@@ -352,7 +364,6 @@ void rp_members_leader_changed(struct rp_members *members)
     if (rp_bridge_leader(members->bridge) == 0) {
         members->leaderless_since_ns = members_now(members);
     }
-    members_repeat_leave(members);
     members_run_soon(members);
 }
 

@@ -124,8 +124,10 @@ bool members_run_by_join(struct rp_members *members);
 
 /* voters_leave.c: it waits for leave, and votes until then. NULL is nobody heard of. */
 bool members_asks_leave(const struct rp_members *members, const struct rp_contact *contact);
-/* To us, since we lead. */
-bool members_has_spoken(const struct rp_members *members, const struct rp_contact *contact);
+/* Returns true if the member has confirmed its vote to this leader less than `within_ns` ago (RP_TIME_NEVER: at any
+ * time). The leader's own vote is confirmed until it has left. */
+bool members_has_confirmed(const struct rp_members *members, uint64_t raft_id,
+                           rp_time_ns within_ns);
 /* It said that it stops, or was let go, and was not back since. NULL is nobody heard of. */
 bool members_has_departed(const struct rp_members *members, const struct rp_contact *contact);
 /* It said that it stops, and may be gone. */
@@ -139,8 +141,6 @@ void members_leave_end(struct rp_members *members, int error);
     (RP_DECIDE((members)->bridge->events.observer,                                                 \
                .text = "stops waiting for permission to leave", .error = (failure)),               \
      members_leave_end(members, failure))
-/* Tells a new leader, which may have missed it, that this member has left. */
-void members_repeat_leave(struct rp_members *members);
 /* The leader's answers. True: a change is under way. */
 bool members_give_leave(struct rp_members *members);
 

@@ -2,7 +2,11 @@
  * with its log, so a voter whose vote the majority may need stays until its deadline, unless waiting cannot help.
  *
  * A stopping member asks all others and keeps voting. The leader lets it go once a majority stays without it, and moves
- * votes to make that true. Every member remembers who asked, because any of them may lead next. */
+ * votes to make that true. Every member remembers who asked, because any of them may lead next.
+ *
+ * A leader may have missed that a member has left, so it relies only on confirmed votes. A member confirms its vote by
+ * answering AppendEntries in the leader's term: from then on it ignores the permission of an earlier leader, and if it
+ * has left already, it says so before the answer. No other message proves that, because it may be older. */
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/raft/aux_message.h"
@@ -20,10 +24,15 @@ bool members_asks_leave(const struct rp_members *members, const struct rp_contac
            members_now(members) - contact->asked_ns < 2 * members->election_timeout_ns;
 }
 
-bool members_has_spoken(const struct rp_members *members, const struct rp_contact *contact)
+bool members_has_confirmed(const struct rp_members *members, uint64_t raft_id, rp_time_ns within_ns)
 {
-    return contact != NULL && contact->heard_ns != RP_TIME_NEVER &&
-           contact->heard_ns >= members->leader_since_ns;
+    const struct rp_contact *contact = rp_contacts_find(&members->contacts, raft_id);
+    if (raft_id == members->raft->id) {
+        return !members->has_left;
+    }
+    return contact != NULL && contact->answered_ns != RP_TIME_NEVER &&
+           contact->answered_ns >= members->leader_since_ns &&
+           members_now(members) - contact->answered_ns < within_ns;
 }
 
 /* Who was let go answers until its stop is over; when it runs again, it joins. */
@@ -139,10 +148,10 @@ void members_pursue_leave(struct rp_members *members)
     }
 }
 
-void members_repeat_leave(struct rp_members *members)
+void rp_members_repeat_leave(struct rp_members *members, uint64_t raft_id)
 {
-    if (members->has_left && rp_bridge_leader(members->bridge) != 0) {
-        send_kind(members, rp_bridge_leader(members->bridge), RP_AUX_LEAVE_TAKEN);
+    if (members->has_left) {
+        send_kind(members, raft_id, RP_AUX_LEAVE_TAKEN);
     }
 }
 
@@ -169,14 +178,11 @@ static unsigned fewest_voters(const struct rp_members *members)
     return members->voter_max == 1 ? 1 : 2;
 }
 
-/* Returns true if the member stays or still waits for permission. It must have answered just now and in this
- * leadership, or an earlier leader may have let it go. */
+/* Returns true if the member stays or still waits for permission. */
 static bool is_counted_on(const struct rp_members *members, uint64_t raft_id)
 {
-    const struct rp_contact *contact = rp_contacts_find(&members->contacts, raft_id);
-    return raft_id == members->raft->id ||
-           (members_is_reliable(members, raft_id) && members_has_spoken(members, contact) &&
-            members_silence_of(members, raft_id) < members->election_timeout_ns / 3);
+    return members_is_reliable(members, raft_id) &&
+           members_has_confirmed(members, raft_id, members->election_timeout_ns / 3);
 }
 
 /* In a cluster of two nodes no third one could take the vote, so waiting would only delay every restart. */

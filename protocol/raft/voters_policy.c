@@ -127,6 +127,7 @@ static unsigned reliable_without(const struct rp_members *members, uint64_t raft
     for (unsigned i = 0; i < configuration->n; i++) {
         const struct raft_server *server = &configuration->servers[i];
         reliable += server->role == RAFT_VOTER && server->id != raft_id &&
+                    members_has_confirmed(members, server->id, RP_TIME_NEVER) &&
                     members_is_reliable(members, server->id) && knows_members(members, server->id);
     }
     return reliable;
@@ -277,8 +278,7 @@ static uint64_t last_voter(const struct rp_members *members, struct description 
 static bool has_just_answered(const struct rp_members *members, uint64_t raft_id)
 {
     rp_time_ns heartbeat_ns = members->raft->heartbeat_timeout * RP_NS_PER_MS;
-    return members_now(members) - rp_members_last_heard(members, raft_id) <=
-           ANSWER_HEARTBEATS * heartbeat_ns;
+    return members_has_confirmed(members, raft_id, ANSWER_HEARTBEATS * heartbeat_ns);
 }
 
 /* A vote that the majority will need cannot be taken back without its holder, and a standby counts as reachable for a

@@ -147,6 +147,57 @@ TEST(voter_that_was_let_go_counts_no_more, .end = 4)
     cluster_close(&cluster);
 }
 
+/* The leader receives a join that a voter sent before it left. That does not make its replacement a surplus voter,
+ * whether the process still answers or has ended. */
+TEST(late_join_does_not_restore_a_vote, .end = 8)
+{
+    struct cluster cluster;
+    struct leaver leaver;
+    cluster_open(&cluster, 70 + (uint64_t)_i, 2);
+    cluster_boot(&cluster, 3);
+    cluster_run(&cluster, RP_NS_PER_S);
+    struct node *leader = &cluster.nodes[0], *voter = &cluster.nodes[1];
+    ask(&cluster, &leaver, voter);
+    ck_assert(cluster_await(&cluster, &leaver.outcome, RP_NS_PER_S));
+    cluster_run(&cluster, 50 * RP_NS_PER_MS);
+    ck_assert_uint_eq(cluster_count(&cluster, RP_MEMBER_VOTER), 3);
+    if (_i % 2 == 0) {
+        node_stop(voter);
+        cluster_run(&cluster, 10 * RP_NS_PER_MS);
+    }
+    leader->port.route(leader->port.state, sim_raft_folder_raft_id(voter->folder),
+                       rp_view_text(voter->address));
+    cluster_run(&cluster, 3 * RP_NS_PER_S);
+    if (voter->member != NULL) {
+        node_stop(voter);
+    }
+    ck_assert(cluster_run_until(&cluster, cluster_has_leader, 10 * RP_NS_PER_S));
+    cluster_commit(&cluster, "after");
+    cluster_close(&cluster);
+}
+
+/* A voter that has left is elected before its process ends. Without its vote, the next voter cannot be spared. */
+TEST(leader_that_has_left_does_not_count_its_own_vote, .end = 4)
+{
+    struct cluster cluster;
+    struct leaver first, second;
+    cluster_open(&cluster, 80 + (uint64_t)_i, 3);
+    cluster_boot(&cluster, 3);
+    cluster_run(&cluster, RP_NS_PER_S);
+    struct node *former = cluster_leader(&cluster), *departed = follower_of(&cluster);
+    ask(&cluster, &first, departed);
+    ck_assert(cluster_await(&cluster, &first.outcome, RP_NS_PER_S));
+    ck_assert_int_eq(rp_bridge_hand_over(sim_consensus_raft_bridge(former->member),
+                                         sim_raft_folder_raft_id(departed->folder)),
+                     0);
+    cluster_run(&cluster, 500 * RP_NS_PER_MS);
+    ck_assert_ptr_eq(cluster_leader(&cluster), departed);
+    ask(&cluster, &second, former);
+    (void)await_all(&cluster, &second, 1);
+    ck_assert_int_eq(second.outcome.error, RP_ERR_TIMEOUT);
+    cluster_close(&cluster);
+}
+
 /* Where one member votes and no more, the vote goes to whoever stays, and returns to the better role. */
 TEST(the_only_vote_goes_round, .end = 8)
 {
