@@ -37,9 +37,9 @@ return {
     c:check(not is_recovered, "the check ended before the flush")
     -- When the last operation ends, the node has no memory to record which version is on its disk.
     writer:memory{ fail = 1 }
-    c:wait_event("file-stored", { node = writer, timeout = "1s" })
+    local stored = c:wait_event("file-stored", { node = writer, timeout = "1s" })
     local newest = writer:sha256(path)
-    c:check(newest ~= noted, "the flush did not end during the memory fault")
+    c:check(stored and newest ~= noted, "the flush did not end during the memory fault")
     writer:memory{}
     c.net:heal()
     c:check(c:wait_event("registration-done", { node = writer, timeout = "30s" }), "the flush is not registered in time")

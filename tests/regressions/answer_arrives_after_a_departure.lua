@@ -19,7 +19,7 @@ return {
     link:stop()
 
     c:go(function() second:stop() end)
-    c:wait_event("leader-elected", { node = first })
+    c:check(c:wait_event("leader-elected", { node = first }), "leadership does not return to the first node")
     c:sleep("50ms")
     c:check(c:leader() == first and second:up() and not voter:up(), "the second node does not wait for permission")
     link:replay(answer)

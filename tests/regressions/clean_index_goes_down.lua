@@ -20,7 +20,7 @@ return {
     writer:kill()
     c:sleep("1s")
     writer:start()
-    c:wait_event("barrier-end", { node = writer })
+    c:check(c:wait_event("barrier-end", { node = writer }), "the writer does not pass its barrier")
     c.net:isolate(writer, { for_ = "1s" })
     c:sleep("500ms")
     writer:kill()

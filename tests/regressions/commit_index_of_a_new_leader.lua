@@ -13,14 +13,17 @@ return {
     c:delete(old)
     c:sleep("1s")
     c:go(function() writer:flush{ bytes = 100 } end)
-    c:wait_event("file-registered", { node = writer })
+    c:check(c:wait_event("file-registered", { node = writer }), "the leader does not commit the file")
     writer:kill()
     c.net:link(behind, c:node("reader-1"), { latency = "300ms" })
     c:wait(function() return not behind:ready() end, "10s", "the node becomes stale")
-    c:wait_event("file-deleted", { node = behind })
-    local has_entry = false
-    c:go(function() has_entry = c:wait_event("file-registered", { node = behind }) ~= nil end)
-    c:wait_event("ready", { node = behind })
-    c:check(has_entry, "the node is ready without an entry that is 20 s old")
+    c:check(c:wait_event("file-deleted", { node = behind }), "the node does not learn of the deletion")
+
+    -- The node must stay unready from the deletion, which is at the outdated index, until it has the later entry.
+    local deleted_at, became_ready = c:now(), false
+    c:go(function() became_ready = c:wait_event("ready", { node = behind }) ~= nil end)
+    c:check(c:wait_event("file-registered", { node = behind }), "the node does not learn of the new file")
+    c:check(c:now() - deleted_at > 0.5, "the entry arrived before the node could become ready")
+    c:check(not became_ready, "the node is ready without an entry that is 20 s old")
   end,
 }

@@ -9,7 +9,7 @@ return {
     c:flush{ files = 2 }
     c:settle()
     c:go(function() c:compact{ inputs = 2 } end)
-    c:wait_event("merge-committed", { node = compactor })
+    c:check(c:wait_event("merge-committed", { node = compactor }), "the merge is not committed")
     compactor:kill()
     compactor:start{ config = { role = "reader" } }
     c:sleep("30s")

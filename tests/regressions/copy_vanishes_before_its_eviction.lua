@@ -12,7 +12,7 @@ return {
     reader:disk{ free = 10 }
     writer:disk{ slow = "50ms" }
     c:go(function() c:flush{ path = path, bytes = 1000 } end)
-    c:wait_event("pull-end", { node = reader })
+    c:check(c:wait_event("pull-end", { node = reader }), "the pull does not end")
     c:sleep("10ms")
     reader:remove(path)
     c:wait(function() return not reader:ready() end, "1m", "the reader makes room")

@@ -16,7 +16,7 @@ return {
     c:sleep("2s")
     c:truncate_log()
     c.net:heal()
-    c:wait_event("download-published", { node = reader })
+    c:check(c:wait_event("download-published", { node = reader }), "the reader does not fetch the output")
     for _, peer in ipairs{ "writer-1", "reader-2" } do
       c:attacker{ on_path = { c:node(peer), reader } }:drop{ type = "FetchFile", from = reader }
     end

@@ -12,7 +12,7 @@ return {
     c:settle()
     c:snapshot(reader)
     c:go(function() c:compact{ inputs = 2 } end)
-    c:wait_event("download-published", { node = reader })
+    c:check(c:wait_event("download-published", { node = reader }), "the reader does not fetch the output")
     c:wait(function() return #c:manifest() == 1 end)
     local output = c:manifest()[1].path
     reader:corrupt(output)

@@ -11,6 +11,7 @@ return {
     c:settle()
     c:go(function() c:compact{ inputs = 1 } end)
     local _, output = c:wait_event("file-stored", { node = compactor })
+    c:check(output, "the compactor stores no output")
     c.net:isolate(compactor, { for_ = "2s" })
     c:delete(source)
     c:flush{ path = output, bytes = 0 }

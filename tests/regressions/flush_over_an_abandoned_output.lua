@@ -12,6 +12,7 @@ return {
     writer:disk{ slow = "1s" }
     c:go(function() pcall(c.compact, c, { inputs = 2, timeout = "1m" }) end)
     local _, path = c:wait_event("file-stored", { node = writer })
+    c:check(path, "the writer stores no output")
     c:go(function() pcall(writer.flush, writer, { path = path, bytes = "100Mi" }) end)
     writer:propose{ type = "DeleteFile", path = inputs[1] }
     c:sleep("8s")

@@ -11,6 +11,7 @@ return {
     c:settle()
     c:go(function() c:compact{ inputs = 2, timeout = "1m" } end)
     local _, path = c:wait_event("file-stored", { node = writer })
+    c:check(path, "the writer stores no output")
     c.net:isolate(writer, { for_ = "1s" })
     c:sleep("200ms")
     writer:flush{ path = path, bytes = 1000 }

@@ -13,7 +13,7 @@ return {
       c:sleep("2s")
       writer:kill{ host = false }
       c:go(function() writer:start() end)
-      c:wait_event("pull-begin", { node = writer })
+      c:check(c:wait_event("pull-begin", { node = writer }), "the writer does not check its file")
       c:go(function() writer:flush{ path = "db/replaced", bytes = 100 } end)
       c:sleep(delay_ms / 1000)
       writer:pause("200ms")

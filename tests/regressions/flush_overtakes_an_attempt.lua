@@ -12,7 +12,7 @@ return {
     c:sleep("1s")
     c.net:link(writer, "all", { latency = "50ms" })
     c:go(function() writer:start() end)
-    c:wait_event("pull-begin", { node = writer })
+    c:check(c:wait_event("pull-begin", { node = writer }), "the writer does not pull the file")
     c:sleep("1ms")
     writer:flush(empty)
     c:sleep("2s")

@@ -10,12 +10,12 @@ return {
     c:settle()
     c.net:link("all", reader, { latency = "50ms" })
     c:go(function() c:node("writer-1"):rewrite(path) end)
-    c:wait_event("pull-begin", { node = reader })
+    c:check(c:wait_event("pull-begin", { node = reader }), "the reader does not pull the new version")
     reader:disk{ free = 500, write_error = 1 }
-    c:wait_event("pull-end", { node = reader })
+    c:check(c:wait_event("pull-end", { node = reader }), "the pull does not end")
     c:sleep("10ms")
     reader:disk{}
-    c:wait_event("unready", { node = reader })
+    c:check(c:wait_event("unready", { node = reader }), "the reader does not become unready to make room")
     c:settle("2m")
   end,
 }

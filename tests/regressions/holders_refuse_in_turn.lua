@@ -14,7 +14,7 @@ return {
       holder:disk{ read_error = 1 }
       for _ = 1, 3 do
         c:sleep("900ms")
-        c:wait_event("download-begin", { node = reader, timeout = "30s" })
+        c:check(c:wait_event("download-begin", { node = reader, timeout = "30s" }), "the reader asks no holder")
       end
       holder:disk{}
     end

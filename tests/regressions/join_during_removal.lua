@@ -8,7 +8,7 @@ return {
   run = function(c)
     local reader = c:node("reader-1")
     c:go(function() reader:restart{ down = "50ms" } end)
-    c:wait_event("stop-begin", { node = reader })
+    c:check(c:wait_event("stop-begin", { node = reader }), "the reader does not begin to stop")
     -- The removal cannot commit while the other voters are paused.
     c:go(function() c:node("writer-2"):pause("300ms") end)
     c:node("writer-3"):pause("300ms")

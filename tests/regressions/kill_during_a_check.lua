@@ -17,7 +17,7 @@ return {
     reader:kill{ host = false }
     reader:disk{ slow = "20ms" }
     reader:start()
-    c:wait_event("pull-begin", { node = reader })
+    c:check(c:wait_event("pull-begin", { node = reader }), "the reader does not check its files")
     reader:corrupt(path)
     c:sleep("1ms")
     reader:kill{ host = false }

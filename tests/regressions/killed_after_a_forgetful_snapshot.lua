@@ -14,7 +14,7 @@ return {
     c:truncate_log()
     c:sleep("5s")
     writer:start()
-    c:wait_event("snapshot-installed", { node = writer })
+    c:check(c:wait_event("snapshot-installed", { node = writer }), "the writer installs no snapshot")
     writer:kill{ host = false }
     writer:start()
     c:sleep("20s")

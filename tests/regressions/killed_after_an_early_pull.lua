@@ -27,7 +27,7 @@ return {
     c:check(c:wait_event("download-acked", { node = writer }), "the writer does not ask for the file")
     c:sleep("2s")
     c.net:heal()
-    c:wait_event("leader-changed", { node = writer })
+    c:check(c:wait_event("leader-changed", { node = writer }), "the writer does not find the leader")
     c:sleep("200ms")
     c:snapshot(writer)
     writer:kill()

@@ -8,7 +8,7 @@ return {
   run = function(c)
     local reader = c:node("reader-1")
     c:go(function() c:flush{} end)
-    c:wait_event("pull-begin", { node = reader })
+    c:check(c:wait_event("pull-begin", { node = reader }), "the reader does not pull the file")
     c:sleep("350ms") -- The pull makes three stat calls first.
     reader:kill{ host = false }
     reader:start()

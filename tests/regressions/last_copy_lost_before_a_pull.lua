@@ -21,7 +21,7 @@ return {
     c:go(function()
       while true do
         local _, path = c:wait_event("file-given-up", { node = writer, timeout = "1h" })
-        reports[path] = (reports[path] or 0) + 1
+        if path then reports[path] = (reports[path] or 0) + 1 end
       end
     end)
     local function expect_one_report(path, cause)
@@ -41,6 +41,7 @@ return {
     for _, kind in ipairs{ "truncate", "remove" } do
       c:go(function() writer:flush{ bytes = 100 } end)
       local _, path = c:wait_event("file-registered", { node = writer })
+      c:check(path, "the file is not registered")
       damage(writer, path, kind)
       expect_one_report(path, kind .. " at the registration")
     end

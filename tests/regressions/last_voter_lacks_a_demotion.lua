@@ -9,7 +9,7 @@ return {
     local former, successor = c:node("writer-1"), c:node("writer-2")
     successor:disk{ slow = "200ms" }
     c:go(function() former:stop() end)
-    c:wait_event("leader-elected", { node = successor })
+    c:check(c:wait_event("leader-elected", { node = successor }), "the successor is not elected")
     c:sleep("300ms")
     successor:kill{ host = true }
     former:kill{ host = false }

@@ -11,6 +11,7 @@ return {
     c:settle("1m")
     c:go(function() c:compact{ inputs = 2 } end)
     local _, output = c:wait_event("merge-committed")
+    c:check(output, "the merge is not committed")
     c:wait(function() return reader:sha256(output) ~= nil end, "10s", "the copy of the output")
     compactor:kill()
     for _, node in ipairs(c:readers()) do c.net:link(writer, node, { bandwidth = "1Mbit/s" }) end

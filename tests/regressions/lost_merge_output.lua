@@ -11,6 +11,7 @@ return {
     c:settle()
     c:go(function() c:compact{ inputs = 2 } end)
     local _, output = c:wait_event("merge-committed", { node = writer })
+    c:check(output, "the merge is not committed")
     writer:remove(output)
     c:sleep("8m")
     c:check(#c:manifest() == 2 and c:manifest()[1].path == sources[1], "the sources stay in force")

@@ -12,6 +12,7 @@ return {
     c:settle()
     c:go(function() c:compact{ inputs = 2 } end)
     local _, output = c:wait_event("merge-committed", { node = writer })
+    c:check(output, "the merge is not committed")
     writer:remove(output)
     c:sleep("6m")
   end,

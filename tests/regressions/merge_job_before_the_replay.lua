@@ -14,6 +14,7 @@ return {
     c:settle()
     c:go(function() c:compact{ inputs = 2 } end)
     local _, output = c:wait_event("merge-complete", { node = compactor })
+    c:check(output, "the merge does not complete")
     compactor:kill()
     c:sleep("2s")
     for _, name in ipairs{ "writer-1", "writer-2" } do c:node(name):remove(output) end

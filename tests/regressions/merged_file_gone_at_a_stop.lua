@@ -9,12 +9,14 @@ return {
     local reader = c:node("reader-1")
     local sources = c:flush{ files = 2, bytes = "1KiB" }
     c:settle("1m")
+    local pulled
     c:go(function()
-      c:wait_event("pull-end", { node = reader })
+      pulled = select(2, c:wait_event("pull-end", { node = reader }))
       reader:pause("10s")
     end)
     local merged = assert(c:compact())
-    c:wait_event("file-deleted", { node = reader })
+    c:check(pulled == merged, "the reader was not paused after its pull of the merged file")
+    c:check(c:wait_event("file-deleted", { node = reader }), "the reader does not learn that the merge is complete")
     for _, node in ipairs(c:nodes()) do node:remove(merged) end
     reader:stop()
     c:check(c:node("writer-1"):has(sources[1]) or c:node("writer-2"):has(sources[1]),

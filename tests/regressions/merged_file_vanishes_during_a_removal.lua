@@ -10,10 +10,10 @@ return {
     c:flush{ files = 16, bytes = 100 }
     c:settle()
     c:go(function() c:compact{ inputs = 16 } end)
-    c:wait_event("file-deleted", { node = reader })
+    c:check(c:wait_event("file-deleted", { node = reader }), "the reader does not learn that the merge is complete")
     c:sleep("400ms")
     reader:disk{ reorder = "1s" }
-    c:wait_event("file-removed", { node = reader })
+    c:check(c:wait_event("file-removed", { node = reader }), "the reader does not remove the sources")
     c:sleep("1ms")
     c.net:isolate(reader)
     reader:remove(c:manifest()[1].path)

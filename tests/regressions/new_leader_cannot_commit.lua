@@ -11,6 +11,7 @@ return {
     for _, node in ipairs(c:nodes()) do node:kill{ host = false } end
     for _, node in ipairs(c:nodes()) do node:start() end
     local leader = c:wait_event("leader-elected")
+    c:check(leader, "no leader is elected")
     local follower = c:node(leader.id == "writer-1" and "reader-1" or "writer-1")
     follower:disk{ write_error = 1 }
     c:sleep("20s")

@@ -15,7 +15,7 @@ return {
     foreign:start()
     c:wait(function() return foreign:ready() end, "2m", "the other cluster runs")
     local new = c:add{}
-    c:wait_event("command-proposed", { node = leader })
+    c:check(c:wait_event("command-proposed", { node = leader }), "the leader does not admit the new node")
     c.net:partition(new, members, { for_ = "20s" })
     c:sleep("25s")
     foreign:kill()

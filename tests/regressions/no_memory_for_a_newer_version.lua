@@ -10,7 +10,7 @@ return {
     for _ = 1, 8 do
       reader:disk{ uninterruptible = "3s" }
       local path = c:flush{ bytes = 100 }[1]
-      c:wait_event("download-verified", { node = reader })
+      c:check(c:wait_event("download-verified", { node = reader }), "the reader does not download the file")
       reader:memory{ fail = 0.3, for_ = "100ms" }
       c:flush{ path = path, bytes = 200 }
       c:sleep("100ms")

@@ -12,8 +12,8 @@ return {
       c:settle()
       reader:disk{ free = 10 }
       c:go(function() c:flush{ path = path, bytes = 1000 } end)
-      c:wait_event("pull-end", { node = reader })
-      c:wait_event("serve-end", { node = writer })
+      c:check(c:wait_event("pull-end", { node = reader }), "the pull does not end")
+      c:check(c:wait_event("serve-end", { node = writer }), "the reader does not verify the writer's copy")
       reader:memory{ fail = 0.2, for_ = "10ms" }
       c:sleep("20ms")
       c:check(#reader:files() == count or not reader:ready(), "the reader is ready without its copy")

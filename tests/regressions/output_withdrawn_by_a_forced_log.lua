@@ -12,6 +12,7 @@ return {
     c:node("reader-2"):kill{ host = false }
     c:go(function() c:compact{ inputs = 2 } end)
     local _, output = c:wait_event("download-published", { node = reader })
+    c:check(output, "the reader does not fetch the output")
     reader:kill{ host = false }
     c:go(function() writer:propose{ type = "DeleteFile", path = output } end)
     c:sleep("100ms")

@@ -11,7 +11,7 @@ return {
     c:settle()
     writer:kill()
     writer:start()
-    c:wait_event("walk-end", { node = writer })
+    c:check(c:wait_event("walk-end", { node = writer }), "the writer does not finish its walk")
     for _, path in ipairs(paths) do
       if writer:ready() then break end
       c:go(function() writer:flush{ path = path, bytes = 200 } end)

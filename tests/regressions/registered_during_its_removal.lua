@@ -11,7 +11,7 @@ return {
     c:delete(file.path)
     c:sleep("300ms")
     reader:disk{ slow = "1s" }
-    c:wait_event("file-removed", { node = reader })
+    c:check(c:wait_event("file-removed", { node = reader }), "the reader does not remove its copy")
     c:flush(file)
     c:sleep("3s")
     c:check(reader:has(file.path), "the reader lacks the file")

@@ -8,7 +8,7 @@ return {
     local writer = c:node("writer-1")
     c.net:link("reader-1", "writer-1", { latency = "20ms" })
     local path = writer:flush{ bytes = 100 }[1]
-    c:wait_event("file-registered", { node = writer })
+    c:check(c:wait_event("file-registered", { node = writer }), "the file is not registered")
     writer:disk{ slow = "1s" }
     c:go(function() c:node("reader-1"):propose{ type = "DeleteFile", path = path } end)
     c:check(c:wait_event("file-removed", { node = writer }), "the file is not removed")

@@ -10,7 +10,7 @@ return {
     reader:disk{ uninterruptible = "700ms", reorder = "700ms" }
     for _ = 1, 5 do
       local path = c:flush{ bytes = 100 }[1]
-      c:wait_event("download-verified", { node = reader })
+      c:check(c:wait_event("download-verified", { node = reader }), "the reader does not download the file")
       c:delete(path)
       c:sleep("600ms")
       reader:pause("2s")

@@ -29,7 +29,8 @@ return {
     writer:start{ config = { role = "writer" } }
     c:check(select(2, c:wait_event("pull-end", { node = writer })) == old, "the writer does not verify the copy")
 
-    -- With an outdated clean index, recovery would report the copy and leave it alone for that reason.
+    -- With an outdated clean index, recovery would report the copy and leave it alone for that reason. A correct
+    -- writer has nothing to register, so this wait is expected not to end.
     c:go(function()
       local _, path = c:wait_event("registration-done", { node = writer })
       c:check(path ~= old, "recovery has registered the copy, or reported that it cannot judge it")

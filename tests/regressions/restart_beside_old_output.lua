@@ -11,6 +11,7 @@ return {
     c:settle("1m")
     c:go(function() c:compact{ inputs = 2, timeout = "1m" } end)
     local _, output = c:wait_event("file-stored", { node = compactor })
+    c:check(output, "the compactor stores no output")
     compactor:pause("2s")
     for _, node in ipairs{ writer, c:node("reader-1") } do c.net:link(node, compactor, { bandwidth = "1Mbit/s" }) end
     writer:flush{ path = output, bytes = "5MB" }

@@ -10,7 +10,7 @@ return {
     local paths = c:flush{ files = 2, bytes = 1000 }
     c:settle()
     c:go(function() c:compact{ inputs = 2 } end)
-    c:wait_event("download-begin", { node = nodes[2] })
+    c:check(c:wait_event("download-begin", { node = nodes[2] }), "the reader does not ask for the output")
     local snapshots = { nodes[1]:snapshot_volume(), nodes[2]:snapshot_volume() }
     c:settle()
     for _, node in ipairs(nodes) do node:kill() end
@@ -20,7 +20,7 @@ return {
     end
     c:attacker{ on_path = nodes }:drop{ type = "FetchFile", from = nodes[1] }
     for _, node in ipairs(nodes) do node:start() end
-    c:wait_event("download-published", { node = nodes[2] })
+    c:check(c:wait_event("download-published", { node = nodes[2] }), "the reader does not fetch the output again")
     c:delete(paths[2])
     c:sleep("10s")
   end,

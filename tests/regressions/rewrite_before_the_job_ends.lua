@@ -10,6 +10,7 @@ return {
     c:settle()
     c:go(function() c:compact{ inputs = 2 } end)
     local _, output = c:wait_event("merge-complete", { node = compactor })
+    c:check(output, "the merge does not complete")
     compactor:disk{ stuck = "2s" }
     c:sleep("1s")
     writer:rewrite(output)

@@ -13,7 +13,7 @@ return {
     writer:rewrite(paths[1])
     for _, path in ipairs(paths) do c:delete(path) end
     c:truncate_log()
-    c:wait_event("snapshot-installed", { node = writer })
+    c:check(c:wait_event("snapshot-installed", { node = writer }), "the writer installs no snapshot")
     c:sleep("3s")
     writer:kill{ host = false }
     writer:start()

@@ -18,7 +18,7 @@ return {
     writer:flush{ path = paths[12], bytes = 200 }
     c.net:heal()
     c.net:link(leader, writer, { latency = "20ms" })
-    c:wait_event("snapshot-installed", { node = writer })
+    c:check(c:wait_event("snapshot-installed", { node = writer }), "the writer installs no snapshot")
     c.net:isolate(writer, { for_ = "2s" })
     c:sleep("15s")
     c:check(#c:manifest() == 1, "the flush is not registered")

@@ -15,7 +15,7 @@ return {
     c:go(function() c:node("writer-1"):flush{ bytes = 100 } end)
     c:sleep("100ms")
     c:go(function() c:transfer_leader("writer-2") end)
-    c:wait_event("leader-elected")
+    c:check(c:wait_event("leader-elected"), "the leadership does not move")
     for _, name in ipairs(others) do c:node(name):disk{ stuck = "3s" } end
     c:sleep("2s")
     c:check(not c:node("reader-1"):ready(), "the reader takes its manifest for current")

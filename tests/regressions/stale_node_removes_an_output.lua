@@ -20,6 +20,7 @@ return {
     c:sleep("100ms")
     c:go(function() c:compact{ inputs = 3 } end)
     local _, output = c:wait_event("download-published", { node = reader })
+    c:check(output, "the reader does not fetch the output")
     c:delete(changed)
     c:wait(function() return not reader:has(output) end, "5s", "the output is removed")
     c:check(not reader:ready(), "the reader is not stale")

@@ -12,8 +12,8 @@ return {
     c.net:refuse("writer-1")
     reader:disk{ stat_error = 1 }
     reader:scrub()
-    c:wait_event("download-begin", { node = reader })
-    c:wait_event("pull-begin", { node = reader })
+    c:check(c:wait_event("download-begin", { node = reader }), "the reader does not take its copy for missing")
+    c:check(c:wait_event("pull-begin", { node = reader }), "the reader does not repeat the pull")
     c:sleep("10ms")
     reader:disk{}
     c:sleep("1s")

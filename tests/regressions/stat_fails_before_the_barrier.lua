@@ -12,7 +12,7 @@ return {
     c:settle()
     c:snapshot(writer)
     writer:rewrite(path, { bytes = "20KiB" })
-    c:wait_event("file-registered", { node = writer })
+    c:check(c:wait_event("file-registered", { node = writer }), "the rewrite is not committed")
     c.net:isolate(writer)
     c:sleep("2s") -- the note of the flush is removed
     writer:kill{}

@@ -14,7 +14,7 @@ return {
     local link = c:attacker{ on_path = { c:node("writer-1"), first } }
     link:drop{ type = "ForwardApply", from = first }
     first:restart()
-    c:wait_event("flush-queued", { node = first })
+    c:check(c:wait_event("flush-queued", { node = first }), "the first writer does not recover its file")
     first:kill()
     second:restart()
     c:wait(function() return #c:manifest() == 1 end)

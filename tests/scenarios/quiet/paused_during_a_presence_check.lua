@@ -9,6 +9,7 @@ return {
     for _, duration in ipairs{ "60s", "70s" } do
       c:fault_at("pull-begin", { node = "writer-1", kind = "pause", for_ = duration })
       c:node("writer-1"):flush{ bytes = "4KiB" }
+      c:check(c:wait_event("pull-begin", { node = "writer-1" }), "the writer does not check its own file")
       c:sleep("2m")
     end
   end,

@@ -60,7 +60,7 @@ end
 
 function cases.kill_before_append(c, writer)
   c:go(function() writer:flush{ files = 1 } end)
-  c:wait_event("file-stored", { node = writer })
+  c:check(c:wait_event("file-stored", { node = writer }), "the writer stores no file")
   writer:kill{ host = false }
   writer:start{}
   expect_registered(c, 0)

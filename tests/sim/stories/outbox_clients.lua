@@ -23,7 +23,7 @@ end
 -- The kill comes after the file is on the disk, and before it is in the journal. That file stays on the writer.
 function cases.interrupted_flush_is_repeated(c, writer, clients)
   clients:write()
-  c:wait_event("file-stored", { node = writer })
+  c:check(c:wait_event("file-stored", { node = writer }), "the writer stores no file")
   writer:kill{ host = false }
   c:check(#writer:files() == 1, "the kill came too early")
   writer:start{}

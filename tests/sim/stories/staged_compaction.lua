@@ -166,7 +166,7 @@ end
 function cases.staged_copy_has_the_rows(c)
   local writer = c:node("writer-1")
   c:go(function() c:compact{ inputs = 3 } end)
-  c:wait_event("file-registered", { node = writer })
+  c:check(c:wait_event("file-registered", { node = writer }), "the output is not registered")
   writer:disk{ write_error = 1 }
   c:sleep("2s")
   writer:disk{}
