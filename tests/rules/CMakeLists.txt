@@ -11,3 +11,5 @@ add_test(NAME rules.tiers COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_tiers.sh $
 set_tests_properties(rules.tiers PROPERTIES LABELS "unit;source" TIMEOUT 120)
 add_test(NAME rules.decisions COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/decisions.py ${CMAKE_SOURCE_DIR})
 set_tests_properties(rules.decisions PROPERTIES LABELS "unit;source")
+add_test(NAME rules.waits COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/waits.py ${CMAKE_SOURCE_DIR})
+set_tests_properties(rules.waits PROPERTIES LABELS "unit;source")
