@@ -1,23 +1,41 @@
-# replisim_add_bench(NAME SOURCES file... LINK target...): ctest name bench.NAME, label bench.
-# Each bench checks a ratio to a baseline that runs in the same process. It can fail only in optimised builds.
+# replisim_add_bench(NAME [CPUS 2] [SOURCES file... LINK target...] [COMMAND word...]) adds the test bench.NAME, in which
+# judge.py compares the benchmark's metrics with metrics.txt. With SOURCES, COMMAND has the arguments of bench_NAME.
+#
+# The arguments in this file reduce the costly benchmarks. Without them, each runs at full size.
 function(replisim_add_bench name)
-    cmake_parse_arguments(B "" "" "SOURCES;LINK" ${ARGN})
-    add_executable(bench_${name} ${B_SOURCES})
-    target_link_libraries(bench_${name} PRIVATE ${B_LINK} replisim_options)
-    target_compile_definitions(bench_${name} PRIVATE REPLISIM_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
-    add_test(NAME bench.${name} COMMAND bench_${name})
-    set_tests_properties(bench.${name} PROPERTIES LABELS bench TIMEOUT 600 RUN_SERIAL TRUE)
+    cmake_parse_arguments(B "" "CPUS" "SOURCES;LINK;COMMAND" ${ARGN})
+    if(B_SOURCES)
+        add_executable(bench_${name} ${B_SOURCES})
+        target_link_libraries(bench_${name} PRIVATE ${B_LINK} replisim_options)
+        target_compile_definitions(bench_${name} PRIVATE REPLISIM_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+        list(PREPEND B_COMMAND $<TARGET_FILE:bench_${name}>)
+    endif()
+    set(options "")
+    if(B_CPUS)
+        list(APPEND options --cpus ${B_CPUS})
+    endif()
+    if(NOT CMAKE_BUILD_TYPE MATCHES "^Rel" OR REPLISIM_SANITIZE OR REPLISIM_COVERAGE)
+        list(APPEND options --aims-only)
+    endif()
+    add_test(NAME bench.${name} COMMAND python3 ${here}/judge.py run ${options} ${name} ${B_COMMAND})
+    set_tests_properties(bench.${name} PROPERTIES LABELS bench TIMEOUT 1200 RUN_SERIAL TRUE SKIP_RETURN_CODE 77)
+    set(benchmarks ${benchmarks} ${name} PARENT_SCOPE)
 endfunction()
 
+set(here ${CMAKE_CURRENT_SOURCE_DIR})
+set(program $<TARGET_FILE:replisim>)
+set(benchmarks "")
+
 replisim_add_bench(queue SOURCES bench_queue.c heap_queue.c LINK replisim_sim)
+replisim_add_bench(idle SOURCES bench_idle.c bench.c LINK replisim_script)
 replisim_add_bench(rotation SOURCES bench_rotation.c bench.c LINK replisim_script)
 replisim_add_bench(pull SOURCES bench_pull.c bench.c LINK replisim_script)
 replisim_add_bench(manifest SOURCES bench_manifest.c bench.c LINK replisim_script)
 replisim_add_bench(nemesis SOURCES bench_nemesis.c bench.c LINK replisim_script)
 replisim_add_bench(memory SOURCES bench_memory.c bench.c LINK replisim_script)
-replisim_add_bench(growth SOURCES bench_growth.c apart.c bench.c LINK replisim_script)
-replisim_add_bench(nodes SOURCES bench_nodes.c apart.c bench.c LINK replisim_script)
-replisim_add_bench(sweep SOURCES bench_sweep.c bench.c LINK replisim_sweep)
+replisim_add_bench(growth SOURCES bench_growth.c apart.c bench.c LINK replisim_script COMMAND 30000)
+replisim_add_bench(nodes SOURCES bench_nodes.c apart.c bench.c LINK replisim_script COMMAND 300)
+replisim_add_bench(sweep CPUS 2 SOURCES bench_sweep.c bench.c LINK replisim_sweep)
 
 # ns-3 is C++, which nothing else here needs.
 find_library(REPLISIM_NS3 ns3-core)
@@ -30,22 +48,23 @@ if(REPLISIM_NS3 AND REPLISIM_CXX AND NOT REPLISIM_SANITIZE)
     target_link_libraries(phold_ns3 PRIVATE ${REPLISIM_NS3})
     set(ns3 $<TARGET_FILE:phold_ns3>)
 endif()
-add_test(NAME bench.other_queues
-    COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/other_queues.sh $<TARGET_FILE:bench_queue> ${ns3})
-set_tests_properties(bench.other_queues PROPERTIES LABELS bench TIMEOUT 600 RUN_SERIAL TRUE SKIP_RETURN_CODE 77)
+replisim_add_bench(ns3 COMMAND sh ${here}/other_queues.sh $<TARGET_FILE:bench_queue> ns-3 ${ns3})
+replisim_add_bench(simpy COMMAND sh ${here}/other_queues.sh $<TARGET_FILE:bench_queue> SimPy)
 
-add_test(NAME bench.report COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/report.sh $<TARGET_FILE:replisim>)
-set_tests_properties(bench.report PROPERTIES LABELS bench TIMEOUT 300 RUN_SERIAL TRUE SKIP_RETURN_CODE 77)
+replisim_add_bench(report COMMAND sh ${here}/report.sh ${program})
+replisim_add_bench(throughput CPUS 2 COMMAND sh ${CMAKE_SOURCE_DIR}/tests/uv/throughput.sh ${program} --reduced)
+replisim_add_bench(production COMMAND python3 ${here}/production.py ${program} 30000)
+replisim_add_bench(pieces CPUS 2 COMMAND python3 ${CMAKE_SOURCE_DIR}/tests/sim/engine/compare_pieces.py ${program}
+    ${CMAKE_SOURCE_DIR}/tests/sim/stories/large_files.lua 8)
+replisim_add_bench(random_pieces CPUS 2 COMMAND python3 ${here}/random_pieces.py ${program} 1)
 
-add_test(NAME bench.production
-    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/production.py $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
-add_test(NAME bench.pieces COMMAND python3 ${CMAKE_SOURCE_DIR}/tests/sim/engine/compare_pieces.py
-    $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR}/tests/sim/stories/large_files.lua 8 5)
-add_test(NAME bench.random_pieces COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/random_pieces.py $<TARGET_FILE:replisim> 1)
-set_tests_properties(bench.production bench.pieces bench.random_pieces PROPERTIES LABELS bench TIMEOUT 1200 RUN_SERIAL TRUE)
+set(check python3 ${here}/check.py ${program} --row)
+replisim_add_bench(check_cpu CPUS 2 COMMAND ${check} cpu --only pod-crash)
+replisim_add_bench(check_growth COMMAND ${check} growth --only rolling-restart --seeds 1..1)
+replisim_add_bench(check_terabyte CPUS 2 COMMAND ${check} terabyte --only node-drain,node-loss)
+# Every fourth case, and the first ones with the two operations that those lack.
+replisim_add_bench(check_shortcuts CPUS 2 COMMAND ${check} shortcuts --only-cases 1 5 9 13 17 21 25 29 2 6)
+replisim_add_bench(check_objects COMMAND ${check} objects)
 
-foreach(row cpu growth terabyte shortcuts nemesis objects)
-    add_test(NAME bench.check_${row}
-        COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/check.py $<TARGET_FILE:replisim> --row ${row})
-    set_tests_properties(bench.check_${row} PROPERTIES LABELS bench TIMEOUT 3600 RUN_SERIAL TRUE SKIP_RETURN_CODE 77)
-endforeach()
+add_test(NAME rules.benchmarks COMMAND python3 ${here}/test_judge.py ${benchmarks})
+set_tests_properties(rules.benchmarks PROPERTIES LABELS "unit;source" TIMEOUT 120)

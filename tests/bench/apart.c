@@ -29,7 +29,6 @@ struct bench_cost bench_run_in_subprocess(const char *name, const char *const *s
 {
     struct bench_cost cost;
     int ends[2], status = 0;
-    double rate_before = bench_sha256_rate();
     RP_ASSERT(fflush(stdout) == 0 && pipe(ends) == 0);
     pid_t child = fork();
     RP_ASSERT(child >= 0);
@@ -44,6 +43,5 @@ struct bench_cost bench_run_in_subprocess(const char *name, const char *const *s
         exit(EXIT_FAILURE);
     }
     close(ends[0]);
-    cost.sha256_s = (double)(1u << 30) / ((rate_before + bench_sha256_rate()) / 2);
     return cost;
 }

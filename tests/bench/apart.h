@@ -6,8 +6,7 @@
 #include "tests/bench/bench.h"
 
 struct bench_cost {
-    double seconds;  /* CPU time */
-    double sha256_s; /* time to hash 1 GiB, measured before and after the run */
+    double seconds; /* CPU time */
     uint64_t memory_bytes;
     uint64_t events, bytes_replicated;
 };

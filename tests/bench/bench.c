@@ -1,16 +1,9 @@
 #include "tests/bench/bench.h"
 
 #include <stdlib.h>
-#include <string.h>
 #include <time.h>
 
-#include "protocol/base/panic.h"
-#include "protocol/wire/auth.h"
 #include "sim/run/process.h"
-#include "tests/lib/test_alloc.h"
-
-#define HASHED_BYTES_MAX (UINT64_C(32) << 20)
-#define BLOCK_BYTES      65536
 
 /* As the program does it. */
 __attribute__((constructor)) static void prepare(void)
@@ -38,25 +31,18 @@ double bench_median(double *values, size_t count)
     return values[count / 2];
 }
 
-double bench_sha256_rate(void)
+unsigned bench_size(int argument_count, char **arguments, unsigned full_size)
 {
-    struct test_alloc test;
-    struct rp_sha256 *hash = NULL;
-    char hex[RP_SHA256_HEX];
-    uint8_t *block = malloc(BLOCK_BYTES);
-    test_alloc_init(&test);
-    RP_ASSERT(block != NULL && rp_sha256_new(&test.alloc, &hash) == 0);
-    memset(block, 7, BLOCK_BYTES);
-    double began_s = bench_seconds();
-    for (uint64_t done = 0; done < HASHED_BYTES_MAX; done += BLOCK_BYTES) {
-        rp_sha256_begin(hash);
-        rp_sha256_update(hash, (struct rp_view){block, BLOCK_BYTES});
-        rp_sha256_hex(hash, hex);
+    if (argument_count == 1) {
+        return full_size;
     }
-    double rate = (double)HASHED_BYTES_MAX / (bench_seconds() - began_s);
-    rp_sha256_free(hash);
-    free(block);
-    return rate;
+    char *end = NULL;
+    const unsigned long size = strtoul(arguments[1], &end, 10);
+    if (argument_count > 2 || *end != '\0' || size == 0 || size > full_size) {
+        fprintf(stderr, "usage: %s [SIZE], with a size from 1 to %u\n", arguments[0], full_size);
+        exit(2);
+    }
+    return (unsigned)size;
 }
 
 static void world_begins(void *context, struct sim_world *world)

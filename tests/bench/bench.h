@@ -1,18 +1,18 @@
-/* What the benches share: a clock, medians, the rate of SHA-256 on this machine at this moment, and
- * a run of a scenario. Benches print ratios within one run: rates of one machine at one hour mean
- * little on another. */
+/* What the benchmarks share: a clock, medians, a run of a scenario, and the lines that judge.py
+ * reads. */
 #ifndef REPLISIM_TESTS_BENCH_BENCH_H
 #define REPLISIM_TESTS_BENCH_BENCH_H
 
 #include <stddef.h>
+#include <stdio.h>
 
 #include "sim/script/script.h"
 
 /* What is built without optimisation, or under a sanitizer, is only tried, at a small size. */
 #if defined(__OPTIMIZE__) && !defined(__SANITIZE_ADDRESS__)
-#define BENCH_IS_JUDGED 1
+#define BENCH_IS_OPTIMISED 1
 #else
-#define BENCH_IS_JUDGED 0
+#define BENCH_IS_OPTIMISED 0
 #endif
 
 /* CPU seconds of this process: it has one thread and waits for nothing, so on an idle machine they
@@ -20,8 +20,20 @@
 double bench_seconds(void);
 /* Sorts the values in place. */
 double bench_median(double *values, size_t count);
-/* Bytes a second, over blocks of 64 KiB that are warm in the cache. */
-double bench_sha256_rate(void);
+/* Returns the size that the only argument gives, or `full_size` without one. Exits if it is invalid. */
+unsigned bench_size(int argument_count, char **arguments, unsigned full_size);
+
+/* Prints a ratio, a count or a size. */
+static inline void bench_print_metric(const char *name, double value)
+{
+    printf("metric %s %g\n", name, value);
+}
+
+/* Prints a time, which judge.py divides by its baseline. */
+static inline void bench_print_seconds(const char *name, double value_s)
+{
+    printf("metric %s %g s\n", name, value_s);
+}
 
 /* How long the phases of one run took, in CPU seconds. */
 struct bench_times {

@@ -1,6 +1,5 @@
 /* What a node and a file weigh. Each run is a process of its own, and its weight is the most memory
  * that the process ever had resident, so whatever stays in free lists counts too. */
-#include <inttypes.h>
 #include <stdlib.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
@@ -51,18 +50,16 @@ static int64_t weigh(unsigned nodes, unsigned files)
 
 int main(void)
 {
-    unsigned file_count = BENCH_IS_JUDGED ? 20000 : 50;
-    unsigned few_count = BENCH_IS_JUDGED ? 5000 : 50;
+    unsigned file_count = BENCH_IS_OPTIMISED ? 20000 : 50;
+    unsigned few_count = BENCH_IS_OPTIMISED ? 5000 : 50;
     int64_t bare = weigh(SMALL_NODES, 0);
     int64_t bare_large = weigh(LARGE_NODES, 0);
     int64_t small_few = weigh(SMALL_NODES, few_count);
     int64_t large_few = weigh(LARGE_NODES, few_count);
     int64_t small_full = weigh(SMALL_NODES, file_count);
-    printf("memory: %" PRId64 " KB a node without files\n",
-           (bare_large - bare) / (LARGE_NODES - SMALL_NODES) / 1000);
-    printf("memory: %" PRId64 " bytes a file on each of %d nodes, %" PRId64
-           " a file on one node more\n",
-           (small_full - bare) / SMALL_NODES / file_count, SMALL_NODES,
-           (large_few - small_few) / (LARGE_NODES - SMALL_NODES) / few_count);
+    const double added_nodes = LARGE_NODES - SMALL_NODES;
+    bench_print_metric("node", (double)(bare_large - bare) / added_nodes / 1000);
+    bench_print_metric("file", (double)(small_full - bare) / SMALL_NODES / file_count);
+    bench_print_metric("added_copy", (double)(large_few - small_few) / added_nodes / few_count);
     return 0;
 }

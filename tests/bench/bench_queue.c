@@ -1,7 +1,6 @@
 /* PHOLD on the event queue and on the baseline heap: every event updates its object, draws the next
  * delay, adds to a running hash and adds one event. With time-outs, each message also arms one that
- * the next message of its object cancels. Prints events a second and the ratio of medians; in a
- * release build a plain ratio below 1.8 is a failure.
+ * the next message of its object cancels. Prints events a second and the ratio of medians.
  *
  * `bench_queue PENDING plain|time-outs` prints one rate of the event queue, for other_queues.sh. */
 #include <inttypes.h>
@@ -17,8 +16,7 @@
 #include "tests/lib/test_alloc.h"
 
 #define ROUND_COUNT 5
-#define EVENT_COUNT (BENCH_IS_JUDGED ? UINT64_C(1000000) : UINT64_C(10000))
-#define RATIO_MIN   1.8
+#define EVENT_COUNT (BENCH_IS_OPTIMISED ? UINT64_C(1000000) : UINT64_C(10000))
 
 struct phold {
     struct sim_event_queue *wheel;
@@ -136,7 +134,7 @@ static int compare(const void *left, const void *right)
     return (a > b) - (a < b);
 }
 
-static bool measure(uint64_t object_count, bool has_timeouts)
+static void measure(const char *name, uint64_t object_count, bool has_timeouts)
 {
     double wheel[ROUND_COUNT], heap[ROUND_COUNT];
     uint64_t wheel_hash = 0;
@@ -152,7 +150,7 @@ static bool measure(uint64_t object_count, bool has_timeouts)
     printf("%7" PRIu64 " pending, %s: queue %6.2f M events/s, heap %6.2f, ratio %.2f\n",
            object_count, has_timeouts ? "with time-outs" : "plain         ",
            wheel[ROUND_COUNT / 2] / 1e6, heap[ROUND_COUNT / 2] / 1e6, ratio);
-    return ratio >= RATIO_MIN;
+    bench_print_metric(name, 1 / ratio);
 }
 
 int main(int argument_count, char **arguments)
@@ -163,11 +161,9 @@ int main(int argument_count, char **arguments)
         printf("%.0f\n", run_one(true, strtoull(arguments[1], NULL, 10), has_timeouts, &hash));
         return 0;
     }
-    bool is_fast = true;
-    is_fast = measure(1000, false) && is_fast;
-    is_fast = measure(100000, false) && is_fast;
-    /* Told, not judged: the heap cancels by index, as few do. */
-    (void)measure(1000, true);
-    (void)measure(100000, true);
-    return is_fast || !BENCH_IS_JUDGED ? 0 : 1;
+    measure("plain_1000", 1000, false);
+    measure("plain_100000", 100000, false);
+    measure("time-outs_1000", 1000, true);
+    measure("time-outs_100000", 100000, true);
+    return 0;
 }

@@ -1,5 +1,6 @@
 /* What isolation and storage cost: a sweep against the same runs, bare, in a loop of one process, in
- * CPU seconds of both, on one and the same processor; and what a second worker brings, in wall seconds, on all. */
+ * CPU seconds of both, on one and the same processor; and what a second worker brings, in wall seconds, on all.
+ * The first uses the shortest scenario, because the noise of longer runs exceeds the difference. */
 #define _GNU_SOURCE /* sched_setaffinity */
 
 #include <math.h>
@@ -18,12 +19,9 @@
 #include "sim/search/sweep/runner.h"
 #include "tests/bench/bench.h"
 
-#define RUNS             (BENCH_IS_JUDGED ? 60 : 4)
-#define ROUNDS           9
-#define OVERHEAD_MAX_MIB 10 /* a run costs a sweep no more than SHA-256 of so much */
-#define SPEED_UP_MIN     1.85
-
-static const char path[] = REPLISIM_SOURCE_DIR "/scenarios/rotation/rolling.lua";
+#define RUNS         (BENCH_IS_OPTIMISED ? 30 : 4)
+#define ROUNDS       3
+#define SHORT_ROUNDS 21
 
 static double wall_now(void)
 {
@@ -163,32 +161,46 @@ static struct times swept(const struct sweep_source *source, uint32_t jobs)
     return times;
 }
 
-int main(void)
+static void measure_overhead(void)
 {
     struct sweep_source source;
-    double overheads[ROUNDS], speed_ups[ROUNDS], bare_s[ROUNDS], rates[ROUNDS];
+    double overheads_s[SHORT_ROUNDS], bare_s[SHORT_ROUNDS];
     cpu_set_t all;
     RP_ASSERT(sched_getaffinity(0, sizeof all, &all) == 0);
-    sweep_source_read(path, &source);
+    sweep_source_read(REPLISIM_SOURCE_DIR "/tests/bench/idle.lua", &source);
+    RP_ASSERT(source.text != NULL);
+    keep_to_one_processor(&all);
+    for (int round = 0; round < SHORT_ROUNDS; round++) {
+        bare_s[round] = bare(&source).cpu_s / RUNS;
+        overheads_s[round] = swept(&source, 1).cpu_s / RUNS - bare_s[round];
+    }
+    RP_ASSERT(sched_setaffinity(0, sizeof all, &all) == 0);
+    double overhead_s = bench_median(overheads_s, SHORT_ROUNDS);
+    printf("sweep: %.1f ms a bare run; isolation and storage add %.1f ms\n",
+           bench_median(bare_s, SHORT_ROUNDS) * 1e3, overhead_s * 1e3);
+    bench_print_seconds("overhead", fmax(overhead_s, 0) * 1024);
+    sweep_source_clear(&source);
+}
+
+static void measure_workers(void)
+{
+    struct sweep_source source;
+    double run_s[ROUNDS], ratios[ROUNDS];
+    sweep_source_read(REPLISIM_SOURCE_DIR "/scenarios/rotation/rolling.lua", &source);
     RP_ASSERT(source.text != NULL);
     for (int round = 0; round < ROUNDS; round++) {
-        keep_to_one_processor(&all);
-        struct times loop = bare(&source), isolated = swept(&source, 1);
-        RP_ASSERT(sched_setaffinity(0, sizeof all, &all) == 0);
         struct times one = swept(&source, 1), two = swept(&source, 2);
-        overheads[round] = (isolated.cpu_s - loop.cpu_s) / RUNS;
-        rates[round] = bench_sha256_rate();
-        speed_ups[round] = one.wall_s / two.wall_s;
-        bare_s[round] = loop.cpu_s / RUNS;
+        run_s[round] = one.cpu_s / RUNS;
+        ratios[round] = two.wall_s / one.wall_s;
     }
-    double overhead = bench_median(overheads, ROUNDS), speed_up = bench_median(speed_ups, ROUNDS);
-    double overhead_mib = overhead * bench_median(rates, ROUNDS) / (1 << 20);
-    printf("sweep: %.1f ms a bare run; isolation and storage add %.1f ms, as SHA-256 of %.1f MiB "
-           "(below %d); "
-           "2 workers: %.2f times as fast as 1 (at least %.2f)\n",
-           bench_median(bare_s, ROUNDS) * 1e3, overhead * 1e3, overhead_mib, OVERHEAD_MAX_MIB,
-           speed_up, SPEED_UP_MIN);
+    bench_print_seconds("run", bench_median(run_s, ROUNDS));
+    bench_print_metric("two_workers", bench_median(ratios, ROUNDS));
     sweep_source_clear(&source);
-    bool is_good = overhead_mib < OVERHEAD_MAX_MIB && speed_up >= SPEED_UP_MIN;
-    return is_good || !BENCH_IS_JUDGED ? EXIT_SUCCESS : EXIT_FAILURE;
+}
+
+int main(void)
+{
+    measure_overhead();
+    measure_workers();
+    return 0;
 }

@@ -4,15 +4,15 @@ return {
   name = "bench-catchup",
   about = "A fresh reader pulls many small files; timed by bench_pull.",
   params = { files = 10000, bytes = "1KiB", pull = true },
-  cluster = { writers = 1, readers = 1 },
+  cluster = function(params)
+    return { writers = 1, readers = 1, files = { count = params.files, bytes = params.bytes } }
+  end,
   closing = "short",
 
   run = function(c)
-    c:node("writer-1"):flush{ files = c.params.files, bytes = c.params.bytes }
-    c:settle("30m")
     if c.params.pull then
       c:add{ role = "reader" }
-      c:settle("30m")
     end
+    c:settle("30m")
   end,
 }

@@ -1,120 +1,60 @@
 """Measures what clusters of production size cost to simulate.
 
-usage: production.py PROGRAM SOURCES
+usage: production.py PROGRAM [FILES]
 
-If REPLISIM_BASELINE names another build of replisim, both run in turns, and their ratios are printed too.
-REPLISIM_PACKAGED then names the build that stands for the package; by default that is PROGRAM.
+The largest run has FILES files of 20 MiB, by default 100,000. The others have a tenth as many.
 """
 
 import json
-import os
-import resource
-import statistics
-import subprocess
 import sys
-from dataclasses import dataclass
+from pathlib import Path
 
-ROUNDS = 3
+sys.dont_write_bytecode = True
+from cost import Cost, measure, print_metric, print_seconds
 
-
-@dataclass
-class Cost:
-    cpu_s: float
-    memory_mib: float
-    output: bytes
-
-    def field(self, name: str) -> float:
-        return float(json.loads(self.output)[name])
+SCENARIO = Path(__file__).with_name("production_size.lua")
+FULL_FILE_COUNT = 100_000
 
 
-def measure(command: list[str]) -> Cost:
-    """Runs a command that must succeed. The figures include the workers of a sweep."""
-    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as process:
-        assert process.stdout is not None
-        output = process.stdout.read()
-        usage: resource.struct_rusage
-        _, status, usage = os.wait4(process.pid, 0)
-    if status != 0:
-        sys.exit(f"FAILED: {' '.join(command)}")
-    return Cost(usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024, output)
-
-
-def run_arguments(scenario: str, *settings: str) -> list[str]:
-    arguments = ["run", f"tests/bench/{scenario}.lua", "--json"]
-    for setting in settings:
-        arguments += ["--set", setting]
-    return arguments
-
-
-def check(title: str, value: float, limit: float) -> bool:
-    print(f"{title}: {value:.3f}, at most {limit}{'' if value <= limit else '  FAILED'}", flush=True)
-    return value <= limit
+def field(cost: Cost, name: str) -> float:
+    return float(json.loads(cost.output)[name])
 
 
 def copy_count(cost: Cost) -> int:
     return sum(transfer["files"] for transfer in json.loads(cost.output)["transfers"])
 
 
-def check_growth(program: str) -> bool:
-    def run(*settings: str) -> Cost:
-        return measure([program, *run_arguments("production_size", *settings)])
+def run(program: str, settings: str, *options: str) -> Cost:
+    return measure([program, "run", str(SCENARIO), "--json", *(f"--set={each}" for each in settings.split()), *options])
 
+
+def measure_file_size(program: str, count: int) -> None:
     # Two idle runs that differ only in length give the events of an idle second.
-    short, long = (run("files=0", "flushes=false", f"idle={time}") for time in ("1h", "2h"))
-    idle_rate = (long.field("events") - short.field("events")) / 3600
+    short, long = (run(program, f"files=0 flushes=false idle={time}") for time in ("1h", "2h"))
+    idle_rate = (field(long, "events") - field(short, "events")) / 3600
 
     def busy_events(size: str) -> float:
         # Two more kinds of work follow the clock, not the copies: the daily scrub, and the polls of a catch-up that
         # waits for room in the queue.
-        cost = measure([program, *run_arguments("production_size", "flushes=false", f"bytes={size}"),
-                        "--config", "scrub_interval=0", "--config", "replication_queue_size=20000"])
-        return (cost.field("events") - idle_rate * cost.field("virtual_seconds")) / copy_count(cost)
+        cost = run(program, f"files={count} flushes=false bytes={size}",
+                   "--config", "scrub_interval=0", "--config", "replication_queue_size=20000")
+        events = (field(cost, "events") - idle_rate * field(cost, "virtual_seconds")) / copy_count(cost)
+        print(f"files of {size}: {events:.1f} events per copy without idle time; {cost}")
+        return events
 
-    before, large, after = run(), run("files=100000"), run()
-    usual_s = (before.cpu_s + after.cpu_s) / 2
-    print(f"10,000 files of 20 MiB: {usual_s:.1f} s; 100,000 files: {large.cpu_s:.1f} s")
-    return all([
-        check("events per copy", before.field("events") / copy_count(before), 60),
-        check("events per copy without idle time, 1 GiB to 20 MiB", busy_events("1GiB") / busy_events("20MiB"), 1.5),
-        check("CPU time, 100,000 files to 10,000", large.cpu_s / usual_s, 12),
-        check("MiB of memory for 100,000 files", large.memory_mib, 1024),
-    ])
+    print_metric("events_by_size", busy_events("1GiB") / busy_events("20MiB"))
 
 
-def compare(title: str, programs: list[str], baseline: str, arguments: list[str]) -> bool:
-    """Runs the programs in turns with the baseline. Fails if one is clearly slower."""
-    rounds = [[measure([each, *arguments]) for each in [baseline, *programs]] for _ in range(ROUNDS)]
-    print(f"{title}: the baseline takes {rounds[0][0].cpu_s:.1f} s and {rounds[0][0].memory_mib:.0f} MiB")
-    is_good = True
-    for column, program in enumerate(programs, 1):
-        memory_ratio = rounds[0][column].memory_mib / rounds[0][0].memory_mib
-        cpu_ratio = statistics.median(costs[column].cpu_s / costs[0].cpu_s for costs in rounds)
-        is_good = check(f"  {program}: memory {memory_ratio:.2f}, CPU time", cpu_ratio, 1.15) and is_good
-    return is_good
-
-
-def compare_all(program: str, packaged: str, baseline: str) -> bool:
-    both = list(dict.fromkeys([program, packaged]))
-    sweep = ["sweep", "--jobs", "1", "--seeds"]
-    return all([
-        compare("10,000 files of 20 MiB", both, baseline, run_arguments("production_size")),
-        compare("100,000 files of 4 KiB", both, baseline, run_arguments("many_files")),
-        compare("storm, 20 seeds", [packaged], baseline, [*sweep, "1..20", "scenarios/nemesis/storm.lua"]),
-        compare("the library", [packaged], baseline, [*sweep, "1..1", "scenarios"]),
-    ])
-
-
-def main() -> int:
-    program = os.path.abspath(sys.argv[1])
-    packaged = os.path.abspath(os.environ.get("REPLISIM_PACKAGED", program))
-    baseline = os.environ.get("REPLISIM_BASELINE")
-    baseline = baseline and os.path.abspath(baseline)
-    os.chdir(sys.argv[2])
-    is_good = check_growth(program)
-    if baseline:
-        is_good = compare_all(program, packaged, baseline) and is_good
-    return 0 if is_good else 1
+def measure_file_count(program: str, count: int) -> None:
+    before, large, after = (run(program, f"files={each}") for each in (count // 10, count, count // 10))
+    print(f"{count // 10:,} files of 20 MiB: {before}; {count:,} files: {large}")
+    print_metric("events", field(before, "events") / copy_count(before))
+    print_metric("tenfold_cpu", 2 * large.cpu_s / (before.cpu_s + after.cpu_s))
+    print_seconds("cpu", large.cpu_s * FULL_FILE_COUNT / count)
+    print_metric("memory", large.memory_mib * FULL_FILE_COUNT / count)
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    file_count = int(sys.argv[2]) if sys.argv[2:] else FULL_FILE_COUNT
+    measure_file_size(sys.argv[1], file_count // 10)
+    measure_file_count(sys.argv[1], file_count)

@@ -2,12 +2,10 @@
 
 usage: random_pieces.py PROGRAM GENERATOR_SEED [CASE_NUMBER...]
 
-In each of 30 cases, p50 and p99 of the lag must agree within 10 %, as means over the same seeds, and the verdicts must
-be equal. Both kinds of run have the same arrivals but draw different latencies. The column "noise" shows what that
-alone does: it compares fine pieces with fine pieces on other seeds. A case takes more seeds
-while the spread of its fine runs gives that difference a standard error above 2 %.
-
-If REPLISIM_BASELINE names another build of replisim, the error of its coarse pieces is printed too.
+Without case numbers, all 30 cases run. In each, the verdicts must be equal, and the error is the difference in p50 and
+p99 of the lag, as means over the same seeds. Both kinds of run have the same arrivals but draw different latencies. The
+column "noise" shows what that alone does: it compares fine pieces with fine pieces on other seeds. A case takes more
+seeds while the spread of its fine runs gives that difference a standard error above 2 %.
 """
 
 import json
@@ -18,13 +16,14 @@ import random
 import statistics
 import subprocess
 import sys
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any, NamedTuple
 
 Case = dict[str, Any]
 SCENARIO = pathlib.Path(__file__).with_name("random_load.lua")
 CASE_COUNT = 30
 SEED_COUNTS = (2, 6, 18)
-STANDARD_ERROR_MAX, ERROR_MAX = 0.02, 0.1
+STANDARD_ERROR_MAX = 0.02
 PIECE_BYTES = 256 * 1024
 PIECES_PER_RUN = 50_000
 HASH_BYTES_PER_S = 1.75e9
@@ -81,6 +80,11 @@ def run(program: str, case: Case, pieces: str, seed: int) -> Outcome:
                    (result["verdict"], result["lost"]["count"], violated))
 
 
+def run_seeds(program: str, case: Case, pieces: str, seeds: range) -> list[Outcome]:
+    with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+        return list(pool.map(lambda seed: run(program, case, pieces, seed), seeds))
+
+
 def mean_lags(runs: list[Outcome]) -> list[float]:
     return [statistics.fmean(column) for column in zip(*(outcome.lag_s for outcome in runs))]
 
@@ -101,15 +105,12 @@ def compare(program: str, case: Case) -> tuple[list[Outcome], dict[str, list[flo
     fine: list[Outcome] = []
     other: list[Outcome] = []
     for count in SEED_COUNTS:
-        other += [run(program, case, "fine", 1001 + index) for index in range(len(fine), count)]
-        fine += [run(program, case, "fine", 1 + index) for index in range(len(fine), count)]
+        other += run_seeds(program, case, "fine", range(1001 + len(fine), 1001 + count))
+        fine += run_seeds(program, case, "fine", range(1 + len(fine), 1 + count))
         if spread(fine + other) * math.sqrt(2 / count) <= STANDARD_ERROR_MAX:
             break
-    seeds = range(1, len(fine) + 1)
-    coarse = [run(program, case, "coarse", seed) for seed in seeds]
+    coarse = run_seeds(program, case, "coarse", range(1, 1 + len(fine)))
     columns = {"error": errors(coarse, fine), "noise": errors(other, fine)}
-    if baseline := os.environ.get("REPLISIM_BASELINE"):
-        columns["baseline"] = errors([run(baseline, case, "coarse", seed) for seed in seeds], fine)
     return fine, columns, all(one.verdict == two.verdict for one, two in zip(coarse, fine))
 
 
@@ -127,11 +128,12 @@ def main() -> int:
         for name, (p50, p99) in columns.items():
             line += f"  {name} {p50:+6.1%} {p99:+6.1%}"
             largest[name] = max(largest.get(name, 0), abs(p50), abs(p99))
-        if not verdicts_agree or any(abs(error) > ERROR_MAX for error in columns["error"]):
-            line += f"  FAILED: the {'lags' if verdicts_agree else 'verdicts'} differ with {case}"
+        if not verdicts_agree:
+            line += f"  FAILED: the verdicts differ with {case}"
             is_good = False
         print(line, flush=True)
     print("largest: " + ", ".join(f"{name} {value:.1%}" for name, value in largest.items()))
+    print(f"metric lag_error {100 * largest['error']:g}")
     return 0 if is_good else 1
 
 

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Checks that a report over many runs takes little time and memory, and produces a page that opens. The database is
-# filled with copies of one run, with different lags for each seed.
+# Measures the CPU time and memory of a report over many runs, and the size of its pages. The database is filled with
+# copies of one run, with different lags for each seed.
 # usage: report.sh PROGRAM [RUNS]
 set -eu
 program=$1
@@ -52,21 +52,22 @@ INSERT INTO transfer SELECT i, a.name, b.name, 60, 245760, 0, i % 5, 0, 1 FROM n
 INSERT INTO slow_copy SELECT n.i, m.i, 'reader-1', 'db/cpu/2026/11/22/00/cpu-' || m.i || '.parquet', 12, 0.3 + n.i % 79 / 1e2, 0.1, 0.1, 0, 0, 0.1, 0,
   'writer-1', 2, 'file_not_on_peer' FROM number AS n, number AS m WHERE m.i <= 20;
 END
-failures=0
-# limit NAME VALUE LIMIT UNIT
-limit()
-{
-    echo "$1: $2 $4, at most $3"
-    [ "$2" -le "$3" ] || failures=$((failures + 1))
-}
 echo "$runs runs of five nodes, $(($(wc -c <many.db) / 1048576)) MiB"
-for arguments in "" "--out pages" "--window update" "--against many.db --gate lag.p99=5%"; do
-    # shellcheck disable=SC2086 # these are words
-    /usr/bin/time -f '%U %S %M %e' -o took.txt "$program" report many.db $arguments >said.txt
-    read -r user system memory wall <took.txt
-    echo "report $arguments ($wall s)"
-    limit "  processor time" "$(echo "$user $system" | awk '{ printf "%.0f", ($1 + $2) * 1000 }')" 3000 ms
-    limit "  memory" $((memory / 1024)) 200 MiB
-done
-limit "largest page" "$(find pages -type f -exec wc -c {} \; | awk '$1 > most { most = $1 } END { printf "%.0f", most / 1024 }')" 3072 KiB
-[ "$failures" -eq 0 ]
+
+# measure NAME ARGUMENT...
+measure()
+{
+    name=$1
+    shift
+    /usr/bin/time -f '%U %S %M' -o took.txt "$program" report many.db "$@" >said.txt
+    awk -v name="$name" '{
+        printf "report, %s: %.2f s\n", name, $1 + $2
+        print "metric", name "_cpu", $1 + $2, "s"
+        print "metric", name "_memory", $3 / 1024 }' took.txt
+}
+
+measure text
+measure pages --out pages
+measure window --window update
+measure gate --against many.db --gate lag.p99=5%
+find pages -type f -printf '%s\n' | sort -n | awk 'END { if (NR > 0) print "metric page_size", $1 / 1024 }'

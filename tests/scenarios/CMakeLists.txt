@@ -139,14 +139,4 @@ add_test(NAME scenarios.parquet
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_parquet.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
 set_tests_properties(scenarios.parquet PROPERTIES LABELS sim TIMEOUT 300)
 
-# Like the other benches, this one can fail only in optimised builds.
-if(CMAKE_BUILD_TYPE MATCHES "^Rel" AND NOT REPLISIM_SANITIZE)
-    set(judge judge)
-else()
-    set(judge measure)
-endif()
-add_test(NAME bench.idle COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_idle.sh
-    $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR} ${judge})
-set_tests_properties(bench.idle PROPERTIES LABELS bench TIMEOUT 300 RUN_SERIAL TRUE)
-
 replisim_assign_shares()

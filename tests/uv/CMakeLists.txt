@@ -26,10 +26,6 @@ target_link_options(replisim_held_hash PRIVATE -Wl,--wrap=rp_sha256_update)
 add_test(NAME uv.hashing COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/hashing.sh $<TARGET_FILE:replisim> ${PROJECT_SOURCE_DIR}
     $<TARGET_FILE:replisim_held_hash>)
 set_tests_properties(uv.hashing PROPERTIES LABELS "sim;slow" TIMEOUT 300)
-# `sh tests/uv/throughput.sh PROGRAM` prints the measurements.
-add_test(NAME bench.throughput
-    COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/throughput.sh $<TARGET_FILE:replisim>)
-set_tests_properties(bench.throughput PROPERTIES LABELS bench TIMEOUT 900 RUN_SERIAL TRUE)
 add_test(NAME uv.network_faults
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/network_faults.sh $<TARGET_FILE:replisim>)
 set_tests_properties(uv.kill_rounds PROPERTIES LABELS "sim;slow" TIMEOUT 300)
