@@ -10,12 +10,13 @@ from concurrent.futures import ThreadPoolExecutor, as_completed
 from dataclasses import asdict, dataclass
 from functools import cache
 from pathlib import Path
+from threading import Semaphore
 from typing import Callable, Iterator, TypeVar
 
 import claims
 import process
 import score
-from defect import FOLDER, QUICK_KINDS, ROOT, Defect, Refusal, every_name, read_defect
+from defect import FOLDER, ROOT, Defect, Refusal, every_name, read_defect
 from files import hash_of, write_whole
 from options import read_options
 from planting import apply
@@ -24,6 +25,7 @@ from seeds import Scenario
 from trial import Builds, Run, Trial
 
 CANARY_SECONDS = 60
+WAITING_JOBS = 8  # defects in progress besides those that use a CPU
 Result = TypeVar("Result")
 
 
@@ -49,16 +51,21 @@ def each_trial(defects: list[Defect], builds: Builds, jobs: int, work: Callable[
 
 
 def check_claims(defects: list[Defect], options: Namespace) -> bool:
-    kinds = QUICK_KINDS if options.named == "quick" else (options.named,)
+    kinds = options.named
     defects = [defect for defect in defects if any(kind in kinds for kind, _ in defect.claims)]
     if not defects:
         raise Refusal(f'no patch of these has a line "found by: {" or ".join(kinds)}"')
     tests = {name for defect in defects for kind, names in defect.claims if kind == "unit" for name in names}
-    builds = Builds(False, options.no_build, sorted(tests))
+    # Most claims need only two short runs, which take less time than optimising the patched file.
+    builds = Builds(False, options.no_build, sorted(tests), ["-O0"])
     library = Library(builds.plain, options.out / "costs.json")
+    cpus = Semaphore(options.jobs)
+
+    def work(trial: Trial) -> tuple[str, list[tuple[bool, str]]]:
+        return trial.defect.name, claims.judge(trial, library, kinds, cpus)
+
     missed = 0
-    for name, verdicts in each_trial(defects, builds, options.jobs,
-                                     lambda trial: (trial.defect.name, list(claims.judge(trial, library, kinds)))):
+    for name, verdicts in each_trial(defects, builds, options.jobs + WAITING_JOBS, work):
         missed += not all(is_true for is_true, _ in verdicts)
         for is_true, claim in verdicts:
             print(f"{name}: {'found' if is_true else 'NOT found'} by {claim}", flush=True)

@@ -10,6 +10,7 @@ live NAME...                   each fails with real processes and seed 1; for de
 only PROPERTY                  the first round of the search violates this property and no other
 """
 from pathlib import Path
+from threading import Semaphore
 from typing import Iterator, Sequence
 
 from defect import FOLDER, ROOT, Refusal
@@ -68,20 +69,36 @@ def judge_only(trial: Trial, library: Library, wanted: str) -> tuple[bool, str]:
     return count > 0, f"{wanted} only, in {count} of {trial.count} runs"
 
 
-def judge(trial: Trial, library: Library, kinds: Sequence[str]) -> Iterator[tuple[bool, str]]:
-    """Yields, for each claim of these kinds, whether it holds and its description."""
+def is_waiting(kind: str, names: tuple[str, ...]) -> bool:
+    """Returns whether the claim mostly waits for a real node's timers, and needs little CPU time."""
+    return kind in ("conform", "listen") or (kind, names[0]) == ("fuzz", "puller")
+
+
+def judge_claim(trial: Trial, library: Library, kind: str, names: tuple[str, ...]) -> Iterator[tuple[bool, str]]:
+    if kind == "only":
+        yield judge_only(trial, library, names[0])
+    elif kind == "sweep":
+        yield from (judge_sweep(trial, name, trial.scratch) for name in names)
+    elif kind == "unit":
+        yield from ((bool(trial.notice(Run("unit", name))), name) for name in names)
+    elif kind == "live":
+        yield from (judge_live(trial, name) for name in names)
+    elif kind == "fuzz":
+        yield judge_real_node(trial, kind, names)
+    else:
+        yield from judge_scenarios(trial, "library" if kind == "scenario" else kind, names)
+
+
+def judge(trial: Trial, library: Library, kinds: Sequence[str], cpus: Semaphore) -> list[tuple[bool, str]]:
+    """Returns, for each claim of these kinds, whether it holds and its description. Holds one of `cpus` meanwhile,
+    except while a claim only waits."""
+    verdicts = []
     for kind, names in trial.defect.claims:
-        if kind not in kinds:
-            continue
-        if kind == "only":
-            yield judge_only(trial, library, names[0])
-        elif kind == "sweep":
-            yield from (judge_sweep(trial, name, trial.scratch) for name in names)
-        elif kind == "unit":
-            yield from ((bool(trial.notice(Run("unit", name))), name) for name in names)
-        elif kind == "live":
-            yield from (judge_live(trial, name) for name in names)
-        elif kind in ("conform", "listen", "fuzz"):
-            yield judge_real_node(trial, kind, names)
-        else:
-            yield from judge_scenarios(trial, "library" if kind == "scenario" else kind, names)
+        if kind in kinds and is_waiting(kind, names):
+            with cpus:
+                trial.plain.program()
+            verdicts.append(judge_real_node(trial, kind, names))
+        elif kind in kinds:
+            with cpus:
+                verdicts.extend(judge_claim(trial, library, kind, names))
+    return verdicts

@@ -3,7 +3,7 @@ import argparse
 import os
 from pathlib import Path
 
-from defect import CLAIM_KINDS, ROOT
+from defect import CLAIM_KINDS, QUICK_KINDS, ROOT
 
 HELP = """usage: sh tests/mutants/run.sh [OPTION...] [ID | FILE.patch]...
 
@@ -31,7 +31,8 @@ instead:
   --list         lists the patches
   --named[=KIND] runs only what each patch names under "found by", all of which must notice it;
                  without IDs all patches. KIND: scenario, unit, sanitized, sweep, conform, listen, fuzz;
-                 or only and live, which take a minute for each patch and run only when asked for
+                 or only and live, which take a minute for each patch and run only when asked for.
+                 Separate several kinds with commas
   --build        prints the path of a program with the defect, to run by hand
   --sanitize     with --build: a program with sanitizers
   --canary       tries one defect that is known to be found within a minute, chosen by the hash
@@ -49,6 +50,13 @@ def positive(text: str) -> int:
     if not text.isdecimal() or int(text) == 0:
         raise argparse.ArgumentTypeError(f"'{text}' is no whole number above 0")
     return int(text)
+
+
+def kinds(text: str) -> list[str]:
+    for word in text.split(","):
+        if word not in ("quick", *CLAIM_KINDS):
+            raise argparse.ArgumentTypeError(f"'{word}' is not one of {', '.join(CLAIM_KINDS)}")
+    return [kind for word in text.split(",") for kind in (QUICK_KINDS if word == "quick" else [word])]
 
 
 class Parser(argparse.ArgumentParser):
@@ -69,6 +77,6 @@ def read_options(words: list[str]) -> argparse.Namespace:
     for flag in ("--list", "--build", "--canary", "--record"):
         modes.add_argument(flag, action="store_true")
     modes.add_argument("--scenario")
-    modes.add_argument("--named", choices=("quick", *CLAIM_KINDS))
+    modes.add_argument("--named", type=kinds)
     # An ID after a bare --named is not the option's value.
     return parser.parse_intermixed_args(["--named=quick" if word == "--named" else word for word in words])

@@ -1,7 +1,7 @@
 """Builds programs that have a defect, without touching the sources or their build.
 
 The files that a patch changes are copied to a scratch folder. Then those commands of the build are repeated there that
-depend on them: mostly one compilation, one archive and one link."""
+depend on them: mostly one compilation and one link."""
 import json
 import os
 import shlex
@@ -10,9 +10,10 @@ import sys
 import threading
 from codecs import BOM_UTF8
 from collections import defaultdict
-from functools import cached_property
+from functools import cache, cached_property
 from itertools import groupby
 from pathlib import Path
+from typing import Sequence
 
 from defect import ROOT, Defect, Refusal
 from process import call
@@ -27,11 +28,18 @@ def must(command: list[str], folder: Path, failure: str) -> str:
     return ended.out
 
 
+@cache
+def split(command: str) -> tuple[str, ...]:
+    return tuple(shlex.split(command))
+
+
 class Build:
     """A preset's build of the unpatched sources. It is updated on first use."""
 
-    def __init__(self, preset: str, targets: list[str]) -> None:
+    def __init__(self, preset: str, targets: list[str], planted_flags: Sequence[str] = ()) -> None:
+        """`planted_flags` are added to the commands that compile patched files."""
         self.preset = preset
+        self.planted_flags = planted_flags
         self.folder = ROOT / "build" / preset
         self._targets = targets
         self._lock = threading.Lock()
@@ -56,6 +64,12 @@ class Build:
     def commands(self) -> dict[str, str]:
         """Maps each output file to the command that builds it."""
         return {row["output"]: row["command"] for row in json.loads(self._ask_ninja("compdb")) if row["command"]}
+
+    @cached_property
+    def archived(self) -> set[str]:
+        """Returns the object files in the archives that the program is linked with."""
+        archives = {word for word in split(self.commands[PROGRAM]) if word in self.commands and word.endswith(".a")}
+        return {word for archive in archives for word in split(self.commands[archive]) if word.endswith(".o")}
 
     @cached_property
     def objects(self) -> dict[str, set[str]]:
@@ -103,9 +117,16 @@ class Planted:
         is_object = output.endswith(".o")
         if is_object and output not in self._stale:
             return
-        words = shlex.split(self._build.commands[output])
+        words = list(split(self._build.commands[output]))
         if is_object:
             words = self._for_patched_sources(words, output)
+        elif output == PROGRAM:
+            # The linker takes no archive member whose symbols are already defined, so the archives need no rebuild.
+            # A unit test needs it: a patched object could clash there with the test's own definitions.
+            at = words.index("-o")
+            words[at:at] = sorted(self._stale & self._build.archived)
+            if not [word for word in words if word in self._stale and self.has_defect(word)]:
+                return
         elif not [word for word in words if word != output and word in self._build.commands and self.has_defect(word)]:
             return
         target = self._scratch / output
@@ -120,7 +141,8 @@ class Planted:
         """Patched headers shadow the originals, and a defect may leave something unused."""
         self._instead[output + ".d"] = str(self._scratch / "unused.d")
         at = next(at for at, word in enumerate(words) if word.startswith("-I"))
-        return [*words[:at], f"-I{self._sources}", *words[at:], "-w", f"-ffile-prefix-map={self._sources}=."]
+        return [*words[:at], f"-I{self._sources}", *words[at:], "-w", f"-ffile-prefix-map={self._sources}=.",
+                *self._build.planted_flags]
 
 
 def apply(defect: Defect, sources: Path) -> None:

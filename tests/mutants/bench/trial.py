@@ -23,7 +23,7 @@ class Run:
     usual_seconds: float = 5.0  # without a defect
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, eq=False)
 class UnitTest:
     output: str  # a file of the build
     arguments: list[str]
@@ -34,10 +34,11 @@ class UnitTest:
 class Builds:
     """The unpatched builds that defects are planted in."""
 
-    def __init__(self, has_unit_tests: bool, is_made: bool, named_tests: Sequence[str] = ()) -> None:
+    def __init__(self, has_unit_tests: bool, is_made: bool, named_tests: Sequence[str] = (),
+                 planted_flags: Sequence[str] = ()) -> None:
         """`named_tests` are the only unit tests that are needed, if there are any."""
         targets = ["all" if has_unit_tests else "replisim", *("test_" + name.replace(".", "_") for name in named_tests)]
-        self.plain = Build("check", [] if is_made else targets)
+        self.plain = Build("check", [] if is_made else targets, planted_flags)
         self._named_tests = named_tests
         self.sanitized = Build("asan", ["replisim"])
 
@@ -126,7 +127,7 @@ class Trial:
             return []
         program = self.plain.made(test.output)
         has_failed = self._counted("unit", run_unit_test(program, test)).code != 0
-        return ["(test)"] if has_failed and run_unit_test(self.builds.plain.folder / test.output, test).code == 0 else []
+        return ["(test)"] if has_failed and honest_test_passes(self.builds.plain.folder / test.output, test) else []
 
     def _counted(self, stage: str, ended: Ended) -> Ended:
         self.seconds += ended.seconds
@@ -137,3 +138,8 @@ class Trial:
 @cache
 def honest_passes(program: Path, run: Run) -> bool:
     return run_scenario(program, run).code == 0
+
+
+@cache
+def honest_test_passes(program: Path, test: UnitTest) -> bool:
+    return run_unit_test(program, test).code == 0
