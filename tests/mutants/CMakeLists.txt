@@ -9,12 +9,16 @@ if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/check")
     set(bench sh ${CMAKE_CURRENT_SOURCE_DIR}/run.sh --no-build)
     add_test(NAME mutants.bench COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_run.sh ${CMAKE_SOURCE_DIR})
     add_test(NAME mutants.canary COMMAND ${bench} --canary)
-    set_tests_properties(mutants.bench PROPERTIES LABELS "slow;nightly" TIMEOUT 300)
+    set_tests_properties(mutants.bench PROPERTIES LABELS slow TIMEOUT 300)
     set_tests_properties(mutants.canary PROPERTIES LABELS slow TIMEOUT 120)
-    add_test(NAME mutants.named COMMAND ${bench} --named)
+    add_test(NAME mutants.named COMMAND ${bench} --jobs 2 --named=scenario,unit,sweep,conform,listen,fuzz)
+    # This test builds the program of the preset `asan`, unless that is up to date.
+    add_test(NAME mutants.named_sanitized COMMAND ${bench} --jobs 2 --named=sanitized)
     add_test(NAME mutants.each_step COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_each_step.sh ${CMAKE_SOURCE_DIR})
     add_test(NAME mutants.shrink COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/shrink.sh ${CMAKE_SOURCE_DIR})
-    set_tests_properties(mutants.named mutants.each_step mutants.shrink PROPERTIES LABELS long TIMEOUT 3600)
+    set_tests_properties(mutants.named mutants.named_sanitized mutants.each_step mutants.shrink
+        PROPERTIES LABELS long TIMEOUT 1800)
+    set_tests_properties(mutants.named mutants.named_sanitized PROPERTIES PROCESSORS 2)
 endif()
 
 # Without a defect, no item fails, and the script reports an item that was expected to fail.

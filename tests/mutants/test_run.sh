@@ -69,6 +69,16 @@ bench --named harmless.patch
 expect 1 '' "a head that is not true"
 says 'NOT found by fetch/roundtrip with seed 1 and 2' "a head that is not true"
 
+# --named cuts a slow run short, before the violation that this scenario expects. That must not count as a finding.
+plant slow protocol/replication/query_gate.c \
+    's/^    gate->refused_count = 0;/& static int count; unsigned sleep(unsigned); sleep(count++ == 0 ? 3 : 0);/' \
+    'found by: scenario rotation/to_arc_26_09_rolling'
+bench --named=unit,scenario slow.patch
+expect 1 '' "a change that only takes time"
+says 'NOT found by rotation/to_arc_26_09_rolling with seed 1 and 2' "a change that only takes time"
+bench --named=scenario,nosuch harmless.patch
+expect 2 "'nosuch' is not one of" "an unknown kind of claim"
+
 # One scenario alone. Seeds 1 and 2 fail without a defect too, and only seed 4 shows the defect.
 cat >seeds.lua <<'LUA'
 return { name = "seeds", about = "Copies a file in one seed.", cluster = { writers = 1, readers = 1 },

@@ -26,10 +26,11 @@ OF_THE_STORY = ("scenario-check", "liveness")
 
 
 def judge_scenarios(trial: Trial, stage: str, names: tuple[str, ...]) -> Iterator[tuple[bool, str]]:
+    notice = trial.notice if stage == "sanitized" else trial.notice_early
     for name in names:
         if not (ROOT / "scenarios" / f"{name}.lua").is_file():
             raise Refusal(f"{trial.defect.patch}: there is no scenarios/{name}.lua")
-        causes = {seed: trial.notice(Run(stage, name, seed)) for seed in SEEDS}
+        causes = {seed: notice(Run(stage, name, seed)) for seed in SEEDS}
         blind = [str(seed) for seed in SEEDS if not causes[seed]]
         if blind:
             yield False, f"{name} with seed {' and '.join(blind)}"

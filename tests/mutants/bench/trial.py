@@ -11,6 +11,7 @@ from defect import ROOT, Defect, Refusal
 from planting import Build, Planted, must
 from process import Ended, call
 
+EXIT_BROKEN = 3  # the exit code of `replisim run` after a timeout
 MEMORY_MIB = 4096
 SANITIZER_SLOWDOWN = 10
 
@@ -62,7 +63,7 @@ class Builds:
         return tests
 
 
-def run_scenario(program: Path, run: Run) -> Ended:
+def run_scenario(program: Path, run: Run, options: Sequence[str] = ()) -> Ended:
     """A defect may loop or allocate without end, so there are limits."""
     seconds = 5 + 10 * run.usual_seconds
     if run.stage == "sanitized":  # ASan reserves terabytes of address space
@@ -70,7 +71,7 @@ def run_scenario(program: Path, run: Run) -> Ended:
     else:
         limits = [f"--cpu={int(seconds)}:", f"--as={MEMORY_MIB << 20}"]
     return call(["prlimit", "--core=0", *limits, program, "run", f"scenarios/{run.name}.lua", "--seed", run.seed,
-                 "--json"], ROOT,
+                 "--json", *options], ROOT,
                 {"ASAN_OPTIONS": f"quarantine_size_mb=8:malloc_context_size=2:symbolize=0:hard_rss_limit_mb={MEMORY_MIB}"})
 
 
@@ -89,6 +90,14 @@ def causes(ended: Ended) -> list[str]:
         violated = [row["property"] for row in json.loads(ended.out)["violations"] if not row["tolerated"]]
         return list(dict.fromkeys(violated)) or ["(error)"]
     return ["(assertion)" if "assert" in ended.err.lower() else "(crash)"]
+
+
+def causes_before_timeout(ended: Ended) -> list[str]:
+    """Returns the properties that a run violated before --timeout ended it. The scenario's `expect` is ignored,
+    since it describes a whole run."""
+    result = json.loads(ended.out) if ended.out.startswith("{") else {}
+    return list(dict.fromkeys(row["property"] for row in result.get("violations", [])
+                              if not row["tolerated"] and not row["place"].startswith("expect/")))
 
 
 class Trial:
@@ -120,7 +129,19 @@ class Trial:
         else:
             planted, honest = self.plain, self.builds.plain
         ended = self._counted(run.stage, run_scenario(planted.program(), run))
-        return causes(ended) if ended.code != 0 and honest_passes(honest.make(), run) else []
+        return causes(ended) if ended.code != 0 and honest_run(honest.make(), run).code == 0 else []
+
+    def notice_early(self, run: Run) -> list[str]:
+        """Like `notice`, for a scenario that is expected to fail in the ordinary build. A defect can make a run many
+        times slower after its first violation, so the run is cut short, and repeated only if that shows nothing."""
+        honest = honest_run(self.builds.plain.make(), run)
+        if honest.code != 0:
+            return []
+        timeout = f"{int(1000 * (1 + 3 * honest.seconds))}ms"
+        ended = self._counted(run.stage, run_scenario(self.plain.program(), run, ["--timeout", timeout]))
+        if ended.code == EXIT_BROKEN:
+            return causes_before_timeout(ended) or self.notice(run)
+        return causes(ended) if ended.code != 0 else []
 
     def _by_unit_test(self, test: UnitTest) -> list[str]:
         if not self.plain.has_defect(test.output):
@@ -136,8 +157,8 @@ class Trial:
 
 
 @cache
-def honest_passes(program: Path, run: Run) -> bool:
-    return run_scenario(program, run).code == 0
+def honest_run(program: Path, run: Run) -> Ended:
+    return run_scenario(program, run)
 
 
 @cache
