@@ -221,12 +221,14 @@ local function check_fetch_replay()
 end
 
 -- Sends each request on its own connection. The last bytes follow together, so that the node works on all at once.
+-- The pause lets the node accept the connections and read the rest first, even if it shares a CPU with this process.
 local function send_together(crowd, requests)
   for index, sent in ipairs(requests) do
     crowd[index] = crowd[index] or client.new()
     demand_of({ type = "unreachable" },
       crowd[index]:send({ bytes = sent.bytes:sub(1, -2), pauses = {} }))
   end
+  native.pause(SECOND // 20)
   for index, sent in ipairs(requests) do
     native.send(node.member, crowd[index].connection, sent.bytes:sub(-1))
   end
