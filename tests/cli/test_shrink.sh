@@ -349,6 +349,29 @@ grep -q '^what led to it' out.txt || fail "a crash has no story: $(cat out.txt)"
 unset REPLISIM_PLANT
 program=$sound
 
+# The run ends before the procedure restarts the twin, so the twin is removed. A run that gets there must go on.
+cat >unreached.lua <<'LUA'
+return { name = "unreached", about = "Fails until a setting is undone.", closing = "short", cluster = { readers = 2 },
+  run = function(c)
+    c:add{ id = "reader-1", role = "reader" }
+    c:at(1, function()
+      c:node("reader-2"):restart{ config = { replication_catchup_enabled = false }, down = "1s" }
+      c:sleep("20s")
+      c:node("reader-1#2"):restart{}
+      c:node("reader-2"):restart{ config = { replication_catchup_enabled = true } }
+    end)
+    c:sleep("10s")
+    c:check(c:node("reader-2"):status().completed_at ~= 0, "reader-2 has not caught up")
+  end }
+LUA
+run shrink unreached.lua --out unreached-small.lua
+expect 0 '' "a procedure that does not end"
+! grep -q 'c:add' unreached-small.lua || fail "the twin is left: $(cat unreached-small.lua)"
+[ "$(grep -c pcall unreached-small.lua)" -eq 1 ] || fail "not exactly one step is guarded: $(cat unreached-small.lua)"
+sed 's/c:check(/c:sleep("1m") &/' unreached-small.lua >reached.lua
+run run reached.lua
+expect 1 '' "a longer run ends with a verdict, and not with an error"
+
 run shrink planted.lua --out none.lua
 expect 2 'passes with seed 1' "a run that holds"
 [ ! -e none.lua ] || fail "a file for a run that holds"

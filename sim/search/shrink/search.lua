@@ -267,6 +267,11 @@ function search.run(request, trials)
   trials.stage = "result" -- The result is worthless without these runs.
   local forms = request.is_faults_only and {} or equivalent_final_texts(state.tree)
   local tries, text = trials.try_count, forms[trials:first_failing(forms)] or state.tree.text
+  if not request.is_faults_only then
+    text = guards.wrap_failing_steps(units.analyze(text), function(probe)
+      return recording.read(select(2, trials:record(probe))).warnings
+    end)
+  end
   local last, last_record = trials:record(text, true)
   if not report.is_alike(last, request.failure) or (last.ending or "fail") ~= "fail" then
     return "the minimal scenario does not fail when it is rerun"
