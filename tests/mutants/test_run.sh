@@ -70,8 +70,8 @@ expect 1 '' "a head that is not true"
 says 'NOT found by fetch/roundtrip with seed 1 and 2' "a head that is not true"
 
 # --named cuts a slow run short, before the violation that this scenario expects. That must not count as a finding.
-plant slow protocol/replication/query_gate.c \
-    's/^    gate->refused_count = 0;/& static int count; unsigned sleep(unsigned); sleep(count++ == 0 ? 3 : 0);/' \
+plant slow protocol/replication/fetch_client.c \
+    's/^    client->request = \*request;/& static int count; unsigned sleep(unsigned); sleep(count++ == 0 ? 3 : 0);/' \
     'found by: scenario rotation/to_arc_26_09_rolling'
 bench --named=unit,scenario slow.patch
 expect 1 '' "a change that only takes time"
