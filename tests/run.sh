@@ -72,6 +72,12 @@ long)
     fi
     ;;
 esac
+# The tests need the Python for which the modules above were installed. A version manager's wrapper on the PATH would
+# lack them, and takes several times as long to start.
+mkdir -p build/python
+ln -sf /usr/bin/python3 build/python/python3
+PATH=$root/build/python:$PATH
+
 jobs=$(setup_jobs)
 if ! cmake --preset "$preset" || ! cmake --build --preset "$preset" -j "$jobs" ${share:+--target "$share"}; then
     setup_say "error: the build failed"

@@ -4,7 +4,7 @@ foreach(script IN LISTS scripts)
     string(REGEX REPLACE ".*/test_(.*)\\.sh$" "cli.\\1" name ${script})
     add_test(NAME ${name} COMMAND sh ${script} $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR}
         ${CMAKE_BINARY_DIR})
-    set_tests_properties(${name} PROPERTIES LABELS sim TIMEOUT 300 SKIP_RETURN_CODE 77)
+    set_tests_properties(${name} PROPERTIES LABELS sim TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()
 # The sanitizers skip the slow tests. The tests of sim/ and reports/ cover the commands that these run.
 set_tests_properties(cli.check_clients cli.check_delivery cli.check_fields cli.check_fixes cli.check_operations

@@ -53,7 +53,7 @@ sed 's/^.*ARC_CLUSTER_ENABLED.*/&\n            - {name: ARC_CLUSTER_SHARED_SECRE
     "$samples/arc-no-secret.yaml" >sound.yaml
 while IFS='|' read -r edit marker answer; do
     sed "/serviceName: arc-reader/,\$ { $edit; }" sound.yaml >wrong.yaml
-    run check wrong.yaml --data 20MiB --seeds 1 --only scale --out wrong
+    run check wrong.yaml --data 20MiB --ingest 1/min --seeds 1 --only scale --out wrong
     expect 1 '' "$edit"
     line=$(grep -n "$marker" wrong.yaml | tail -1 | cut -d: -f1)
     [ "$(json wrong/check.json '[(each["cause"]["line"], "no_fix" in each) for each in report["findings"]]')" = \
@@ -69,7 +69,7 @@ END
 
 # A claim at the wrong path hides that it is also too small, and one fix corrects both.
 sed 's|mountPath: /app/data|mountPath: /srv|; s/30Gi/10Mi/' sound.yaml >wrong.yaml
-run check wrong.yaml --data 20MiB --seeds 1 --only scale --out wrong
+run check wrong.yaml --data 20MiB --ingest 1/min --seeds 1 --only scale --out wrong
 [ "$(json wrong/check.json 'report["findings"][0].get("fix", {}).get("changes")')" = "['volume-mount', 'volume-size']" ] ||
     fail "a hidden mistake gets no fix: $(cat out.txt)"
 
@@ -103,7 +103,7 @@ grep -q "'stuck', {[^)]*Set publishNotReadyAddresses" findings.txt || fail "unpu
 # Arc reads a TOML list as no seed addresses at all.
 printf '[cluster]\nseeds = ["arc-writer:9100"]\n' >arc.toml
 sed '/ARC_CLUSTER_SEEDS/d; /RECONCILIATION/d' sound.yaml >wrong.yaml
-run check wrong.yaml --config arc.toml --data 20MiB --seeds 1 --only scale --out wrong
+run check wrong.yaml --config arc.toml --data 20MiB --ingest 1/min --seeds 1 --only scale --out wrong
 grep -q 'Set ARC_CLUSTER_SEEDS=arc-writer-0' wrong/check.json || fail "empty seeds get no fix: $(cat out.txt)"
 
 # A blocked drain hides what happens later in it, here an election. That is no reason to reject the fix.

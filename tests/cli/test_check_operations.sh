@@ -248,7 +248,7 @@ has check.json '"rolling-restart/incomplete/store"' '"rolling-restart/incomplete
 has out.txt 'queries on store-' 'queries on cache-'
 
 edit arc.yaml 's/26.09.4/26.06.3/; s/replicas: 1/replicas: 3/'
-run check edited.yaml --only partition --seeds 1 --data 10MiB --json
+run check edited.yaml --only partition --seeds 1 --data 10MiB --ingest 1/10s --json
 has out.txt 'Arc 26.06.3 may behave differently from what is simulated' 'registration-not-retried'
 
 {
@@ -256,7 +256,8 @@ has out.txt 'Arc 26.06.3 may behave differently from what is simulated' 'registr
     echo ---
     sed 's/name: store/name: merge/; s/value: writer/value: compactor/' arc.yaml
 } >merge.yaml
-run check merge.yaml --only pod-crash --seeds 1 --data 20MiB --file-size 1MiB --at-most incomplete=0s --json
+run check merge.yaml --only pod-crash --seeds 1 --data 20MiB --file-size 1MiB --ingest 1/10s \
+    --at-most incomplete=0s --json
 has out.txt 'return duplicate rows' 'compaction-not-atomic'
 
 # An accepted finding in the manifests does not make a check pass that has run nothing.

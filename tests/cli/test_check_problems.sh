@@ -80,7 +80,7 @@ pinned()
 {
     echo "$1" >>tested.txt
     sed "$4" sound.yaml >edited.yaml
-    run check edited.yaml --only pod-crash --seeds 1 --data 1MB --no-fixes --json
+    run check edited.yaml --only pod-crash --seeds 1 --data 1MB --ingest 1/min --no-fixes --json
     found=$(sed -n 's|.*"id": "start/cannot_start/[a-z]*/\(.*\)".*|\1|p' out.txt | sort -u)
     [ "$found" = "$3" ] || fail "$1: the id is '$found', not '$3' $(cat err.txt)"
     line=$(sed -n 's/.*"line": \([0-9]*\).*/\1/p' out.txt | head -n 1)
@@ -238,6 +238,6 @@ run check generous.yaml --only scale --seeds 1 --data 1MB --no-fixes
 grep -q parallel-drain/db out.txt || fail "a generous budget: $(cat out.txt)"
 # No remedy reads a field of the wrong type.
 sed 's/serviceName: db/serviceName: true/' sound.yaml >typed.yaml
-run check typed.yaml --only scale --seeds 1 --data 1MB
+run check typed.yaml --only scale --seeds 1 --data 1MB --ingest 1/min
 expect 1 '' "a serviceName that is not a string"
 finish

@@ -3,6 +3,8 @@ foreach(what list c shell python javascript lua lua_types)
     add_test(NAME lint.${what} COMMAND sh ${lint} ${what} ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR})
     set_tests_properties(lint.${what} PROPERTIES LABELS lint SKIP_RETURN_CODE 77 TIMEOUT 600)
 endforeach()
+# A change to a common header makes this the longest test, so it starts first.
+set_tests_properties(lint.c PROPERTIES COST 1000 TIMEOUT 1500)
 add_test(NAME lint.workflows COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_workflows.sh ${CMAKE_SOURCE_DIR})
 set_tests_properties(lint.workflows PROPERTIES LABELS lint SKIP_RETURN_CODE 77)
 add_test(NAME lint.fires COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_lint.sh ${lint})
