@@ -151,9 +151,11 @@ end
 --- Passes the pieces of a body to `take`. Returns false unless all of it arrives in time.
 ---@param size_bytes integer
 ---@param take fun(piece: string, offset: integer)
+---@param until_ns? integer the deadline, if it is not BODY_PATIENCE_NS from now
 ---@return boolean
-function Client:read_body(size_bytes, take)
-  local until_ns, offset = native.now_ns() + client.BODY_PATIENCE_NS, 0
+function Client:read_body(size_bytes, take, until_ns)
+  local offset = 0
+  until_ns = until_ns or native.now_ns() + client.BODY_PATIENCE_NS
   while offset < size_bytes do
     local bytes = self:receive(until_ns)
     if not bytes then return false end
@@ -200,6 +202,18 @@ end
 function Client:ask(list, first)
   local connection = (request.build(self, list, native.wall_unix_s(), first) or {})[1]
   return connection and self:exchange(connection) or { type = "unsupported" }, connection
+end
+
+--- Sends a fetch that is not yet a test, and discards the body for up to a second. Closing with unread bytes would
+--- reset the connection, and a node that dies of a reset must die in a test, where that is reported.
+---@param list string[]
+---@return peer.Message
+function Client:try_fetch(list)
+  local answer = self:ask(list)
+  if answer.type == "FetchFileAck" and answer.status == "ok" then
+    self:read_body(answer.size_bytes, function() end, native.now_ns() + client.SECOND)
+  end
+  return answer
 end
 
 --- Sends a valid heartbeat, and learns the node's id from the answer, which it returns.

@@ -18,7 +18,7 @@ end
 
 local function fetch(has_file)
   local node = client.new()
-  local answer = node:ask({ "fetch", "sign without the second MAC",
+  local answer = node:try_fetch({ "fetch", "sign without the second MAC",
     not has_file and client.ABSENT or nil })
   node:close()
   return answer

@@ -35,9 +35,9 @@ end
 -- Returns true if the node refuses exactly the fetches that are addressed to it. A passing fault does not alternate.
 local function refuses_own_id(node)
   for _ = 1, 2 do
-    local plain = node:ask({ "fetch", "sign without the second MAC" })
+    local plain = node:try_fetch({ "fetch", "sign without the second MAC" })
     if plain.status ~= "ok" and not client.is_absent(plain)
-      or client.refusal((node:ask({ "fetch" }))) ~= "auth" then
+      or client.refusal(node:try_fetch({ "fetch" })) ~= "auth" then
       return false
     end
   end
@@ -49,7 +49,7 @@ local function diagnose(node)
   local code
   if heartbeat.type ~= "HeartbeatAck" or options.file.path then
     -- Heartbeats are optional (wire.md 2.1). A second MAC would need the node's id.
-    local answer = node:ask({ "fetch", "sign without the second MAC" })
+    local answer = node:try_fetch({ "fetch", "sign without the second MAC" })
     if not answer.frame_bytes and not heartbeat.frame_bytes then return "mute" end
     code = client.refusal(answer)
   end

@@ -164,6 +164,9 @@ def serve_and_close(link: socket.socket) -> None:
     with link:
         try:
             serve(link)
+            if has("dies-of-reset"):  # Wait for the client's close, which may be a reset.
+                link.shutdown(socket.SHUT_WR)
+                link.recv(1)
         except ConnectionResetError:
             if has("dies-of-reset"):
                 os._exit(8)

@@ -64,6 +64,8 @@ if command -v bash >/dev/null 2>&1; then
 fi
 
 # ---- A reset is tried, and a node that begins to refuse valid fetches has a finding ----
+fuzz --cases 1 -- python3 -B "$here/faulty_server.py" dies-of-reset "${address#*:}"
+expect 0 '' 'the fetches before the first case reset no connection'
 for mistakes in dies-of-reset:crash small-memory:valid-refused; do
     fuzz --cases 600 -- python3 -B "$here/faulty_server.py" "${mistakes%:*}" "${address#*:}"
     expect 1 '' "$mistakes"
