@@ -13,7 +13,7 @@ check()
 {
     sed "$1" "$sources/tests/kubernetes/real/many_fields.yaml" >in.yaml
     shift
-    run check in.yaml -n db --only pod-crash --seeds 1 --data 1MB --no-fixes --json --out out "$@"
+    run check in.yaml -n db --only pod-crash --seeds 1 --data 64KiB --no-fixes --json --out out "$@"
 }
 
 # findings SCRIPT TEXT...: after the script of sed, the findings of "start" point at the first lines with these texts.
@@ -65,7 +65,7 @@ title="Arc's image has no numeric user"
 sed 's|registry.example.com/arc|ghcr.io/basekick-labs/arc|
     s/^      containers:/      securityContext: {runAsNonRoot: true}\n&/' \
     "$sources/tests/data/check/arc-reader-empty-dir.yaml" >arc.yaml
-run check arc.yaml --only pod-crash --seeds 1 --data 1MB --no-fixes --json --out out
+run check arc.yaml --only pod-crash --seeds 1 --data 64KiB --no-fixes --json --out out
 has out.txt 'start/cannot_start/arc-writer/unstartable-securitycontext-runasnonroot'
 
 # ---- The policies of the namespace ----

@@ -73,7 +73,7 @@ expect 1 '' "$title"
 holds 'any("scenario does not run" in text for text in d["warnings"])'
 
 title='less time to stop'
-run check db.yaml --data 1MiB --seeds 1 --only scale --no-fixes --out graceful
+run check db.yaml --data 64KiB --seeds 1 --only scale --no-fixes --out graceful
 for row in 30:0 20:0 5:1; do
     sed "s/terminationGracePeriodSeconds: 45/terminationGracePeriodSeconds: ${row%:*}/" db.yaml >cut.yaml
     run check cut.yaml --only scale --no-fixes --baseline graceful/check.json --out out
@@ -103,17 +103,17 @@ check db.yaml --baseline known.json --junit ./known.json
 expect 2 'would overwrite it' "--junit names the baseline"
 
 title='--out has only the files of the last check, and those of the user'
-run check bad.yaml --data 1MiB --seeds 1 --only delete-all --out known
+run check bad.yaml --data 64KiB --seeds 1 --only delete-all --out known
 ls known/fix-* known/try-fixes.sh known/delete-all.lua >listed.txt || fail "$title: nothing to remove"
 touch known/scale.lua known/fix-1-my-own.yaml
-check db.yaml --data 1MiB --seeds 1 --accept no/such/item --out known
+check db.yaml --data 64KiB --seeds 1 --accept no/such/item --out known
 [ "$(cd known && echo *)" = 'check.json fix-1-my-own.yaml index.html pod-crash.lua scale.lua' ] ||
     fail "$title: $(ls known)"
 holds 'any("--accept no/such/item matches nothing" in text for text in d["warnings"])'
 
 title='--out cannot be written'
 mkdir -p blocked/check.json
-run check bad.yaml --data 1MiB --seeds 1 --only pod-crash --no-fixes --out blocked
+run check bad.yaml --data 64KiB --seeds 1 --only pod-crash --no-fixes --out blocked
 expect 1 'cannot be written' "$title"
 [ ! -s out.txt ] || fail "$title: $(cat out.txt)"
 finish

@@ -75,7 +75,7 @@ failures()
     [ "$found" = "$1" ] || fail "$title: the failures are '$found', not '$1'"
 }
 
-version=26.09.4 class=network seed=1 size=1MiB
+version=26.09.4 class=network seed=1 size=64KiB
 
 # ---- Services ----
 
@@ -333,7 +333,7 @@ has out/check.json '"node-loss/stuck/out"' 'a lost file stays registered, so out
 
 # ---- Only the primary takes writes ----
 
-class=network seed=1 size=1MiB
+class=network seed=1 size=64KiB
 others='--at-most incomplete=1h --at-most lost=9'
 # shellcheck disable=SC2086 # The options are split on purpose.
 {

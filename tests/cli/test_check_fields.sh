@@ -81,7 +81,7 @@ while IFS='@' read -r expected place text; do
     TEXT=$text awk -v place="# $place" '
         substr($0, length($0) - length(place) + 1) == place { match($0, /^ */); $0 = substr($0, 1, RLENGTH) ENVIRON["TEXT"] }
         1' sound.yaml >edited.yaml
-    run check edited.yaml --only scale --seeds 1 --data 1MB --ingest 1/min --no-fixes --jobs 1 --json
+    run check edited.yaml --only scale --seeds 1 --data 64KiB --ingest 1/min --no-fixes --jobs 1 --json
     [ "$code" -le 1 ] || fail "$text: exit code $code: $(cat err.txt)"
     found=$(python3 -c 'import json, sys
 check = json.load(sys.stdin)
@@ -176,7 +176,7 @@ END
 
 # A script may provide the secret, so that its absence proves nothing.
 sed '/# secret/d; s|# before|. /secrets/env|' sound.yaml >edited.yaml
-run check edited.yaml --only scale --seeds 1 --data 1MB --ingest 1/min --no-fixes --jobs 1 --json
+run check edited.yaml --only scale --seeds 1 --data 64KiB --ingest 1/min --no-fixes --jobs 1 --json
 grep -q '"required-variables/db"' out.txt || fail "a sourced file: $(cat out.txt err.txt)"
 ! grep -q cannot_start out.txt || fail "a sourced file gives a finding"
 

@@ -6,7 +6,7 @@ set -eu
 . "$2/tests/cli/lib.sh"
 # shellcheck source=tests/cli/lib_fixes.sh
 . "$2/tests/cli/lib_fixes.sh"
-set -- --data 100MiB --seeds 2
+set -- --data 20MiB --file-size 2MiB --seeds 2
 
 # The cause has the line of the field, and the patch has only what changes.
 expect_first_fix budget-blocks-drain "$@" --only node-drain
@@ -44,7 +44,7 @@ grep -q 'replication_enabled=true' off/fix-1-statefulset-db.json6902.yaml ||
 
 # With --to, the new manifests are patched.
 sed 's|/readyz|/healthz|' "$samples/no-budget.yaml" >new.yaml
-run check "$samples/no-budget.yaml" --data 4GiB --file-size 100MiB --seeds 2 --only upgrade --out to --to new.yaml
+run check "$samples/no-budget.yaml" --data 4GiB --file-size 128MiB --seeds 2 --only upgrade --out to --to new.yaml
 [ "$(json to/check.json 'report["findings"][0]["cause"]["file"]')" = new.yaml ] ||
     fail "the cause is not in the new manifests: $(cat out.txt)"
 
@@ -53,7 +53,7 @@ sed 's/^.*ARC_CLUSTER_ENABLED.*/&\n            - {name: ARC_CLUSTER_SHARED_SECRE
     "$samples/arc-no-secret.yaml" >sound.yaml
 while IFS='|' read -r edit marker answer; do
     sed "/serviceName: arc-reader/,\$ { $edit; }" sound.yaml >wrong.yaml
-    run check wrong.yaml --data 20MiB --ingest 1/min --seeds 1 --only scale --out wrong
+    run check wrong.yaml --data 20MiB --file-size 2MiB --ingest 1/min --seeds 1 --only scale --out wrong
     expect 1 '' "$edit"
     line=$(grep -n "$marker" wrong.yaml | tail -1 | cut -d: -f1)
     [ "$(json wrong/check.json '[(each["cause"]["line"], "no_fix" in each) for each in report["findings"]]')" = \
@@ -69,14 +69,14 @@ END
 
 # A claim at the wrong path hides that it is also too small, and one fix corrects both.
 sed 's|mountPath: /app/data|mountPath: /srv|; s/30Gi/10Mi/' sound.yaml >wrong.yaml
-run check wrong.yaml --data 20MiB --ingest 1/min --seeds 1 --only scale --out wrong
+run check wrong.yaml --data 20MiB --file-size 2MiB --ingest 1/min --seeds 1 --only scale --out wrong
 [ "$(json wrong/check.json 'report["findings"][0].get("fix", {}).get("changes")')" = "['volume-mount', 'volume-size']" ] ||
     fail "a hidden mistake gets no fix: $(cat out.txt)"
 
 # The options and routes of `replisim node` are read too. Each row has the first finding's kind, and its fix or advice.
 while IFS='|' read -r edit operation kind answer; do
     sed "$edit" "$samples/sound-three-writers.yaml" >wrong.yaml
-    run check wrong.yaml --data 1GiB --file-size 100MiB --disk 40MB/s --ingest 1/min --seeds 1 \
+    run check wrong.yaml --data 1GiB --file-size 128MiB --disk 40MB/s --ingest 1/min --seeds 1 \
         --only "$operation" --out wrong
     expect 1 '' "$edit"
     json wrong/check.json '[report["findings"][0].get(key) for key in ("kind", "fix", "advice")]' >first.txt
@@ -95,7 +95,7 @@ END
 
 # A restarted pod that finds no peers waits for a leader until its livenessProbe kills it.
 sed '/publishNotReadyAddresses/d' sound.yaml >wrong.yaml
-run check wrong.yaml --data 20MiB --seeds 2 --only rolling-restart --out wrong \
+run check wrong.yaml --data 20MiB --file-size 2MiB --ingest 1/30s --seeds 2 --only rolling-restart --out wrong \
     --at-most unregistered=99 --at-most no_reader=1h --at-most no_leader=1h
 json wrong/check.json '[(each["kind"], each.get("fix")) for each in report["findings"]]' >findings.txt
 grep -q "'stuck', {[^)]*Set publishNotReadyAddresses" findings.txt || fail "unpublished pods: $(cat out.txt)"
@@ -103,12 +103,12 @@ grep -q "'stuck', {[^)]*Set publishNotReadyAddresses" findings.txt || fail "unpu
 # Arc reads a TOML list as no seed addresses at all.
 printf '[cluster]\nseeds = ["arc-writer:9100"]\n' >arc.toml
 sed '/ARC_CLUSTER_SEEDS/d; /RECONCILIATION/d' sound.yaml >wrong.yaml
-run check wrong.yaml --config arc.toml --data 20MiB --ingest 1/min --seeds 1 --only scale --out wrong
+run check wrong.yaml --config arc.toml --data 20MiB --file-size 2MiB --ingest 1/min --seeds 1 --only scale --out wrong
 grep -q 'Set ARC_CLUSTER_SEEDS=arc-writer-0' wrong/check.json || fail "empty seeds get no fix: $(cat out.txt)"
 
 # A blocked drain hides what happens later in it, here an election. That is no reason to reject the fix.
 sed 's/maxUnavailable: 1/maxUnavailable: 0/' sound.yaml >blocked.yaml
-run check blocked.yaml --data 20MiB --seeds 2 --only node-drain --at-most no_leader=1ms --out blocked
+run check blocked.yaml --data 20MiB --file-size 2MiB --ingest 1/30s --seeds 2 --only node-drain --at-most no_leader=1ms --out blocked
 [ "$(json blocked/check.json 'report["findings"][0].get("fix", {}).get("changes")')" = "['disruption-budget']" ] ||
     fail "a blocked drain gets no fix: $(cat out.txt)"
 finish

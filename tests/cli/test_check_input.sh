@@ -96,7 +96,7 @@ for rate in 12 0/min 12/week fast 12/; do
     refused "--ingest $rate: expected a rate" arc.yaml --ingest "$rate"
 done
 refused 'give a larger --file-size or less --data' arc.yaml --data 1TiB --file-size 64KiB
-refused 'larger than the data' arc.yaml --data 1MiB --file-size 1GiB
+refused 'larger than the data' arc.yaml --data 64KiB --file-size 1GiB
 refused 'at most 24 h .* --disk' arc.yaml --data 1PB
 refused '--ingest: at most 20 new files a second' arc.yaml --ingest 1000/s
 refused '--ingest: .* without load' arc.yaml --ingest 1/day

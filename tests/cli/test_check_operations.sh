@@ -256,7 +256,7 @@ has out.txt 'Arc 26.06.3 may behave differently from what is simulated' 'registr
     echo ---
     sed 's/name: store/name: merge/; s/value: writer/value: compactor/' arc.yaml
 } >merge.yaml
-run check merge.yaml --only pod-crash --seeds 1 --data 20MiB --file-size 1MiB --ingest 1/10s \
+run check merge.yaml --only pod-crash --seeds 1 --data 1280KiB --file-size 64KiB --ingest 1/10s \
     --at-most incomplete=0s --json
 has out.txt 'return duplicate rows' 'compaction-not-atomic'
 

@@ -13,7 +13,7 @@ ln -s "$program" bin/replisim
 export PATH="$scratch/bin:$PATH" TMPDIR="$scratch/tmp"
 cp "$sources/tests/data/check/ordered-ready.yaml" db.yaml
 sed 's/^  serviceName: .*/&\n  podManagementPolicy: Parallel/' db.yaml >sound.yaml
-quick='--data 4MiB --file-size 1MiB --seeds 1 --only delete-all'
+quick='--data 256KiB --file-size 64KiB --seeds 1 --only delete-all'
 escape=$(printf '\033')
 
 # mock NAME BODY
@@ -67,7 +67,7 @@ paste_command reproduce
 [ "$code" -eq 1 ] || fail "$title: reproduce has exit code $code"
 has pasted.txt 'FAIL  delete-all  seed 1'
 sed "s/\\bdb\\b/$long/g" sound.yaml >long.yaml
-run check long.yaml --data 4MiB --file-size 1MiB --seeds 1 --only partition --out o
+run check long.yaml --data 256KiB --file-size 64KiB --seeds 1 --only partition --out o
 grep -q '^partition .* s, \.\.\..*-reader-0\* ' out.txt || fail "$title: the pod in the table: $(cat out.txt)"
 has out.txt '* tolerated: '
 has o/index.html '-reader-0 (tolerated)'
@@ -200,7 +200,7 @@ for damaged in '' '{"version": 1, "find' '[]' '{"version": 1}' '{"version": 2, "
 done
 
 title='an accepted finding with several symptoms'
-several='sound.yaml --data 4MiB --file-size 1MiB --seeds 1 --only node-loss,pod-crash --at-most no_leader=0s --no-fixes'
+several='sound.yaml --data 256KiB --file-size 64KiB --seeds 1 --only node-loss,pod-crash --at-most no_leader=0s --no-fixes'
 # shellcheck disable=SC2086 # several options
 run check $several --out several
 expect 1 '' "$title"

@@ -80,7 +80,7 @@ pinned()
 {
     echo "$1" >>tested.txt
     sed "$4" sound.yaml >edited.yaml
-    run check edited.yaml --only pod-crash --seeds 1 --data 1MB --ingest 1/min --no-fixes --json
+    run check edited.yaml --only pod-crash --seeds 1 --data 64KiB --ingest 1/min --no-fixes --json
     found=$(sed -n 's|.*"id": "start/cannot_start/[a-z]*/\(.*\)".*|\1|p' out.txt | sort -u)
     [ "$found" = "$3" ] || fail "$1: the id is '$found', not '$3' $(cat err.txt)"
     line=$(sed -n 's/.*"line": \([0-9]*\).*/\1/p' out.txt | head -n 1)
@@ -222,22 +222,22 @@ sort -u tested.txt | diff kinds.txt - || fail "the kinds of problems.lua (<) dif
 # The pods of replisim's own node must agree on the secret too, unless they accept a second one.
 sed 's/valueFrom: {secretKeyRef.*/value: one-made-up-secret/' "$sources/tests/data/check/sound-writer-and-readers.yaml" |
     awk '/one-made-up/ && seen++ { sub(/one/, "another") } 1' >secrets.yaml
-run check secrets.yaml --only scale --seeds 1 --data 1MB --no-fixes
+run check secrets.yaml --only scale --seeds 1 --data 64KiB --no-fixes
 expect 2 '' "two secrets"
 grep -q 'differ in ARC_CLUSTER_SHARED_SECRET' err.txt || fail "two secrets: $(cat out.txt err.txt)"
 
 # The downtime of the only writer is tolerated, and so is not judged.
-set -- "$sources/tests/data/check/sound-writer-and-readers.yaml" --only scale --seeds 1 --data 1MB --no-fixes
+set -- "$sources/tests/data/check/sound-writer-and-readers.yaml" --only scale --seeds 1 --data 64KiB --no-fixes
 run check "$@"
 grep -q single-writer out.txt || fail "one writer: $(cat out.txt)"
 run check "$@" --at-most no_writer=0s
 ! grep -q single-writer out.txt || fail "one writer with a limit: $(cat out.txt)"
 # Drains of one Node at a time need not show that a budget allows too much.
 sed 's/minAvailable: 2/minAvailable: 1/' "$sources/tests/data/check/sound-three-writers.yaml" >generous.yaml
-run check generous.yaml --only scale --seeds 1 --data 1MB --no-fixes
+run check generous.yaml --only scale --seeds 1 --data 64KiB --no-fixes
 grep -q parallel-drain/db out.txt || fail "a generous budget: $(cat out.txt)"
 # No remedy reads a field of the wrong type.
 sed 's/serviceName: db/serviceName: true/' sound.yaml >typed.yaml
-run check typed.yaml --only scale --seeds 1 --data 1MB --ingest 1/min
+run check typed.yaml --only scale --seeds 1 --data 64KiB --ingest 1/min
 expect 1 '' "a serviceName that is not a string"
 finish

@@ -74,7 +74,7 @@ while IFS='|' read -r wanted fix change; do
     cp sound.yaml in.yaml
     eval "$change"
     # shellcheck disable=SC2046
-    run check in.yaml --only scale --seeds 1 --data 1MB --ingest 1/min --jobs 1 --json --out out $([ -n "$fix" ] || echo --no-fixes)
+    run check in.yaml --only scale --seeds 1 --data 64KiB --ingest 1/min --jobs 1 --json --out out $([ -n "$fix" ] || echo --no-fixes)
     [ "$code" -le 1 ] || fail "$change: $(cat err.txt)"
     found=$(sed -n 's|.*"id": "start/cannot_start/\(.*\)".*|\1|p; s|.*"name": "\(.*/.*\)".*|?\1|p' out.txt |
         sed '/^?shared-node/d; /^?parallel-drain/d' | LC_ALL=C sort -u | xargs)
@@ -131,15 +131,15 @@ END
 title="an autoscaler's minimum is judged by the limits of the declared replicas"
 cp sound.yaml in.yaml
 autoscaler reader 1 5
-run check in.yaml --only rolling-restart --seeds 3 --data 1MB --ingest 1/min --at-most no_reader=1s --json --out out
+run check in.yaml --only rolling-restart --seeds 3 --data 64KiB --ingest 1/min --at-most no_reader=1s --json --out out
 expect 1 '' "$title"
 has out.txt '"rolling-restart/no_reader/db-reader"' 'Set minReplicas: 2 in the HorizontalPodAutoscaler of db-reader.'
-run check in.yaml --only rolling-restart --seeds 3 --data 1MB --ingest 1/min --no-fixes --out out
+run check in.yaml --only rolling-restart --seeds 3 --data 64KiB --ingest 1/min --no-fixes --out out
 expect 1 '' "$title"
 
 title="a workload without replicas declares the autoscaler's minimum"
 edit '/2 # reader/d'
-run check in.yaml --only rolling-restart --seeds 3 --data 1MB --ingest 1/min --no-fixes --out out
+run check in.yaml --only rolling-restart --seeds 3 --data 64KiB --ingest 1/min --no-fixes --out out
 expect 0 '' "$title"
 edit 's/minReplicas: 1/minReplicas: 4/'
 run import-k8s in.yaml

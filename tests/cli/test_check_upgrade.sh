@@ -101,15 +101,15 @@ holds 'upgrade["whole_s"] > upgrade["rollout_s"] + 30'
 has text.txt 'has caught up only after' 'first-start-hashes-all (Arc 27.01.1)' '--set release=arc-27.01' \
     'hashes all its files, which takes 6'
 # The manifests can keep the query gates of two readers from closing together. No command patches the old pods.
-check 1 old-single.yaml --to new-single.yaml --only upgrade --disk 10MB/s --file-size 2MiB
+check 1 old-single.yaml --to new-single.yaml --only upgrade --disk 10MB/s --file-size 2MiB --ingest 1/min
 has text.txt 'Set minReadySeconds: 108 in arc-reader' 'Add them there instead of patching the live cluster'
 lacks text.txt 'kubectl patch'
 # A query gate is the remedy for missing files, and comes with a caution about that.
 for name in old new; do sed '/QUERY_GATE/d' $name-single.yaml >$name-ungated.yaml; done
-check 1 old-ungated.yaml --to new-ungated.yaml --only upgrade --disk 10MB/s --file-size 2MiB
+check 1 old-ungated.yaml --to new-ungated.yaml --only upgrade --disk 10MB/s --file-size 2MiB --ingest 1/min
 has text.txt 'QUERY_GATE_ON_CATCHUP=true' 'refuses queries for up to 78 s while it hashes'
 # The experiments keep the two releases apart if only --to-release names the new one.
-check 1 old-single.yaml --to old-single.yaml --to-release 27.01.1 --only upgrade --disk 10MB/s --file-size 2MiB
+check 1 old-single.yaml --to old-single.yaml --to-release 27.01.1 --only upgrade --disk 10MB/s --file-size 2MiB --ingest 1/min
 has text.txt 'Set minReadySeconds: 108 in arc-reader'
 data=100MiB
 

@@ -418,7 +418,7 @@ has s.lua 'c:warn("metrics: a pod whose own DNS name does not resolve'
 while IFS='|' read -r is_proven warning edit; do
     title=$edit
     sed "$edit" in.yaml >edited.yaml
-    run check edited.yaml --data 20MiB --ingest 1/min --seeds 1 --only scale --no-fixes --json --out checked
+    run check edited.yaml --data 64KiB --ingest 1/min --seeds 1 --only scale --no-fixes --json --out checked
     has out.txt "$warning"
     lacks out.txt hunter2
     expect_finding "$is_proven"
@@ -522,7 +522,7 @@ while IFS='|' read -r is_proven text first second; do
         cat in.yaml
         printf -- '---\n{kind: NetworkPolicy, metadata: {name: %s}, spec: {%s}}\n' a "$first" b "${second:-$first}"
     } >edited.yaml
-    run check edited.yaml --data 20MiB --ingest 1/min --seeds 1 --only scale --no-fixes --json --out checked
+    run check edited.yaml --data 64KiB --ingest 1/min --seeds 1 --only scale --no-fixes --json --out checked
     has out.txt "$text"
     lacks out.txt NetworkPolicy/a
     expect_finding "$is_proven"

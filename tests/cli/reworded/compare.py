@@ -39,7 +39,7 @@ class Case:
 
 
 def check(name: str, arguments: str, exit_code: int, shows: str) -> Case:
-    return Case(f"check-{name}", f"check --data 1MiB --seeds 1 -j 1 --json --out {name} {arguments}", exit_code, shows)
+    return Case(f"check-{name}", f"check --data 64KiB --seeds 1 -j 1 --json --out {name} {arguments}", exit_code, shows)
 
 
 def run(ending: str, exit_code: int, shows: str, options: str = "") -> Case:
