@@ -134,7 +134,7 @@ struct rest {
     bool has_lingered;     /* see linger */
 };
 
-/* Returns the longest time that a running node may take to look for a missing file again. Rescans either have a fixed
+/* Returns the longest time that a replicating node may take to look for a missing file again. Rescans either have a fixed
  * interval, or become rarer while faults last. */
 static rp_time_ns longest_rescan_interval_ns(const struct sim_run *run)
 {
@@ -142,7 +142,8 @@ static rp_time_ns longest_rescan_interval_ns(const struct sim_run *run)
     for (size_t index = 0; index < run->pod_count; index += 1) {
         const struct sim_pod *pod = run->pods[index];
         const rp_time_ns interval_ns = pod->config.replication_reconciliation_interval_ns;
-        if (sim_pod_is_up(pod) && interval_ns > longest_ns &&
+        if (sim_pod_is_up(pod) && pod->judgement != RP_CONFIG_STANDALONE &&
+            pod->config.is_replication_enabled && interval_ns > longest_ns &&
             sim_world_traits(pod->world, pod->life_release)->rescan == RP_RESCAN_INTERVAL) {
             longest_ns = interval_ns;
         }
@@ -154,6 +155,9 @@ static struct rest begin_rest(struct sim_run *run)
 {
     rp_time_ns t_conv_ns = 0, health_ns = 0;
     for (size_t row = 0; row < run->world_count; row += 1) { /* the slowest cluster counts */
+        if (sim_recover_is_standalone_neighbour(run->worlds[row])) {
+            continue;
+        }
         struct sim_converge converge;
         sim_world_converge(run->worlds[row], &converge);
         t_conv_ns = converge.total_ns > t_conv_ns ? converge.total_ns : t_conv_ns;
