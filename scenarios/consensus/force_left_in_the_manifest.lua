@@ -26,10 +26,25 @@ return {
       c:flush{ bytes = "10KiB" }
       c:sleep("5s")
       local count = #c:manifest()
+      -- A second forced cluster may have lower terms than the first, whose leader would then replace it unnoticed. So
+      -- the node receives nothing from the leader. It then asks for votes in vain, unless it is the only voter.
+      local link, has_asked = c:attacker{ on_path = { n, "all" } }, false
+      link:drop{ type = "AppendEntries", to = n }
+      link:drop{ type = "InstallSnapshot", to = n }
+      link:drop{ type = "RequestVote", from = n, match = function()
+        has_asked = true
+        return false
+      end }
       n:start(option)
-      c:sleep("100ms")
+      if c:wait_event("leader-elected", { node = n, timeout = "3s" }) then
+        c:check(false, n.id .. " leads a cluster of its own")
+        -- Discard the log, because the simulated disk cannot append to one that has moved to a lower index.
+        n:replace{ identity = "stable", volume = "lost", grace = 0 }
+        return
+      end
+      c:check(has_asked, n.id .. " has not asked for votes, so the run proves nothing")
       c:check(#c:manifest() == count, n.id .. " has forced the cluster again")
-      c:check(c:leader() ~= n, n.id .. " leads a cluster of its own")
+      link:stop()
       c:settle("2m")
     end
     c:check(#c:manifest() == 10, "files are missing from the manifest")
