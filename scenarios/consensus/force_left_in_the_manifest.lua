@@ -36,12 +36,8 @@ return {
         return false
       end }
       n:start(option)
-      if c:wait_event("leader-elected", { node = n, timeout = "3s" }) then
-        c:check(false, n.id .. " leads a cluster of its own")
-        -- Discard the log, because the simulated disk cannot append to one that has moved to a lower index.
-        n:replace{ identity = "stable", volume = "lost", grace = 0 }
-        return
-      end
+      c:check(not c:wait_event("leader-elected", { node = n, timeout = "3s" }),
+        n.id .. " leads a cluster of its own")
       c:check(has_asked, n.id .. " has not asked for votes, so the run proves nothing")
       c:check(#c:manifest() == count, n.id .. " has forced the cluster again")
       link:stop()

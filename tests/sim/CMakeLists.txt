@@ -100,6 +100,7 @@ target_compile_definitions(test_sim_driver PRIVATE REPLISIM_PROGRAM="$<TARGET_FI
 target_link_options(test_sim_driver PRIVATE -Wl,--wrap=sim_pod_reported -Wl,--wrap=sim_pod_exited)
 add_dependencies(test_sim_driver replisim)
 replisim_add_test(sim.proxy SOURCES live/test_proxy.c LINK replisim_live LABELS unit)
+replisim_add_test(sim.raft_folder SOURCES consensus/test_raft_folder.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.raft_wire SOURCES consensus/test_raft_wire.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.reach SOURCES result/test_reach.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.prefix SOURCES store/test_prefix.c LINK replisim_script LABELS sim)
