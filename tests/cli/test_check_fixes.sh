@@ -30,6 +30,10 @@ expect_first_fix empty-dir "$@" --only delete-all
     fail "the symptoms of an emptyDir are not one finding"
 grep -q -- '--cascade=orphan' empty-dir/check.json || fail "a new claim is patched in place"
 
+# A new claim has room for three times the data.
+run check "$samples/empty-dir.yaml" --data 4GiB --file-size 1GiB --ingest 1/5min --seeds 1 --only delete-all --out claim
+grep -q 'storage: "12Gi"' claim/fix-1-*.yaml || fail "the size of a new claim: $(cat out.txt)"
+
 # Two mistakes that hide each other need a pair of changes.
 sed '/publishNotReadyAddresses/d' "$samples/ordered-ready.yaml" >both.yaml
 run check both.yaml "$@" --only delete-all --out both

@@ -121,6 +121,13 @@ sed -i 's/^      affinity:/      nodeSelector: {pool: b}\n&/' db.yaml
 check 0 scale --no-fixes
 lacks flat.txt shared-node
 
+# A spread over the pods of both workloads keeps them apart too.
+title="a common spread"
+rule=$(spread $host 'app: db' DoNotSchedule)
+{ workload w writer 1 "$rule" && workload r reader 2 "$rule"; } >db.yaml
+check 0 scale --no-fixes
+lacks flat.txt shared-node
+
 # ---- Pods that must share a Node ----
 
 cluster "$alone" 'nodeName: big'
