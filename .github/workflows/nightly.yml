@@ -152,7 +152,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [lint, sanitizers, seeds, defects, builds, long, bench]
+        part: [lint, sanitizers, seeds, defects, builds, baselines, samples, long, bench]
     steps:
       # With git the checkout has its history.
       - name: git

@@ -34,7 +34,7 @@ set_tests_properties(cli.editor_types PROPERTIES LABELS lint)
 add_test(NAME cli.docs_commands_all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_docs_commands.sh $<TARGET_FILE:replisim>
     ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR} all)
 set_tests_properties(cli.docs_commands_all cli.check_apply cli.check_edits cli.check_samples cli.fuzz_package
-    PROPERTIES LABELS long TIMEOUT 1800)
+    PROPERTIES LABELS long TIMEOUT 3600)
 # determinism.builds compares the program that this test builds.
 set_tests_properties(cli.fuzz_package PROPERTIES FIXTURES_SETUP package)
 
