@@ -9,6 +9,10 @@
 #include "protocol/base/digits.h"
 #include "sim/base/memory.h"
 
+#define SHORT_SEGMENT_COUNT 64
+#define SHORT_SEGMENT_BYTES (UINT64_C(1) << 20)
+#define LONG_SEGMENT_BYTES  (SHORT_SEGMENT_COUNT * SHORT_SEGMENT_BYTES - SIM_PREFIX_STEP_BYTES)
+
 /* Item i is the state after i steps of the segment. There is always at least one. */
 struct segment {
     SIM_ARRAY(struct sim_prefix_state) states;
@@ -51,17 +55,24 @@ static void hash_range(struct sim_prefix *prefix, SHA256_CTX *hash, sim_body_key
 
 /* ---- States ------------------------------------------------------------------------------------ */
 
-/* Returns the state after `step_count` steps of a segment, computed from the last state that the segment has. */
+uint64_t sim_prefix_segment_start_bytes(size_t index)
+{
+    if (index >= SHORT_SEGMENT_COUNT) {
+        return (index - SHORT_SEGMENT_COUNT + 1) * LONG_SEGMENT_BYTES;
+    }
+    return index == 0 ? 0 : index * SHORT_SEGMENT_BYTES - SIM_PREFIX_STEP_BYTES;
+}
+
+/* Returns the state at `until_bytes`, computed from the last state that the segment has. */
 static struct sim_prefix_state compute_state(struct sim_prefix *prefix, size_t segment_index,
-                                             uint64_t step_count)
+                                             uint64_t until_bytes)
 {
     const struct segment *segment = &prefix->segments.items[segment_index];
     const size_t last = segment->states.count - 1;
-    const uint64_t start_bytes = segment_index * SIM_PREFIX_SEGMENT_BYTES;
-    const uint64_t from_bytes = start_bytes + last * SIM_PREFIX_STEP_BYTES;
+    const uint64_t from_bytes =
+        sim_prefix_segment_start_bytes(segment_index) + last * SIM_PREFIX_STEP_BYTES;
     SHA256_CTX hash = resume_hash(&segment->states.items[last], from_bytes);
-    hash_range(prefix, &hash, prefix->key, from_bytes,
-               start_bytes + step_count * SIM_PREFIX_STEP_BYTES);
+    hash_range(prefix, &hash, prefix->key, from_bytes, until_bytes);
     struct sim_prefix_state state;
     memcpy(state.words, hash.h, sizeof state.words);
     return state;
@@ -74,21 +85,27 @@ static void add_segment(struct sim_prefix *prefix)
     const struct sim_prefix_state first =
         index < prefix->built_in_count
             ? sim_prefix_built_in_states[index]
-            : compute_state(prefix, index - 1, SIM_PREFIX_SEGMENT_BYTES / SIM_PREFIX_STEP_BYTES);
+            : compute_state(prefix, index - 1, sim_prefix_segment_start_bytes(index));
     struct segment *segment = SIM_APPEND(prefix->segments);
     *SIM_APPEND(segment->states) = first;
 }
 
 static const struct sim_prefix_state *state_at(struct sim_prefix *prefix, uint64_t offset_bytes)
 {
-    const size_t index = (size_t)(offset_bytes / SIM_PREFIX_SEGMENT_BYTES);
-    const size_t step = (size_t)(offset_bytes % SIM_PREFIX_SEGMENT_BYTES / SIM_PREFIX_STEP_BYTES);
+    const size_t index =
+        offset_bytes < LONG_SEGMENT_BYTES
+            ? (size_t)((offset_bytes + SIM_PREFIX_STEP_BYTES) / SHORT_SEGMENT_BYTES)
+            : (size_t)(offset_bytes / LONG_SEGMENT_BYTES) + SHORT_SEGMENT_COUNT - 1;
+    const uint64_t start_bytes = sim_prefix_segment_start_bytes(index);
+    RP_ASSERT(start_bytes <= offset_bytes);
+    const size_t step = (size_t)((offset_bytes - start_bytes) / SIM_PREFIX_STEP_BYTES);
     while (prefix->segments.count <= index) {
         add_segment(prefix);
     }
     struct segment *segment = &prefix->segments.items[index];
     while (segment->states.count <= step) {
-        const struct sim_prefix_state next = compute_state(prefix, index, segment->states.count);
+        const struct sim_prefix_state next = compute_state(
+            prefix, index, start_bytes + segment->states.count * SIM_PREFIX_STEP_BYTES);
         *SIM_APPEND(segment->states) = next;
     }
     return &segment->states.items[step];

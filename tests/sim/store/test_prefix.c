@@ -89,7 +89,7 @@ TEST(digests_are_those_of_the_bytes, .end = 2)
     }
 }
 
-/* Prefix 0 takes the state of its second segment from the program, and prefix 1 computes it. */
+/* Prefix 0 takes the states of its segments from the program, and prefix 1 computes them. */
 TEST(digests_are_true_beyond_a_segment, .end = 2)
 {
     expect_true_digest(new_file(1, 2 * MIB, (size_t)_i), 2 * MIB);
@@ -99,14 +99,16 @@ TEST(digests_are_true_beyond_a_segment, .end = 2)
 /* The length in bits exceeds 32 bits. The reference hash starts from the built-in state too, but counts for itself. */
 TEST(digests_are_true_beyond_4_gib)
 {
-    const uint64_t start_bytes = 65 * SIM_PREFIX_SEGMENT_BYTES, length_bytes = start_bytes + 9000;
+    const uint64_t start_bytes = sim_prefix_segment_start_bytes(128),
+                   length_bytes = start_bytes + 9000;
+    ck_assert_uint_gt(start_bytes, UINT64_C(1) << 32);
     const sim_body_key key = new_file(1, length_bytes, 0);
     uint8_t digest[RP_SHA256_SIZE];
     char expected[RP_SHA256_HEX], given[RP_SHA256_HEX];
     SHA256_CTX hash = {.Nl = (uint32_t)(start_bytes * 8 % (UINT64_C(1) << 32)),
                        .Nh = (uint32_t)(start_bytes * 8 / (UINT64_C(1) << 32)),
                        .md_len = RP_SHA256_SIZE};
-    memcpy(hash.h, sim_prefix_built_in_states[65].words, sizeof hash.h);
+    memcpy(hash.h, sim_prefix_built_in_states[128].words, sizeof hash.h);
     hash_bytes(&hash, key, start_bytes, length_bytes);
     SHA256_Final(digest, &hash);
     rp_hex_write(digest, expected);
@@ -119,17 +121,25 @@ TEST(built_in_states_are_those_of_the_bytes, .is_left_out = !has_states_argument
     SHA256_CTX hash;
     size_t wrong_count = 0;
     SHA256_Init(&hash);
-    for (uint64_t row = 0; row < SIM_PREFIX_BUILT_IN_COUNT; row += 1) {
+    for (size_t row = 0; row < SIM_PREFIX_BUILT_IN_COUNT; row += 1) {
         wrong_count += memcmp(hash.h, sim_prefix_built_in_states[row].words, sizeof hash.h) != 0;
         for (size_t word = 0; word < 8; word += 1) {
             (void)printf("%s0x%08x%s", word == 0 ? "    {{" : "", hash.h[word],
                          word == 7 ? "}},\n" : ", ");
         }
-        hash_bytes(&hash, sim_prefix_key(0), row * SIM_PREFIX_SEGMENT_BYTES,
-                   (row + 1) * SIM_PREFIX_SEGMENT_BYTES);
+        hash_bytes(&hash, sim_prefix_key(0), sim_prefix_segment_start_bytes(row),
+                   sim_prefix_segment_start_bytes(row + 1));
     }
     (void)fflush(stdout);
     ck_assert_uint_eq(wrong_count, 0);
+}
+
+TEST(the_first_file_of_a_round_size_is_cheap, .first = 2, .end = 65)
+{
+    char hex[RP_SHA256_HEX];
+    const uint64_t length_bytes = (uint64_t)_i * MIB;
+    sim_body_sha256(bodies, new_file(1, length_bytes, 0), length_bytes, hex);
+    ck_assert_uint_le(sim_bodies_hashed_bytes(bodies), SIM_PREFIX_STEP_BYTES);
 }
 
 TEST(files_of_1_gib_are_cheap_and_have_different_digests)
