@@ -24,6 +24,8 @@ function(replisim_add_test name)
     add_executable(${target} ${T_SOURCES})
     target_link_libraries(${target} PRIVATE ${T_LINK} replisim_test_main)
     target_compile_definitions(${target} PRIVATE REPLISIM_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+    # Optimising a test's own code takes longer than it saves. The libraries under test stay optimised.
+    target_compile_options(${target} PRIVATE -O0)
     add_test(NAME ${name} COMMAND ${target})
     if(NOT T_TIMEOUT)
         set(T_TIMEOUT 120)
