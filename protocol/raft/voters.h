@@ -48,7 +48,7 @@ bool rp_members_renew(struct rp_members *members, uint64_t raft_id);
 void rp_members_received(struct rp_members *members, uint64_t source_raft_id, struct rp_view bytes);
 /* A message of that member arrived. */
 void rp_members_heard(struct rp_members *members, uint64_t raft_id);
-/* That member answered an AppendEntries request while it was in `term`. Call rp_members_heard first. */
+/* Records that a member in `term` answered an AppendEntries request. Call rp_members_heard first. */
 void rp_members_answered(struct rp_members *members, uint64_t raft_id, uint64_t term);
 /* Call before each message of the library to that member. If this member has left, tells the receiver so, which
  * therefore cannot take the message for a sign that its vote stays. */

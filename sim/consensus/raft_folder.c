@@ -242,7 +242,7 @@ bool raft_folder_install(struct sim_raft_folder *folder, struct raft_stored_snap
         truncate_entries(folder, folder->first_index);
         forget_cut(folder);
         folder->first_index = snapshot->index + 1;
-        folder->synced_index = snapshot->index; /* It may be lower than before. */
+        folder->synced_index = snapshot->index; /* The index may decrease here. */
     } else if (snapshot->index - folder->first_index + 1 > trailing) {
         drop_front(folder, (size_t)(snapshot->index - folder->first_index + 1 - trailing));
     }
