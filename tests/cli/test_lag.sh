@@ -8,6 +8,11 @@ set -eu
 here=$sources/tests/cli/lag
 LC_ALL=C
 export LC_ALL
+# Drawing would take most of the time, and nothing here reads a plot.
+mkdir bin
+printf '#!/bin/sh\ncat >/dev/null\n' >bin/gnuplot
+chmod +x bin/gnuplot
+PATH=$PWD/bin:$PATH
 
 # figures RESULTS: prints the metrics of their report, without names and the metrics that traces lack.
 figures()
