@@ -23,13 +23,21 @@ replisim_library(replisim_node FOLDERS node node/calibrate DEPENDS replisim_scri
 replisim_library(replisim_peer FOLDERS peer DEPENDS replisim_sim replisim_lua replisim_process replisim_uv)
 replisim_library(replisim_live FOLDERS live/* DEPENDS replisim_script replisim_process replisim_uv)
 
-# The program's own Lua modules are embedded (base/lua/host.h).
-file(GLOB_RECURSE modules CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR} *.lua ../reports/*.lua)
-list(TRANSFORM modules PREPEND ${CMAKE_SOURCE_DIR}/ OUTPUT_VARIABLE module_files)
-add_custom_command(OUTPUT lua_modules.c DEPENDS base/lua/embed.cmake ${module_files} VERBATIM
-    COMMAND ${CMAKE_COMMAND} -DROOT=${CMAKE_SOURCE_DIR} "-DMODULES=${modules}" -DOUTPUT=lua_modules.c
-        -P ${CMAKE_CURRENT_SOURCE_DIR}/base/lua/embed.cmake)
-target_sources(replisim_lua PRIVATE lua_modules.c)
+# replisim_embed_lua(TARGET COMPILER) adds the program's own Lua modules to a target (base/lua/host.h).
+function(replisim_embed_lua target compiler)
+    set(root ${CMAKE_SOURCE_DIR})
+    set(output ${CMAKE_CURRENT_BINARY_DIR}/lua_modules.c)
+    file(GLOB_RECURSE modules CONFIGURE_DEPENDS RELATIVE ${root} ${root}/sim/*.lua ${root}/reports/*.lua)
+    list(TRANSFORM modules PREPEND ${root}/ OUTPUT_VARIABLE module_files)
+    add_custom_command(OUTPUT ${output} DEPENDS ${root}/sim/base/lua/embed.cmake ${module_files} VERBATIM
+        COMMAND ${CMAKE_COMMAND} -DROOT=${root} "-DMODULES=${modules}" -DOUTPUT=${output} -DLUAC=${compiler}
+            -P ${root}/sim/base/lua/embed.cmake)
+    target_sources(${target} PRIVATE ${output})
+endfunction()
+if(NOT CMAKE_CROSSCOMPILING) # Bytecode depends on the host's byte order.
+    find_program(REPLISIM_LUAC luac5.4)
+endif()
+replisim_embed_lua(replisim_lua "${REPLISIM_LUAC}")
 
 add_subdirectory(cli)
 add_subdirectory(package)

@@ -99,7 +99,7 @@ setup_packages()
 # What the program needs to be built. libraft 0.22.1 is the first version without the defects that
 # protocol/raft/libraft_guards.h does not guard against.
 setup_build_packages="gcc libc6-dev cmake ninja-build pkg-config libraft0>=0.22.1 libraft-dev>=0.22.1 liblua5.4-dev
-    libjansson-dev libssl-dev>=3.0.3 libuv1-dev liblz4-dev libxxhash-dev libsqlite3-dev libyaml-dev gnuplot-nox"
+    lua5.4 libjansson-dev libssl-dev>=3.0.3 libuv1-dev liblz4-dev libxxhash-dev libsqlite3-dev libyaml-dev gnuplot-nox"
 # What the tests need on top.
 setup_test_packages="check faketime parallel clang clang-format clang-tidy dpkg-dev
     iproute2 libclang-rt-dev gh git libxml2-utils lua-check mold mypy procps pyflakes3 python3 python3-yaml

@@ -46,6 +46,11 @@ target_link_options(replisim_planted PRIVATE -fuse-ld=bfd
     -Wl,--wrap=sim_event_queue_add -Wl,--wrap=sim_trace_note_words
     -Wl,--wrap=sim_pod_pause -Wl,--wrap=sim_body_sha256 -Wl,--wrap=sim_hasher_port)
 
+# The program as it is built without a Lua compiler. cli.reworded edits the source of the modules in it.
+add_executable(replisim_uncompiled $<TARGET_OBJECTS:replisim>)
+target_link_libraries(replisim_uncompiled PRIVATE $<TARGET_PROPERTY:replisim,LINK_LIBRARIES>)
+replisim_embed_lua(replisim_uncompiled "")
+
 # Tests which addresses `replisim conform` may dial.
 replisim_add_test(cli.conform_peer SOURCES test_conform_peer.c LINK replisim_peer LABELS unit)
 

@@ -1,6 +1,6 @@
 #!/bin/sh
 # No verdict, id or exit code depends on the words of a message. reworded/compare.py has the cases.
-# usage: test_reworded.sh PROGRAM SOURCES
+# usage: test_reworded.sh PROGRAM SOURCES BUILD
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/cli/lib.sh
@@ -10,4 +10,4 @@ if is_sanitized; then
     echo "SKIPPED: the messages are the same in every build, and other tests run these commands with sanitizers"
     exit 77
 fi
-python3 -B "$here/reworded/compare.py" "$program" "$sources"
+python3 -B "$here/reworded/compare.py" "$3/tests/cli/replisim_uncompiled" "$sources"

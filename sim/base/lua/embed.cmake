@@ -1,16 +1,23 @@
-# Writes the C file that embeds Lua modules: cmake -DROOT=folder -DMODULES=a.lua;b.lua -DOUTPUT=file -P embed.cmake
-set(rows "")
+# Writes the C file that embeds Lua modules:
+#   cmake -DROOT=folder -DMODULES=a.lua;b.lua -DOUTPUT=file [-DLUAC=compiler] -P embed.cmake
+# With a compiler, the modules are embedded as bytecode, so that no process has to parse them.
+file(WRITE ${OUTPUT}.part "#include \"sim/base/lua/modules_internal.h\"
+#pragma GCC diagnostic ignored \"-Woverlength-strings\"
+const struct sim_lua_module sim_lua_modules[] = {\n")
 foreach(path IN LISTS MODULES)
-    file(READ ${ROOT}/${path} source)
-    string(LENGTH "${source}" size)
-    foreach(character "\\" "\"" "?") # Two question marks could begin a trigraph.
-        string(REPLACE "${character}" "\\${character}" source "${source}")
-    endforeach()
-    string(REPLACE "\n" "\\n" source "${source}")
+    set(read cat ${path})
+    if(LUAC)
+        set(read ${LUAC} -o - ${path})
+    endif()
+    execute_process(COMMAND ${read} COMMAND od -A n -v -t x1 OUTPUT_VARIABLE digits
+        WORKING_DIRECTORY ${ROOT} COMMAND_ERROR_IS_FATAL ANY)
+    string(REPLACE "\n" "" digits "${digits}")
+    string(REPLACE " " "\\x" bytes "${digits}")
+    string(LENGTH "${bytes}" length)
+    math(EXPR size "${length} / 4")
     string(REGEX REPLACE "\\.lua$" "" name ${path})
     string(REPLACE "/" "." name ${name})
-    string(APPEND rows "    {\"${name}\", \"@${path}\", \"${source}\", ${size}},\n")
+    file(APPEND ${OUTPUT}.part "    {\"${name}\", \"@${path}\", \"${bytes}\", ${size}},\n")
 endforeach()
-file(WRITE ${OUTPUT} "#include \"sim/base/lua/modules_internal.h\"
-#pragma GCC diagnostic ignored \"-Woverlength-strings\"
-const struct sim_lua_module sim_lua_modules[] = {\n${rows}    {0},\n};\n")
+file(APPEND ${OUTPUT}.part "    {0},\n};\n")
+file(RENAME ${OUTPUT}.part ${OUTPUT})

@@ -73,7 +73,7 @@ void sim_lua_load_module(lua_State *lua, const char *name)
     if (module->name == NULL) {
         (void)luaL_error(lua, "no embedded module %s", name);
     }
-    if (luaL_loadbufferx(lua, module->source, module->length_bytes, module->chunk_name, "t") !=
+    if (luaL_loadbufferx(lua, module->chunk, module->length_bytes, module->chunk_name, "bt") !=
         LUA_OK) {
         (void)lua_error(lua);
     }

@@ -2,9 +2,11 @@
 
 usage: reword.py SOURCES    lists each string literal that has a word, with its new text or the reason for keeping it
 
-The program contains its Lua modules as source and its C literals as strings, so a text of the same length can replace
-a message in place. Each literal gets its own random letters, so a pattern no longer matches the message that it was
-written for. Format specifiers, escapes, placeholders, options, identifiers and words in capitals are kept.
+A program that was built without a Lua compiler contains its Lua modules as source and its C literals as strings, so a
+text of the same length can replace a message in place.
+
+Each literal gets its own random letters, so a pattern no longer matches the message that it was written for.
+Format specifiers, escapes, placeholders, options, identifiers and words in capitals are kept.
 
 A literal is a message if it has a word next to a space, unless `reason_to_keep` says otherwise. In generated Lua, the
 same rule applies to the literals of the generated code. The linker merges equal C literals, so they get the same text.
