@@ -64,7 +64,7 @@ restart_full()
 # The writers of version d27a3110 stopped gracefully, so their folders have no space in reserve.
 for node in $nodes; do
     mkdir "$node"
-    mount -t tmpfs -o size=40m none "$node"
+    mount -t tmpfs -o size=60m none "$node"
 done
 tar -xzf "$sources/tests/data/stored/cluster.tar.gz" --strip-components 1 --no-same-owner
 fill writer-2
@@ -92,6 +92,9 @@ restart_full reader-1 KILL
 expect_files reader-1 21 0
 restart_full writer-2 TERM
 expect_files writer-2 21 0
+# libraft keeps trying to allocate a log segment of 8 MiB, and frees the space again when that fails. So up to that much
+# can be free after `fill`, and the file must be larger.
+head -c 9000000 /dev/urandom >large.parquet
 fill reader-1
 fill writer-2
 flush_large refused
