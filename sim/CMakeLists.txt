@@ -2,8 +2,8 @@
 replisim_library(replisim_base FOLDERS base DEPENDS replisim_protocol PkgConfig::JANSSON m)
 replisim_library(replisim_lua FOLDERS base/lua DEPENDS replisim_base PkgConfig::LUA m)
 replisim_library(replisim_sim
-    FOLDERS engine lag result store consensus net cluster truth workload attack checkers checkers/* judge kubernetes
-        nemesis run node/traces
+    FOLDERS guarantees engine lag result store consensus net cluster truth workload attack checkers checkers/* judge
+        kubernetes nemesis run node/traces
     DEPENDS replisim_base replisim_fault replisim_raft PkgConfig::XXHASH)
 # Results have sentences that Lua modules write. The simulator needs no Lua headers for that.
 target_link_libraries(replisim_sim INTERFACE $<LINK_ONLY:replisim_lua>)

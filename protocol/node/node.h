@@ -265,6 +265,8 @@ struct rp_file_belief {
     struct rp_pull_progress pull;
 };
 struct rp_file_belief rp_node_file_belief(const struct rp_node *node, struct rp_view path);
+/* Returns true if the node has verified that its disk holds this version, which may be a stand-in. */
+bool rp_node_holds(const struct rp_node *node, const struct rp_file_entry *version);
 /* Returns the version of the path that the node is registering, or NULL. It is borrowed until the next event. */
 const struct rp_file_record *rp_node_unregistered(const struct rp_node *node, struct rp_view path);
 

@@ -2,6 +2,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/cluster/world_state.h"
+#include "sim/cluster/fault_model.h"
 
 #define ADDRESSES_MAX 4096 /* network addresses that one attacker can use */
 
@@ -24,6 +25,7 @@ int sim_attacker_attach(struct sim_attacker *attacker, struct sim_endpoint **end
 {
     int error = RP_ERR_INVALID;
     attacker->endpoint_count += 1;
+    attacker->world->run->fault_ns = sim_world_true_now(attacker->world);
     for (uint32_t slot = 0; error == RP_ERR_INVALID && slot < ADDRESSES_MAX; slot += 1) {
         /* In 198.18.0.0/15, the range reserved for benchmarks, which no pod uses. */
         char address[64];
@@ -68,6 +70,9 @@ static void notify_checkers(void *context, const struct rp_auth_tuple *tuple, bo
     uint64_t secret = sim_secrets_of(sim_pod_config(member), signer->release).own;
     member->world->check->signed_as(member->checked, tuple->node_id, secret, &seen);
     sim_reach_fault(sim_world_reach(member->world), "send");
+    if (tuple->message->type != RP_MSG_FETCH_FILE) {
+        sim_model_leave(member->world, SIM_UNJUDGED_FORGED);
+    }
 }
 
 void sim_attacker_signer_init(struct sim_attacker_signer *signer,

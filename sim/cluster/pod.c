@@ -9,6 +9,7 @@
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/pod_memory.h"
 #include "sim/cluster/world_internal.h"
+#include "sim/cluster/fault_model.h"
 
 /* A pod's body: what it is, its volume and address, and what may be asked about it. Its lives are in
  * pod_life.c. */
@@ -624,6 +625,9 @@ void sim_pod_set_disk(struct sim_pod *pod, const struct fault_disk_spec *faults)
         faults->free_bytes == sim_store_faults(pod->store).free_bytes) {
         active.free_bytes = faults->has_free_bytes ? pod->published_disk.free_bytes : 0;
     }
+    if (faults->lies_about_sync) {
+        sim_model_leave(pod->world, SIM_UNJUDGED_LYING_DISK);
+    }
     note_disk(pod, faults);
     sim_store_set_faults(pod->store, faults);
     publish_disk(pod, active);
@@ -633,6 +637,7 @@ void sim_pod_set_capacity(struct sim_pod *pod, uint64_t capacity_bytes)
 {
     const uint64_t words[2] = {pod->number, capacity_bytes};
     sim_trace_note_words(pod->world->trace, "capacity", words, 2);
+    pod->world->run->fault_ns = sim_world_true_now(pod->world);
     sim_store_set_capacity(pod->store, capacity_bytes);
     if (pod->successor != NULL && !pod->is_gone) { /* the volume is yet to be handed on */
         sim_store_set_capacity(pod->successor->store, capacity_bytes);

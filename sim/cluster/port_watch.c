@@ -8,6 +8,7 @@
 #include "protocol/raft/bridge.h"
 #include "sim/truth/history.h"
 #include "sim/cluster/world_internal.h"
+#include "sim/truth/witness.h"
 
 struct sim_port_watch {
     struct sim_alloc_watch *memory;     /* borrowed */
@@ -235,6 +236,9 @@ static int on_apply(void *context, uint64_t index, uint64_t term, struct rp_view
     sim_truth_command(watch->owner->world->truth, command);
     int error = watch->node_log.apply(watch->node_log.context, index, term, command);
     sim_truth_command(watch->owner->world->truth, rp_view_make(NULL, 0));
+    if (error != RP_ERR_NOMEM) {
+        sim_witness_applied(watch->owner, index, command);
+    }
     return error;
 }
 

@@ -3,6 +3,7 @@
 #include "sim/truth/recover.h"
 #include "sim/cluster/world_internal.h"
 #include "sim/consensus/snapshot_damage.h"
+#include "sim/cluster/fault_model.h"
 
 struct sim_volume_snapshot {
     struct sim_volume_snapshot *older;
@@ -128,6 +129,7 @@ int sim_pod_restore_volume(struct sim_pod *pod, const struct sim_pod *source, st
         return RP_ERR_UNSUPPORTED;
     }
     struct sim_raft_folder *folder = sim_raft_folder_copy(snapshot->folder, false);
+    sim_model_leave(world, SIM_UNJUDGED_RESTORED);
     sim_reach_fault(sim_world_reach(world), "restore_volume");
     sim_trace_note(world->trace, "volume-restored", pod->label, strlen(pod->label));
     sim_pod_mark(pod, "volume-restored", name);

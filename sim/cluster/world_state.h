@@ -212,6 +212,13 @@ struct sim_pod {
     rp_time_ns crashed_ns;
     rp_time_ns sample_end_ns;  /* until then, it may be measuring a peer (sim_pod_note_request) */
     rp_time_ns volume_lost_ns; /* when it last lost a volume; 0 if never */
+
+    /* The `shutdown_timeout` of the current or last process, and by its clock the time at which that runs out. */
+    rp_time_ns stop_limit_ns, stop_due_ns;
+    bool has_stop_run_out;  /* the last process was still stopping at that time */
+    bool is_volume_leaving; /* the volume will be deleted when the process has ended */
+    bool needs_scrub;       /* a fault has changed a file on the volume */
+    uint64_t ready_life;    /* the last incarnation that a probe found ready */
 };
 
 /* Host addresses that pods have released, oldest first. */
@@ -268,6 +275,8 @@ struct sim_run {
     rp_time_ns zero_ns;
     rp_time_ns story_end_ns;    /* when the scenario's `run` function returned */
     rp_time_ns measured_ns;     /* the measurements have sampled all earlier instants */
+    rp_time_ns probe_at_ns;     /* the instant after which the guarantees are sampled next */
+    rp_time_ns fault_ns;        /* when a fault was last known to be active */
     int64_t live_epoch_unix_ns; /* the real wall clock when a live run was created */
     rp_time_ns live_rest_ns;    /* how long a live run waits for the cluster to become idle */
     rp_time_ns longest_rest_ns; /* the longest time that the cluster needed to become idle */
@@ -310,6 +319,14 @@ struct sim_world {
 
     struct sim_ideal_log *ideal_log;
     struct sim_truth *truth;
+    struct sim_account account;
+    struct rp_table requests; /* the scenario's commands (witness.c) */
+    uint64_t signed_count;    /* the files that clients have sent with a request id */
+    uint64_t probed_index;    /* the log index up to which the account has the list of files */
+    rp_time_ns judged_ns;     /* when the guarantees were last judged during the scenario */
+    /* Why and when the cluster left the fault model; SIM_JUDGED while it is inside. */
+    enum sim_unjudged outside_reason;
+    rp_time_ns outside_since_ns;
     /* Identifies the Raft log history that the ground truth follows (protocol/raft/generation.h). */
     uint64_t history;
     /* The last log entry that any node has applied: now, and when a volume was last restored. */

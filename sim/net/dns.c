@@ -82,6 +82,11 @@ void sim_dns_set_stale(struct sim_dns *dns, rp_time_ns stale_ns)
     dns->stale_ns = stale_ns;
 }
 
+bool sim_dns_is_stale(const struct sim_dns *dns)
+{
+    return dns->stale_ns != 0;
+}
+
 uint64_t sim_dns_stale_count(const struct sim_dns *dns)
 {
     return dns->stale_count;

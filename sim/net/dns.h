@@ -26,6 +26,7 @@ void sim_dns_set(struct sim_dns *dns, rp_time_ns now_ns, struct rp_view service,
 void sim_dns_remove(struct sim_dns *dns, rp_time_ns now_ns, struct rp_view pod_name);
 /* How long the old address of a replaced pod is still given out; 0 (the default): not at all. */
 void sim_dns_set_stale(struct sim_dns *dns, rp_time_ns stale_ns);
+bool sim_dns_is_stale(const struct sim_dns *dns);
 
 /* How often an address was given out that was true no longer. */
 uint64_t sim_dns_stale_count(const struct sim_dns *dns);

@@ -184,6 +184,24 @@ bool sim_net_is_clear(struct sim_net *net, sim_site from, sim_site to)
            link->trouble->stalled_until_ns <= net_now(net);
 }
 
+bool sim_net_has_fault(const struct sim_net *net)
+{
+    bool has_fault =
+        net->partitions != NULL || net->firewalls != NULL || sim_dns_is_stale(net->spec.dns);
+    for (const struct sim_net_tap *tap = net->taps; tap != NULL; tap = tap->next) {
+        has_fault |= tap->has_interfered;
+    }
+    for (const struct net_trouble *each = net->troubles; each != NULL && !has_fault;
+         each = each->next) {
+        has_fault = is_bent(&each->faults) || each->faults.late_ns != 0 ||
+                    each->stalled_until_ns > net_now(net);
+    }
+    for (size_t site = 0; site < net->site_count; site += 1) {
+        has_fault |= net->sites[site].inbound != SIM_NET_ANSWERS;
+    }
+    return has_fault;
+}
+
 sim_chance net_loss(const struct sim_net *net, const struct net_link *link)
 {
     return link->trouble->faults.has_loss ? link->trouble->faults.loss : net->spec.loss;

@@ -21,6 +21,15 @@ enum sim_rank {
 /* X(name, text, rank, about): the properties checked in this build. protocol/release.c says which of them each release
  * is known to violate. */
 #define SIM_PROPERTY_TABLE(X)                                                                      \
+    X(SIM_PROP_KEPT, "kept", SIM_RANK_DATA_LOST,                                                   \
+      "an acknowledged write is lost only if a fault takes its last copy, and gets a second copy") \
+    X(SIM_PROP_READABLE, "readable", SIM_RANK_WRONG_RESULTS,                                       \
+      "every ready node returns each undeleted write exactly once, if any node has a copy")        \
+    X(SIM_PROP_NOTHING_ELSE, "nothing-else", SIM_RANK_WRONG_RESULTS,                               \
+      "no node registers, publishes or returns rows that no client wrote, or returns deleted "     \
+      "rows")                                                                                      \
+    X(SIM_PROP_AVAILABLE, "available", SIM_RANK_UNAVAILABLE,                                       \
+      "once the faults are over, every node becomes ready, and a writer accepts writes")           \
     X(SIM_PROP_INTACT_BYTES, "intact-bytes", SIM_RANK_WRONG_RESULTS,                               \
       "every visible file has the contents of its registered version")                             \
     X(SIM_PROP_ATOMIC_PUBLISH, "atomic-publish", SIM_RANK_WRONG_RESULTS,                           \

@@ -34,6 +34,16 @@ void sim_run_describe_next(struct sim_run *run);
 /* Runs the final checks that follow the scenario. */
 void sim_run_close(struct sim_run *run);
 
+/* Returns the limit of the cluster's wait for quiescence in a simulated run. */
+rp_time_ns sim_run_rest_limit_ns(struct sim_world *world);
+
+/* These functions judge the guarantees. Call the first when the scenario begins, the second once `probe_at_ns` has
+ * passed, and the last before the lost files are listed. The third runs until the guarantees hold or T has passed. */
+void sim_run_begin_guarantees(struct sim_run *run);
+void sim_run_sample_guarantees(struct sim_run *run);
+void sim_run_await_guarantees(struct sim_run *run);
+void sim_run_end_guarantees(struct sim_run *run);
+
 /* Lets the ledger and the measurements sample the instants before `now_ns`. */
 void sim_run_measure(struct sim_run *run, rp_time_ns now_ns);
 

@@ -1,4 +1,5 @@
-/* Adds to a run's result the list of files that its clusters have lost. */
+/* Adds to a run's result the list of files that its clusters have lost. The account of each cluster decides which
+ * writes are lost (sim/guarantees/account.h), and the true state explains how. */
 #include <math.h>
 #include <stdlib.h>
 
@@ -26,15 +27,6 @@ struct lost_file_list {
     size_t count, capacity;
 };
 
-/* Returns whether a file was removed on purpose, so that it is not a loss. The data rows of a merged file are in its
- * replacement, which is checked separately. Those of a rewritten file were in the new version until its deletion. */
-static bool was_merged_or_rewritten(const struct sim_truth_file *file)
-{
-    bool was_rewritten = file->copies.cause == SIM_LOSS_OVERWRITTEN;
-    return !file->is_registered &&
-           (file->departure == SIM_MERGED || (file->departure == SIM_DELETED && was_rewritten));
-}
-
 static bool is_version_on_any_disk(const struct sim_world *world, const struct sim_version *version)
 {
     size_t index = 0;
@@ -42,40 +34,6 @@ static bool is_version_on_any_disk(const struct sim_world *world, const struct s
         index += 1;
     }
     return index < world->pod_count;
-}
-
-/* Returns true if disks still have all sources of a merged file, which contain its rows too. Once the manifest has
- * forgotten the merge, no node reads or serves them. */
-static bool are_merge_sources_on_disk(const struct sim_world *world,
-                                      const struct sim_version *version)
-{
-    bool has_all = version != NULL && sim_version_is_merge(version) &&
-                   version->lsn > sim_truth_forgotten_index(world->truth);
-    for (size_t row = 0; has_all && row < version->source_count; row += 1) {
-        const struct sim_version *source = version->sources[row];
-        has_all = is_version_on_any_disk(world, source) || are_merge_sources_on_disk(world, source);
-    }
-    return has_all;
-}
-
-/* A registration may claim any size, and Arc's releases accept negative ones. */
-static uint64_t true_size_bytes(const struct sim_truth_file *file)
-{
-    if (file->version != NULL) {
-        return file->version->length_bytes;
-    }
-    return file->size_bytes < 0 ? 0 : (uint64_t)file->size_bytes;
-}
-
-static void add_file_if_lost(struct lost_file_list *losses, struct sim_world *world,
-                             const struct sim_truth_file *file)
-{
-    if (file->copies.cause != SIM_LOSS_NONE && !was_merged_or_rewritten(file) &&
-        !are_merge_sources_on_disk(world, file->version) &&
-        !sim_ledger_is_replayed(world, file->version, false)) {
-        *SIM_APPEND(*losses) = (struct lost_file){
-            world, &file->copies, file->path, true_size_bytes(file), file, file->version, NULL};
-    }
 }
 
 /* Returns true if a version was flushed and accepted but never registered. If its path was written again, the rows may
@@ -87,18 +45,8 @@ static bool is_unregistered(const struct sim_version *version)
            rows->is_accepted && !rows->is_committed && !rows->is_deleted;
 }
 
-static void add_unregistered_if_lost(struct lost_file_list *losses, struct sim_world *world,
-                                     const struct sim_version *version)
-{
-    if (is_unregistered(version) && !is_version_on_any_disk(world, version) &&
-        !sim_ledger_is_replayed(world, version, false)) {
-        *SIM_APPEND(*losses) = (struct lost_file){
-            world, &version->copies, version->path, version->length_bytes, NULL, version, NULL};
-    }
-}
-
-/* Warns about a file that a node accepted but never registered because its data folder was refused. Such a file is not
- * lost, since an operator can still recover it from the volume. */
+/* Warns about a file that a node accepted but never registered because its data folder was refused. An operator can
+ * still recover it from the volume. */
 static void warn_if_stranded_on_volume(struct sim_world *world, const struct sim_version *version)
 {
     const struct sim_rows *rows = version->part_count == 1 ? version->parts[0] : NULL;
@@ -117,43 +65,55 @@ static void warn_if_stranded_on_volume(struct sim_world *world, const struct sim
     }
 }
 
-/* Returns whether a rolled-back registration loses data rows. A merge loses none if its sources are current again. */
-static bool did_rollback_lose_data(const struct sim_version *version)
+static void add_lost_file(struct lost_file_list *losses, struct sim_world *world,
+                          const struct sim_account_loss *loss)
 {
-    size_t part = 0;
-    while (part < version->part_count && !version->parts[part]->is_undone) {
-        part += 1;
+    const struct sim_version *version = loss->file->handle;
+    const struct sim_truth_file *file = sim_truth_file(world->truth, version->path);
+    struct lost_file lost = {world, &version->copies, version->path, version->length_bytes,
+                             .version = version};
+    if (file != NULL && file->version == version && file->copies.cause != SIM_LOSS_NONE) {
+        lost.file = file;
+        lost.copies = &file->copies;
+    } else if (version->undoing.cause != SIM_LOSS_NONE) {
+        lost.copies = &version->undoing;
+    } else if (loss->file->copy_count > 0) {
+        size_t index = 0;
+        while (!sim_account_is_stored(loss->file, sim_store_number(world->pods[index]->store))) {
+            index += 1;
+            RP_ASSERT(index < world->pod_count);
+        }
+        struct sim_copies *copies = sim_world_hold(world, sizeof *copies);
+        *copies = (struct sim_copies){.cause = SIM_LOSS_STRANDED,
+                                      .lost_ns = world->run->story_end_ns,
+                                      .pod = world->pods[index]};
+        /* Arc can store two paths as one file, so a change of the other path may have taken the copy. */
+        copies->cause = sim_pod_stores(copies->pod, version) ? copies->cause : SIM_LOSS_DELETED;
+        lost.copies = copies;
     }
-    return part < version->part_count || !sim_version_is_merge(version);
+    *SIM_APPEND(*losses) = lost;
 }
 
-/* Lists a rolled-back registration as a loss, unless the version is already listed for losing its last copy. */
-static void add_rolled_back_if_lost(struct lost_file_list *losses, struct sim_world *world,
-                                    const struct sim_version *version)
+/* Returns true if the file is the newest one that held a lost write. A rewrite as such adds no rows. */
+static bool has_lost_rows(const struct sim_account_file *file, struct sim_account_loss *loss_out)
 {
-    if (version->undoing.cause == SIM_LOSS_NONE || !did_rollback_lose_data(version)) {
-        return;
+    for (size_t row = 0; row < file->write_count; row += 1) {
+        if (file->writes[row]->origin->kind == SIM_ACCOUNT_FLUSH &&
+            sim_account_is_lost(file->writes[row], loss_out) && loss_out->file == file) {
+            return true;
+        }
     }
-    const struct sim_truth_file *file = sim_truth_file(world->truth, version->path);
-    if (file->version != version || file->copies.cause == SIM_LOSS_NONE) {
-        *SIM_APPEND(*losses) = (struct lost_file){
-            world, &version->undoing, version->path, version->length_bytes, NULL, version, NULL};
-    }
+    return false;
 }
 
 static void collect_lost_files(struct lost_file_list *losses, struct sim_world *world)
 {
-    const struct sim_truth_file *file;
-    for (size_t place = 0; (file = sim_truth_registered(world->truth, &place)) != NULL;) {
-        add_file_if_lost(losses, world, file);
-    }
-    for (size_t place = 0; (file = sim_truth_deleted(world->truth, &place)) != NULL;) {
-        add_file_if_lost(losses, world, file);
-    }
     const struct sim_version *version;
     for (size_t cursor = 0; (version = sim_truth_next_version(world->truth, &cursor)) != NULL;) {
-        add_unregistered_if_lost(losses, world, version);
-        add_rolled_back_if_lost(losses, world, version);
+        struct sim_account_loss loss;
+        if (has_lost_rows(version->account, &loss)) {
+            add_lost_file(losses, world, &loss);
+        }
         warn_if_stranded_on_volume(world, version);
     }
 }
@@ -168,7 +128,7 @@ static void collect_lost_buffers(struct lost_file_list *losses, const struct sim
     }
 }
 
-/* Orders lost files by time, path and cluster name. Paths are unique in a cluster. The names of buffers are not, so
+/* Orders lost files by time, path, hash and cluster name. The names of buffers are not unique, so
  * those keep their order in the ledger's array. */
 static int compare_losses(const void *left_pointer, const void *right_pointer)
 {
@@ -180,6 +140,9 @@ static int compare_losses(const void *left_pointer, const void *right_pointer)
     int order = rp_view_compare(left->path, right->path);
     if (order == 0 && left->buffer != NULL && right->buffer != NULL) {
         return (left->buffer > right->buffer) - (left->buffer < right->buffer);
+    }
+    if (order == 0 && left->version != NULL && right->version != NULL) {
+        order = rp_view_compare(left->version->sha256, right->version->sha256);
     }
     return order != 0 ? order
                       : strcmp(left->world->spec.cluster.name, right->world->spec.cluster.name);
@@ -315,6 +278,12 @@ static struct sim_lost describe_loss(const struct lost_file *lost)
             is_version_on_any_disk(lost->world, lost->version)
                 ? "a disk still has the file, but no query reads it"
                 : "no disk has it any more");
+    } else if (copies->cause == SIM_LOSS_STRANDED) {
+        described.reason =
+            sim_format("the disk of %s has the file, but no query will return it", described.node);
+    } else if (lost->version->was_registered) {
+        described.committed_s = sim_world_seconds(lost->world, lost->version->account->listed_ns);
+        described.reason = sim_loss_explain_unlisted(copies);
     } else {
         described.cause = sim_loss_cause_name(SIM_LOSS_UNREGISTERED);
         described.reason = sim_loss_explain_unregistered(copies);

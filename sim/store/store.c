@@ -101,6 +101,11 @@ void sim_store_free(struct sim_store *store)
     rp_release(store_alloc(store), store);
 }
 
+uint64_t sim_store_number(const struct sim_store *store)
+{
+    return store->spec.number;
+}
+
 void *sim_store_owner(const struct sim_store *store)
 {
     return store->spec.owner;

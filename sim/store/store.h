@@ -90,7 +90,8 @@ struct sim_store_spec {
 struct sim_disks *sim_disks_new(const struct sim_disks_spec *spec);
 void sim_disks_free(struct sim_disks *disks); /* after its stores */
 struct sim_store *sim_store_new(struct sim_disks *disks, const struct sim_store_spec *spec);
-void sim_store_free(struct sim_store *store); /* detaches */
+void sim_store_free(struct sim_store *store);             /* detaches */
+uint64_t sim_store_number(const struct sim_store *store); /* stays with the volume */
 void *sim_store_owner(const struct sim_store *store);
 void sim_store_set_owner(struct sim_store *store, void *owner); /* the volume moves to another */
 

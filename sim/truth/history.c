@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
+#include "sim/cluster/fault_model.h"
 
 /* ---- Forcing a new cluster ------------------------------------------------------------------- */
 
@@ -45,6 +46,9 @@ uint32_t sim_history_take_order(struct sim_pod *pod)
 {
     const uint32_t generation = pod->forced_generation;
     pod->forced_generation = 0;
+    if (generation != 0) {
+        sim_model_leave(pod->world, SIM_UNJUDGED_FORCED);
+    }
     return generation == SIM_GENERATION_NEXT ? next_generation(pod->world) : generation;
 }
 
@@ -58,6 +62,7 @@ static void adopt_manifest_as_history(struct sim_pod *pod, const struct rp_manif
     world->applied_end = world->applied_end_at_restore = (struct sim_raft_end){0, 0};
     sim_pod_mark(pod, mark, rp_view_text(""));
     sim_truth_follow(world->truth, pod, manifest);
+    world->probed_index = rp_manifest_applied_index(manifest);
     world->check->history_changed(pod->checked, manifest);
 }
 

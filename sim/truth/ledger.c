@@ -7,6 +7,7 @@
 #include "sim/truth/ledger_state.h"
 #include "sim/truth/reads.h"
 #include "sim/cluster/world_internal.h"
+#include "sim/cluster/fault_model.h"
 
 struct sim_ledger *sim_ledger_new(struct sim_run *run)
 {
@@ -72,7 +73,7 @@ void sim_ledger_unanswered(struct sim_world *world)
     world->run->ledger->unanswered_count += 1;
 }
 
-struct sim_write *sim_ledger_acknowledged(struct sim_pod *pod, uint64_t size_bytes)
+static struct sim_write *add_write(struct sim_pod *pod, uint64_t size_bytes)
 {
     struct sim_ledger *ledger = pod->world->run->ledger;
     struct sim_write *write = sim_arena_allocate(&ledger->arena, sizeof *write);
@@ -86,6 +87,13 @@ struct sim_write *sim_ledger_acknowledged(struct sim_pod *pod, uint64_t size_byt
         ledger->waiting_since.count = 0;
     }
     set_refusing(pod, false);
+    return write;
+}
+
+struct sim_write *sim_ledger_acknowledged(struct sim_pod *pod, uint64_t size_bytes)
+{
+    struct sim_write *write = add_write(pod, size_bytes);
+    write->account = sim_account_buffer(&pod->world->account);
     return write;
 }
 
@@ -165,7 +173,7 @@ void sim_ledger_stored(struct sim_world *world, const struct sim_version *versio
     set_refusing(writer, false);
     if (run->phase == SIM_PHASE_STORY && version->source_count == 0 && rows->number != 0 &&
         rows->write_count == 0 && !rows->is_untraceable) {
-        struct sim_write *write = sim_ledger_acknowledged(writer, version->length_bytes);
+        struct sim_write *write = add_write(writer, version->length_bytes);
         write->is_plain = true;
         put_into_rows(run->ledger, rows, &write, 1);
     }
@@ -188,6 +196,12 @@ bool sim_ledger_flushed(struct sim_pod *pod, struct rp_view path, struct sim_wri
         rows->writes[0]->is_void = true;
     }
     put_into_rows(world->run->ledger, rows, writes, count);
+    struct sim_account_write **buffered = sim_calloc(count, sizeof(void *));
+    for (size_t index = 0; index < count; index += 1) {
+        buffered[index] = writes[index]->account;
+    }
+    sim_account_flush_buffer(&world->account, version->account, buffered, count);
+    free((void *)buffered);
     rows->is_accepted = true;
     sim_truth_acknowledged(world->truth, version->path, version->sha256);
     for (size_t index = 0; rows->is_repeated && index < world->pod_count; index += 1) {
@@ -225,10 +239,14 @@ void sim_ledger_lost(struct sim_pod *pod, const char *name, struct sim_write *co
                                             .lost_ns = sim_world_true_now(pod->world),
                                             .fault_ns = pod->crashed_ns,
                                             .pod = pod}};
+    const struct sim_account_removal removal = {
+        lost.loss.lost_ns, lost.loss.lost_ns, pod->number, NULL,
+        cause == SIM_LOSS_WAL_VOLUME && sim_model_is_volume_fault(pod)};
     RP_ASSERT(cause >= SIM_LOSS_BUFFER);
     for (size_t index = 0; index < count; index += 1) {
         if (!writes[index]->is_lost && !is_flushed(writes[index])) {
             writes[index]->is_lost = true;
+            sim_account_lose_buffered(&pod->world->account, writes[index]->account, &removal);
             lost.write_count += 1;
             lost.size_bytes += writes[index]->size_bytes;
             if (writes[index]->acknowledged_ns < lost.acknowledged_ns) {

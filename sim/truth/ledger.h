@@ -75,6 +75,8 @@ enum sim_answer sim_ledger_answer(struct sim_pod *pod, const struct sim_rows *ro
 /* Returns the number of flushes that the node reads under `prefix`, and that repeat writes which it also returns from
  * an earlier file or from a private copy. */
 uint64_t sim_ledger_repeated_count(struct sim_pod *pod, struct rp_view prefix);
+/* Iterates over the writes that the node returns from a private copy. `*cursor` starts at 0. */
+struct sim_account_write *sim_ledger_next_private(const struct sim_pod *pod, size_t *cursor);
 /* Returns when the oldest write in the rows was acknowledged, or their `promised_ns` if that is earlier. */
 rp_time_ns sim_ledger_acknowledged_ns(const struct sim_rows *rows);
 /* Returns true if each write in the version is also in another file, which a disk has. With

@@ -12,6 +12,20 @@ static bool is_private_copy_of(const struct sim_pod *pod, const struct write_pla
     return place->store == pod->store && place->stored_ns > pod->volume_lost_ns;
 }
 
+struct sim_account_write *sim_ledger_next_private(const struct sim_pod *pod, size_t *cursor)
+{
+    const struct sim_ledger *ledger = pod->world->run->ledger;
+    while (*cursor < ledger->writes.count) {
+        const struct sim_write *write = ledger->writes.items[(*cursor)++];
+        for (const struct write_place *place = write->places; place != NULL; place = place->older) {
+            if (is_private_copy_of(pod, place)) {
+                return write->account;
+            }
+        }
+    }
+    return NULL;
+}
+
 /* Returns how often the node returns a write from this place and the older ones. */
 static size_t count_returns(struct sim_pod *pod, const struct write_place *place)
 {

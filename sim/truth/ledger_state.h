@@ -20,8 +20,9 @@ struct sim_write {
     const struct sim_pod *writer; /* NULL if no node acknowledged the write */
     rp_time_ns acknowledged_ns;   /* without a writer, when it was sent */
     uint64_t size_bytes;
-    struct write_place *places;       /* newest first */
-    const struct sim_pod *substitute; /* see find_substitute in run_visible.c */
+    struct sim_account_write *account; /* borrowed; NULL for a plain write */
+    struct write_place *places;        /* newest first */
+    const struct sim_pod *substitute;  /* see find_substitute in run_visible.c */
     bool is_plain;
     bool is_void; /* a plain write whose file turned out to be the flush of a buffer */
     bool is_lost;

@@ -151,6 +151,11 @@ char *sim_loss_explain_unregistered(const struct sim_copies *copies)
     return explain(copies, "before", "the file was registered");
 }
 
+char *sim_loss_explain_unlisted(const struct sim_copies *copies)
+{
+    return explain(copies, "while", "no other disk had its rows");
+}
+
 char *sim_loss_explain_buffer(const struct sim_copies *loss, uint64_t write_count)
 {
     static const char *const CAUSES[] = {

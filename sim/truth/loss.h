@@ -1,10 +1,6 @@
-/* Tracks data loss: files that a node accepted and that no disk has any more. It records when the last intact copy
- * disappeared, from which pod, and why.
- *
- * The true state counts the copies of each registered version, including those on pods that are down. A loss is
- * withdrawn if a copy reappears or the path is registered with another version. A later deletion of the entry
- * changes nothing, because reconciliation deletes entries whose file nobody has. An entry whose bytes never existed
- * is not a loss. sim/run/run_lost.c also ignores files whose rows are in merged files. */
+/* Explains the loss of a file: when its last intact copy disappeared, from which pod, and why. The true state counts the
+ * copies of each registered version, including those on pods that are down. sim/guarantees/account.h decides whether
+ * any rows were lost with the file. */
 #ifndef REPLISIM_SIM_TRUTH_LOSS_H
 #define REPLISIM_SIM_TRUTH_LOSS_H
 
@@ -23,6 +19,7 @@
     X(SIM_LOSS_ABSENT, "absent")             /* the file was gone before its commit */             \
     X(SIM_LOSS_UNDONE, "undone")             /* its registration was undone (history.h) */         \
     X(SIM_LOSS_UNREGISTERED, "unregistered") /* it was lost before any registration */             \
+    X(SIM_LOSS_STRANDED, "stranded")         /* a disk has it, but no query will return it */      \
     /* The remaining causes concern writes that were acknowledged and never reached a file. */     \
     X(SIM_LOSS_BUFFER, "buffer")               /* the process died without a write-ahead log */    \
     X(SIM_LOSS_SHUTDOWN, "shutdown")           /* a graceful stop omitted the last flush */        \
@@ -82,6 +79,8 @@ void sim_loss_mark(const struct sim_pod *pod, struct rp_view path, enum sim_loss
 /* These functions return why a file is lost, as a sentence without a final period. The caller frees it. */
 char *sim_loss_explain(const struct sim_truth_file *file);
 char *sim_loss_explain_unregistered(const struct sim_copies *copies);
+/* Explains the loss of a version that was registered once, and is not any more. */
+char *sim_loss_explain_unlisted(const struct sim_copies *copies);
 char *sim_loss_explain_buffer(const struct sim_copies *loss, uint64_t write_count);
 
 #endif

@@ -22,6 +22,27 @@ static bool is_entry_on_disk(const void *context, const struct rp_file_entry *ve
     return shown != NULL && rp_view_equal(shown->sha256, version->sha256);
 }
 
+/* behaviour.md 7.4: `current` keeps a damaged or outdated copy until it has the right one, and counts that file as
+ * missing. `shown` is the version on the disk, or NULL. */
+static bool is_known_to_differ(struct sim_pod *pod, struct rp_view path,
+                               const struct sim_version *shown)
+{
+    const struct rp_manifest *manifest = rp_node_manifest(pod->node);
+    if (manifest == NULL || !rp_manifest_knows_merges(manifest)) {
+        return false;
+    }
+    const struct rp_file_entry *entry = rp_manifest_file(manifest, path);
+    const struct rp_file_entry *wanted = entry != NULL && !rp_node_has_outdated(pod->node, path)
+                                             ? entry
+                                             : rp_manifest_last_deletion(manifest, path);
+    if (wanted == NULL ||
+        (shown != NULL && (rp_view_equal(shown->sha256, wanted->sha256) ||
+                           (entry != NULL && rp_view_equal(shown->sha256, entry->sha256))))) {
+        return false;
+    }
+    return !rp_node_holds(pod->node, wanted);
+}
+
 bool sim_pod_is_query_gated(const struct sim_pod *pod)
 {
     return pod->node != NULL ? pod->is_http_closed || rp_node_is_query_gated(pod->node)
@@ -63,6 +84,15 @@ bool sim_pod_reads_version(struct sim_pod *pod, const struct sim_version *versio
     return sim_store_verify(sim_pod_store(pod), version->path, version->key,
                             version->length_bytes) &&
            sim_pod_reads(pod, version->path);
+}
+
+bool sim_pod_query_path(struct sim_pod *pod, struct rp_view path,
+                        const struct sim_version **version_out)
+{
+    const struct sim_content *content = sim_store_content(pod->store, path);
+    const struct sim_version *version = *version_out =
+        sim_truth_shown(pod->world->truth, path, content);
+    return content != NULL && sim_pod_reads(pod, path) && !is_known_to_differ(pod, path, version);
 }
 
 size_t sim_pod_read_count(struct sim_pod *pod, const struct sim_rows *rows)

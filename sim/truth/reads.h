@@ -14,6 +14,10 @@
 bool sim_pod_reads(struct sim_pod *pod, struct rp_view path);
 /* Returns true if a query would read this version of its file. */
 bool sim_pod_reads_version(struct sim_pod *pod, const struct sim_version *version);
+/* Returns true if a query returns what the disk has under the path, and does not report that file as missing instead.
+ * `*version_out` is NULL if no flush made those bytes. The node must be a running, simulated one. */
+bool sim_pod_query_path(struct sim_pod *pod, struct rp_view path,
+                        const struct sim_version **version_out);
 /* Returns the number of files from which a query would read these rows. */
 size_t sim_pod_read_count(struct sim_pod *pod, const struct sim_rows *rows);
 

@@ -331,6 +331,23 @@ static bool is_sound(const struct sim_pod *pod)
            has_working_disk(pod);
 }
 
+bool sim_recover_has_fault(const struct sim_world *world)
+{
+    const struct sim_pod *first = NULL;
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        const struct sim_pod *pod = world->pods[index];
+        if (!sim_pod_is_up(pod)) {
+            continue;
+        }
+        first = first == NULL ? pod : first;
+        if (!is_sound(pod) || !has_same_clock(first, pod) || pod->memory_fault.chance != 0 ||
+            pod->is_damaged_unseen) {
+            return true;
+        }
+    }
+    return sim_net_has_fault(world->net);
+}
+
 /* With nothing in the way between the two. */
 static bool is_partner(struct sim_world *world, const struct sim_pod *pod,
                        const struct sim_pod *other)
@@ -484,4 +501,11 @@ bool sim_recover_can_spare_copy(struct sim_world *world, const struct sim_pod *p
                                 const struct sim_truth_file *file)
 {
     return is_kept(world, &NOBODY, pod, file);
+}
+
+bool sim_recover_keeps_logs(struct sim_world *world, const struct sim_pod *const *pods,
+                            size_t pod_count)
+{
+    const struct absence absence = {pods, pod_count, SIM_RECOVER_LOSS_VOLUME};
+    return judge_leader(judge_log(world, &absence)) != SIM_RECOVER_LEADER_LOST;
 }

@@ -71,6 +71,9 @@ bool sim_recover_has_joined_taker(struct sim_world *world, struct sim_pod *pod);
 bool sim_recover_could_serve(struct sim_world *world, const struct sim_pod *pod,
                              const struct sim_pod *other);
 
+/* Returns true if a fault is active on the network or on a running node. Damage lasts until a scrub or a restart. */
+bool sim_recover_has_fault(const struct sim_world *world);
+
 /* False: a fault keeps the pod from the node that leads now. */
 bool sim_recover_reaches_leader(struct sim_world *world, const struct sim_pod *pod);
 
@@ -91,6 +94,10 @@ bool sim_recover_can_spare(struct sim_world *world, struct sim_pod *const *pods,
 /* Likewise, of one copy: would another such pod still show the file, one that this pod can ask? */
 bool sim_recover_can_spare_copy(struct sim_world *world, const struct sim_pod *pod,
                                 const struct sim_truth_file *file);
+
+/* Returns true if a majority of the voters would have their logs without the volumes of these pods. */
+bool sim_recover_keeps_logs(struct sim_world *world, const struct sim_pod *const *pods,
+                            size_t pod_count);
 
 /* ---- What a run says of it ------------------------------------------------------------------- */
 

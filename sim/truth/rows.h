@@ -48,7 +48,8 @@ struct sim_version {
     const struct sim_version **sources;
     struct sim_rows **parts;
     size_t source_count, part_count;
-    struct sim_version *older; /* the previous version of this path, or NULL */
+    struct sim_version *older;        /* the previous version of this path, or NULL */
+    struct sim_account_file *account; /* borrowed from the cluster's account */
 };
 
 /* Returns true if the content is exactly the bytes of the version. Either may be NULL. */

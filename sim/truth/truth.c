@@ -6,6 +6,7 @@
 #include "protocol/manifest/command_decode.h"
 #include "sim/base/arena.h"
 #include "sim/truth/truth_internal.h"
+#include "sim/truth/witness.h"
 
 /* A path and its present, and the set of pods whose disk shows that, as bits by pod number. */
 struct file_record {
@@ -193,6 +194,14 @@ static void owe_copies(struct sim_truth *truth, struct file_record *record,
     }
 }
 
+/* The account probes the list of files itself, unless no simulated node has applied the change. */
+static void update_account(const struct sim_truth *truth, const struct file_record *record)
+{
+    if (truth->is_following || truth->world->run->live != NULL) {
+        sim_witness_follow(truth->world, &record->file);
+    }
+}
+
 static void register_at(struct sim_truth *truth, const struct rp_observation *seen,
                         rp_time_ns commit_ns)
 {
@@ -240,6 +249,7 @@ static void register_at(struct sim_truth *truth, const struct rp_observation *se
         owe_copies(truth, record, origin, seen->value);
     }
     sim_loss_registered(&record->file, truth->world, holder_count, is_renewed);
+    update_account(truth, record);
     truth->gone_count += is_gone(record);
 }
 
@@ -309,6 +319,7 @@ static void take_out(struct sim_truth *truth, struct file_record *record,
     record->file.delete_ns = sim_world_true_now(truth->world);
     /* The count must match the holders, which can also change through another path to the same name on a disk. */
     record->file.copies.count = recount(truth, record, true);
+    update_account(truth, record);
     for (size_t place = 0; place < truth->world->pod_count; place += 1) {
         sim_lag_lapses(truth->world->run->copies, record->file.path,
                        truth->world->pods[place]->number, SIM_LAG_DELETED, record->file.delete_ns);
@@ -505,7 +516,7 @@ void sim_truth_follow(struct sim_truth *truth, const struct sim_pod *pod,
 {
     truth->last_index = rp_manifest_applied_index(manifest);
     truth->last_pod = UINT64_MAX; /* nobody's callbacks of that index are news */
-    truth->is_rewritten = true;
+    truth->is_rewritten = truth->is_following = true;
     mark_undone_versions(truth, manifest);
     for (size_t number = 0; number < truth->file_count; number += 1) {
         compare_with(truth, truth->files.items[number], pod, manifest);
@@ -521,6 +532,7 @@ void sim_truth_follow(struct sim_truth *truth, const struct sim_pod *pod,
         rp_file_entry_release(entry);
     }
     mark_overruled_versions(truth, manifest);
+    truth->is_following = false;
 }
 
 /* ---- Live runs -------------------------------------------------------------------------------- */
@@ -613,6 +625,7 @@ void sim_truth_written(struct sim_truth *truth, struct sim_pod *pod, struct rp_v
     if (record != NULL && is_holder_of(record, pod->number) !=
                               sim_content_is_version(content, record->file.version)) {
         sim_truth_visible(truth, pod, path, content, SIM_LOSS_OVERWRITTEN);
+        sim_witness_disk(pod, path, content, true);
     }
 }
 

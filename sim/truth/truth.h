@@ -42,6 +42,7 @@ struct sim_flushed {
     /* A merge, or with its own path a rewrite: made from what the pod's disk shows under these names now. */
     const struct rp_view *sources;
     size_t source_count;
+    bool is_signed; /* the request has an id, and takes effect only once */
 };
 RP_MUST_USE int sim_truth_flushed(struct sim_truth *truth, const struct sim_flushed *flushed);
 /* Records that a node has reported the failure of a flush to its client. */

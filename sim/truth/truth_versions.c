@@ -3,6 +3,7 @@
 #include "protocol/maintenance/completion.h"
 #include "sim/base/arena.h"
 #include "sim/truth/truth_internal.h"
+#include "sim/truth/witness.h"
 
 struct put_file {
     struct put_file *former; /* the previous one of this path, or NULL */
@@ -138,6 +139,7 @@ int sim_truth_flushed(struct sim_truth *truth, const struct sim_flushed *flushed
     version->origin_pod = flushed->pod->number;
     version->flusher_bits |= UINT64_C(1) << (version->origin_pod % 64);
     record_writer_knowledge(truth, version, flushed->pod);
+    sim_witness_sent(flushed, version);
     return 0;
 }
 
@@ -220,6 +222,7 @@ void sim_truth_acknowledged(struct sim_truth *truth, struct rp_view path, struct
     truth_version_promise_rows(truth, version);
     if (version != NULL) {
         sim_ledger_stored(truth->world, version);
+        sim_account_acknowledge(version->account);
     }
     /* With a full queue, Arc acknowledges a file and drops its registration. Clients rely on the file all the same. */
     if (version != NULL && version->source_count == 0 && truth->world->service != NULL) {
@@ -288,9 +291,12 @@ void truth_version_visible(struct sim_truth *truth, const struct sim_pod *pod, s
         rp_view_starts_with(path, rp_view_text(RP_COMPLETION_PREFIX))) {
         lose_unsynced_jobs(truth, pod);
     }
-    struct sim_version *latest = latest_of(truth, path);
-    if (latest != NULL && !sim_content_is_version(content, latest)) {
-        sim_loss_version(&latest->copies, pod, cause);
+    /* The account learns of the change afterwards, so it still knows which version the disk had. */
+    for (struct sim_version *each = latest_of(truth, path); each != NULL; each = each->older) {
+        if (sim_account_is_stored(each->account, sim_store_number(pod->store)) &&
+            !sim_content_is_version(content, each)) {
+            sim_loss_version(&each->copies, pod, cause);
+        }
     }
 }
 

@@ -8,6 +8,7 @@
 #include "protocol/wire/path.h"
 #include "sim/base/arena.h"
 #include "sim/cluster/world_state.h"
+#include "sim/truth/witness.h"
 
 /* One sim_flush a call of `flush`: it makes the bodies one after another, hands each to the node's
  * own flush path, and remembers what was stored. When the node's queue is full, the file stays in the
@@ -330,6 +331,7 @@ static void submit_file(struct sim_flush *flush)
             .pod = pod,
             .sources = &request->path,
             .source_count = flush->spec.is_update ? 1 : 0,
+            .is_signed = request->request_id != 0,
         };
         RP_ASSERT(sim_truth_flushed(world->truth, &flushed) == 0);
     }
@@ -551,6 +553,7 @@ struct sim_deletion {
     struct sim_propose_result result;
     struct sim_pod *pod;
     uint64_t life; /* of the process that the command was sent to */
+    rp_time_ns sent_ns;
     size_t command_bytes;
     uint8_t command[];
 };
@@ -579,7 +582,13 @@ static void end_deletion(struct sim_deletion *deletion, int error, const char *c
 
 static void on_proposed(struct rp_node_proposal *proposal, int error)
 {
-    end_deletion(proposal->context, error, proposal->code, proposal->text);
+    struct sim_deletion *deletion = proposal->context;
+    if (error == 0) {
+        sim_witness_accepted(deletion->pod->world,
+                             rp_view_make(deletion->command, deletion->command_bytes),
+                             deletion->sent_ns);
+    }
+    end_deletion(deletion, error, proposal->code, proposal->text);
 }
 
 static struct sim_deletion *deletion_new(struct sim_pod *pod, struct rp_view command,
@@ -589,6 +598,7 @@ static struct sim_deletion *deletion_new(struct sim_pod *pod, struct rp_view com
         sim_world_hold(pod->world, sizeof *deletion + command.length_bytes);
     deletion->pod = pod;
     deletion->life = pod->life;
+    deletion->sent_ns = sim_world_true_now(pod->world);
     deletion->command_bytes = command.length_bytes;
     rp_view_copy(deletion->command, command);
     deletion->wait = wait != NULL ? *wait : (struct sim_propose_wait){0};
@@ -612,6 +622,7 @@ static void submit_command(void *context, uint64_t argument)
 void sim_workload_propose(struct sim_pod *pod, struct rp_view command,
                           const struct sim_propose_wait *wait)
 {
+    sim_witness_proposed(pod->world, command);
     submit_command(deletion_new(pod, command, wait), 0);
 }
 

@@ -9,6 +9,8 @@ BEGIN {
     only["^yaml"] = "^sim/import"
     only["^jansson"] = "^(sim|reports)"
     only["^(sys/socket|pthread|threads)[.]h$"] = "^(protocol/uv|sim/(base/process|live|node|peer|cli))"
+    # The checker of the guarantees must not see the state or the observations of a node.
+    confined["sim/guarantees"] = "^(protocol|sim)/base$"
 }
 
 # Returns the folder of folders.txt that a file belongs to.
@@ -54,7 +56,7 @@ FNR == NR {
     to = folder_of(target)
     if (from == to || (from == "tests" && to in level_of))
         next
-    if (!(to in level_of) || level_of[to] >= level_of[from])
+    if (!(to in level_of) || level_of[to] >= level_of[from] || (from in confined && to !~ confined[from]))
         print file ": " from " may not " kind " " (kind == "call" ? $4 " in " target : "\"" $3 "\"")
     else if (target ~ /_internal[.]h$/)
         print file ": \"" target "\" is private to " to

@@ -1,0 +1,66 @@
+#include "sim/cluster/fault_model.h"
+
+#include <stdlib.h>
+
+#include "sim/base/builder.h"
+#include "sim/cluster/world_internal.h"
+
+void sim_model_leave(struct sim_world *world, enum sim_unjudged reason)
+{
+    RP_ASSERT(reason >= SIM_UNJUDGED_LOGS);
+    if (world->outside_reason == SIM_JUDGED) {
+        world->outside_reason = reason;
+        world->outside_since_ns = sim_world_true_now(world);
+    }
+}
+
+void sim_model_judge_start(struct sim_pod *pod)
+{
+    struct sim_world *world = pod->world;
+    if (pod->judgement == RP_CONFIG_STANDALONE || !pod->config.is_replication_enabled ||
+        !pod->config.is_replication_catchup_enabled) {
+        sim_model_leave(world, SIM_UNJUDGED_TURNED_OFF);
+    }
+    for (size_t index = 0; (pod->has_twin || world->has_mixed_macs) && index < world->pod_count;
+         index += 1) {
+        const struct sim_pod *other = world->pods[index];
+        if (other == pod || !sim_pod_is_up(other)) {
+            continue;
+        }
+        if (strcmp(other->id, pod->id) == 0) {
+            sim_model_leave(world, SIM_UNJUDGED_TWINS);
+        } else if (!sim_world_can_talk(pod, other)) {
+            sim_model_leave(world, SIM_UNJUDGED_REFUSED);
+        }
+    }
+}
+
+bool sim_model_is_volume_fault(const struct sim_pod *pod)
+{
+    return !pod->was_stopped || pod->has_stop_run_out;
+}
+
+void sim_model_report(struct sim_world *world, const struct sim_breach *breach,
+                      bool has_time_passed)
+{
+    struct sim_result *result = &world->run->result;
+    if (result->is_judged_from_outside) {
+        return;
+    }
+    const enum sim_guarantee guarantee = sim_breach_guarantee(breach->kind);
+    const bool is_inside = world->outside_reason == SIM_JUDGED;
+    const bool counts = breach->final_ns == 0
+                            ? is_inside && has_time_passed
+                            : is_inside || breach->final_ns < world->outside_since_ns;
+    struct sim_pod *pod = world->run->pods[breach->node];
+    char *detail = sim_breach_describe(breach);
+    if (counts) {
+        char *place = sim_format("guarantee/%s", sim_breach_code(breach->kind));
+        sim_world_violate(world, sim_property_name(sim_guarantee_property(guarantee)), pod, place,
+                          detail, &(struct sim_mentions){.texts = {breach->path}, .count = 1});
+        free(place);
+    } else if (result->guarantees.unmet[guarantee] == NULL) {
+        result->guarantees.unmet[guarantee] = sim_format("%s: %s", pod->label, detail);
+    }
+    free(detail);
+}

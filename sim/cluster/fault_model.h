@@ -1,0 +1,21 @@
+/* The fault model of the guarantees (docs/invariants.md): when a cluster leaves it, and what a breach means inside and
+ * outside it. */
+#ifndef REPLISIM_SIM_CLUSTER_FAULT_MODEL_H
+#define REPLISIM_SIM_CLUSTER_FAULT_MODEL_H
+
+#include "sim/cluster/pod.h"
+#include "sim/result/guarantee.h"
+
+/* Records that the cluster is outside the model from now on. The first reason is kept. */
+void sim_model_leave(struct sim_world *world, enum sim_unjudged reason);
+/* Leaves the model if the identity or the settings of the pod's new process are outside it. */
+void sim_model_judge_start(struct sim_pod *pod);
+/* Returns true if the volume of a pod that is down would count as lost by a fault, if it went now. */
+bool sim_model_is_volume_fault(const struct sim_pod *pod);
+
+/* Reports a breach as a violation. It is only noted if it occurred outside the model, or if it is a state and
+ * `has_time_passed` is false. */
+void sim_model_report(struct sim_world *world, const struct sim_breach *breach,
+                      bool has_time_passed);
+
+#endif
