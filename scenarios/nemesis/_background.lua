@@ -1,6 +1,6 @@
 -- The background faults of everything.lua, which last for the whole run. A single fault seldom meets a short step, such as
 -- the third read of a recovery or the first resumed download. A fault that is always present, at a low rate, meets them all.
-local draw = require "sim.nemesis.draw"
+local draw, driver = require "sim.nemesis.draw", require "sim.nemesis.driver"
 local themes = require "_themes"
 
 local background = {}
@@ -31,7 +31,9 @@ end
 ---@param memory_share number
 function background.fail_briefly(c, node, period_s, memory_share)
   local rng = c.rng
-  if rng:chance(memory_share) then return node:memory{ fail = rng:pick{ 0.02, 0.1, 0.3 }, for_ = period_s / 10 } end
+  if rng:chance(memory_share) and driver.may_crash(node) then
+    return node:memory{ fail = rng:pick{ 0.02, 0.1, 0.3 }, for_ = period_s / 10 }
+  end
   local faults = rng:chance(0.15) and { free = rng:int(1, 4096) } or draw_disk_errors(rng, { 0.3, 0.6, 1 })
   node:disk(faults)
   c:sleep(period_s)
@@ -56,6 +58,7 @@ local function repeat_quickly(...)
   return function(c)
     local pace = c.drawn.pace
     c:nemesis{ faults = kinds, swarm = false, until_ = c.drawn.until_s, max_down = c.drawn.max_down,
+      within_model = c.drawn.is_within_model,
       every = ("%dms..%dms"):format(50 * pace, 600 * pace), heal = ("%dms..%dms"):format(50 * pace, 1500 * pace) }
   end
 end
@@ -76,7 +79,9 @@ local FAULTS = {
   end },
   { "memory", 0.04, function(c)
     local fail = c.rng:pick{ 0.001, 0.003, 0.01 }
-    keep_applying(c, function(node) node:memory{ fail = fail, for_ = 4 * c.drawn.pace } end)
+    keep_applying(c, function(node)
+      if driver.may_crash(node) then node:memory{ fail = fail, for_ = 4 * c.drawn.pace } end
+    end)
   end },
   { "hostile", 0.05, function(c) -- Many answers break off, so that the other kinds meet resumed downloads too.
     c:every(("10ms..%dms"):format(500 * c.drawn.pace), function()

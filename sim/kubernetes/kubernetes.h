@@ -27,6 +27,8 @@ struct sim_kubernetes *sim_kubernetes_get_or_create(struct sim_world *world);
 /* Ends Kubernetes' control when the scenario is over. Nodes recover, wanted pods start at once, and their processes
  * are released so that the final checks can restart them. Nothing is probed or updated afterwards. */
 void sim_kubernetes_end(struct sim_world *world);
+/* Returns true if the node runs in a pod without a volume claim. */
+bool sim_kubernetes_has_empty_dir(const struct sim_pod *node);
 
 /* ---- The fields of a Kubernetes manifest ----------------------------------------------------- */
 

@@ -28,6 +28,12 @@ bool kube_mount_volume(struct kube_pod *pod)
     return true;
 }
 
+bool sim_kubernetes_has_empty_dir(const struct sim_pod *node)
+{
+    const struct kube_pod *pod = kube_pod_of_node(node);
+    return pod != NULL && !pod->controller->spec.has_claim;
+}
+
 static bool loses_claim_on_scale_down(const struct kube_pod *pod)
 {
     const struct sim_controller_spec *spec = &pod->controller->spec;

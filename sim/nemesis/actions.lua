@@ -10,6 +10,7 @@
 ---@field takes_down? boolean begins only while `max_down` allows the node to be down
 ---@field is_exclusive? boolean never runs concurrently with another exclusive action
 ---@field is_attack? boolean may begin while another action works on the node
+---@field leaves_model? boolean is outside the fault model
 ---@field weight? number multiplies the probability that a swarm includes the action
 
 local actions = { list = {}, by_name = {} }
@@ -56,7 +57,7 @@ end
 
 --- Ends the process by a graceful stop, a crash or a power cut.
 local function halt(self, node, way)
-  if (way or self.rng:int(1, 2)) == 1 then
+  if (way or self.rng:int(1, 2)) == 1 or not self:may_crash(node) then
     node:stop{ grace = grace(self) }
   else
     node:kill(self:options("n:kill"))
@@ -146,7 +147,7 @@ end)
 
 action("reconfigure", "all nodes are restarted with other values of some keys",
   { takes_down = true, is_exclusive = true, on = "bare" }, function(self)
-  roll_out(self, self.draw.config(self.rng, 0.1, "all", nil, has_preview(self)))
+  roll_out(self, self:draw_config(0.1, "all", has_preview(self)))
 end)
 
 action("upgrade", "all nodes are restarted with the release `current`",
@@ -171,9 +172,11 @@ end)
 
 action("misconfigure", "one node runs for a while with extreme values, or with a wrong secret",
   { takes_down = true, is_exclusive = true, on = "bare" }, function(self, node)
-  local keys = self.rng:pick{ { shared_secret = "wrong" }, { shared_secret = " " },
+  local choices = { { shared_secret = "wrong" }, { shared_secret = " " },
     { cluster_name = "other" }, { enabled = false }, { replication_enabled = false },
-    { nonce_memory_size = 8 }, self.draw.config(self.rng, 0.2, "extreme") }
+    { nonce_memory_size = 8 }, self:draw_config(0.2, "extreme") }
+  -- Only the last two choices are within the fault model.
+  local keys = choices[self.rng:int(self.is_within_model and #choices - 1 or 1, #choices)]
   local before = self.c:nodes()
   node:restart{ config = merged(self.config, keys), down = "0s..1s" }
   self.c:sleep(self:period())
@@ -218,7 +221,8 @@ action("scale_in", "a node is removed with its volume, and may be added again",
 end)
 
 action("twin", "a second pod starts with the id of one that still runs",
-  { takes_down = true, on = "bare", weight = 1.5 }, function(self, node)
+  { takes_down = true, on = "bare", weight = 1.5, leaves_model = true },
+  function(self, node)
   if self.rng:chance(0.6) then self.c.net:isolate(node, { for_ = self:period() }) end
   self.c:sleep("0s..2s")
   local twin = self:exists(node) and add(self, "twin", { id = node.id })
@@ -251,7 +255,8 @@ local function may_restore(self, node, voters)
 end
 
 action("restore", "a node goes back to an earlier snapshot of its volume",
-  { takes_down = true, is_exclusive = true, on = "bare", weight = 1.5 }, function(self, node)
+  { takes_down = true, is_exclusive = true, on = "bare", weight = 1.5, leaves_model = true },
+  function(self, node)
   if #other_voters(self, node) == 0 then return false end
   local snapshot, was_voter = node:snapshot_volume(), self.native.is_voter(node)
   self.c:sleep(self:period())
@@ -274,7 +279,8 @@ action("restore", "a node goes back to an earlier snapshot of its volume",
 end)
 
 action("restore_all", "all nodes go back to snapshots of their volumes, which loses newer files",
-  { takes_down = true, is_exclusive = true, on = "bare", weight = 0.6 }, function(self)
+  { takes_down = true, is_exclusive = true, on = "bare", weight = 0.6, leaves_model = true },
+  function(self)
   local snapshots = {}
   for _, node in ipairs(self.c:nodes()) do snapshots[node] = node:snapshot_volume() end
   self.c:sleep(self:period())
@@ -304,7 +310,8 @@ local function supervise_copy(self, copy, original)
 end
 
 action("wrong_volume", "a new pod starts on a copy of a peer's volume, or on another cluster's",
-  { is_exclusive = true, on = "bare" }, function(self, source)
+  { is_exclusive = true, on = "bare", leaves_model = true },
+  function(self, source)
   if source.release ~= "current" then return false end
   if self.rng:chance(0.5) then
     self.former = self.former or self.c:cluster{ name = "former", readers = self.rng:int(0, 1) }
@@ -333,7 +340,8 @@ end)
 
 -- node.md, "Recover from a lost majority": keep the lost nodes down if they cannot reach the survivor.
 action("force", "all nodes but one are lost, and a new cluster is forced on the survivor",
-  { takes_down = true, is_exclusive = true, on = "bare", weight = 1.5 }, function(self, survivor)
+  { takes_down = true, is_exclusive = true, on = "bare", weight = 1.5, leaves_model = true },
+  function(self, survivor)
   if not survivor:ready() or #self.c:nodes{ release = "current" } < #self.c:nodes() then
     return false
   end
@@ -413,6 +421,7 @@ end)
 action("crash_loop", "a node ends several times in a row, a few events after it has started",
   { takes_down = true, weight = 2 }, function(self, node)
   for _ = 1, self.rng:int(1, 3) do
+    if not self:may_crash(node) then return end
     local event = self.c:events(node) + self.draw.magnitude(self.rng, 1, 100)
     node[self.rng:pick{ "kill_at", "kill_at", "stop_at" }](node, { event = event })
     self:await(90, function() return not node:up() end)
@@ -451,6 +460,7 @@ action("resize", "a volume is nearly too small for its files for a while", {}, f
 end)
 
 action("memory", "allocations of a node fail", { weight = 1.5 }, function(self, node)
+  if not self:may_crash(node) then return false end
   local period = self:period()
   node:memory{ fail = self.rng:pick{ 0.002, 0.01, 0.05, 0.3 }, for_ = period }
   self.c:sleep(period)
@@ -533,7 +543,7 @@ action("revision", "a controller rolls out a revision, which may be broken and i
   merged(POD, { weight = 5 }), function(self)
   local controller, is_broken = any_controller(self), self.rng:chance(0.2)
   controller:rollout{ wait = false, crash_after = is_broken and self:period() / 2,
-    config = self.draw.config(self.rng, 0.03, "some") }
+    config = self:draw_config(0.03, "some") }
   self:await(is_broken and self:period() or 3 * PATIENCE_S,
     function() return controller:status().complete end)
   if is_broken then controller:undo{ wait = false } end
@@ -549,7 +559,7 @@ end)
 
 action("delete_pod", "a pod is deleted or evicted", merged(POD, {}), function(self, node)
   if self.rng:chance(0.7) then
-    node:delete_pod(self:options("n:delete_pod"))
+    node:delete_pod(self:options("n:delete_pod", { force = self.is_within_model and self.draw.NEVER or nil }))
   else
     node:evict(self:options("n:evict", { for_ = self:period() }))
   end
@@ -570,7 +580,9 @@ action("host", "a Kubernetes Node loses power or the control plane, or is destro
   local outage = self.rng:pick{ "power_off", "disconnect" }
   host[outage](host, self:options("m:" .. outage))
   self.c:sleep(self:period())
-  if node:pod() and self.rng:chance(0.4) then node:delete_pod{ force = true } end
+  -- The successor of a pod that is deleted by force can run beside it.
+  local may_force = outage == "power_off" or not self.is_within_model
+  if may_force and node:pod() and self.rng:chance(0.4) then node:delete_pod{ force = true } end
   self.c:sleep(self:period())
   host:recover()
 end)
@@ -588,10 +600,11 @@ end
 --- Returns false for an action that needs Kubernetes controllers where there are none, or the reverse.
 ---@param name string
 ---@param has_controllers boolean
+---@param is_within_model? boolean also excludes the actions that are outside the fault model
 ---@return boolean
-function actions.fits(name, has_controllers)
-  local on = actions.by_name[name] and actions.by_name[name].on
-  return on ~= (has_controllers and "bare" or "pod")
+function actions.fits(name, has_controllers, is_within_model)
+  local traits = actions.by_name[name] or {}
+  return traits.on ~= (has_controllers and "bare" or "pod") and not (is_within_model and traits.leaves_model)
 end
 
 return actions

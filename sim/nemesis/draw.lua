@@ -156,6 +156,16 @@ function draw.config(rng, share, use, prefix, has_preview)
   return config
 end
 
+--- Removes the values that turn off replication, catch-up or the scrub, which the fault model excludes.
+---@param config table<string, any>
+---@return table<string, any> config the same table
+function draw.keep_within_model(config)
+  for _, key in ipairs{ "enabled", "replication_enabled", "replication_catchup_enabled", "scrub_interval" } do
+    if config[key] == false or config[key] == 0 then config[key] = nil end
+  end
+  return config
+end
+
 --- Calls `react` shortly after some occurrences of each of these protocol events. Every event has a listener of its
 --- own, so a rare one is not missed while a frequent one is handled.
 ---@param c replisim.Cluster

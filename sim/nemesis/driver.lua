@@ -26,6 +26,7 @@ local BASIC = { kill = true, stop = true, partition = true, pause = true, disk =
 ---@field busy table<any, boolean> the nodes, action names and locks that running actions hold
 ---@field added table<string, integer> how many nodes each action has added
 ---@field forced_count integer
+---@field is_within_model boolean the option `within_model`
 ---@field former? replisim.Cluster another cluster, whose volumes `wrong_volume` uses
 local Context = {}
 Context.__index = Context
@@ -42,6 +43,23 @@ end
 ---@return table
 function Context:options(call, given)
   return draw.options(self.rng, call, given)
+end
+
+--- Draws configuration keys, as `draw.config` does.
+---@param share number
+---@param use "all"|"some"|"extreme"
+---@param has_preview? boolean
+---@return table<string, any>
+function Context:draw_config(share, use, has_preview)
+  local config = draw.config(self.rng, share, use, nil, has_preview)
+  return self.is_within_model and draw.keep_within_model(config) or config
+end
+
+--- Returns false if `within_model` forbids a crash of the node now.
+---@param node replisim.Node
+---@return boolean
+function Context:may_crash(node)
+  return not self.is_within_model or self.native.spares_process(node)
 end
 
 --- Returns false if a pod with another name has replaced the node.
@@ -82,7 +100,7 @@ local function start_action(self, name, target)
     return is_eligible(self, action, node)
   end)
   local lock = action.is_exclusive and "cluster" or name
-  if #nodes == 0 or self.busy[lock] then return end
+  if #nodes == 0 or self.busy[lock] or self.is_within_model and action.leaves_model then return end
   local node = draw.some(self.rng, nodes, function(each) return each == target end)[1]
     or self.rng:pick(nodes)
   local is_done = false
@@ -118,7 +136,7 @@ end
 --- Lists the requested kinds that fit this cluster, and warns of those that were named and do not.
 local function list_kinds(self, names)
   local has_controllers = #self.native.controllers(self.c) > 0
-  local function fits(name) return actions.fits(name, has_controllers) end
+  local function fits(name) return actions.fits(name, has_controllers, self.is_within_model) end
   local kinds = {}
   for _, name in ipairs(names) do
     if name == "everything" then
@@ -128,7 +146,8 @@ local function list_kinds(self, names)
     elseif fits(name) then
       kinds[#kinds + 1] = name
     else
-      local reason = has_controllers and "works only without Kubernetes controllers"
+      local reason = actions.fits(name, has_controllers) and "is outside the fault model"
+        or has_controllers and "works only without Kubernetes controllers"
         or "needs a Kubernetes controller before that call"
       self.native.warn("c:nemesis left out the action ", "'" .. name .. "'",
         ", which " .. reason .. ".")
@@ -165,13 +184,28 @@ end
 
 local latest ---@type nemesis.Context?
 
+--- Returns true if damage to the node's file would take no last copy. Before a nemesis has started, it returns false.
+---@param node replisim.Node
+---@param path string
+---@return boolean
+function driver.spares_file(node, path)
+  return latest ~= nil and latest.native.spares_file(node, path)
+end
+
+--- Returns false if the latest nemesis would not crash the node now, because of `within_model`.
+---@param node replisim.Node
+---@return boolean
+function driver.may_crash(node)
+  return latest == nil or latest:may_crash(node)
+end
+
 --- Starts a nemesis without a schedule, and returns a function that injects one fault or action now.
 ---@param c replisim.Cluster
----@param options table the options `heal`, `max_down` and `recoverable` of c:nemesis
+---@param options table the options `heal`, `max_down`, `recoverable` and `within_model` of c:nemesis
 ---@return fun(kind: string, target: replisim.Node?)
 function driver.start_manual(c, options)
   c:nemesis{ faults = { "everything" }, swarm = false, every = "24h", heal = options.heal,
-    max_down = options.max_down, recoverable = options.recoverable }
+    max_down = options.max_down, recoverable = options.recoverable, within_model = options.within_model }
   local self = assert(latest)
   return function(kind, target) perform(self, kind, target) end
 end
@@ -183,7 +217,7 @@ end
 function driver.start(c, options, native)
   local rng = c.rng
   local self = setmetatable({ c = c, rng = rng, draw = draw, native = native, config = {},
-    busy = {}, added = {}, forced_count = 0 }, Context)
+    busy = {}, added = {}, forced_count = 0, is_within_model = options.within_model == true }, Context)
   latest = self
   local kinds, events = list_kinds(self, options.faults or tables.nemesis), options.events or {}
   if options.swarm ~= false then kinds = draw_swarm(c, kinds) end

@@ -19,6 +19,7 @@ struct sim_nemesis_spec {
     bool kinds[SIM_TROUBLE_COUNT];      /* to draw from */
     bool is_swarm;                      /* a drawn subset of them; else all */
     bool may_destroy;                   /* also what cannot come back */
+    bool is_within_model;               /* see within_model.h */
     struct sim_range every_ns, heal_ns; /* between decisions; until one is undone. At least 1 ms */
     rp_time_ns until_ns;                /* virtual time; RP_TIME_NEVER: until the story returns */
     uint32_t down_max;

@@ -6,6 +6,7 @@
 #include "sim/nemesis/nemesis_internal.h"
 #include "sim/workload/compact.h"
 #include "sim/workload/workload.h"
+#include "sim/nemesis/within_model.h"
 
 static uint64_t below(struct sim_nemesis *nemesis, uint64_t bound)
 {
@@ -136,12 +137,27 @@ static bool has_unregistered(const struct sim_pod *pod)
 }
 
 /* The last one that lost its log must have it back: so only while nobody is down. */
-bool sim_nemesis_may_lose_volume(const struct sim_nemesis *nemesis, struct sim_pod *pod)
+static bool could_recover_volume(const struct sim_nemesis *nemesis, struct sim_pod *pod)
 {
     struct sim_world *world = nemesis->world;
     return nemesis->spec.may_destroy ||
            (down_count(world) == 0 && sim_world_leader(world) != NULL && !has_unregistered(pod) &&
             sim_recover_can_spare(world, &pod, 1, SIM_RECOVER_LOSS_VOLUME));
+}
+
+bool sim_nemesis_may_lose_volume(const struct sim_nemesis *nemesis, struct sim_pod *pod)
+{
+    return could_recover_volume(nemesis, pod) &&
+           (!nemesis->spec.is_within_model ||
+            (sim_model_spares_log(pod) && sim_model_spares_files(pod)));
+}
+
+/* A graceful stop may begin with last copies, which it must hand over, unless a crash is about to end it. */
+static bool may_hand_over(struct sim_pod *pod)
+{
+    const bool may_crash =
+        pod->state != SIM_POD_UP || pod->stop_at_event != 0 || pod->memory_fault.chance != 0;
+    return sim_model_spares_log(pod) && (!may_crash || sim_model_spares_files(pod));
 }
 
 /* behaviour.md 15.3: volumes that do not outlive their pods need at least three nodes. */
@@ -154,7 +170,8 @@ bool sim_nemesis_may_discard_volume(const struct sim_nemesis *nemesis, struct si
         member_count += !each->is_gone && sim_pod_log(each, &log) && log.last_index != 0;
     }
     return (!nemesis->spec.may_destroy || member_count >= 3) &&
-           sim_nemesis_may_lose_volume(nemesis, pod);
+           could_recover_volume(nemesis, pod) &&
+           (!nemesis->spec.is_within_model || may_hand_over(pod));
 }
 
 static bool may_lose_power(const struct sim_nemesis *nemesis, struct sim_pod *pod)
@@ -366,7 +383,9 @@ static bool draw_rotation(struct sim_nemesis *nemesis, struct sim_decision *deci
         (!is_lost || nemesis->spec.may_destroy || strcmp(pod->role, "reader") == 0)) {
         decision->values[0] = grace_s * 1000;
     }
-    return pod != NULL;
+    const bool is_destructive = is_lost && decision->values[0] == 0;
+    return pod != NULL &&
+           !(nemesis->spec.is_within_model && is_destructive && !sim_model_spares_files(pod));
 }
 
 static bool draw_clock(struct sim_nemesis *nemesis, struct sim_decision *decision)
@@ -382,6 +401,7 @@ static bool may_damage(const struct sim_nemesis *nemesis, const struct sim_pod *
     bool has_bytes = file->size_bytes > 1 || decision->kind == SIM_TROUBLE_REMOVE;
     return has_bytes && memchr(file->path.bytes, 0, file->path.length_bytes) == NULL &&
            sim_truth_holds(nemesis->world->truth, pod, file) &&
+           (!nemesis->spec.is_within_model || sim_model_spares_file(pod, file->path)) &&
            (nemesis->spec.may_destroy || sim_recover_can_spare_copy(nemesis->world, pod, file));
 }
 
@@ -437,6 +457,12 @@ static bool draw_rogue(struct sim_nemesis *nemesis, struct sim_decision *decisio
     return true;
 }
 
+static bool is_outside_model(const struct sim_decision *decision)
+{
+    return (decision->kind == SIM_TROUBLE_DISK && decision->variant == FAULT_DISK_LIE_ABOUT_SYNC) ||
+           (decision->kind == SIM_TROUBLE_ROGUE && decision->variant != SIM_ROGUE_FETCHES);
+}
+
 #define DRAW_ROW(kind, text, about, variants, draw, set, is_undone) [kind] = draw,
 
 bool nemesis_draw(struct sim_nemesis *nemesis, struct sim_decision *decision)
@@ -444,5 +470,6 @@ bool nemesis_draw(struct sim_nemesis *nemesis, struct sim_decision *decision)
     static bool (*const draw[SIM_TROUBLE_COUNT])(struct sim_nemesis *, struct sim_decision *) = {
         SIM_TROUBLE_TABLE(DRAW_ROW)};
     draw_variant(nemesis, decision);
-    return draw[decision->kind](nemesis, decision);
+    return !(nemesis->spec.is_within_model && is_outside_model(decision)) &&
+           draw[decision->kind](nemesis, decision);
 }

@@ -5,6 +5,7 @@
 #include "sim/cluster/world_state.h"
 #include "sim/kubernetes/kubernetes.h"
 #include "sim/nemesis/nemesis.h"
+#include "sim/nemesis/within_model.h"
 #include "sim/script/calls/calls.h"
 
 /* ---- The driver. The upvalue of each native function is its nemesis. ---- */
@@ -39,6 +40,22 @@ static int native_may_discard_volume(lua_State *lua)
 {
     lua_pushboolean(lua,
                     sim_nemesis_may_discard_volume(native_nemesis(lua), script_self_node(lua)));
+    return 1;
+}
+
+static int native_spares_file(lua_State *lua)
+{
+    const struct sim_pod *pod = script_self_node(lua);
+    luaL_checktype(lua, 2, LUA_TSTRING);
+    lua_pushboolean(lua, sim_model_spares_file(pod, script_view(lua, 2)));
+    return 1;
+}
+
+/* Returns false if a crash would end a handover, after which the volume goes with a last copy. */
+static int native_spares_process(lua_State *lua)
+{
+    const struct sim_pod *pod = script_self_node(lua);
+    lua_pushboolean(lua, !pod->is_volume_leaving || sim_model_spares_files(pod));
     return 1;
 }
 
@@ -125,6 +142,8 @@ static void start_driver(lua_State *lua, struct sim_nemesis *nemesis,
                                        {"may_take_down", native_may_take_down},
                                        {"may_lose_volume", native_may_lose_volume},
                                        {"may_discard_volume", native_may_discard_volume},
+                                       {"spares_file", native_spares_file},
+                                       {"spares_process", native_spares_process},
                                        {"is_voter", native_is_voter},
                                        {"log_end", native_log_end},
                                        {"reaches", native_reaches},
@@ -241,6 +260,9 @@ static const struct script_option nemesis_options[] = {
      .by_default = "1", .summary = "nodes that may be down, frozen, cut off or unready at a time"},
     {"recoverable", SCRIPT_FLAG, .to = NEMESIS(may_destroy), .read = read_recoverable,
      .by_default = "true", .summary = "destroys nothing that the cluster cannot recover"},
+    {"within_model", SCRIPT_FLAG, .to = NEMESIS(is_within_model), .by_default = "false",
+     .summary = "skips the faults that would take a last copy, or leave the [fault "
+                "model](invariants.md#the-fault-model)"},
     {"swarm", SCRIPT_FLAG, .to = NEMESIS(is_swarm), .by_default = "true",
      .summary = "each seed uses only some of the kinds"},
     {0},

@@ -36,10 +36,7 @@ static const struct {
     {"c:settle", "Its wait fails after a lost majority. The final checks wait for the same state."},
     {"c.net:heal", "Each network fault ends at its own time."},
     {"c:fault_at", "It equals c:wait_event followed by a fault."},
-    {"c:clients", INGEST},
-    {"clients:write", INGEST},
     {"clients:move", INGEST},
-    {"clients:stop", INGEST},
     {"ingest.max_buffer_age_ms", INGEST},
     {"ingest.max_buffer_size", INGEST},
     {"wal.enabled", INGEST},
@@ -156,8 +153,9 @@ static bool has_call(const char *record, const char *name)
     const char *method = strchr(name, ':');
     const char *endings = strncmp(name, "c:", 2) == 0   ? "c"
                           : strncmp(name, "c.", 2) == 0 ? "t"
-                          : strncmp(name, "a:", 2) == 0 ? "}0123456789"
-                                                        : "n)";
+                          : strncmp(name, "a:", 2) == 0 || strncmp(name, "clients:", 8) == 0
+                              ? "}0123456789"
+                              : "n)";
     for (const char *at = record; (at = strstr(at + 1, method)) != NULL;) {
         if (strchr(endings, at[-1]) != NULL && strchr("({", at[strlen(method)]) != NULL) {
             return true;
@@ -229,7 +227,8 @@ static void observe_run(struct items *items, uint64_t seed)
     struct sim_builder faults = {0};
     choose_faults(items, seed % 2 == 0 ? 0 : 5, &faults);
     const char *sets[] = {faults.bytes, seed % 3 == 0 ? "kubernetes=1" : "kubernetes=0",
-                          seed % 10 == 1 ? "mixed=1" : "mixed=0", "tiny=0"};
+                          seed % 10 == 1 ? "mixed=1" : "mixed=0", "tiny=0",
+                          seed % 4 == 0 ? "within_model=1" : "within_model=0"};
     const struct script_options options = {.path = REPLISIM_SOURCE_DIR
                                            "/scenarios/nemesis/everything.lua",
                                            .sets = sets,
