@@ -1,5 +1,4 @@
-/* A flush writes a small state file (a note) if the next process could not tell from the flushed file alone that it
- * must be registered: the path was used before, or does not name the database and measurement
+/* Every flush writes a small state file (a note), from which the next process can verify and register the flushed file
  * (behaviour.md 2, properties.md registers-all).
  *
  * JSON {"path","sha256","size_bytes","database","measurement","partition_time","known_index",

@@ -76,9 +76,8 @@ struct rp_serve_event {
     bool is_present;
     uint64_t size_bytes;
     bool is_other_version; /* the object is known not to be the manifest's version */
-    bool
-        is_unregistered; /* it may be newer than the own manifest: a flush, or the log is not replayed yet */
-    bool is_busy; /* a handover has more urgent files to send */
+    bool is_unregistered;  /* it may be newer than the entry that was looked up */
+    bool is_busy;          /* a handover has more urgent files to send */
     size_t taken_bytes;
     struct rp_chunk chunk;
 };

@@ -64,7 +64,7 @@ enum rp_announce_source {
     RP_ANNOUNCE_WALK,
     RP_ANNOUNCE_RESCAN,
     RP_ANNOUNCE_SCRUB,
-    RP_ANNOUNCE_IN_FORCE /* the output of a merge, which was not needed until now */
+    RP_ANNOUNCE_IN_FORCE /* a file that was not needed until now, such as the output of a merge */
 };
 
 enum rp_announce_result {

@@ -64,6 +64,16 @@ bool rp_readiness_next_failed(const struct rp_readiness *readiness, size_t *curs
                               struct rp_view *path_out);
 /* Nobody has them: they are missed, and not waited for. Only where nothing else is in the way. */
 void rp_readiness_give_up(struct rp_readiness *readiness);
+/* Call this before rp_readiness_pull_ended if the pull of a live file has failed. While the node is behind, a file that
+ * no round requires yet then joins the search for lost files, but not `catchup_failed`. Without memory, the next round
+ * pulls it again. */
+void rp_readiness_note_failure(struct rp_readiness *readiness, struct rp_view path);
+/* Returns true if catch-up's last pull of the path has failed, even if the file was given up since. */
+bool rp_readiness_has_failed(const struct rp_readiness *readiness, struct rp_view path);
+/* Returns true if the walk is complete, and catch-up has both failed and dropped pulls. */
+bool rp_readiness_has_failed_and_dropped(const struct rp_readiness *readiness);
+/* Makes catch-up wait again for a path that it has given up, because a peer may have it now. */
+void rp_readiness_await_again(struct rp_readiness *readiness, struct rp_view path);
 /* A rescan has ended. `untagged_count` is from its beginning; unless that is 0, it has tagged each missing file. */
 void rp_readiness_rescanned(struct rp_readiness *readiness, uint64_t untagged_count,
                             bool is_all_present);
@@ -79,6 +89,10 @@ void rp_readiness_barrier_passed(struct rp_readiness *readiness);
 bool rp_readiness_asks_for_vote(const struct rp_readiness *readiness);
 /* The node votes, or is not to. */
 void rp_readiness_vote_settled(struct rp_readiness *readiness);
+/* Returns true if barrier, vote and walk are done, and each required file is present or given up. */
+bool rp_readiness_is_round_over(const struct rp_readiness *readiness);
+/* While the node is behind, the end of a round does not end catch-up (RP_READY_BARRIER_SETTLED only). */
+void rp_readiness_set_behind(struct rp_readiness *readiness, bool is_behind);
 
 /* ---- Staleness (RP_READY_BARRIER_SETTLED only) ---- */
 

@@ -1,6 +1,6 @@
 -- While a new reader catches up, files that no node has are registered, and their pulls fail. They were registered
--- after its barrier, so they count as ordinary lag. Each pull is tracked separately: the reader is ready as soon as it
--- has the older files, and catch-up counts no failure.
+-- after its barrier, so catch-up counts no failure. The reader is ready as soon as it has the older files, and its peer
+-- has denied having the new ones.
 return {
   name = "catchup-failures-beside-it",
   about = "Pulls of newly registered files fail during catch-up. They are not counted as catch-up failures and do not delay readiness.",

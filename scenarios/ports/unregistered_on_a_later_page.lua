@@ -11,6 +11,7 @@ return {
     local path = entries[#entries].path:gsub("[^/]*$", "zzz.parquet", 1)
     writer:kill()
     writer:put(path, 100)
+    writer:remove("recovery:clean") -- The folder of an older version has no marker.
     writer:start()
     c:wait(function() return #c:manifest() > #entries end, "30s", "the file is registered")
   end,

@@ -1,7 +1,6 @@
--- Three times, a writer is killed with new files that no other node knows of. The next process finds them by
--- listing its disk, where they come after more than a page of others. The first time that listing fails for a
--- while, and the second time reading the files does. The third time catch-up is off, so nothing else checks
--- whether the manifest is current.
+-- Three times, a writer is killed with new files that no other node knows of. The next process finds them by their
+-- notes, which come after more than a page of other names. The first time listings then fail for a while, and the second
+-- time reads do. The third time catch-up is off, so nothing else checks whether the manifest is current.
 return {
   name = "storage-left-among-thousands",
   about = "A killed writer has unregistered files among more than a thousand others. It finds and registers them, although its disk fails at first.",

@@ -26,7 +26,7 @@ return {
       end
     end)
 
-    -- Every flush gets a note while the notes are unread, and no registration ends while the writer is isolated.
+    -- No registration ends while the writer is isolated.
     c:sleep("10s")
     local early = writer:flush{ bytes = 100 }[1]
     c:check(early ~= nil, "a file is refused while the notes are unread")

@@ -16,9 +16,9 @@ return {
     writer:put(deleted, "1KiB")
     c:reconcile(writer)
     c:sleep("3m")
-    -- Three listings take 6 s, and the removal 2 s more.
+    -- Four listings take 8 s, and the removal 2 s more.
     writer:disk{ slow = "2s" }
-    c:at(c:now() + 7, function() other:flush{ path = deleted, bytes = "2KiB" } end)
+    c:at(c:now() + 9, function() other:flush{ path = deleted, bytes = "2KiB" } end)
     local run = c:reconcile(writer, { act = true })
     c:check(run.orphan_storage == 1, "the listing came too late, so the run proves nothing")
     c:check(run.deleted_storage == 0 and run.errors == 0, "the removal was not cancelled")

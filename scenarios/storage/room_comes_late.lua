@@ -48,7 +48,7 @@ return {
     leave_beginning()
     local former = writer:sha256(stored[1])
     writer:disk{ free = "0B" }
-    writer:rewrite(stored[1], { bytes = "10kB" })
+    writer:rewrite(stored[1], { bytes = 0 }) -- Only the note needs room.
     c:check(writer:sha256(stored[1]) ~= former, "a partial download kept a writer from rewriting")
     writer:disk{}
     c.net:heal()

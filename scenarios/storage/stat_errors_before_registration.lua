@@ -26,7 +26,7 @@ return {
 
     local path = c:flush{ bytes = "4KiB" }[1]
     c:settle("1m")
-    while_cut_off(function() -- the next process finds a new file by its name
+    while_cut_off(function() -- the next process finds a new file by its note
       writer:flush{ bytes = "4KiB" }
       crash()
     end)

@@ -340,8 +340,7 @@ bool sim_recover_has_fault(const struct sim_world *world)
             continue;
         }
         first = first == NULL ? pod : first;
-        if (!is_sound(pod) || !has_same_clock(first, pod) || pod->memory_fault.chance != 0 ||
-            pod->is_damaged_unseen) {
+        if (!is_sound(pod) || !has_same_clock(first, pod) || pod->memory_fault.chance != 0) {
             return true;
         }
     }

@@ -71,7 +71,7 @@ bool sim_recover_has_joined_taker(struct sim_world *world, struct sim_pod *pod);
 bool sim_recover_could_serve(struct sim_world *world, const struct sim_pod *pod,
                              const struct sim_pod *other);
 
-/* Returns true if a fault is active on the network or on a running node. Damage lasts until a scrub or a restart. */
+/* Returns true if a fault is active on the network or on a running node. A limit on bandwidth does not count. */
 bool sim_recover_has_fault(const struct sim_world *world);
 
 /* False: a fault keeps the pod from the node that leads now. */

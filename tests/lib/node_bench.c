@@ -193,6 +193,14 @@ static void store_read_close(void *state, rp_store_handle reader)
     (void)reader;
 }
 
+static void store_list(void *state, struct rp_store_request *request, struct rp_view prefix,
+                       struct rp_view cursor, size_t item_max)
+{
+    (void)cursor;
+    (void)item_max;
+    store_named(state, request, prefix);
+}
+
 static void store_cancel(void *state, struct rp_store_request *request)
 {
     (void)bench_of(state);
@@ -319,6 +327,7 @@ static const struct rp_store_port STORE = {
     .read = store_read,
     .read_close = store_read_close,
     .remove = store_named,
+    .list = store_list,
     .cancel = store_cancel,
 };
 

@@ -1,4 +1,4 @@
--- Two writers flush the same new name, and both files are damaged. Recovery registers the first one as it is. The
+-- One writer registers a file from the folder of an older version, while another's flush of that name is damaged. The
 -- second writer compares only the size of its file with that entry, so it cannot notice the damage.
 return {
   name = "damaged-flush-meets-a-recovered-entry",
@@ -9,17 +9,16 @@ return {
   run = function(c)
     local first, second = c:node("writer-2"), c:node("writer-3")
     local path = "db/cpu/2026/04/11/16/shared.parquet"
-    c.net:isolate(first, { for_ = "1s" })
-    first:flush{ path = path, bytes = 100 }
     first:kill{ host = false }
-    first:corrupt(path)
+    first:put(path, 100)
+    first:remove("recovery:clean") -- The folder of an older version has no marker.
     local link = c:attacker{ on_path = { c:node("writer-1"), second } }
     link:drop{ type = "ForwardApply", from = second }
     second:flush{ path = path, bytes = 200 }
     second:corrupt(path)
     c:sleep("1s")
     first:start()
-    c:wait(function() return #c:manifest() == 1 end, "1m", "the damaged file is registered")
+    c:wait(function() return #c:manifest() == 1 end, "1m", "the first file is registered")
     c:sleep("100ms")
     link:stop()
     c:sleep("10s")

@@ -1,9 +1,9 @@
--- A writer starts from an old snapshot, and a lagging peer offers a file that was deleted before the writer's clean
--- index. The writer replays its log, takes a snapshot that has forgotten the deletion, and is killed before it could
--- remove a copy. In some runs it cannot read the clean index at its start.
+-- A writer starts from an old snapshot, and pulls a deleted file from a lagging peer. It replays its log, takes a
+-- snapshot that has forgotten the deletion, and is killed before it can remove the copy. In some runs it does all that
+-- as a reader.
 return {
   name = "killed-after-an-early-pull",
-  about = "A node stores no download while its manifest is older than its clean index.",
+  about = "The copy of a file whose deletion is forgotten is not registered.",
   cluster = { writers = 3, readers = 2, leader = "writer-1", limits = { deletion_memory = 8 } },
   closing = "short",
   run = function(c)
@@ -20,10 +20,7 @@ return {
     end
     writer:kill()
     c.net:partition(writer, others)
-    writer:disk{ read_error = c.rng:pick{ 0, 1 } }
-    writer:start()
-    c:sleep("500ms")
-    writer:disk{}
+    writer:start{ config = { role = c.rng:pick{ "writer", "reader" } } }
     c:check(c:wait_event("download-acked", { node = writer }), "the writer does not ask for the file")
     c:sleep("2s")
     c.net:heal()
@@ -31,7 +28,7 @@ return {
     c:sleep("200ms")
     c:snapshot(writer)
     writer:kill()
-    writer:start()
+    writer:start{ config = { role = "writer" } }
     c:sleep("15s")
     c:check(#c:manifest() == 0, "the deleted file is registered again")
   end,

@@ -1,7 +1,7 @@
--- Two writers flush the same new name and are killed. One file is damaged, and recovery registers it as it is.
+-- Two writers flush the same new name and are killed. One file is damaged, and its writer returns first.
 return {
   name = "name-taken-by-a-damaged-flush",
-  about = "A recovered flush counts as replaced by any file that another writer has registered under its name.",
+  about = "A damaged flush does not take the name of another writer's intact one.",
   cluster = { writers = 3, readers = 2, leader = "writer-1" },
   closing = "short",
   run = function(c)
@@ -15,8 +15,9 @@ return {
     first:corrupt(path)
     c:sleep("1s")
     first:start()
-    c:wait(function() return #c:manifest() == 1 end, "1m", "the damaged file is registered")
+    c:sleep("10s")
     second:start()
     c:sleep("10s")
+    c:check(#c:manifest() == 1 and c:manifest()[1].size_bytes == 102, "the intact file is not registered")
   end,
 }

@@ -1,8 +1,8 @@
 -- A flush fails on one writer, and its client repeats it on a writer that has missed more deletions than the manifest
--- remembers. That writer may give the file up (behaviour.md 2), whatever the first writer knew.
+-- remembers.
 return {
   name = "repeated-flush-of-a-lagging-writer",
-  about = "A repeated flush is judged by the deletions that its own writer has missed.",
+  about = "A repeated flush is registered although its writer has missed many deletions.",
   cluster = { writers = 3, readers = 0, leader = "writer-1", limits = { deletion_memory = 8 } },
   closing = "short",
   run = function(c)
@@ -23,6 +23,6 @@ return {
     c.net:heal()
     lagging:start()
     c:sleep("30s")
-    c:check(#c:manifest() == 0, "the flush was not given up")
+    c:check(#c:manifest() == 1, "the flush is not registered")
   end,
 }

@@ -1,8 +1,8 @@
 -- A node starts from an old snapshot, and fetches a file that its earlier process had removed. When it has replayed its
 -- log, the manifest has forgotten that deletion. The copy must not be taken for an unregistered flush.
 --
--- A writer would not store this download (killed_after_an_early_pull.lua). A reader ignores the clean index, so the node
--- fetches the file as a reader, and then restarts as a writer.
+-- The node fetches it as a reader, and then restarts as a writer. The cluster has been forced meanwhile, so the writer
+-- searches its disk.
 return {
   name = "replay-pulls-a-forgotten-file",
   about = "A file that is pulled again during the replay of the log stays deleted.",
@@ -18,7 +18,7 @@ return {
     c:delete(old)
     for _ = 1, 3 do
       for _, path in ipairs(c:flush{ files = 4, bytes = 100 }) do c:delete(path) end
-      c:sleep("2s") -- The writer advances its clean index.
+      c:sleep("2s")
     end
     c:check(not writer:sha256(old), "the writer has not removed the deleted file")
     writer:kill()
@@ -29,12 +29,16 @@ return {
     writer:start{ config = { role = "writer" } }
     c:check(select(2, c:wait_event("pull-end", { node = writer })) == old, "the writer does not verify the copy")
 
-    -- With an outdated clean index, recovery would report the copy and leave it alone for that reason. A correct
-    -- writer has nothing to register, so this wait is expected not to end.
+    -- A correct writer has nothing to register, so this wait is expected not to end.
     c:go(function()
       local _, path = c:wait_event("registration-done", { node = writer })
       c:check(path ~= old, "recovery has registered the copy, or reported that it cannot judge it")
     end)
+    for _, id in ipairs(others) do c:node(id):kill() end
+    for row, id in ipairs(others) do
+      c:node(id):start{ force_new_cluster = row == 1 }
+      c:sleep("10s")
+    end
     c.net:heal()
     c:wait(function() return writer:ready() and not writer:sha256(old) end, "1m", "the writer removes the copy")
     c:sleep("15s")

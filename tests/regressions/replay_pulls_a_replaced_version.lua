@@ -1,8 +1,7 @@
 -- A node starts from an old snapshot, and fetches a version that was later replaced and deleted. When it has replayed
 -- its log, the manifest has forgotten that deletion, which names another hash than the copy has.
 --
--- A writer would not store this download (killed_after_an_early_pull.lua). A reader ignores the clean index, so the node
--- fetches the version as a reader, and then restarts as a writer.
+-- The node fetches it as a reader, and then restarts as a writer.
 return {
   name = "replay-pulls-a-replaced-version",
   about = "An old version that is pulled again during the replay of the log stays deleted.",
@@ -21,7 +20,7 @@ return {
     c:delete(old)
     for _ = 1, 3 do
       for _, path in ipairs(c:flush{ files = 4, bytes = 100 }) do c:delete(path) end
-      c:sleep("2s") -- The writer advances its clean index.
+      c:sleep("2s")
     end
     writer:kill()
     c.net:partition(writer, others)
@@ -31,8 +30,7 @@ return {
     writer:start{ config = { role = "writer" } }
     c:check(select(2, c:wait_event("pull-end", { node = writer })) == old, "the writer does not verify the copy")
 
-    -- With an outdated clean index, recovery would report the copy and leave it alone for that reason. A correct
-    -- writer has nothing to register, so this wait is expected not to end.
+    -- A correct writer has nothing to register, so this wait is expected not to end.
     c:go(function()
       local _, path = c:wait_event("registration-done", { node = writer })
       c:check(path ~= old, "recovery has registered the copy, or reported that it cannot judge it")

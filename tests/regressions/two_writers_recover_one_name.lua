@@ -11,6 +11,8 @@ return {
     local path = "db/cpu/2026/01/01/00/found.parquet"
     first:put(path, 100)
     second:put(path, 200)
+    first:remove("recovery:clean") -- The folder of an older version has no marker.
+    second:remove("recovery:clean")
     local link = c:attacker{ on_path = { c:node("writer-1"), first } }
     link:drop{ type = "ForwardApply", from = first }
     first:restart()

@@ -47,7 +47,7 @@ original:flush{}
 copy:start()
 c:wait(function() return not original:up() end, "2m", "the original ends")
 LUA
-grep -q 'warning .*stranded on the volume of writer-2' out.txt || fail "no warning: $(cat out.txt)"
+grep -q 'the disk of writer-2 has the file, but no query' out.txt || fail "no loss: $(cat out.txt)"
 
 passes copy-without-catch-up 'writers = 2, readers = 1, config = { replication_catchup_enabled = false }' <<'LUA'
 local original, copy = c:node("reader-1"), c:add()

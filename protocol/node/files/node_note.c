@@ -26,8 +26,9 @@ static void read_next_chunk(struct node_note *note, int error)
     if (error != 0 || node_is_ended(note->call.node)) {
         close_file_and_complete(note, error);
     } else {
+        const size_t bytes_max = note->text.max_bytes;
         NODE_STORE(read, &note->call, on_read, note->handle, note->text.length_bytes,
-                   RP_BODY_CHUNK_BYTES);
+                   bytes_max < RP_BODY_CHUNK_BYTES ? bytes_max + 1 : RP_BODY_CHUNK_BYTES);
     }
 }
 

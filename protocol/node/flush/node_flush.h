@@ -45,6 +45,10 @@ struct rp_registrar_counters node_registrar_counters(const struct rp_node *node)
 
 /* ---- Files that an earlier process flushed and did not get registered ---- */
 
+/* Every data folder has this file (node_recovery.c). Older versions keep their clean index under the same name. They
+ * read a marker as index 0, which is always safe. */
+#define NODE_MARKER_NAME "recovery:clean"
+
 /* Starts to register the files in the journal, if this node has an outbox. */
 void node_outbox_start(struct rp_node *node);
 /* Starts to read the notes of earlier flushes. Their files are registered once the manifest is current. */
@@ -52,9 +56,7 @@ void node_flush_notes_start(struct rp_node *node);
 void node_recovery_start(struct rp_node *node);
 /* Lists the disk again for files to register, because the manifest has lost a file that nobody deleted. */
 void node_recovery_again(struct rp_node *node);
-/* Reports that an entry was deleted or replaced, which takes a place in the manifest's memory. */
-void node_recovery_count_removal(struct rp_node *node);
-/* Lowers the clean index below the deletion of this path, whose file is on the disk again. */
-void node_recovery_stand_in_pulled(struct rp_node *node, struct rp_view path);
+/* Reports that an entry was deleted or replaced. It may be the registration of a note that is not read yet. */
+void node_flush_note_departed(struct rp_node *node, const struct rp_file_entry *entry);
 
 #endif

@@ -13,37 +13,22 @@ struct version_facts {
     struct rp_view key;
     /* A node has rightly reported that it cannot tell whether the version was deleted. */
     bool is_in_doubt;
-    uint64_t doubter_bits; /* the pods that have reported it, by their numbers modulo 64 */
-    /* It was flushed before the barrier, so its writer knew that the name might be in use. */
-    bool is_early;
-    /* A node had it intact on its disk, but queued the path with a hash that no flush made. */
-    bool is_misread;
+    bool is_unnoted; /* a release without flush notes has flushed it */
     bool is_refused; /* its writer has dropped it as a stale rewrite or a repeated request */
     /* A restored or forced log has registered it, and then replaced or deleted it. The truth knows only the result. */
     bool is_replaced_in_log;
     bool is_path_changed_in_log; /* such a log has changed its path since the flush */
     uint64_t waiting_lsn;        /* of its registration as the output of a merge, or 0 */
-    /* The log index at which recovery took the version, after it was given up, for a flush of a new name; or 0. */
-    uint64_t recovered_index;
-};
-
-/* The last registration of a path with bytes that no flush made, such as a damaged file that recovery has found. */
-struct stray_registration {
-    struct rp_view path;
-    uint64_t lsn;
 };
 
 /* State for the cluster. */
 struct forgotten {
-    struct rp_table facts;  /* the address of a version -> struct version_facts */
-    struct rp_table strays; /* -> struct stray_registration */
+    struct rp_table facts; /* the address of a version -> struct version_facts */
 };
 
 /* State for a pod. */
 struct volume_state {
     bool is_checked; /* by the next on_all_idle */
-    bool
-        is_inherited; /* the volume was restored or is another pod's, so any writer may have flushed its files */
 };
 
 static struct volume_state *volume_of(const struct check_pod *pod)
@@ -69,39 +54,6 @@ static struct version_facts *record_facts(struct check_pod *pod, const struct si
                         sizeof(struct version_facts));
 }
 
-static uint64_t bit_of(const struct check_pod *pod)
-{
-    return UINT64_C(1) << (sim_pod_number(pod->pod) % 64);
-}
-
-/* Several writers may flush equal bytes under one path. Returns the pod's own flush if its copy cannot stem from
- * another one, or else NULL. */
-static const struct sim_flusher *find_own_flush(const struct check_pod *pod,
-                                                const struct sim_version *version)
-{
-    if (version->repeat_count == 0 || version->was_registered || version->source_count != 0 ||
-        volume_of(pod)->is_inherited) {
-        return NULL;
-    }
-    const struct sim_flusher *flusher = version->flushers;
-    while (flusher != NULL && flusher->pod != sim_pod_number(pod->pod)) {
-        flusher = flusher->next;
-    }
-    return flusher;
-}
-
-static void on_disk_restored(struct check_pod *pod)
-{
-    volume_of(pod)->is_inherited = true;
-}
-
-static void on_disk_moved(struct check_pod *from, struct check_pod *to)
-{
-    if (to != NULL && to != from) {
-        volume_of(to)->is_inherited = true;
-    }
-}
-
 static void on_history_changed(struct check_pod *pod, const struct rp_manifest *manifest)
 {
     size_t cursor = 0;
@@ -125,8 +77,17 @@ static void on_found_registered(struct check_pod *pod, const struct rp_observati
     }
 }
 
-/* behaviour.md 2: a node may give a version up if its manifest has forgotten a deletion after the index that the node
- * names. A flush must stay recoverable at least until the manifest forgets more than it had at that time. */
+/* Returns true if only a search of the disk can find the version: Arc or the scenario stored it, or its registration was
+ * undone or refused. */
+static bool lacks_note(struct check_pod *pod, const struct sim_version *version)
+{
+    const struct version_facts *facts = find_facts(pod, version);
+    return version->was_undone || sim_truth_was_put(CHECK_TRUTH(pod), version->path) ||
+           (facts != NULL && (facts->is_unnoted || facts->is_refused));
+}
+
+/* behaviour.md 2: a node may give a version up if its manifest has forgotten a change after the index that the node
+ * names, and either the version has no note, or its path has a later entry. */
 static void on_register_done(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (seen->value == RP_REGISTER_DONE) {
@@ -140,13 +101,11 @@ static void on_register_done(struct check_pod *pod, const struct rp_observation 
     }
     const struct sim_version *version = check_stored_version(pod, seen->path);
     uint64_t forgotten_index = rp_manifest_forgotten_index(check_manifest_of(pod));
-    const struct sim_flusher *own = version == NULL ? NULL : find_own_flush(pod, version);
+    const struct rp_file_entry *entry = check_entry(pod, seen->path);
     if (version != NULL && forgotten_index > seen->lsn &&
-        (version->was_undone ||
-         forgotten_index != (own != NULL ? own->forgotten_index : version->forgotten_index))) {
-        struct version_facts *facts = record_facts(pod, version);
-        facts->is_in_doubt = true;
-        facts->doubter_bits |= bit_of(pod);
+        (entry != NULL ? entry->lsn > seen->lsn : lacks_note(pod, version)) &&
+        (version->was_undone || forgotten_index != version->forgotten_index)) {
+        record_facts(pod, version)->is_in_doubt = true;
         if (!version->was_registered) {
             sim_world_warn(pod->checks->world,
                            "A flush was not recovered, because its node had missed more deletions "
@@ -155,29 +114,19 @@ static void on_register_done(struct check_pod *pod, const struct rp_observation 
     }
 }
 
+static void on_stored(struct check_pod *pod, const struct rp_observation *seen)
+{
+    if (seen->error == 0 && seen->value == 1 &&
+        check_traits(pod)->flush_recovery == RP_FLUSH_RECOVERY_NONE) {
+        record_facts(pod, CHECK_VERSION(pod, seen->path, seen->sha256))->is_unnoted = true;
+    }
+}
+
 static void on_flush_queued(struct check_pod *pod, const struct rp_observation *seen)
 {
-    if (seen->error != 0) {
-        return;
-    }
-    const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
-    /* Recovery queues files too, which an earlier process or the scenario has stored. It needs no barrier. */
-    const bool is_early = !pod->process.has_barrier && version != NULL &&
-                          version->flushed_ns >= sim_pod_life_began(pod->pod) &&
-                          !sim_truth_was_put(CHECK_TRUTH(pod), seen->path);
-    const struct sim_version *intact =
-        version == NULL ? check_stored_version(pod, seen->path) : NULL;
-    if (intact != NULL) {
-        record_facts(pod, intact)->is_misread = true;
-    }
-    struct version_facts *facts = is_early ? record_facts(pod, version) : find_facts(pod, version);
-    if (facts != NULL) {
-        const struct rp_manifest *manifest = check_manifest_of(pod);
-        if (facts->is_in_doubt && manifest != NULL && check_entry(pod, seen->path) == NULL) {
-            facts->recovered_index = rp_manifest_applied_index(manifest);
-        }
+    struct version_facts *facts = find_facts(pod, CHECK_VERSION(pod, seen->path, seen->sha256));
+    if (seen->error == 0 && facts != NULL) {
         facts->is_in_doubt = facts->is_refused = false;
-        facts->is_early = is_early;
     }
 }
 
@@ -192,11 +141,6 @@ static void on_output_waits(struct check_pod *pod, const struct rp_observation *
 static void on_registered(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
-    if (version == NULL && check_is_first_callback(pod, seen)) {
-        struct stray_registration *stray =
-            check_record(&state_of(pod)->strays, pod->checks->alloc, seen->path, sizeof *stray);
-        stray->lsn = seen->lsn;
-    }
     const uint64_t last_index = sim_truth_last_index(CHECK_TRUTH(pod));
     if (version != NULL && !version->was_registered && seen->value <= last_index &&
         rp_history_of(seen->value) == rp_history_of(last_index)) {
@@ -226,16 +170,9 @@ static bool is_flushed_over(const struct check_pod *pod, const struct sim_versio
 /* Returns true if the version's writer took the name for a new one, while another writer's version got it. */
 static bool has_lost_its_name(struct check_pod *pod, const struct sim_version *version)
 {
-    const struct version_facts *facts = find_facts(pod, version);
-    const uint64_t unused_index = facts != NULL && version->unused_until_index == 0
-                                      ? facts->recovered_index
-                                      : version->unused_until_index;
+    const uint64_t unused_index = version->unused_until_index;
     if (unused_index == 0 || version->source_count != 0) {
         return false;
-    }
-    const struct stray_registration *stray = rp_table_get(&state_of(pod)->strays, version->path);
-    if (stray != NULL && stray->lsn > unused_index && (facts == NULL || !facts->is_misread)) {
-        return true;
     }
     const struct sim_version *other = NULL;
     do {
@@ -245,15 +182,10 @@ static bool has_lost_its_name(struct check_pod *pod, const struct sim_version *v
     return other != NULL;
 }
 
-/* Returns true after a warning if only its note could show that the version is a flush, and a crash has destroyed that.
+/* Returns true after a warning if a crash has destroyed the note, which alone shows that the version is a flush.
  * This takes a disk that ignores syncs, since crash-durable demands that every note is synced. */
 static bool warn_if_note_is_lost(struct check_pod *pod, const struct sim_version *version)
 {
-    struct rp_partition partition;
-    if (CHECK_TRUE_FILE(pod, version->path) == NULL &&
-        rp_partition_parse_path(version->path, &partition)) {
-        return false;
-    }
     char name[RP_FLUSH_NOTE_NAME_BYTES];
     rp_flush_note_name(&(struct rp_file_record){.path = version->path, .sha256 = version->sha256},
                        name);
@@ -285,11 +217,8 @@ bool check_forgotten_is_excused(struct check_pod *pod, const struct sim_version 
         version = version->parts[0]->holders[0]; /* the flush that it descends from */
         facts = find_facts(pod, version);
     }
-    if (facts != NULL && facts->is_in_doubt &&
-        ((facts->doubter_bits & bit_of(pod)) != 0 || find_own_flush(pod, version) == NULL)) {
-        return true;
-    }
-    return (facts == NULL || !facts->is_early) && has_lost_its_name(pod, version);
+    return (facts != NULL && facts->is_in_doubt) ||
+           (lacks_note(pod, version) && has_lost_its_name(pod, version));
 }
 
 bool check_forgotten_is_owed(struct check_pod *pod, const struct sim_version *version)
@@ -432,11 +361,10 @@ const struct checker checker_forgotten = {
     .cluster_bytes = sizeof(struct forgotten),
     .on[RP_SEE_FILE_REGISTERED] = on_registered,
     .on[RP_SEE_FILE_WAITS] = on_output_waits,
+    .on[RP_SEE_PUBLISHED] = on_stored,
     .on[RP_SEE_FLUSH_QUEUED] = on_flush_queued,
     .on[RP_SEE_REGISTER_DONE] = on_register_done,
     .history_changed = on_history_changed,
-    .disk_restored = on_disk_restored,
-    .disk_moved = on_disk_moved,
     .idle = on_idle,
     .idle_all = on_all_idle,
     .removed = on_file_removed,

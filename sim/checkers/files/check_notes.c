@@ -1,15 +1,12 @@
 /* Checks the notes that a process of `current` keeps on its disk for the next one (behaviour.md 2, 7.3, 12.2). Whenever a
  * note or its file changes, this asks what a restart would make of the disk, whether or not one follows. It must register
- * each pending flush as this process would, and must register neither a merge's output nor a deleted file. */
+ * each pending flush as this process would, and must not register a merge's output. */
 #include "protocol/base/error.h"
 #include "protocol/maintenance/completion.h"
 #include "protocol/registration/flush_note.h"
-#include "protocol/registration/partition.h"
 #include "protocol/registration/registrar.h"
 #include "protocol/replication/progress.h"
 #include "sim/checkers/files/files.h"
-
-#define CLEAN_INDEX_NAME "recovery:clean"
 
 /* A version that needs a note. Its key is the name of its flush note, also if it is the output of a merge. */
 struct noted_version {
@@ -17,15 +14,11 @@ struct noted_version {
     const struct sim_version *version;
     struct rp_view completion_name; /* interned; empty for a flush */
     bool is_finished;               /* the registrar is done with it */
-    /* The flush lost its note to forgotten deletions, even if recovery finds it as a new file. */
-    bool is_given_up;
 };
 
 /* State for the cluster, since notes move with their disks. */
 struct notes {
     struct rp_table versions; /* -> struct noted_version */
-    /* Paths that a node has stored after their deletion -> struct rp_view. */
-    struct rp_table late_copies;
 };
 
 /* State for one process. */
@@ -54,23 +47,6 @@ static struct rp_view read_text(const struct sim_content *content, struct rp_are
         rp_block_release(chunk.block);
     }
     return text;
-}
-
-/* A missing or malformed note counts as index 0. */
-static uint64_t read_clean_index(const struct check_pod *pod)
-{
-    struct clean_note {
-        uint64_t index;
-    } note = {0};
-    static const struct rp_json_field FIELDS[] = {
-        {RP_JSON_FIELD(struct clean_note, index, "clean_index", RP_JSON_UINT)}};
-    static const struct rp_json_shape SHAPE = RP_JSON_SHAPE(struct clean_note, FIELDS);
-    struct rp_arena arena;
-    rp_arena_init(&arena, pod->checks->alloc);
-    struct rp_view text = read_text(check_stored(pod, rp_view_text(CLEAN_INDEX_NAME)), &arena);
-    int error = rp_json_decode_object(&SHAPE, 0, text, &arena, &note);
-    rp_arena_clear(&arena);
-    return error == 0 ? note.index : 0;
 }
 
 static struct rp_view name_note(struct rp_view path, struct rp_view sha256,
@@ -152,46 +128,7 @@ static void on_completion_changed(struct check_pod *pod, struct rp_view name,
     rp_arena_clear(&arena);
 }
 
-/* Returns true if a completion file on the disk names an earlier version of the path as its output. */
-static bool overwrites_output(const struct check_pod *pod, const struct sim_version *version)
-{
-    while ((version = version->older) != NULL) {
-        const struct noted_version *noted = find_noted(pod, version->path, version->sha256);
-        if (is_output(noted) && check_stored(pod, noted->completion_name) != NULL) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* ---- Flushes ---------------------------------------------------------------------------------- */
-
-/* Returns true if another flush of this process has stored the path first. */
-static bool follows_own_flush(struct check_pod *pod, const struct sim_version *version)
-{
-    const struct rp_file_entry *entry = check_entry(pod, version->path);
-    const struct sim_version *listed =
-        entry == NULL ? NULL : CHECK_VERSION(pod, entry->path, entry->sha256);
-    return rp_node_unregistered(sim_pod_node(pod->pod), version->path) != NULL ||
-           (listed != NULL && listed->origin_pod == version->origin_pod &&
-            listed->repeat_count == 0 && listed->flushed_ns > sim_pod_life_began(pod->pod));
-}
-
-/* Returns what a later process would take the version for without a note, or NULL if it would find a new file. */
-static const char *mistake_without_note(struct check_pod *pod, const struct sim_version *version)
-{
-    if (version->listed_lsn != 0 || (check_is_current(pod) && follows_own_flush(pod, version)) ||
-        (!pod->process.has_barrier && check_has_catchup(pod) && !pod->process.is_stopping)) {
-        return "a damaged copy of another version";
-    }
-    if ((version->unused_until_index == 0 &&
-         rp_manifest_deletion(check_manifest_of(pod), version->path) != 0) ||
-        (version->forgotten_index != 0 && version->forgotten_index > read_clean_index(pod) &&
-         check_store_damage(pod, rp_view_text(CLEAN_INDEX_NAME)) == NULL)) {
-        return "the copy of a deleted file";
-    }
-    return overwrites_output(pod, version) ? "the output of a merge" : NULL;
-}
 
 static void on_stored(struct check_pod *pod, const struct rp_observation *seen)
 {
@@ -205,14 +142,12 @@ static void on_stored(struct check_pod *pod, const struct rp_observation *seen)
         return;
     }
     char bytes[RP_FLUSH_NOTE_NAME_BYTES];
-    const char *mistake = NULL;
     if (has_note(pod, name_note(version->path, version->sha256, bytes))) {
-        struct noted_version *noted = record_noted(pod, version);
-        noted->is_finished = noted->is_given_up = false;
-    } else if (version->repeat_count == 0 && (mistake = mistake_without_note(pod, version))) {
+        record_noted(pod, version)->is_finished = false;
+    } else {
         check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "flush/no-note",
-                      "%.*s is stored without a flush note, so a restart would take it for %s",
-                      CHECK_TEXT(version->path), mistake);
+                      "%.*s is stored without a flush note, so a restart would not register it",
+                      CHECK_TEXT(version->path));
     }
     ((struct recovery *)pod->process_state[CHECK_NOTES])->queued = version;
 }
@@ -231,29 +166,20 @@ static void on_present(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
-/* Derives the registration from the note, or else from the path. Returns false if neither gives one. */
+/* Decodes a note. Returns false unless it describes this version. */
 static bool recover(const struct sim_version *version, const struct sim_content *content,
                     struct rp_arena *arena, struct rp_flush_note *note_out)
 {
-    if (content != NULL) {
-        return rp_flush_note_decode(read_text(content, arena), arena, note_out) == 0 &&
-               rp_view_equal(note_out->file.path, version->path) &&
-               rp_view_equal(note_out->file.sha256, version->sha256) &&
-               note_out->file.size_bytes == (int64_t)version->length_bytes;
-    }
-    struct rp_partition partition = {0};
-    const bool is_parsed = rp_partition_parse_path(version->path, &partition);
-    *note_out = (struct rp_flush_note){.file = {.database = partition.database,
-                                                .measurement = partition.measurement,
-                                                .partition_time = partition.time}};
-    return is_parsed;
+    return rp_flush_note_decode(read_text(content, arena), arena, note_out) == 0 &&
+           rp_view_equal(note_out->file.path, version->path) &&
+           rp_view_equal(note_out->file.sha256, version->sha256) &&
+           note_out->file.size_bytes == (int64_t)version->length_bytes;
 }
 
-/* Returns the field in which the pending registration differs from what the disk says, or NULL. Without a note, a rewrite
- * counts as a plain flush, because the manifest does not know its path. */
+/* Returns the field in which the pending registration differs from what the disk says, or NULL. */
 static const char *differing_field(struct check_pod *pod, const struct sim_version *version,
                                    const struct rp_file_record *file,
-                                   const struct rp_flush_note *note, bool is_noted)
+                                   const struct rp_flush_note *note)
 {
     const struct rp_lineage *lineage = &note->file.lineage;
     const int64_t mtime_unix_ns = sim_store_stat(sim_pod_store(pod->pod), file->path).mtime_unix_ns;
@@ -262,13 +188,13 @@ static const char *differing_field(struct check_pod *pod, const struct sim_versi
         file->partition_time.unix_s != note->file.partition_time.unix_s) {
         return "partition";
     }
-    if (is_noted && (!rp_view_equal(file->lineage.hashes, lineage->hashes) ||
-                     !rp_view_equal(file->lineage.identities.view, lineage->identities.view))) {
+    if (!rp_view_equal(file->lineage.hashes, lineage->hashes) ||
+        !rp_view_equal(file->lineage.identities.view, lineage->identities.view)) {
         return "base version";
     }
-    if (is_noted && (note->known_index < version->listed_lsn ||
-                     (version->flushed_ns > sim_pod_life_began(pod->pod) &&
-                      note->known_index > rp_manifest_applied_index(check_manifest_of(pod))))) {
+    if (note->known_index < version->listed_lsn ||
+        (version->flushed_ns > sim_pod_life_began(pod->pod) &&
+         note->known_index > rp_manifest_applied_index(check_manifest_of(pod)))) {
         return "log index";
     }
     if (mtime_unix_ns != 0 && mtime_unix_ns != rp_wall_time_unix_ns(file->created_at)) {
@@ -282,19 +208,18 @@ static void compare_registration(struct check_pod *pod, const struct sim_version
     char bytes[RP_FLUSH_NOTE_NAME_BYTES];
     const struct rp_view name = name_note(version->path, version->sha256, bytes);
     const struct rp_file_record *file = rp_node_unregistered(sim_pod_node(pod->pod), version->path);
-    const bool is_noted = find_noted(pod, version->path, version->sha256) != NULL;
-    const struct sim_content *content = is_noted ? check_stored(pod, name) : NULL;
+    const struct sim_content *content = check_stored(pod, name);
     if (file == NULL || !rp_view_equal(file->sha256, version->sha256) ||
         version->repeat_count != 0 || version->was_registered ||
-        !check_store_holds(pod, version->path, version->sha256) ||
-        (is_noted && (content == NULL || check_store_is_exempt(pod, name)))) {
+        !check_store_holds(pod, version->path, version->sha256) || content == NULL ||
+        check_store_is_exempt(pod, name)) {
         return;
     }
     struct rp_arena arena;
     struct rp_flush_note note;
     rp_arena_init(&arena, pod->checks->alloc);
     const char *field = recover(version, content, &arena, &note)
-                            ? differing_field(pod, version, file, &note, is_noted)
+                            ? differing_field(pod, version, file, &note)
                             : "entry";
     rp_arena_clear(&arena);
     check_require(pod, SIM_PROP_NOTHING_FORGOTTEN, field == NULL, "flush/recovery",
@@ -318,7 +243,6 @@ static void on_register_done(struct check_pod *pod, const struct rp_observation 
     struct noted_version *noted = find_noted(pod, seen->path, seen->sha256);
     if (noted != NULL && seen->value != RP_REGISTER_ABANDONED) {
         noted->is_finished = true;
-        noted->is_given_up |= seen->error == RP_ERR_FORGOTTEN;
     }
 }
 
@@ -329,7 +253,7 @@ static void on_flush_note_removed(struct check_pod *pod, const struct noted_vers
     const struct sim_version *version = noted->version;
     const bool is_open_rewrite = version->source_count != 0 && !noted->is_finished &&
                                  !version->was_registered && version->repeat_count == 0;
-    if (noted->is_given_up || !(is_open_rewrite || check_forgotten_is_owed(pod, version)) ||
+    if (!(is_open_rewrite || check_forgotten_is_owed(pod, version)) ||
         !check_store_holds(pod, version->path, version->sha256)) {
         return;
     }
@@ -344,48 +268,14 @@ static void on_flush_note_removed(struct check_pod *pod, const struct noted_vers
     rp_arena_clear(&arena);
 }
 
-/* ---- Deleted files ---------------------------------------------------------------------------- */
-
-/* The clean index vouches that the disk has no copy of a file that was deleted up to it. Once the manifest has forgotten
- * that deletion, a restart would register the copy. A copy that arrived after the deletion may have escaped the listing. */
-static void on_clean_index_saved(struct check_pod *pod)
-{
-    const struct notes *notes = pod->checks->state[CHECK_NOTES];
-    const uint64_t clean_index = read_clean_index(pod);
-    size_t cursor = 0;
-    for (const struct sim_truth_file *file;
-         (file = sim_truth_deleted(CHECK_TRUTH(pod), &cursor)) != NULL;) {
-        const struct sim_version *version = file->version;
-        const uint64_t index = rp_manifest_deletion(check_manifest_of(pod), file->path);
-        struct rp_partition partition;
-        if (index != 0 && index <= clean_index && version != NULL && !version->has_others &&
-            version->repeat_count == 0 && !version->was_undone &&
-            sim_content_is_version(check_stored(pod, file->path), version) &&
-            rp_partition_parse_path(file->path, &partition) &&
-            rp_table_get(&notes->late_copies, file->path) == NULL) {
-            check_violate(pod, SIM_PROP_STAYS_DELETED, "clean-index/copy",
-                          "the node records that its disk has no file deleted up to log entry "
-                          "%llu, but it has %.*s",
-                          (unsigned long long)clean_index, CHECK_TEXT(file->path));
-            return;
-        }
-    }
-}
-
 /* ---- Events of the disk ----------------------------------------------------------------------- */
 
 static void on_published(struct check_pod *pod, struct rp_view name, struct rp_view sha256,
                          const struct sim_content *content)
 {
     (void)sha256;
-    struct notes *notes = pod->checks->state[CHECK_NOTES];
-    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, name);
-    if (file != NULL && !file->is_registered) {
-        (void)check_record(&notes->late_copies, pod->checks->alloc, name, sizeof name);
-    } else if (rp_view_starts_with(name, rp_view_text(RP_COMPLETION_PREFIX)) && keeps_notes(pod)) {
+    if (rp_view_starts_with(name, rp_view_text(RP_COMPLETION_PREFIX)) && keeps_notes(pod)) {
         on_completion_changed(pod, name, content, false);
-    } else if (rp_view_is(name, CLEAN_INDEX_NAME) && keeps_notes(pod)) {
-        on_clean_index_saved(pod);
     }
 }
 

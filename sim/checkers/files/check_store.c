@@ -164,13 +164,8 @@ static bool is_about_other_version(struct check_pod *pod, const struct rp_observ
     }
     const struct sim_content *content = check_stored(pod, seen->path);
     const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
-    if (content == NULL || CHECK_SHOWN(pod, seen->path, content) != NULL) {
+    if (content == NULL || version == NULL || CHECK_SHOWN(pod, seen->path, content) != NULL) {
         return false;
-    }
-    /* No flush made the entry if recovery has registered damaged bytes. The node's own flush is another version. */
-    if (version == NULL) {
-        return content->length_bytes != (uint64_t)seen->size_bytes &&
-               check_flush_is_owed(pod, seen->path);
     }
     return content->length_bytes != version->length_bytes &&
            !sim_content_is(content, version->key, content->length_bytes);

@@ -22,8 +22,8 @@ bool check_flush_is_owed(struct check_pod *pod, struct rp_view path);
  * retries until a node does. */
 bool check_flush_is_unheard_of(struct check_pod *pod, struct rp_view path);
 
-/* Returns true if no later process has to register this version, which may be NULL: a node could not tell whether it
- * was deleted, or another writer took the same new name (behaviour.md 2). */
+/* Returns true if no later process has to register this version, which may be NULL: a later change of its path
+ * prevails, or it has no flush note and a search cannot identify it (behaviour.md 2). */
 bool check_forgotten_is_excused(struct check_pod *pod, const struct sim_version *version);
 /* Returns true if the pod has acknowledged a plain flush of this version, which may be NULL, and must still register it. */
 bool check_forgotten_is_owed(struct check_pod *pod, const struct sim_version *version);

@@ -167,20 +167,6 @@ static bool is_in_force_by(struct check_pod *pod, const struct rp_file_entry *en
            (file == NULL || file->lsn <= index);
 }
 
-/* Returns true if the pod's disk has the bytes of the entry. A version that no flush made, such as a damaged file that
- * recovery has registered, is known only by its hash. */
-static bool has_exact_bytes(struct check_pod *pod, const struct rp_file_entry *entry)
-{
-    const struct sim_version *version = CHECK_VERSION(pod, entry->path, entry->sha256);
-    const struct sim_content *content = check_stored(pod, entry->path);
-    if (content == NULL || (version != NULL)) {
-        return check_store_holds(pod, entry->path, entry->sha256);
-    }
-    char sha256[RP_SHA256_HEX];
-    sim_content_sha256(content, sha256);
-    return rp_view_equal(rp_view_make(sha256, sizeof sha256), entry->sha256);
-}
-
 bool check_manifest_is_to_be_had(struct check_pod *pod, const struct rp_file_entry *entry)
 {
     const rp_time_ns absent_ns = check_traits(pod)->limits.absent_peer_s * RP_NS_PER_S;
@@ -190,8 +176,8 @@ bool check_manifest_is_to_be_had(struct check_pod *pod, const struct rp_file_ent
         if (other != pod && is_awaited && !sim_pod_is_gone(other->pod) &&
             !sim_pod_is_hostile(other->pod) && sim_world_can_talk(pod->pod, other->pod) &&
             !sim_world_is_cut(pod->checks->world, pod->pod, other->pod) &&
-            has_exact_bytes(other, entry) && !check_lost_is_displaced(pod, other) &&
-            !check_lost_has_waited_for(pod, other)) {
+            check_store_holds(other, entry->path, entry->sha256) &&
+            !check_lost_is_displaced(pod, other) && !check_lost_has_waited_for(pod, other)) {
             return true;
         }
     }

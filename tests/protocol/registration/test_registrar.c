@@ -422,8 +422,8 @@ TEST(recovered_records_wait_for_a_current_manifest)
 }
 
 /* The manifest came by a snapshot of an older release, which tells nothing of what is gone. What was flushed before it
- * may have been registered and deleted; what was flushed later was not. */
-TEST(recovered_record_of_unknown_fate_stays_unregistered)
+ * may have been registered and deleted, but its rows are kept. */
+TEST(recovered_record_of_unknown_fate_is_proposed)
 {
     struct rp_entry_pool *pool;
     struct rp_manifest *manifest = manifest_of(&pool);
@@ -447,7 +447,7 @@ TEST(recovered_record_of_unknown_fate_stays_unregistered)
     step(recovered(&file, 7));
     rp_registrar_compare(registrar, manifest, true);
     narrate();
-    ck_assert_str_eq(story, "refused db/before propose db/after#1 ");
+    ck_assert_str_eq(story, "propose db/before#1 propose db/after#1 ");
     rp_manifest_free(manifest);
     rp_entry_pool_free(pool);
 }

@@ -69,6 +69,12 @@ static const struct {
     {"without its vote (u)", "uw", true, true, true, true, false},
     {"its vote comes later (m)", "uwm", true, true, true, true, true},
     {"nobody has it, and the vote is to come", "utwfn", true, true, false, false, false},
+    {"the node is behind (<)", "<bw", true, true, true, true, false},
+    {"the last round ends (>)", "<bw>", true, true, true, true, true},
+    {"giving up does not end the rounds", "<btwfn", true, true, false, false, false},
+    {"a file stays given up", "<btwfnf>", true, true, false, false, true},
+    {"a peer offers (a) a file that was given up", "<btwfna>", true, true, false, false, false},
+    {"a file that was given up arrives", "<btwfnp>", true, true, true, true, true},
     {"stop (s)", "bws", false, false, false, false, false},
 };
 
@@ -109,6 +115,9 @@ static void tell(char letter)
     case 'n': give_up(); break;
     case 'h': rp_readiness_present(readiness, PATH); break;
     case 'r': rp_readiness_announced(readiness, PATH); break;
+    case '<': rp_readiness_set_behind(readiness, true); break;
+    case '>': rp_readiness_set_behind(readiness, false); break;
+    case 'a': rp_readiness_offered(readiness, PATH); break;
     case 's': rp_readiness_stop(readiness); break;
     default: ck_abort_msg("no such letter");
     }

@@ -136,37 +136,6 @@ static void pass_barrier(struct sim_world *world)
     fake_see_value(world, WRITER, RP_SEE_BARRIER_END, world->truth.last_index, 0);
 }
 
-static void flush_over_a_pending_one_without_note(struct sim_world *world)
-{
-    pass_barrier(world);
-    const struct fake_file *first = fake_version(world, "db/cpu/a");
-    store_flush(world, first);
-    assert_quiet(world);
-    world->pods[WRITER].node.unregistered = story_record(first);
-    store_flush(world, fake_version(world, "db/cpu/a"));
-}
-
-static void flush_after_a_deletion_without_note(struct sim_world *world)
-{
-    (void)story_flushed(world, "db/cpu/a");
-    fake_delete(world, "db/cpu/a");
-    pass_barrier(world);
-    assert_quiet(world);
-    store_flush(world, fake_version(world, "db/cpu/a"));
-}
-
-static void flush_beyond_the_clean_index_without_note(struct sim_world *world)
-{
-    pass_barrier(world);
-    story_publish_text(world, rp_view_text("recovery:clean"), rp_view_text("{\"clean_index\":5}"));
-    for (uint64_t index = 5; index <= 6; index += 1) {
-        assert_quiet(world);
-        const struct fake_file *file = fake_version(world, index == 5 ? "db/cpu/a" : "db/cpu/b");
-        world->truth.versions[index - 5].version.forgotten_index = index;
-        store_flush(world, file);
-    }
-}
-
 static void note_lacks_the_request_id(struct sim_world *world)
 {
     char name[RP_FLUSH_NOTE_NAME_BYTES];
@@ -181,14 +150,10 @@ static void note_lacks_the_request_id(struct sim_world *world)
     }
 }
 
-static void odd_name_without_note(struct sim_world *world)
+static void new_file_without_note(struct sim_world *world)
 {
-    const struct fake_file *file = fake_version(world, "db/cpu/a");
     pass_barrier(world);
-    store_flush(world, file);
-    assert_quiet(world);
-    world->pods[WRITER].node.unregistered = story_record(file);
-    SIM_CHECK_PORT.step(world->pods[WRITER].checked);
+    store_flush(world, fake_version(world, "db/cpu/2026/01/01/00/a.parquet"));
 }
 
 static void note_of_a_rewrite_removed(struct sim_world *world)
@@ -199,16 +164,6 @@ static void note_of_a_rewrite_removed(struct sim_world *world)
     struct rp_view note = story_write_note(world, file, name);
     store_flush(world, file);
     remove_by_node(world, note);
-}
-
-static void clean_index_passes_a_deleted_copy(struct sim_world *world)
-{
-    const char *path = "db/cpu/2026/01/01/00/a.parquet";
-    (void)story_flushed(world, path);
-    fake_delete(world, path);
-    story_publish_text(world, rp_view_text("recovery:clean"), rp_view_text("{\"clean_index\":1}"));
-    assert_quiet(world);
-    story_publish_text(world, rp_view_text("recovery:clean"), rp_view_text("{\"clean_index\":2}"));
 }
 
 static void write_completion_file(struct sim_world *world, const char *name,
@@ -388,17 +343,9 @@ const struct bad_story bad_of_precautions[] = {
      note_removed_before_registration},
     {"completion file removed before output", SIM_PROP_ROWS_STAY,
      completion_file_removed_before_output},
-    {"flush over a pending one without note", SIM_PROP_NOTHING_FORGOTTEN,
-     flush_over_a_pending_one_without_note},
-    {"flush after a deletion without note", SIM_PROP_NOTHING_FORGOTTEN,
-     flush_after_a_deletion_without_note},
-    {"flush beyond the clean index without note", SIM_PROP_NOTHING_FORGOTTEN,
-     flush_beyond_the_clean_index_without_note},
     {"note lacks the request id", SIM_PROP_NOTHING_FORGOTTEN, note_lacks_the_request_id},
-    {"odd name without note", SIM_PROP_NOTHING_FORGOTTEN, odd_name_without_note},
+    {"new file without note", SIM_PROP_NOTHING_FORGOTTEN, new_file_without_note},
     {"note of a rewrite removed", SIM_PROP_NOTHING_FORGOTTEN, note_of_a_rewrite_removed},
-    {"clean index passes a deleted copy", SIM_PROP_STAYS_DELETED,
-     clean_index_passes_a_deleted_copy},
     {"output stored before completion file", SIM_PROP_ROWS_STAY,
      output_stored_before_completion_file},
     {"term sent before it is stored", SIM_PROP_CONSENSUS_SAFE, term_sent_before_it_is_stored},

@@ -245,16 +245,12 @@ static void flush_given_up_without_cause(struct sim_world *world)
     story_rest(world);
 }
 
-/* Two writers have flushed equal bytes. The manifest has forgotten deletions since the flush of OTHER, but not since
- * that of WRITER. So the report of neither excuses the copy of WRITER. */
+/* Two writers have flushed equal bytes. Both flushes have a note, so forgotten deletions excuse neither. */
 static void give_up_equal_flushes(struct sim_world *world, int reporter)
 {
-    struct sim_flusher other = {world->pods[OTHER].number, 0, NULL};
-    struct sim_flusher writer = {world->pods[WRITER].number, 5, &other};
     const struct fake_file *file = story_flush(world, "db/cpu/a");
     world->truth.versions[0].version.repeat_count = 1;
     world->truth.versions[0].version.origin_pod = world->pods[reporter].number;
-    world->truth.versions[0].version.flushers = &writer;
     story_crash(world, WRITER);
     fake_life_begins(world, WRITER);
     fake_publish(world, reporter, file);
@@ -265,10 +261,9 @@ static void give_up_equal_flushes(struct sim_world *world, int reporter)
     state->forgotten_index = 0;
     story_all_ready(world);
     story_rest(world);
-    world->truth.versions[0].version.flushers = NULL;
 }
 
-static void flush_given_up_for_another_writers_cause(struct sim_world *world)
+static void flush_given_up_for_forgotten_deletions(struct sim_world *world)
 {
     give_up_equal_flushes(world, WRITER);
 }
@@ -390,8 +385,8 @@ const struct bad_story bad_of_state[] = {
     {"rewrite undone after a crash", SIM_PROP_NOTHING_FORGOTTEN, rewrite_undone_after_a_crash},
     {"flush undone after a crash", SIM_PROP_NOTHING_FORGOTTEN, flush_undone_after_a_crash},
     {"flush given up without cause", SIM_PROP_NOTHING_FORGOTTEN, flush_given_up_without_cause},
-    {"flush given up for another writer's cause", SIM_PROP_NOTHING_FORGOTTEN,
-     flush_given_up_for_another_writers_cause},
+    {"flush given up for forgotten deletions", SIM_PROP_NOTHING_FORGOTTEN,
+     flush_given_up_for_forgotten_deletions},
     {"flush left after another writer's report", SIM_PROP_NOTHING_FORGOTTEN,
      flush_left_after_another_writers_report},
     {"announced and not owed", SIM_PROP_OUTCOME_ACCOUNTING, announced_and_not_owed},

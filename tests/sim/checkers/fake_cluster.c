@@ -437,6 +437,11 @@ struct rp_query_answer rp_node_query(struct rp_node *node, struct rp_view prefix
     return answer;
 }
 
+bool rp_node_holds(const struct rp_node *node, const struct rp_file_entry *version)
+{
+    return sim_store_content(node->pod->store, version->path) != NULL;
+}
+
 rp_time_ns rp_node_first_frame_wait(const struct rp_node *node)
 {
     return node->first_frame_ns;

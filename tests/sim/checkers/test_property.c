@@ -677,10 +677,11 @@ TEST(disabled_property_is_silent, .end = bad_count())
     fake_cluster_free(world);
 }
 
-/* No property is in the table without a story that breaks it, but those of the runner itself. */
+/* No property is in the table without a story that breaks it, but those of the runner itself. The guarantees
+ * have their own test, sim.guarantees. */
 TEST(every_property_has_a_breaking_story)
 {
-    for (int property = 0; property < SIM_PROP_LIVENESS; property += 1) {
+    for (int property = SIM_PROP_INTACT_BYTES; property < SIM_PROP_LIVENESS; property += 1) {
         size_t count = 0;
         for (int row = 0; bad_at(row) != NULL; row += 1) {
             count += bad_at(row)->property == (enum sim_property)property;

@@ -29,15 +29,15 @@ static const struct {
 } sizes[] = {
     {"declared", "", 2},
     {"of one node only", "n:resize('1MB') n = c:node('reader-2')", 3},
-    {"grown", "n:resize(30000)", 3},
+    {"grown", "n:resize(30100)", 3},
     {"shrunk, it loses nothing", "n:resize(1)", 2},
     {"kept volume", "n:resize(1) n = n:replace{ identity = 'new', volume = 'keep' }", 2},
     {"lost volume", "n:resize(15000) n = n:replace{ identity = 'stable' }", 1},
     {"lost volume, new name", "n = n:replace{ volume = 'lost', identity = 'new' }", 2},
-    {"given to the successor", "n = n:replace{ identity = 'new', volume = 'keep' } n:resize(30000)",
+    {"given to the successor", "n = n:replace{ identity = 'new', volume = 'keep' } n:resize(30100)",
      3},
     {"given to the pod that stops",
-     "local old = n n = n:replace{ identity = 'new', volume = 'keep' } old:resize(30000)", 3},
+     "local old = n n = n:replace{ identity = 'new', volume = 'keep' } old:resize(30100)", 3},
     {"added", "n:resize('1MB') n = c:add{ capacity = 15000 }", 1},
     {"the fault `free` stays", "n:disk{ free = 100 } n:resize('1MB')", 2},
 };
@@ -54,8 +54,9 @@ TEST(a_node_holds_what_fits_its_volume, .end = ROWS(sizes))
     script_outcome_clear(&outcome);
 }
 
+/* The node's marker takes 13 bytes. */
 #define TOO_SMALL                                                                                  \
-    "the volume of reader-1 is too small: 5000 of 25000 bytes are free, and the files that it "    \
+    "the volume of reader-1 is too small: 4987 of 25000 bytes are free, and the files that it "    \
     "lacks need 10000"
 
 static const struct {

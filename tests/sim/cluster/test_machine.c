@@ -81,11 +81,12 @@ static const struct {
     {"{ hash = '1MB/s' }", "takes(0.2, 0.3, function()\n"
                            "  local path = c:flush{ bytes = 100000 }[1]\n"
                            "  c:wait(function() return n:has(path) end, '1m', 'it is there') end)"},
-    {"{ sync = '100ms' }", "takes(0.1, 0.105, function() c:flush{ bytes = 100000 } end)"},
+    /* A flush syncs its note, and then its file. */
+    {"{ sync = '100ms' }", "takes(0.2, 0.205, function() c:flush{ bytes = 100000 } end)"},
     /* The cluster gets enough time to start despite slow syncs. */
-    {"{ sync = '2s' }", "takes(2, 2.1, function() c:flush{ bytes = 100 } end)"},
+    {"{ sync = '2s' }", "takes(4, 4.1, function() c:flush{ bytes = 100 } end)"},
     /* The syncs of four concurrent flushes overlap. */
-    {"{ sync = '100ms' }", "takes(0.1, 0.12, function() " FOUR_AT_A_TIME " end)"},
+    {"{ sync = '100ms' }", "takes(0.2, 0.22, function() " FOUR_AT_A_TIME " end)"},
 };
 
 TEST(takes_the_time_that_the_figures_demand, .end = ROWS(costs))

@@ -244,7 +244,8 @@ TEST(honest_run_passes_and_lists_what_was_not_judged)
     ck_assert(sim_judge_is_satisfied(outcome.world->checks));
     json_t *members = sim_result_members(outcome.result);
     const json_t *names = json_object_get(members, "not_judged");
-    ck_assert_str_eq(json_string_value(json_array_get(names, 0)), "staging-discipline");
+    ck_assert_str_eq(json_string_value(json_array_get(names, 0)), "kept");
+    ck_assert_str_eq(json_string_value(json_array_get(names, 4)), "staging-discipline");
     ck_assert_uint_ge(SIM_PROPERTY_COUNT - json_array_size(names), 25 + 2);
     json_decref(members);
     script_outcome_clear(&outcome);

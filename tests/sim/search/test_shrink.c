@@ -185,7 +185,7 @@ static const struct unit_row units[] = {
     {"a fault among work", "if a then c:flush() n:kill() end", "faults", 0,
      "if a then c:flush() end"},
     {"what a judgement asks", "local function f() n:kill() end c:check(c:now() > 1)", "faults", 0,
-     "c:check(c:now() > 1)"},
+     "local function f() end c:check(c:now() > 1)"},
     {"inside a judgement", "c:always('x', function() g() return c:now() end)", "statements", 1,
      "c:always('x', function() g() return c:now() end)"},
     {"table.remove is none", "table.remove(t) c:check(1)", "faults", 0,

@@ -80,7 +80,7 @@ local CASES = {
     local path = flush(c, 4 * unit)
     c:sleep(3)
     c.net:partition("writer-1", "reader-3")
-    expect_copies(c, { "reader-1", "reader-2" }, path, 9 + 2 ^ 18 / unit)
+    expect_copies(c, { "reader-1", "reader-2" }, path, 9 + 2 ^ 18 / unit, 2 ^ 18 / unit)
   end },
   late_keeps_the_pipe = { run = function(c, unit)
     share(c, unit)

@@ -32,5 +32,9 @@ return {
     writer:stop()
     writer:start()
     c:settle()
+    -- A query that misses a file makes the node list its disk, page by page.
+    writer:remove(paths[12])
+    writer:query()
+    c:settle()
   end,
 }

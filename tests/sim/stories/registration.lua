@@ -2,11 +2,12 @@
 local HOUR = "db/cpu/2026/01/01/00/"
 local cases = {}
 
--- Recovery registers a file that another program has put among the flushes, and leaves other files alone.
+-- In a folder without a marker, recovery registers a file that lies among the flushes, and leaves other files alone.
 function cases.put(c)
   local writer, adopted, stray = c:node("writer-1"), HOUR .. "put.parquet", "stray/put.parquet"
   writer:put(adopted, 100)
   writer:put(stray, 100)
+  writer:remove("recovery:clean")
   writer:restart()
   c:settle("1m")
   c:check(#c:manifest() == 1 and c:node("reader-1"):has(adopted), "the file was not registered and copied")

@@ -1,8 +1,8 @@
--- A starting writer has not verified a merged file yet, so it counts the sources as copies and lowers its clean index.
--- It is killed again before the flush that it has just recovered is registered.
+-- In a cluster that has forgotten deletions, a writer is killed again before the flush that it has just recovered is
+-- registered.
 return {
-  name = "clean-index-goes-down",
-  about = "A lower clean index does not hide a recovered flush from the next process.",
+  name = "killed-again-during-recovery",
+  about = "A second crash does not hide a recovered flush from the next process.",
   cluster = { writers = 2, readers = 1, limits = { deletion_memory = 8 } },
   closing = "short",
   run = function(c)
