@@ -24,7 +24,8 @@
     X(SIM_MEASURE_BYTES, "bytes", SIM_UNIT_BYTES, "Bytes that nodes downloaded from each other.")  \
     X(SIM_MEASURE_MISSING, "missing", SIM_UNIT_COUNT,                                              \
       "How many copies of files never arrived, although nodes should have had them.")              \
-    X(SIM_MEASURE_LOST, "lost", SIM_UNIT_COUNT, "How many accepted files no disk has any more.")   \
+    X(SIM_MEASURE_LOST, "lost", SIM_UNIT_COUNT,                                                    \
+      "How many acknowledged files no query will return.")                                         \
     X(SIM_MEASURE_VISIBLE_P50, "visible.p50", SIM_UNIT_SECONDS,                                    \
       "In half of all cases, a node could return a write within this time after its "              \
       "acknowledgement.")                                                                          \

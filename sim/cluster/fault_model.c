@@ -29,7 +29,8 @@ void sim_model_judge_start(struct sim_pod *pod)
         }
         if (strcmp(other->id, pod->id) == 0) {
             sim_model_leave(world, SIM_UNJUDGED_TWINS);
-        } else if (!sim_world_can_talk(pod, other)) {
+        } else if (other->state == SIM_POD_UP && !sim_world_can_talk(pod, other)) {
+            /* A stopping pod is skipped, because it may have the settings of its next process. */
             sim_model_leave(world, SIM_UNJUDGED_REFUSED);
         }
     }
@@ -38,6 +39,22 @@ void sim_model_judge_start(struct sim_pod *pod)
 bool sim_model_is_volume_fault(const struct sim_pod *pod)
 {
     return !pod->was_stopped || pod->has_stop_run_out;
+}
+
+static void add_violation(struct sim_pod *pod, const struct sim_breach *breach, const char *detail)
+{
+    struct sim_run *run = pod->world->run;
+    const size_t row = run->result.violation_count;
+    const enum sim_property property = sim_guarantee_property(sim_breach_guarantee(breach->kind));
+    char *place = sim_format("guarantee/%s", sim_breach_code(breach->kind));
+    sim_world_violate(pod->world, sim_property_name(property), pod, place, detail,
+                      &(struct sim_mentions){.texts = {breach->path}, .count = 1});
+    free(place);
+    /* A loss is reported late, because a download in progress could still have restored the file. */
+    if (row < run->result.violation_count && breach->final_ns >= run->zero_ns) {
+        run->result.violations[row].time_ns = breach->final_ns - run->zero_ns;
+        run->result.violations[row].is_in_final_checks &= breach->final_ns > run->story_end_ns;
+    }
 }
 
 void sim_model_report(struct sim_world *world, const struct sim_breach *breach,
@@ -55,10 +72,7 @@ void sim_model_report(struct sim_world *world, const struct sim_breach *breach,
     struct sim_pod *pod = world->run->pods[breach->node];
     char *detail = sim_breach_describe(breach);
     if (counts) {
-        char *place = sim_format("guarantee/%s", sim_breach_code(breach->kind));
-        sim_world_violate(world, sim_property_name(sim_guarantee_property(guarantee)), pod, place,
-                          detail, &(struct sim_mentions){.texts = {breach->path}, .count = 1});
-        free(place);
+        add_violation(pod, breach, detail);
     } else if (result->guarantees.unmet[guarantee] == NULL) {
         result->guarantees.unmet[guarantee] = sim_format("%s: %s", pod->label, detail);
     }

@@ -215,10 +215,12 @@ struct sim_pod {
 
     /* The `shutdown_timeout` of the current or last process, and by its clock the time at which that runs out. */
     rp_time_ns stop_limit_ns, stop_due_ns;
-    bool has_stop_run_out;  /* the last process was still stopping at that time */
-    bool is_volume_leaving; /* the volume will be deleted when the process has ended */
-    bool needs_scrub;       /* a fault has changed a file on the volume */
-    uint64_t ready_life;    /* the last incarnation that a probe found ready */
+    rp_time_ns stop_began_ns; /* true time of the last SIGTERM */
+    bool has_stop_run_out;    /* the last process was still stopping at that time */
+    bool is_volume_leaving;   /* the volume will be deleted when the process has ended */
+    bool needs_scrub;         /* a fault has changed a file on the volume */
+    bool continues_start; /* it has the volume of a pod that ended before it was ready */
+    uint64_t ready_life;      /* the last incarnation that a probe found ready */
 };
 
 /* Host addresses that pods have released, oldest first. */
@@ -277,6 +279,7 @@ struct sim_run {
     rp_time_ns measured_ns;     /* the measurements have sampled all earlier instants */
     rp_time_ns probe_at_ns;     /* the instant after which the guarantees are sampled next */
     rp_time_ns fault_ns;        /* when a fault was last known to be active */
+    rp_time_ns hindered_ns;     /* the same for a slow link or undetected damage */
     int64_t live_epoch_unix_ns; /* the real wall clock when a live run was created */
     rp_time_ns live_rest_ns;    /* how long a live run waits for the cluster to become idle */
     rp_time_ns longest_rest_ns; /* the longest time that the cluster needed to become idle */

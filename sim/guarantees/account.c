@@ -69,7 +69,11 @@ static bool is_current_or_pending(const struct sim_account_file *file)
 bool sim_account_is_pending(const struct sim_account_file *file)
 {
     if (file->kind == SIM_ACCOUNT_FLUSH) {
-        return file->pending_count > 0 && file->path->changed_ns < file->sent_ns;
+        /* An overlapping change may win, unless this flush has overwritten its last copy. */
+        const struct sim_account_file *winner = file->path->listed;
+        return file->pending_count > 0 &&
+               (file->path->changed_ns < file->sent_ns ||
+                (winner != NULL && winner->copy_count == 0 && winner->removal.overwriter == file));
     }
     /* A merge or a rewrite can take effect only in place of the files that it has read. */
     bool is_pending = file->listed_ns == 0;
@@ -92,11 +96,11 @@ bool sim_account_is_owed(const struct sim_account_write *write)
 static bool is_due_to_fault(const struct sim_account_write *write,
                             const struct sim_account_removal *removal)
 {
-    /* If a client overwrote the copy and the new file never took effect, the fate of that file is judged instead. */
-    if (removal->overwriter != NULL && removal->overwriter->listed_ns == 0) {
+    /* If a client overwrote the copy and the new file has yet to take effect, the fate of that file is judged instead. */
+    if (removal->overwriter != NULL && sim_account_is_pending(removal->overwriter)) {
         return true;
     }
-    return write->fault_ns != 0 && write->fault_ns + SIM_ACCOUNT_NOTICE_NS >= removal->decided_ns;
+    return removal->is_fault || write->fault_ns > removal->unaware_ns;
 }
 
 bool sim_account_is_lost(const struct sim_account_write *write, struct sim_account_loss *loss_out)
@@ -112,7 +116,7 @@ bool sim_account_is_lost(const struct sim_account_write *write, struct sim_accou
         }
         loss_out->file = loss_out->file == NULL ? file : loss_out->file;
         if (file->copy_count > 0) {
-            loss_out->removal = (struct sim_account_removal){0};
+            *loss_out = (struct sim_account_loss){.file = file};
             return write->is_unreturned;
         }
         if (file->removal.at_ns > loss_out->removal.at_ns) {
@@ -370,7 +374,7 @@ void sim_account_remove_copy(struct sim_account_file *file, uint64_t volume,
         return;
     }
     RP_ASSERT(file->copy_count > 0);
-    RP_ASSERT(removal->decided_ns <= removal->at_ns);
+    RP_ASSERT(removal->unaware_ns <= removal->at_ns);
     file->volume_bits[volume / 64] &= ~(UINT64_C(1) << (volume % 64));
     file->copy_count -= 1;
     file->removal = *removal;

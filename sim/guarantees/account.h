@@ -27,7 +27,7 @@ struct sim_account_path {
 /* How a copy disappeared. */
 struct sim_account_removal {
     rp_time_ns at_ns;      /* 0 if none has */
-    rp_time_ns decided_ns; /* the last moment at which the node could have prevented it */
+    rp_time_ns unaware_ns; /* the node could not know of the faults after this time */
     uint64_t node;
     /* The file that a client wrote over the copy, or NULL. */
     const struct sim_account_file *overwriter;

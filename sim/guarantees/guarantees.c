@@ -2,6 +2,10 @@
 
 #include "sim/base/builder.h"
 
+/* Under a load of slow, overlapping transfers, no node can get within seconds of the writers. So after a start that took
+ * longer than this, a node may be this far behind. */
+#define LONG_START_NS (300 * RP_NS_PER_S)
+
 /* ---- Breaches --------------------------------------------------------------------------------- */
 
 static const struct {
@@ -174,14 +178,13 @@ static bool judge_copies(const struct sim_probed_cluster *cluster, struct sim_ac
         return false;
     }
     const struct sim_probed_node *holder = next_holder(cluster, write, NULL);
-    if (holder != NULL && node_count >= 2 && next_holder(cluster, write, holder) == NULL) {
-        add_breach(breaches, breach_of(SIM_BREACH_ONE_COPY, holder, write));
-    }
     const struct sim_probed_node *useless =
         write->is_returned ? NULL : find_useless_copy(cluster, write);
     if (useless != NULL) {
         write->is_unreturned = true;
         add_breach(breaches, breach_of(SIM_BREACH_UNLISTED, useless, write));
+    } else if (holder != NULL && node_count >= 2 && next_holder(cluster, write, holder) == NULL) {
+        add_breach(breaches, breach_of(SIM_BREACH_ONE_COPY, holder, write));
     }
     return write->is_unreturned && holder != NULL;
 }
@@ -219,15 +222,40 @@ bool sim_guarantees_judge(const struct sim_probed_cluster *cluster, struct sim_b
     return is_worth_waiting;
 }
 
-/* Returns true if the write was there to be fetched while the node started, and no change of its file overlaps now. */
+/* Returns true if the write is owed and registered, and no change of its files is pending or came after `by_ns`. */
+static bool is_settled(const struct sim_account_write *write, rp_time_ns by_ns)
+{
+    for (const struct sim_account_holder *each = write->holders; each != NULL; each = each->older) {
+        const struct sim_account_path *path = each->file->path;
+        if (path->changed_ns > by_ns ||
+            (path->newest->kind != SIM_ACCOUNT_MERGE && path->newest->listed_ns == 0 &&
+             sim_account_is_pending(path->newest))) {
+            return false;
+        }
+    }
+    return write->registered_ns != 0 && sim_account_is_owed(write);
+}
+
+bool sim_guarantees_is_discarded(const struct sim_account_file *file, uint64_t volume)
+{
+    RP_ASSERT(!sim_account_is_stored(file, volume));
+    for (size_t row = 0; file->listed_ns != 0 && row < file->write_count; row += 1) {
+        if (!sim_account_has_copy(file->writes[row], volume) &&
+            is_settled(file->writes[row], file->listed_ns)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns true if the write is old enough, and a node that has a copy has run since this one started. */
 static bool is_due_at_start(const struct sim_probed_cluster *cluster,
                             const struct sim_probed_node *node,
                             const struct sim_account_write *write)
 {
-    const struct sim_account_file *file = sim_account_listed_holder(write);
-    if (!sim_account_is_owed(write) || file == NULL ||
-        write->registered_ns + SIM_ACCOUNT_NOTICE_NS >= cluster->now_ns ||
-        sim_account_is_pending(file->path->newest)) {
+    const rp_time_ns lag_max_ns =
+        cluster->now_ns - node->started_ns > LONG_START_NS ? LONG_START_NS : SIM_ACCOUNT_NOTICE_NS;
+    if (cluster->now_ns <= lag_max_ns || !is_settled(write, cluster->now_ns - lag_max_ns)) {
         return false;
     }
     const struct sim_probed_node *holder = next_holder(cluster, write, NULL);

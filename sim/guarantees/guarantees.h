@@ -9,7 +9,8 @@ enum sim_guarantee { SIM_KEPT, SIM_READABLE, SIM_NOTHING_ELSE, SIM_AVAILABLE, SI
 
 /* X(name, guarantee, code, text before the path, text after it): the ways in which a guarantee can break. */
 #define SIM_BREACH_TABLE(X)                                                                        \
-    X(LOST, SIM_KEPT, "lost", "the last copy of ", " is gone, although no fault took it")          \
+    X(LOST, SIM_KEPT, "lost", "the last copy of ",                                                 \
+      " is gone, but not through damage or a lost volume")                                         \
     X(LOST_BUFFER, SIM_KEPT, "lost-buffer", "acknowledged writes were lost from a buffer", "")     \
     X(UNLISTED, SIM_KEPT, "lost-entry", "no client deleted ", ", but no query will return it")     \
     X(ONE_COPY, SIM_KEPT, "one-copy", "no other node has a copy of ", "")                          \
@@ -17,6 +18,8 @@ enum sim_guarantee { SIM_KEPT, SIM_READABLE, SIM_NOTHING_ELSE, SIM_AVAILABLE, SI
     X(DOUBLED, SIM_READABLE, "doubled", "queries return the rows of ", " more than once")          \
     X(EARLY, SIM_READABLE, "ready-early", "the node became ready without ",                        \
       ", which was registered over 10 s earlier")                                                  \
+    X(DISCARDED, SIM_READABLE, "discarded", "the ready node removed ",                             \
+      ", its only copy of rows that no client has deleted")                                        \
     X(REGISTERED, SIM_NOTHING_ELSE, "registered", "",                                              \
       " was registered with bytes that no client wrote")                                           \
     X(PUBLISHED, SIM_NOTHING_ELSE, "published", "the node published ",                             \
@@ -84,5 +87,8 @@ bool sim_guarantees_judge(const struct sim_probed_cluster *cluster, struct sim_b
 /* Judges a node that has just become ready, with no fault since its start. */
 void sim_guarantees_judge_start(const struct sim_probed_cluster *cluster,
                                 const struct sim_probed_node *node, struct sim_breaches *breaches);
+
+/* Returns true if a node has given up rows that its queries must return, by removing this file from its volume. */
+bool sim_guarantees_is_discarded(const struct sim_account_file *file, uint64_t volume);
 
 #endif

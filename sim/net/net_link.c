@@ -173,15 +173,28 @@ bool sim_net_is_cut(struct sim_net *net, sim_site from, sim_site to)
     return net_is_cut(net, net_link(net, from, to));
 }
 
+static bool is_at_most_slow(const struct sim_net *net, const struct net_trouble *trouble)
+{
+    struct sim_link_faults faults = trouble->faults;
+    faults.bandwidth_bytes_per_s = 0;
+    faults.pipe = NULL;
+    return !is_bent(&faults) && faults.late_ns == 0 && trouble->stalled_until_ns <= net_now(net);
+}
+
 bool sim_net_is_clear(struct sim_net *net, sim_site from, sim_site to)
 {
     const struct net_link *link = net_link(net, from, to);
-    struct sim_link_faults faults = link->trouble->faults;
-    faults.bandwidth_bytes_per_s = 0;
-    faults.pipe = NULL;
     return net->sites[to].inbound == SIM_NET_ANSWERS && !net_would_cut(net, link) &&
-           !is_bent(&faults) && faults.late_ns == 0 &&
-           link->trouble->stalled_until_ns <= net_now(net);
+           is_at_most_slow(net, link->trouble);
+}
+
+bool sim_net_has_slow_link(const struct sim_net *net)
+{
+    const struct net_trouble *each = net->troubles;
+    while (each != NULL && each->faults.bandwidth_bytes_per_s == 0 && each->faults.pipe == NULL) {
+        each = each->next;
+    }
+    return each != NULL;
 }
 
 bool sim_net_has_fault(const struct sim_net *net)
@@ -193,8 +206,7 @@ bool sim_net_has_fault(const struct sim_net *net)
     }
     for (const struct net_trouble *each = net->troubles; each != NULL && !has_fault;
          each = each->next) {
-        has_fault = is_bent(&each->faults) || each->faults.late_ns != 0 ||
-                    each->stalled_until_ns > net_now(net);
+        has_fault = !is_at_most_slow(net, each);
     }
     for (size_t site = 0; site < net->site_count; site += 1) {
         has_fault |= net->sites[site].inbound != SIM_NET_ANSWERS;

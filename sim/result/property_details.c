@@ -3,6 +3,19 @@
 #include "sim/result/property.h"
 
 static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
+    [SIM_PROP_KEPT] =
+        "This is one of the four guarantees, whose fault model and time T are defined in "
+        "invariants.md. It covers writes in a buffer, and files that a disk has but no query will "
+        "return. The second copy is due after T, if two nodes run.",
+    [SIM_PROP_READABLE] =
+        "This guarantee is due after T (invariants.md). A node that starts and becomes ready with "
+        "no fault in between must also have the writes that were registered over 10 s earlier, and "
+        "a ready node must never remove its only copy of undeleted rows.",
+    [SIM_PROP_NOTHING_ELSE] = "This guarantee covers each registration and each published file at "
+                              "once. It covers the answers of ready nodes after T (invariants.md), "
+                              "and after a scrub of the disks that a fault has damaged.",
+    [SIM_PROP_AVAILABLE] = "This guarantee is due after T (invariants.md), on running nodes that "
+                           "have room for the data. The probe of a writer stores nothing.",
     [SIM_PROP_INTACT_BYTES] =
         "Damage by the scenario counts once the node has verified the path, has restarted, or "
         "(`current`) has received a report of it. The scrub must find damage within three passes. "
@@ -242,8 +255,7 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "its files, and one without catch-up may rescan after a failed download.",
     [SIM_PROP_STAYS_DELETED] =
         "This applies to `current` under a leader of `current`, for the "
-        "deletions and registrations that the manifest still remembers (1.7). A node must not "
-        "record that its disk is free of deleted files while it has one.",
+        "deletions and registrations that the manifest still remembers (1.7).",
     [SIM_PROP_SAME_SEED_SAME_TRACE] =
         "Only `replisim run --check-determinism` checks it, by running twice.",
 };

@@ -1,5 +1,6 @@
 -- The first sentence of a verdict: why the run failed, or why it passed although something went wrong.
 local clients = require "reports.run.clients"
+local guarantees = require "reports.run.guarantees"
 local list = require "sim.base.lua.list"
 local violations = require "reports.run.violations"
 
@@ -60,7 +61,9 @@ local function describe_violation(cause)
     return ("a check of the scenario failed at %.3f s: %s"):format(cause.time_s,
       excerpt(cause.message))
   end
-  return ("the property %s was violated%s at %.3f s%s: %s"):format(cause.property,
+  local lead = guarantees.ORDER[cause.property] and "the guarantee %s was broken"
+    or "the property %s was violated"
+  return ("%s%s at %.3f s%s: %s"):format(lead:format(cause.property),
     cause.node == "" and "" or " on " .. (cause.pod or cause.node):sub(1, 100), cause.time_s,
     cause.final_checks and ", in the final checks" or "", excerpt(detail))
 end
@@ -72,7 +75,7 @@ local function explain_failure(result, failures)
     text = ("%s%s %s"):format(damage, result.lost.count == 1 and ":" or ". At first,",
       excerpt(first.reason))
   elseif is_loss then
-    text = ("%s. The %sfile is gone because %s"):format(damage,
+    text = ("%s. The %sfile is lost because %s"):format(damage,
       result.lost.count == 1 and "" or "first ", excerpt(first.reason))
   elseif damage then
     text = damage .. ", and " .. text

@@ -6,7 +6,6 @@
 #include "sim/base/builder.h"
 #include "sim/base/json_value.h"
 #include "sim/base/memory.h"
-#include "sim/cluster/volume_snapshot.h"
 #include "sim/run/run_internal.h"
 
 #define TIMES_LISTED_MAX 100
@@ -45,26 +44,6 @@ static bool is_unregistered(const struct sim_version *version)
            rows->is_accepted && !rows->is_committed && !rows->is_deleted;
 }
 
-/* Warns about a file that a node accepted but never registered because its data folder was refused. An operator can
- * still recover it from the volume. */
-static void warn_if_stranded_on_volume(struct sim_world *world, const struct sim_version *version)
-{
-    const struct sim_rows *rows = version->part_count == 1 ? version->parts[0] : NULL;
-    if (rows == NULL || !rows->is_accepted || rows->is_committed || rows->is_deleted) {
-        return;
-    }
-    for (size_t index = 0; index < world->pod_count; index += 1) {
-        const struct sim_pod *pod = world->pods[index];
-        if (!sim_pod_is_ready(pod) && (sim_pod_has_double(pod) || sim_pod_is_foreign(pod)) &&
-            sim_pod_stores(pod, version)) {
-            sim_warnings_add_named(
-                &world->run->result.warnings,
-                "Files that were confirmed and never registered are stranded on the volume of ",
-                pod->label, ", which cannot rejoin the cluster with its data folder.", true);
-        }
-    }
-}
-
 static void add_lost_file(struct lost_file_list *losses, struct sim_world *world,
                           const struct sim_account_loss *loss)
 {
@@ -94,12 +73,14 @@ static void add_lost_file(struct lost_file_list *losses, struct sim_world *world
     *SIM_APPEND(*losses) = lost;
 }
 
-/* Returns true if the file is the newest one that held a lost write. A rewrite as such adds no rows. */
+/* Returns true if the file is the newest one that held a lost write. An unregistered rewrite does not count,
+ * since the file that it was to replace still has all its rows. */
 static bool has_lost_rows(const struct sim_account_file *file, struct sim_account_loss *loss_out)
 {
     for (size_t row = 0; row < file->write_count; row += 1) {
-        if (file->writes[row]->origin->kind == SIM_ACCOUNT_FLUSH &&
-            sim_account_is_lost(file->writes[row], loss_out) && loss_out->file == file) {
+        const struct sim_account_write *write = file->writes[row];
+        if ((write->origin->kind == SIM_ACCOUNT_FLUSH || write->registered_ns != 0) &&
+            sim_account_is_lost(write, loss_out) && loss_out->file == file) {
             return true;
         }
     }
@@ -114,7 +95,6 @@ static void collect_lost_files(struct lost_file_list *losses, struct sim_world *
         if (has_lost_rows(version->account, &loss)) {
             add_lost_file(losses, world, &loss);
         }
-        warn_if_stranded_on_volume(world, version);
     }
 }
 
@@ -264,6 +244,9 @@ static struct sim_lost describe_loss(const struct lost_file *lost)
         .is_timed_out = copies->handover.was_reached,
         .shutdown_timeout_s = (double)copies->handover.timeout_ns / 1e9,
     };
+    if (lost->version != NULL && lost->version->account->listed_ns != 0) {
+        described.committed_s = sim_world_seconds(lost->world, lost->version->account->listed_ns);
+    }
     if (lost->buffer != NULL) {
         described.write_count = lost->buffer->write_count;
         described.reason = sim_loss_explain_buffer(copies, described.write_count);
@@ -282,7 +265,6 @@ static struct sim_lost describe_loss(const struct lost_file *lost)
         described.reason =
             sim_format("the disk of %s has the file, but no query will return it", described.node);
     } else if (lost->version->was_registered) {
-        described.committed_s = sim_world_seconds(lost->world, lost->version->account->listed_ns);
         described.reason = sim_loss_explain_unlisted(copies);
     } else {
         described.cause = sim_loss_cause_name(SIM_LOSS_UNREGISTERED);

@@ -10,22 +10,15 @@
 struct sim_rows;
 struct sim_write;
 
-/* A pod that has flushed a version, and the least that its manifest had forgotten at such a flush. */
-struct sim_flusher {
-    uint64_t pod, forgotten_index;
-    struct sim_flusher *next;
-};
-
 /* One version that a flush, a rewrite or a merge produced. */
 struct sim_version {
     struct rp_view path, sha256; /* owned by the ground truth (truth.h) */
     sim_body_key key;
     uint64_t length_bytes;
-    uint64_t origin_pod;          /* the pod's number */
-    rp_time_ns flushed_ns;        /* true time of its first flush */
-    uint64_t repeat_count;        /* later flushes of the same bytes under the same path */
-    uint64_t flusher_bits;        /* the pods that flushed it, by their numbers modulo 64 */
-    struct sim_flusher *flushers; /* those that had a manifest; owned by the ground truth */
+    uint64_t origin_pod;   /* the pod's number */
+    rp_time_ns flushed_ns; /* true time of its first flush */
+    uint64_t repeat_count; /* later flushes of the same bytes under the same path */
+    uint64_t flusher_bits; /* the pods that flushed it, by their numbers modulo 64 */
     /* These two are from the writer's manifest: the least that it had forgotten at any flush, and its applied index at
      * the latest one if it did not know the path. `unused_until_index` is 0 if it did. */
     uint64_t forgotten_index, unused_until_index;

@@ -86,24 +86,7 @@ static struct sim_version *add_version(struct sim_truth *truth, const struct sim
     return version;
 }
 
-static void record_flusher(struct sim_truth *truth, struct sim_version *version, uint64_t pod,
-                           uint64_t forgotten_index)
-{
-    struct sim_flusher *flusher = version->flushers;
-    while (flusher != NULL && flusher->pod != pod) {
-        flusher = flusher->next;
-    }
-    if (flusher == NULL) {
-        flusher = sim_arena_allocate(&truth->records, sizeof *flusher);
-        *flusher = (struct sim_flusher){pod, forgotten_index, version->flushers};
-        version->flushers = flusher;
-    } else if (forgotten_index < flusher->forgotten_index) {
-        flusher->forgotten_index = forgotten_index;
-    }
-}
-
-static void record_writer_knowledge(struct sim_truth *truth, struct sim_version *version,
-                                    struct sim_pod *pod)
+static void record_writer_knowledge(struct sim_version *version, struct sim_pod *pod)
 {
     const struct rp_manifest *manifest = sim_pod_manifest(pod);
     if (manifest != NULL) {
@@ -114,7 +97,6 @@ static void record_writer_knowledge(struct sim_truth *truth, struct sim_version 
         if (version->repeat_count == 0 || forgotten_index < version->forgotten_index) {
             version->forgotten_index = forgotten_index;
         }
-        record_flusher(truth, version, pod->number, forgotten_index);
         version->unused_until_index = is_unused ? rp_manifest_applied_index(manifest) : 0;
     }
 }
@@ -138,7 +120,7 @@ int sim_truth_flushed(struct sim_truth *truth, const struct sim_flushed *flushed
     }
     version->origin_pod = flushed->pod->number;
     version->flusher_bits |= UINT64_C(1) << (version->origin_pod % 64);
-    record_writer_knowledge(truth, version, flushed->pod);
+    record_writer_knowledge(version, flushed->pod);
     sim_witness_sent(flushed, version);
     return 0;
 }

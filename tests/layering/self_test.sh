@@ -55,6 +55,11 @@ sim/cluster/a.c|#include "sim/checkers/check.h"|check.h
 sim/cluster/a.c|#include "sim/truth/truth.h"|-
 sim/truth/a.c|#include "sim/cluster/world_internal.h"|-
 sim/truth/a.c|#include "sim/checkers/check.h"|check.h
+sim/guarantees/a.c|#include "sim/base/arena.h"|-
+sim/guarantees/a.c|#include "protocol/observe.h"|observe.h
+sim/guarantees/a.c|#include "protocol/node/node.h"|node.h
+sim/guarantees/a.c|#include "protocol/manifest/manifest.h"|manifest.h
+sim/guarantees/a.c|#include "sim/truth/truth.h"|truth.h
 sim/net/a.c|#include "sim/truth/truth.h"|truth.h
 sim/cluster/a.c|#include "sim/cli/common/cli.h"|sim/cli/common/cli.h
 reports/lag/a.c|#include "sim/search/sweep/db.h"|sim/search/sweep/db.h

@@ -34,6 +34,7 @@ replisim_add_test(sim.drill SOURCES script/test_drill.c LINK replisim_script LAB
 replisim_add_test(sim.fault_record SOURCES engine/test_fault_record.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.faults SOURCES cluster/test_faults.c LINK replisim_script LABELS sim TIMEOUT 300)
 replisim_add_test(sim.fill SOURCES workload/test_fill.c LINK replisim_script LABELS sim TIMEOUT 120)
+replisim_add_test(sim.guarantees SOURCES guarantees/test_guarantees.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.handover SOURCES consensus/test_handover.c LINK replisim_script LABELS sim TIMEOUT 120)
 add_test(NAME sim.idle COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/consensus/compare_idle.py
     $<TARGET_FILE:replisim> ${CMAKE_CURRENT_SOURCE_DIR}/stories/idle.lua)

@@ -300,3 +300,29 @@ TEST(current_has_no_exceptions, .end = SIM_PROPERTY_COUNT)
 {
     ck_assert_ptr_null(sim_property_exception(RP_RELEASE_CURRENT, (enum sim_property)_i));
 }
+
+/* A guarantee breaks on a node of `current`, together with at most one other violation, on the node "old". */
+static const struct {
+    const char *cause;
+    bool accepts_arc, is_tolerated;
+} causes[] = {
+    {NULL, true, false},
+    {"registers-all", true, true},
+    {"registers-all", false, false},
+    {"no-leaks", true, false}, /* This is tolerated, but cannot harm a client. */
+};
+
+TEST(guarantee_is_tolerated_only_with_a_tolerated_cause, .end = ROWS(causes))
+{
+    struct sim_result result = {0};
+    struct sim_expect expect = {0};
+    expect.accepts[RP_RELEASE_ARC] = causes[_i].accepts_arc;
+    add_violation(&result, "readable", "new");
+    if (causes[_i].cause != NULL) {
+        add_violation(&result, causes[_i].cause, "old");
+    }
+    sim_expect_apply(&expect, &result, NULL, release_of);
+    ck_assert(result.violations[0].is_tolerated == causes[_i].is_tolerated);
+    ck_assert((result.verdict == SIM_VERDICT_PASS) == causes[_i].is_tolerated);
+    free_violations(&result);
+}
