@@ -3,6 +3,7 @@ local csv = require "reports.lag.csv"
 local document = require "reports.lag.document"
 local gnuplot = require "reports.run.gnuplot"
 local grid = require "reports.lag.grid"
+local guarantees = require "reports.run.guarantees"
 local html = require "reports.run.html"
 local list = require "sim.base.lua.list"
 local plots = require "reports.lag.plots"
@@ -33,6 +34,14 @@ local function without_varied(config, varied)
   return next(rest) and rest
 end
 
+local function describe_guarantees(scenarios)
+  local counts = {}
+  for _, scenario in ipairs(scenarios) do
+    for _, count in ipairs(scenario.guarantees) do guarantees.merge(counts, count) end
+  end
+  return guarantees.of_runs(counts, #scenarios > 1)
+end
+
 local function write_header(page, report, scenarios, collected)
   ---@type string, string?
   local verdict, reason = words.verdict(report, scenarios)
@@ -49,7 +58,10 @@ local function write_header(page, report, scenarios, collected)
   elseif overload then
     reason = reason .. " " .. overload
   end
-  page:header({ verdict = verdict, title = title, reason = reason, remarks = collected }, {
+  page:header({
+    verdict = verdict, title = title, reason = reason, remarks = collected,
+    guarantees = describe_guarantees(scenarios),
+  }, {
     { "violated", list.map(failures, function(failure) return failure.violated end) },
     { "configuration", { common_text(scenarios, function(scenario)
       local is_known = next(scenario.config) or

@@ -96,8 +96,8 @@ end
 
 local VERDICT_CLASSES = { pass = "pass", fail = "fail", error = "fail" }
 
---- Begins a page with its verdict, the reason, the release and further rows, such as the configuration.
----@param header { verdict: string, title: string, reason: string?, remarks: remarks.Remarks? }
+--- Begins a page with its verdict, the reason, the guarantees, the release and further rows, such as the configuration.
+---@param header { verdict: string, title: string, reason: string?, remarks: remarks.Remarks?, guarantees: string[]? }
 ---@param rows html.Row[]
 function Page:header(header, rows)
   local collected = header.remarks
@@ -111,6 +111,7 @@ function Page:header(header, rows)
     table.insert(rows, 1, { "release", { remarks.release(collected) } })
     table.insert(rows, { "warning", remarks.warnings(collected, false) })
   end
+  table.insert(rows, 1, { "guarantees", header.guarantees or {} })
   self:rows(rows)
 end
 

@@ -4,6 +4,7 @@ local clients = require "reports.run.clients"
 local columns = require "reports.run.columns"
 local files = require "reports.run.files"
 local format = require "sim.base.lua.format"
+local guarantees = require "reports.run.guarantees"
 local html = require "reports.run.html"
 local lag_sections = require "reports.run.lag_sections"
 local list = require "sim.base.lua.list"
@@ -17,7 +18,8 @@ local violations = require "reports.run.violations"
 local run_page = {}
 
 local function put_header(page, run, result)
-  local is_complete = #result.without + #result.not_judged == 0
+  local open = list.filter(result.guarantees, function(item) return item.status ~= "held" end)
+  local is_complete = #result.without + #result.not_judged + #open == 0
   local held = #result.violations + result.lost.count == 0
     and (is_complete and "Every property held." or "The properties that were checked held.")
   local lines = load.lines(result.load, result.recovery)
@@ -27,6 +29,7 @@ local function put_header(page, run, result)
     verdict = is_overloaded and lines[1].label or result.verdict or "error",
     title = result.scenario or "(no name)",
     reason = result.reason or result.verdict == "pass" and held or nil, remarks = run.remarks,
+    guarantees = guarantees.of_run(result.guarantees),
   }, {
     remarks.configuration(run.result.config),
     { "parameters", { remarks.settings(run.result.params) } },

@@ -68,6 +68,11 @@ result.load = list(record { window = TEXT, backlog = text("unknown"), files = NU
 result.recovery = optional(record { node = text("?"), bytes = NUMBER, seconds = OPTIONAL_NUMBER,
   load_ended_s = OPTIONAL_NUMBER })
 
+--- Reads the member `guarantees` (guarantees.lua).
+result.guarantees = list(record { name = TEXT, status = TEXT, tolerated = boolean(false),
+  cause = OPTIONAL_TEXT, reason = OPTIONAL_TEXT, left_model_s = OPTIONAL_NUMBER,
+  unmet = OPTIONAL_TEXT })
+
 --- Reads the totals of a delay. `count` becomes the number of samples behind the quantiles, as in older results.
 local function totals(value)
   local read = TOTALS(value)
@@ -110,7 +115,7 @@ function result.read(document, stages)
       down = NUMBER, max = NUMBER, max_at = OPTIONAL_NUMBER }),
     transfers = list(record { server = TEXT, puller = TEXT, files = NUMBER, bytes = NUMBER,
       wasted_bytes = NUMBER, refused = NUMBER, broken = NUMBER, retries = NUMBER }),
-    load = result.load, recovery = result.recovery,
+    load = result.load, recovery = result.recovery, guarantees = result.guarantees,
     slow_copies = list(record(slow_copy)), not_judged = list(TEXT),
     live = record { driver = OPTIONAL_TEXT,
       compared = list(record { what = TEXT, simulated = TEXT, live = TEXT,

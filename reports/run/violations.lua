@@ -1,5 +1,6 @@
 -- Orders and folds violations in the same way for all summaries and pages. Older results have no `rank`, `pod` or
 -- `final_checks`, and their violations keep the order of time.
+local guarantees = require "reports.run.guarantees"
 local list = require "sim.base.lua.list"
 
 local violations = {}
@@ -26,6 +27,18 @@ function violations.by_rank(items)
   end
   table.sort(sorted, function(left, right) return keys[left] < keys[right] end)
   return sorted
+end
+
+--- Sorts like by_rank, except that broken guarantees precede the other items that fail a run, and tolerated guarantees
+--- the other items that do not.
+---@generic T: { property: string, tolerated: boolean?, is_expected: boolean? }
+---@param items T[]
+---@return T[]
+function violations.guarantees_first(items)
+  return list.sort_by(violations.by_rank(items), function(item)
+    return (item.tolerated or item.is_expected) and 1 or 0,
+      guarantees.ORDER[item.property] or math.huge
+  end)
 end
 
 ---@param item { rank: string? }
@@ -90,11 +103,12 @@ local function cause_of(item)
   return ("%s:%s: %s"):format(item.file, item.line, (item.message:gsub("%d+", "")))
 end
 
---- Folds a run's violations into a list for each property, worst first. Each holds a list of violations for each cause.
+--- Folds a run's violations into a list for each property, guarantees first. Each holds a list of violations for each
+--- cause.
 ---@param all table[]
 ---@return table[][][]
 function violations.fold(all)
-  local properties = list.group(violations.by_rank(all),
+  local properties = list.group(violations.guarantees_first(all),
     function(item) return violations.title(item) .. tostring(item.tolerated) end)
   return list.map(properties, function(items) return list.group(items, cause_of) end)
 end

@@ -25,7 +25,7 @@ while read -r name words; do
     expect 0 '' "describe $name"
     grep -q "$words" out.txt || fail "describe $name without '$words': $(cat out.txt)"
 done <<WORDS
-lost no disk has any more
+lost no query will return
 grace time for a graceful stop
 n:replace Replaces the pod
 settle Waits until all running nodes have all files

@@ -79,6 +79,20 @@ explain '' 'local a = c:attacker{ on_path = { "writer-1", "all" } }
     c:check(c:node("reader-1"):has(path), "the file is missing")'
 is_unnecessary ':attacker{' 'is inconclusive'
 
+name="a module is not a fault"
+cat >_faults.lua <<'LUA'
+local faults = {}
+function faults.isolate(c) c.net:isolate("reader-1") end
+function faults.kill(c) return c:node("reader-1"):kill() end
+return faults
+LUA
+arrives='local path = c:flush()[1] c:sleep("5s") c:check(c:node("reader-1"):has(path), "the file is missing")'
+explain '' 'local faults = require "_faults" if faults then faults.isolate(c) end '"$arrives"
+grep -A1 '^necessary faults' out.txt | grep -qx '  c.net:isolate("reader-1")' || fail "$name: $(cat out.txt)"
+name="a fault that cannot be removed is not called unnecessary"
+explain '' 'require("_faults").kill(c) '"$arrives"
+grep -q 'not separate statements: 1 of 1' out.txt || fail "$name: $(cat out.txt)"
+
 down='c:node("reader-1"):kill() c:node("reader-2"):kill()'
 name="the majority is lost before the failure"
 explain '' "$down"' c:check(false, "always") c:node("reader-1"):start() c:node("reader-2"):start()'

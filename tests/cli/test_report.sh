@@ -255,7 +255,7 @@ run report trouble.db --out trouble
 expect 0 '' "trouble"
 head -n 6 out.txt >head.txt
 cat >wanted.txt <<'END'
-4 files were lost in 2 of 12 runs: no disk has them any more.
+4 files were lost in 2 of 12 runs: no query will return them.
   replisim run one.lua --seed 4
 1 of 12 runs failed.
   replisim run one.lua --seed 5

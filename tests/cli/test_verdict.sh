@@ -7,7 +7,13 @@ set -u
 # has FILE PATTERN NAME, lacks FILE PATTERN NAME, line FILE NUMBER PATTERN NAME
 has() { grep -Eq -- "$2" "$1" || fail "$3: $1 lacks $2: $(head -n 12 "$1" | cut -c 1-300)"; }
 lacks() { ! grep -E -- "$2" "$1" || fail "$3: $1 has $2"; }
-line() { sed -n "$2p" "$1" | grep -Eq -- "$3" || fail "$4: line $2 of $1 is not $3: $(sed -n "$2p" "$1")"; }
+
+# line FILE NUMBER PATTERN NAME: the lines about the guarantees are not counted.
+line()
+{
+    found=$(awk '!/^   / { is_skipped = /^  guarantees / } !is_skipped' "$1" | sed -n "$2p")
+    printf '%s\n' "$found" | grep -Eq -- "$3" || fail "$4: line $2 of $1 is not $3: $found"
+}
 
 # scenario NAME BODY [KEYS]: writes NAME.lua, with one writer and one reader.
 scenario()
@@ -130,7 +136,7 @@ lose='c:node("reader-1"):stop{} c:flush{ path = "db/x.parquet" } c:sleep(1)
     c:node("writer-1"):replace{ identity = "stable", volume = "lost", grace = 0 }'
 one_voter='cluster = { writers = 1, readers = 1, voters = 1 },'
 scenario lossy "$lose" "$one_voter"
-fails lossy '1 file was lost.*\. The file is gone because writer-1' --no-loss
+fails lossy '1 file was lost.*\. The file is lost because writer-1' --no-loss
 run run lossy.lua --out passed
 expect 0 '' "a loss alone"
 line out.txt 2 'reason +1 file was lost.*, which does not fail the run by itself' "a loss alone"
@@ -158,10 +164,11 @@ return { name = "ranks", closing = "short", cluster = { writers = 3, readers = 0
     c:wait(function() return false end, "1s", "nothing")
   end }
 END
-# in_order FILE NAME: the file names the three violated properties worst first.
+# in_order FILE NAME: the file names the broken guarantees, and then the three violated properties worst first.
 in_order()
 {
     tr -d '\n' <"$1" >joined.txt
+    has joined.txt 'kept \(data lost\).*readable \(wrong results\).*registers-all \(data lost\)' "$2"
     has joined.txt 'registers-all \(data lost\).*scenario-check.*liveness \(unavailable\)' "$2"
 }
 config='--config replication_pull_workers=3'

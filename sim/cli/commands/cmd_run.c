@@ -533,7 +533,7 @@ static const struct cli_option option_rows[] = {
              "drawing new ones"},
     CLI_WITHOUT_OPTION(.properties = &given.withouts),
     {"--no-loss", .flag = &given.script.is_no_loss,
-     .help = "fails if a file is lost, that is, no disk has it any more"},
+     .help = "fails if a file is lost: no disk has it, or no query will return it"},
     {"--at-most", "WHAT=LIMIT", .limits = &given.sets,
      .help = "fails if WHAT exceeds LIMIT, as in stale.max=10s; repeatable, and the stricter limit "
              "wins. WHAT is visible.p50, visible.p90, visible.p99, visible.max, lag.p50, lag.p90, "

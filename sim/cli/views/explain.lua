@@ -82,6 +82,9 @@ local function print_faults(out, explanation)
   if explanation.text == "" then
     out.raw("the faults were not tested, because %s", explanation.is_cut_short
       and "there was no time" or "the run does not fail when it is rewritten as a list of calls")
+  elseif explanation.has_hidden_faults then
+    out.raw("faults that were not tested, because they are not separate statements: %d of %d",
+      untried_count, fault_count)
   elseif untried_count > 0 and not explanation.is_cut_short then
     out.raw("the search left %d of %d faults, too many to list; most of them probably only affect \z
       the timing", untried_count, fault_count)

@@ -37,6 +37,15 @@ fingerprint: a hash of all events, equal for the same program, scenario, paramet
 virtual_seconds, wall_seconds: virtual time of `run`; real time, the only value that varies
 events, nodes, files: numbers of events, of nodes (replaced ones too), and of committed files
 bytes_replicated, bytes_hashed: bytes that nodes downloaded; that they hashed
+guarantees: `{name, status}` for `kept`, `readable`, `nothing-else` and `available`. `status` is
+  `held`, `broken` or `not-judged`. A broken guarantee has `tolerated`, and is also a violation at
+  the place `guarantee/CODE`
+guarantees.cause, guarantees.reason: why it was not judged, as a code and as text: `unfinished`,
+  `outside-judge`, `disabled`, `no-majority`, or outside the fault model `lost-logs`, `sole-voter`,
+  `forced-cluster`, `restored-volume`, `twins`, `ignored-syncs`, `forged-command`,
+  `replication-off`, `scrub-off` or `nodes-refuse`
+guarantees.left_model_s, guarantees.unmet: when the run left the fault model; what did not hold
+  although the guarantee was not judged. Each is absent if it does not apply
 violations: `{property, rank, time_s, final_checks, node, pod, place, detail, tolerated}`. `place`
   is equal for equal causes; `tolerated` ones do not fail the run. `detail` is for people; programs
   should read the following fields, which only some violations have
@@ -128,11 +137,13 @@ cut_off: pairs that could not communicate: `{nodes, releases, refused, cause, od
 alone: nodes without a cluster: `{node, release, cause, note}`, `standalone` or `not-started`
 unrecoverable: what the running nodes could not bring back, so that no property required it:
   `{what, reason, path, cluster}`. `what` is `leader`, `file`, or `files` for unlisted ones
-lost: accepted files that no disk has any more: `{count, bytes, files}`. The first 1000 have `{path,
+lost: acknowledged, undeleted files that no disk has, or that no query will return, whatever the
+  cause: `{count, bytes, files}`. The first 1000 have `{path,
   size_bytes, committed_s, time_s, node, cause, reason, cluster}`, and with controllers `{pod,
   had_time}`. `cause` is `volume`, `restored`, `power`, `damaged`, `removed` (by the scenario),
   `deleted` (by the node), `overwritten`, `absent` (gone before the commit), `undone` (by a forced
-  or restored cluster) or `unregistered`
+  or restored cluster), `unregistered`, or `stranded` (a disk has it; `time_s` is the end of the
+  scenario)
 lost.files.shutdown_timeout_s: present if that limit ended the handover of `current` although a peer
   could have taken the file
 lost.files.writes: the number of writes in a lost buffer, which counts as one file. Its `cause` is
@@ -207,6 +218,7 @@ violation, lag, counter, metric, stage, transfer, slow_copy, lag_part: as in res
 visible, visible_part, visible_stage, writes, outage: `visible_seconds`, `visible_parts`,
   `visible_stages`, `writes` and `availability`. Live runs and those of older versions have no rows
 service: the outages and numbers of files in `service`, by `name`, with `seconds` or `count`
+guarantee: the `guarantees` of a run, by `name`. Runs of older versions have no rows
 stretch, presence: the windows of a run; how long each node was down, unready or behind
 remark, document: `reason`, `releases` and `warnings` of a run; its whole `result`, and `extra`
 sweep: a sweep that wrote here, with its program, seeds, shard, times and `label`
@@ -251,6 +263,9 @@ limits: `{scenario, figure, at_most, worst, seed, repeat, exceeded}` for each `-
   { "sweep --json", [[
 summary, runs, ends, exit_code, stop: true on the last line; totals; why the sweep ended
 leaderless: the runs that ended unable to elect a leader, so that only safety was required
+guarantees: `{name, status, cause, reason, runs}` for each guarantee and outcome, and `{scenario,
+  seed, repeat}` of the first such run. `status` is `broken`, `tolerated`, `held`, `not-judged` (by
+  `cause`) or `unmet`, whose runs also count as `not-judged`. Runs without a result are not counted
 missing_shards: how many shards are absent or were interrupted, if that fails --require-shards
 reason, releases, warnings: of the worst run; of all runs; up to 100 `{text, first, runs, scenario}`
 groups: one for each cause of failure: `{end, property, rank, place, message, runs, first,

@@ -2,6 +2,7 @@
 local clients = require "reports.run.clients"
 local cut_off = require "sim.result.cut_off"
 local format = require "sim.base.lua.format"
+local guarantees = require "reports.run.guarantees"
 local lag = require "sim.cli.views.lag"
 local remarks = require "reports.run.remarks"
 local terminal = require "sim.cli.views.terminal"
@@ -22,7 +23,7 @@ local function print_run_header(out, result)
   out.raw("%s  %s  seed %s",
     out.paint(VERDICT_COLOURS[result.verdict] or "red", result.verdict:upper()),
     out.paint("bold", result.scenario or ""), result.seed)
-  verdict.remarks(out, result)
+  verdict.remarks(out, result, guarantees.of_run(result.guarantees))
   lag.load(out, result)
   local config, params = remarks.settings(result.config), remarks.settings(result.params)
   if config then out.line("  config       %s", config) end
@@ -46,16 +47,17 @@ local function lost_writes(result) return result.writes and result.writes.lost o
 local function print_lost_files(out, result)
   local lost = result.lost
   if lost.count == 0 then return end
-  -- A file whose registration was undone may still be on a disk.
-  local undone = map(lost.files, function(file) return file.cause == "undone" end)
+  local may_be_on_disk = #lost.files < lost.count or map(lost.files,
+    function(file) return file.cause == "undone" or file.cause == "stranded" end)[1]
   local buffers = map(lost.files, function(file) return file.writes end)
   if lost_writes(result) > 0 then
     out.raw("  %s         %s", out.paint("red", "lost"), clients.lost_writes(lost_writes(result)))
   end
   if #buffers < lost.count then
-    out.raw("  %s         %d %s (%s) %s %son no disk any more", out.paint("red", "lost"),
+    out.raw("  %s         %d %s (%s) %s %s", out.paint("red", "lost"),
       lost.count, clients.lost_noun(lost.count, lost_writes(result)), format.bytes(lost.bytes),
-      lost.count == 1 and "is" or "are", #undone > 0 and "in no manifest or " or "")
+      lost.count == 1 and "is" or "are",
+      may_be_on_disk and "not returned by any query" or "on no disk any more")
   end
   for _, file in ipairs((head(lost.files, SAMPLES_SHOWN))) do
     out.line("    %10.3f s  %s%s", file.time_s, label_prefix(file.cluster), file.path)
@@ -149,8 +151,9 @@ local function print_property(out, causes)
   out.raw("\n  %s %s", label, out.paint("bold", violations.title(first)))
   if first.rule then out.raw("    rule: %s", first.rule) end
   if first.tolerated or first.is_expected then
-    out.raw("    does not fail the run: %s", first.tolerated
-      and "this release is known to violate the property" or "the scenario expects it")
+    out.raw("    does not fail the run: %s", not first.tolerated and "the scenario expects it"
+      or guarantees.ORDER[first.property] and "the scenario accepts a violation that can break it"
+      or "this release is known to violate the property")
   end
   for _, cause in ipairs(shown) do
     out.line("    %10.3f s  %s", cause[1].time_s, violations.sentence(cause[1]))
@@ -161,7 +164,7 @@ end
 
 --- Prints the `explain` and `shrink` commands for each failed property, because each may have its own cause.
 local function print_next_commands(out, result)
-  local groups = terminal.group(violations.by_rank(result.violations), function(violation)
+  local groups = terminal.group(violations.guarantees_first(result.violations), function(violation)
     return not violation.tolerated and violation.property
   end)
   if #groups <= 1 then return verdict.next_commands(out, result) end

@@ -3,6 +3,7 @@ local clients = require "reports.run.clients"
 local coverage = require "sim.cli.views.coverage"
 local each_step = require "sim.cli.views.each_step"
 local format = require "sim.base.lua.format"
+local guarantees = require "reports.run.guarantees"
 local terminal = require "sim.cli.views.terminal"
 local times = require "sim.cli.views.sweep_times"
 local verdict = require "sim.cli.views.verdict"
@@ -121,13 +122,14 @@ local function print_failure_group(out, group)
   if group["end"] == "fail" then verdict.next_commands(out, group, "    ") end
 end
 
---- Returns the causes of failures: crashes and other internal errors, then violations by rank, then scenario errors.
+--- Returns the causes of failures: crashes and other internal errors, then broken guarantees, then other violations by
+--- rank, then scenario errors.
 ---@param sweep sweep.Summary
 ---@return table[]
 function view.groups_by_rank(sweep)
   local sorted = {}
   for _, groups in ipairs(terminal.group(sweep.groups, function(group) return group["end"] end)) do
-    table.move(violations.by_rank(groups), 1, #groups, #sorted + 1, sorted)
+    table.move(violations.guarantees_first(groups), 1, #groups, #sorted + 1, sorted)
   end
   return sorted
 end
@@ -201,7 +203,10 @@ function view.summary(out, sweep, group_limit)
     sweep.reason = "The runs reached some checks, faults or states too rarely (--reach)."
   end
   if not sweep.is_quiet then print_sweep_header(out, sweep) end
-  if not sweep.is_quiet or sweep.reason or #sweep.warnings > 0 then verdict.remarks(out, sweep) end
+  if not sweep.is_quiet or sweep.reason or #sweep.warnings > 0 then
+    verdict.remarks(out, sweep, guarantees.of_runs(sweep.is_quiet and {} or sweep.guarantees,
+      sweep.scenarios * sweep.combinations > 1))
+  end
   times.overload(out, sweep)
   if not sweep.is_quiet then
     print_runs(out, sweep)

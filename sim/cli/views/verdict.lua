@@ -1,17 +1,21 @@
--- The lines that accompany any verdict: warnings, the reason, the release, and the commands to try next.
+-- The lines that accompany any verdict: warnings, the guarantees, the reason, the release, and the next commands.
 local remarks = require "reports.run.remarks"
 local verdict = {}
 
 --- Prints the lines below a verdict.
 ---@param out terminal.Output
 ---@param document { remarks: remarks.Remarks, reason: string? }
-function verdict.remarks(out, document)
+---@param guarantee_lines? string[]
+function verdict.remarks(out, document, guarantee_lines)
   local function print_warnings(is_first)
     for _, text in ipairs(remarks.warnings(document.remarks, is_first)) do
       out.raw("  %s      %s", out.paint("yellow", "warning"), text)
     end
   end
   print_warnings(true)
+  for index, line in ipairs(guarantee_lines or {}) do
+    out.line("  %-12s %s", index == 1 and "guarantees" or "", line)
+  end
   if document.reason then out.line("  reason       %s", document.reason) end
   print_warnings(false)
   if document.remarks.runs > 0 then

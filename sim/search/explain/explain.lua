@@ -29,6 +29,7 @@ local FAULTS_MAX = 6
 ---@field contributing explain.Tried[] the other faults of the reduced run
 ---@field majority_lost? string when the majority of voters was lost, and why
 ---@field untried_count integer the faults that were too many to test, or that there was no time for
+---@field has_hidden_faults boolean the reduced run has faults, but none is a statement that can be removed
 ---@field reduced? shrink.Report the run with only the necessary and the contributing faults
 ---@field story? explain.Story
 ---@field is_story_reduced boolean the story is that of `reduced`, not of the original run
@@ -158,9 +159,10 @@ function explain.run(small)
   local record, kept_count = recording.read(small.record), #small.replay.kept
   local found = { picture = "", majority_lost = describe_majority_loss(small, record) }
   found.reduced = small.text ~= "" and small.last.has_target and small.last or nil
+  found.has_hidden_faults = found.reduced ~= nil and kept_count == 0 and small.kept_count > 0
   -- A reduced run that fails on another node may have drifted to another cause.
   found.is_story_reduced = found.reduced ~= nil and kept_count <= FAULTS_MAX
-    and small.last.node == small.first.node
+    and small.last.node == small.first.node and not found.has_hidden_faults
   local account, run = run_with_witness(small, trials, found.is_story_reduced)
   if run.recorder_error then
     found.error = "internal error while recording the events before the failure: "
@@ -177,6 +179,7 @@ function explain.run(small)
   found.untried_count = kept_count - #found.necessary - #found.contributing
   found.is_cut_short = small.is_cut_short or native.is_interrupted()
     or found.untried_count > 0 and kept_count <= FAULTS_MAX
+  if found.has_hidden_faults then found.untried_count = small.kept_count end
   for key, value in pairs(found) do small[key] = value end
   found.json = explanation_to_json(small)
   return found

@@ -221,9 +221,10 @@ words.TOPICS = {}
 for topics, properties in pairs {
   ["files log"] = "manifest-agreement apply-deterministic all-or-nothing apply-nonblocking \z
     manifest-clean index-consistent callback-order roles-hold stays-deleted merge-is-current",
-  ["files start"] = "walk-complete query-complete crash-durable stays-ready stays-complete",
+  ["files start"] = "walk-complete query-complete crash-durable stays-ready stays-complete \z
+    readable",
   ["files start votes"] = "becomes-ready walk-ends liveness",
-  ["files stop"] = "last-copy registers-all nothing-forgotten first-copy-first",
+  ["files stop"] = "kept last-copy registers-all nothing-forgotten first-copy-first",
   ["files stop votes members"] = "stops-in-time",
   ["files members"] = "asks-every-peer best-source retry-budget",
   ["requests members"] = "auth-before-effect mac-binds-all no-replay freshness-window \z
@@ -237,6 +238,7 @@ end
 
 --- Topics for a word of the place, where a property has checks of several parts of the node.
 words.TOPICS_OF_PLACE = {
+  unready = "files start votes", refusing = "start votes members",
   rescan = "files", reconcile = "files", fetch = "files", serve = "files", partials = "files",
   barrier = "start votes", walk = "start files", catchup = "start files",
   join = "members", health = "members", peers = "members", greetings = "members",

@@ -34,6 +34,8 @@ local units = {}
 ---@field is_milder? boolean
 
 local SUBTREE_FLAGS = { "acts", "has_fault", "has_work", "has_change", "is_pause", "returns_value" }
+-- These statements can define a function or a module. That is not a fault, although statements within it may be.
+local DEFINITIONS = { ["local"] = true, assignment = true, other = true }
 local REQUIRED_FIELDS = { name = true, about = true, run = true, closing = true, expect = true }
 -- Without these fields the cluster would have the default number of nodes, which may be larger. nodes.lua lowers them.
 local CLUSTER_SIZE_FIELDS = { cluster = true, writers = true, readers = true }
@@ -147,6 +149,15 @@ local function find_removable_units(tree, is_unit)
   return found
 end
 
+--- Returns whether evaluating the node begins or schedules a fault. Functions that it only defines do not count.
+local function calls_fault(node)
+  if node.kind == "call" then return node.has_fault end
+  for _, child in ipairs(node) do
+    if child.kind ~= "block" and calls_fault(child) then return true end
+  end
+  return false
+end
+
 --- Returns the statements that begin faults and do nothing else. If a statement keeps the result of its fault, only
 --- the call is removed: `local n = c:node(id):replace{}` becomes `local n = c:node(id)`, and the scenario runs on.
 ---@param tree shrink.Tree
@@ -154,7 +165,7 @@ end
 function units.faults(tree)
   local faults = find_removable_units(tree, function(node)
     return node.kind == "statement" and node.has_fault and not node.has_work
-      and node.first_fault == "begins"
+      and node.first_fault == "begins" and (not DEFINITIONS[node.statement] or calls_fault(node))
   end)
   for _, fault in ipairs(faults) do
     local statement, call = fault.node, fault.node[#fault.node]

@@ -125,6 +125,16 @@ static const struct lag_table lag_tables[] = {
       {"first_seconds", "REAL", "first_s"},
       {COUNT("at_end")}}},
     {"service", "service", "name", {{NAME("name")}, {REAL("seconds")}, {COUNT("count")}}},
+    {"guarantee",
+     "guarantees",
+     "name",
+     {{NAME("name")},
+      {NAME("status")},
+      {COUNT("tolerated")},
+      {TEXT("cause")},
+      {TEXT("reason")},
+      {"left_model_seconds", "REAL", "left_model_s"},
+      {TEXT("unmet")}}},
 };
 
 #define TABLE_COUNT (sizeof lag_tables / sizeof lag_tables[0])

@@ -111,6 +111,7 @@ static json_t *run_json(const struct sweep_run *run)
         {"reason", json_string(sim_json_get_text(result, "reason"))},
         {"repeat", json_string(sim_json_get_text(result, "repeat"))},
         {"arguments", sim_arguments_of(result)},
+        {"guarantees", json_incref(json_object_get(result, "guarantees"))},
         {"reached", json_incref(json_object_get(result, "reached"))},
         {"missed", json_incref(json_object_get(result, "missed"))},
         {"visible", json_incref(json_object_get(result, "visible_seconds"))},

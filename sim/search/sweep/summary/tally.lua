@@ -1,7 +1,9 @@
 -- Adds up the runs of a sweep, which summary.c reads from the database in the order of their paths and seeds.
 local groups = require "sim.search.sweep.summary.groups"
+local guarantees = require "reports.run.guarantees"
 local json = require "sim.base.lua.json"
 local list = require "sim.base.lua.list"
+local result = require "reports.run.result"
 local runs = require "sim.search.sweep.summary.runs"
 local scenarios = require "sim.search.sweep.summary.scenarios"
 
@@ -28,7 +30,8 @@ local LINE = {
   "virtual_seconds", "lag", "lost", "groups", "not_reached", "never_reached_states", "reach",
   "under_floor", "novelty", "each_step", "releases", "previews", "warnings", "reason",
   "visible", "refill", "no_reader", "no_writer", "incomplete", "unregistered", "overloaded",
-  "leaderless",
+  "leaderless", "guarantees",
+  guarantees = { "name", "status", "cause", "reason", "runs", "scenario", "seed", "repeat" },
   overloaded = { "scenario", "path", "runs", "all_runs", "limit", "limit_runs" },
   visible = DELAY, lag = DELAY, refill = DELAY, no_reader = OUTAGE, no_writer = OUTAGE,
   incomplete = OUTAGE, unregistered = OUTAGE,
@@ -84,7 +87,7 @@ function tally.new(plan)
       varied = varied, combinations = #all // file_count,
       only_name = file_count == 1 and all[1].base_name or nil,
       scenarios = file_count, vacuous = 0, leaderless = 0, events = 0, bytes_replicated = 0,
-      virtual_seconds = 0.0, each_step = plan.each_step,
+      virtual_seconds = 0.0, each_step = plan.each_step, guarantees = {},
     },
   }
 end
@@ -109,6 +112,7 @@ function tally.add(sum, index, run)
   document.events = document.events + run.events
   document.bytes_replicated = document.bytes_replicated + run.bytes_replicated
   document.virtual_seconds = document.virtual_seconds + run.virtual_s
+  guarantees.add(document.guarantees, result.guarantees(run.guarantees), run)
   runs.keep_worst_reason(document, run)
   if runs.GRAVITY[run.exit_code] > runs.GRAVITY[sum.exit_code] then
     sum.exit_code = run.exit_code

@@ -1,0 +1,101 @@
+-- Counts and describes the outcomes of the guarantees, for all summaries and pages. A result of an older version has no
+-- member `guarantees`, so it is not counted and gets no text.
+local list = require "sim.base.lua.list"
+
+local guarantees = {}
+
+---@class guarantees.Count the runs in which one guarantee had one outcome, and the first of them
+---@field name string
+---@field status "broken"|"tolerated"|"held"|"not-judged"|"unmet" an unmet guarantee is also counted as not judged
+---@field cause? string why it was not judged
+---@field reason? string the same as text
+---@field runs integer
+---@field scenario? string
+---@field seed? integer|string
+---@field repeat? string
+
+--- Maps the name of each guarantee to its position in lists.
+guarantees.ORDER = { kept = 1, readable = 2, ["nothing-else"] = 3, available = 4 }
+
+local STATUS_ORDER = { broken = 1, tolerated = 2, held = 3, ["not-judged"] = 4, unmet = 5 }
+local LABELS = { tolerated = "broken but tolerated", ["not-judged"] = "not judged",
+  unmet = "not judged and not met" }
+
+--- Adds a count to a list of counts, which stays sorted. An unknown name or status is ignored.
+---@param counts guarantees.Count[]
+---@param count guarantees.Count
+function guarantees.merge(counts, count)
+  if not (guarantees.ORDER[count.name] and STATUS_ORDER[count.status]) then return end
+  for _, known in ipairs(counts) do
+    if known.name == count.name and known.status == count.status and known.cause == count.cause then
+      known.runs = known.runs + count.runs
+      return
+    end
+  end
+  local copy = {}
+  for key, value in next, count do copy[key] = value end
+  counts[#counts + 1] = copy
+  list.sort_by(counts, function(each)
+    return STATUS_ORDER[each.status], each.cause or "", guarantees.ORDER[each.name]
+  end)
+end
+
+--- Counts one run.
+---@param counts guarantees.Count[]
+---@param items table[] the run's member `guarantees`
+---@param run { scenario: string?, seed: integer|string?, repeat: string? }
+function guarantees.add(counts, items, run)
+  local function add(name, status, cause, reason)
+    guarantees.merge(counts, { name = name, status = status, cause = cause, reason = reason,
+      runs = 1, scenario = run.scenario, seed = run.seed, ["repeat"] = run["repeat"] })
+  end
+  for _, item in ipairs(items) do
+    add(item.name, item.tolerated and "tolerated" or item.status, item.cause, item.reason)
+    if item.unmet then add(item.name, "unmet") end
+  end
+end
+
+--- Returns a line for each outcome. Guarantees share a line if the rest of its text is the same.
+local function describe(counts, describe_runs)
+  local function line(count, names)
+    return ("%s%s: %s%s"):format(LABELS[count.status] or count.status, describe_runs(count), names,
+      count.reason and ", because " .. count.reason or "")
+  end
+  return list.map(list.group(counts, function(count) return line(count, "") end), function(group)
+    local names = list.map(group, function(count) return count.name end)
+    local is_brief = #names == 4 and group[1].reason -- The reason makes the line long.
+    return line(group[1], is_brief and "all four" or table.concat(names, ", "))
+  end)
+end
+
+--- Returns the lines about one run. The caller escapes them.
+---@param items table[] the run's member `guarantees`
+---@return string[]
+function guarantees.of_run(items)
+  local counts = {}
+  guarantees.add(counts, items, {})
+  local lines = describe(list.filter(counts, function(count) return count.status ~= "unmet" end),
+    function() return "" end)
+  local left_s = list.map(items, function(item) return item.left_model_s end)[1]
+  lines[#lines + 1] = left_s and ("the run left the fault model at %.3f s"):format(left_s)
+  for _, item in ipairs(items) do
+    lines[#lines + 1] = item.unmet
+      and ("%s was not met, which does not fail the run: %s"):format(item.name, item.unmet)
+  end
+  return lines
+end
+
+--- Returns the lines about many runs. The caller escapes them.
+---@param counts guarantees.Count[]
+---@param names_scenario boolean whether a seed alone does not identify a run
+---@return string[]
+function guarantees.of_runs(counts, names_scenario)
+  return describe(counts, function(count)
+    local runs = (" in %d %s"):format(count.runs, count.runs == 1 and "run" or "runs")
+    if count.status == "held" then return runs end
+    return ("%s (%s%sseed %s)"):format(runs, count.runs > 1 and "first: " or "",
+      names_scenario and count.scenario .. ", " or "", count.seed)
+  end)
+end
+
+return guarantees

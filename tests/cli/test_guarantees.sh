@@ -1,0 +1,102 @@
+#!/bin/sh
+# Summaries and pages give the outcome of each guarantee, and the nightly job judges a sweep by them.
+# usage: test_guarantees.sh PROGRAM SOURCES
+set -eu
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+# shellcheck source=tests/cli/lib_text.sh
+. "$2/tests/cli/lib_text.sh"
+# shellcheck source=tests/cli/lib_json.sh
+. "$2/tests/cli/lib_json.sh"
+unset GITHUB_ACTIONS
+
+# Arc never registers a flush whose writer crashed first.
+cat >case.lua <<'END'
+return { name = "case", closing = "short", params = { kind = "held" },
+  cluster = { writers = 1, readers = 2, release = "arc" },
+  expect = function(params) return { accept = params.kind == "tolerated" and { "arc" } or nil } end,
+  run = function(c)
+    local writer = c:node("writer-1")
+    if c.params.kind == "held" then return end
+    if c.params.kind == "outside" then c:node("reader-1"):disk{ lie_about_sync = true } c:flush() c:settle() end
+    c.net:isolate(writer)
+    writer:flush{ path = "db/cpu/2026/01/01/00/<b>%s.parquet", bytes = 100 }
+    writer:kill{ host = false }
+    c:sleep("10s")
+    c.net:heal()
+    writer:start()
+  end }
+END
+
+title="a run"
+run run case.lua
+sed -n 2p out.txt >line.txt
+has line.txt '  guarantees   held: kept, readable, nothing-else, available'
+run run case.lua --set kind=broken
+expect 1 '' "$title"
+has out.txt '  guarantees   broken: kept, readable' ' held: nothing-else, available' '  reason '
+run run case.lua --set kind=outside --without query-complete --out page
+expect 0 '' "outside the fault model"
+for file in out.txt page/index.html; do
+    has "$file" 'not judged: all four, because a disk ignored syncs' 'the run left the fault model at ' \
+        'kept was not met, which does not fail the run: writer-1: '
+done
+has page/index.html '&lt;b&gt;%s.parquet'
+lacks page/index.html '<b>%s'
+
+title="explain"
+run explain case.lua --set kind=broken --property kept --jobs 1
+has out.txt 'kept at guarantee/' 'wrote the file'
+
+title="merged shards"
+sweep() { run sweep case.lua --vary kind=held,broken,tolerated,outside --seeds 1..2 --jobs 1 "$@"; }
+sweep --shard 0/2 --db 0.db
+sweep --shard 1/2 --db 1.db
+run merge all.db 1.db 0.db
+run report all.db --out report
+GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary.md sweep --db all.db --resume
+for file in out.txt summary.md report/index.html; do
+    has "$file" 'broken in 2 runs (first: case kind=broken, seed 1): kept, readable' 'broken but tolerated in 2 runs' \
+        'held in 6 runs: nothing-else, available' 'seed 1): all four, because a disk' 'not judged and not met in 2 runs'
+done
+sweep --db all.db --resume --json
+tail -n 1 out.txt >sweep.json
+holds sweep.json "$title" '[(g["status"], g["cause"], g["runs"], g["seed"]) for g in r["guarantees"] if g["name"] == "kept"] ==
+    [("broken", None, 2, 1), ("tolerated", None, 2, 1), ("held", None, 2, 1), ("not-judged", "ignored-syncs", 2, 1),
+    ("unmet", None, 2, 1)]'
+
+title="older results"
+mkdir old
+for file in result.json lag.csv sweep.db trouble.lua; do cp "$sources/tests/data/stored/$file" old; done
+run report old/sweep.db --out old-sweep
+expect 0 '' "$title"
+run report old --out old-run
+expect 0 '' "$title"
+(cd old && run sweep trouble.lua --seeds 1..4 --db sweep.db --resume --force)
+has out.txt 'already in the database'
+for file in out.txt old-sweep/index.html old-run/index.html; do lacks "$file" guarantees; done
+
+title="the nightly job"
+command -v sqlite3 >/dev/null || { finish; echo "SKIPPED: no sqlite3"; exit 77; }
+sed 's/^recorded_failures=.*/recorded_failures=1 recorded_seeds=8/' "$sources/.github/workflows/judge_everything.sh" >judge.sh
+# judge SQL REASON: judges the eight runs after a change. The reason is the only one, or is empty if the sweep passes.
+judge()
+{
+    cp all.db night.db
+    sqlite3 night.db "UPDATE run SET end = 'pass'; $1"
+    code=0
+    sh judge.sh night.db >out.txt 2>err.txt || code=$?
+    expect $((${#2} > 0)) '' "$1"
+    [ "$(sed -n 's/^::error:://p' out.txt)" = "$2" ] || fail "$1: $(cat out.txt)"
+}
+tolerate="UPDATE guarantee SET tolerated = 1"
+judge "" "A guarantee is broken in 2 of 8 runs."
+judge "$tolerate; UPDATE run SET end = 'fail' WHERE id <= 2" ""
+judge "$tolerate; UPDATE run SET end = 'fail' WHERE id <= 3" "Runs failed at three times the recorded rate, or more."
+for end in crash error timeout; do
+    judge "$tolerate; UPDATE run SET end = '$end' WHERE id = 1" "A crash, a timeout or an error ended 1 of 8 runs."
+done
+judge "$tolerate; DELETE FROM run" "The sweep has no results."
+judge "DROP TABLE run" "The sweep has no results."
+
+finish
