@@ -138,6 +138,9 @@
 
 /* behaviour.md 1.7: each of the two kinds of records. */
 #define RP_DELETION_MEMORY_MAX 65536u
+/* An origin has a receipt for each registration that can wait in its queue (manifest_receipts.h). */
+#define RP_RECEIPTS_MAX        RP_REGISTRAR_QUEUE_MAX
+#define RP_RECEIPT_ORIGINS_MAX 64
 
 /* behaviour.md 13.4: missing files that one answer names. Paths so long that they do not fit a frame cost
  * the answer. */

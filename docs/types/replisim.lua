@@ -90,7 +90,7 @@
 ---@field violates? string # the run passes only if this property is violated, and no other except known violations of the release
 ---@field accept? any[] # releases, or ranges such as "arc..", whose known violations do not fail the run
 ---@field judge? "all"|"current" # "current" limits a run with Arc's releases to what nodes of `current` cause by themselves
----@field lost? replisim.Count # how many accepted files may end up on no disk
+---@field lost? replisim.Count # how many acknowledged files may be lost
 ---@field at_most? table<string, number|string> # limits on metrics, with the names and values of `--at-most`
 ---@field lag_tolerance? replisim.Duration # how long a pod may answer without new rows before `incomplete` counts
 ---@field properties? "fail"|"report" # "report" tolerates violations; only limits, the scenario's checks and timed-out waits fail the run
@@ -264,6 +264,7 @@
 ---@field until_? replisim.Duration # virtual time at which it stops
 ---@field max_down? replisim.Count # nodes that may be down, frozen, cut off or unready at a time
 ---@field recoverable? boolean # destroys nothing that the cluster cannot recover
+---@field within_model? boolean # skips the faults that would take a last copy, or leave the [fault model](invariants.md#the-fault-model)
 ---@field swarm? boolean # each seed uses only some of the kinds
 
 ---@class (exact) replisim.Cluster.attacker

@@ -141,8 +141,13 @@ bool rp_manifest_has_request(const struct rp_manifest *manifest, uint64_t reques
 bool rp_manifest_is_repetition(const struct rp_manifest *manifest,
                                const struct rp_command *command);
 /* Returns whether the command is a single rewrite or deletes particular versions, and if so whether the manifest would
- * refuse it now. */
-enum rp_rewrite_verdict { RP_REWRITE_NONE, RP_REWRITE_CURRENT, RP_REWRITE_STALE };
+ * refuse it now. A FORGOTTEN rewrite is stale, but only a receipt shows that, so the manifest would apply it. */
+enum rp_rewrite_verdict {
+    RP_REWRITE_NONE,
+    RP_REWRITE_CURRENT,
+    RP_REWRITE_STALE,
+    RP_REWRITE_FORGOTTEN
+};
 enum rp_rewrite_verdict rp_manifest_judge_rewrite(const struct rp_manifest *manifest,
                                                   const struct rp_command *command);
 /* Returns true if the node table has a node of an older release. */

@@ -5,6 +5,7 @@
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/limits.h"
+#include "protocol/manifest/manifest_receipts.h"
 #include "protocol/wire/json.h"
 #include "protocol/wire/path.h"
 
@@ -46,6 +47,8 @@ void rp_state_release(struct rp_state *state)
     rp_tree_release(state->alloc, state->former_by_age);
     rp_tree_release(state->alloc, state->requests);
     rp_tree_release(state->alloc, state->requests_by_age);
+    rp_tree_release(state->alloc, state->receipts);
+    rp_tree_release(state->alloc, state->receipts_by_identity);
     rp_tree_release(state->alloc, state->merging);
     rp_tree_release(state->alloc, state->staged);
     rp_node_table_release(state->alloc, state->nodes);
@@ -64,6 +67,8 @@ int rp_state_copy(const struct rp_state *source, struct rp_state **copy_out)
         (*copy_out)->former_by_age = rp_tree_retain(source->former_by_age);
         (*copy_out)->requests = rp_tree_retain(source->requests);
         (*copy_out)->requests_by_age = rp_tree_retain(source->requests_by_age);
+        (*copy_out)->receipts = rp_tree_retain(source->receipts);
+        (*copy_out)->receipts_by_identity = rp_tree_retain(source->receipts_by_identity);
         (*copy_out)->forgotten_index = source->forgotten_index;
         (*copy_out)->merging = rp_tree_retain(source->merging);
         (*copy_out)->staged = rp_tree_retain(source->staged);
@@ -124,6 +129,7 @@ bool rp_state_equal(const struct rp_state *left, const struct rp_state *right)
            left->is_staging == right->is_staging && rp_tree_equal(left->staged, right->staged) &&
            rp_tree_equal(left->merging, right->merging) &&
            rp_tree_equal(left->deleted, right->deleted) &&
+           rp_tree_equal(left->receipts, right->receipts) &&
            rp_tree_equal(left->requests, right->requests) &&
            rp_tree_equal(left->former, right->former) && same_nodes(left->nodes, right->nodes) &&
            rp_tree_equal(left->files, right->files);
@@ -267,7 +273,11 @@ int rp_state_remember_version(struct rp_state *state, const struct rp_traits *tr
     uint8_t identity[RP_STATE_IDENTITY_BYTES];
     struct rp_file_record file = rp_file_entry_record(entry);
     rp_file_record_identify(&file, identity);
-    return rp_state_remember_former(state, traits, rp_view_make(identity, sizeof identity), index);
+    int error =
+        rp_state_remember_former(state, traits, rp_view_make(identity, sizeof identity), index);
+    return error != 0 || traits->deletion_memory == RP_DELETIONS_FORGOTTEN
+               ? error
+               : rp_receipts_add(state, entry);
 }
 
 static bool is_former(const struct rp_state *state, const uint8_t identity[RP_STATE_IDENTITY_BYTES])

@@ -31,6 +31,9 @@ struct rp_state {
      * that snapshots can list it among the former registrations. */
     const struct rp_tree_node *requests;        /* owned, by path */
     const struct rp_tree_node *requests_by_age; /* owned, the same entries */
+    /* The same trait: see manifest_receipts.h. */
+    const struct rp_tree_node *receipts;             /* owned, by path */
+    const struct rp_tree_node *receipts_by_identity; /* owned, the same entries */
     /* Of what either memory has lost: the log index of the latest. Where an older release kept the state,
      * that is all up to its snapshot. 0: nothing. */
     uint64_t forgotten_index;

@@ -56,7 +56,5 @@ void node_flush_notes_start(struct rp_node *node);
 void node_recovery_start(struct rp_node *node);
 /* Lists the disk again for files to register, because the manifest has lost a file that nobody deleted. */
 void node_recovery_again(struct rp_node *node);
-/* Reports that an entry was deleted or replaced. It may be the registration of a note that is not read yet. */
-void node_flush_note_departed(struct rp_node *node, const struct rp_file_entry *entry);
 
 #endif

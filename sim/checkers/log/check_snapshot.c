@@ -59,6 +59,7 @@ static const char *find_difference(const struct rp_state *left, const struct rp_
         {"deletions",
          SAME_TREES(deleted, deleted_by_age) && left->forgotten_index == right->forgotten_index},
         {"former registrations", SAME_TREES(former, former_by_age)},
+        {"receipts", SAME_TREES(receipts, receipts_by_identity)},
         {"request ids", SAME_TREES(requests, requests_by_age)},
         {"merges", SAME_TREES(merging, staged) && left->is_staging == right->is_staging},
     };
@@ -74,7 +75,7 @@ static size_t count_entries(const struct rp_state *state)
 {
     return rp_tree_count(state->files) + rp_tree_count(state->deleted) +
            rp_tree_count(state->former) + rp_tree_count(state->requests) +
-           (state->nodes == NULL ? 0 : state->nodes->count);
+           rp_tree_count(state->receipts) + (state->nodes == NULL ? 0 : state->nodes->count);
 }
 
 /* Adds up the digests of all that callbacks report: files, which of them wait, and nodes. */

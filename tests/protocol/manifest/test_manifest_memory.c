@@ -703,4 +703,63 @@ TEST(lack_of_memory_changes_nothing, .end = 2, .has_no_fixture = true)
     }
 }
 
+/* ---- Receipts -------------------------------------------------------------------------------- */
+
+/* A version differs from others in its creation time. */
+static struct rp_file_record version_of(const char *origin, int32_t number)
+{
+    struct rp_file_record file = record_of("db/a");
+    file.origin_node_id = rp_view_text(origin);
+    file.created_at.nsec = number;
+    return file;
+}
+
+static void put_versions(struct rp_manifest *manifest, const char *origin, int32_t first,
+                         int32_t count)
+{
+    for (int32_t number = first; number < first + count; number += 1) {
+        struct rp_buffer command;
+        const struct rp_file_record file = version_of(origin, number);
+        rp_buffer_init(&command, &memory.alloc, 1 << 20);
+        ck_assert_int_eq(rp_command_encode_register(&command, RP_CMD_REGISTER_FILE, &file), 0);
+        ck_assert_int_eq(apply_buffer(manifest, rp_manifest_applied_index(manifest) + 1, &command),
+                         0);
+    }
+}
+
+static bool knows_version(const struct rp_manifest *manifest, const char *origin, int32_t number)
+{
+    const struct rp_file_record file = version_of(origin, number);
+    return rp_manifest_was_registered(manifest, &file);
+}
+
+TEST(receipts_are_displaced_only_by_their_origin_or_by_many_origins)
+{
+    struct rp_traits traits = *rp_release_traits(RP_RELEASE_CURRENT);
+    traits.limits.deletion_memory = 8;
+    struct rp_manifest *manifest = NULL;
+    ck_assert_int_eq(rp_manifest_new(&traits, &memory.alloc, pool, NULL, &manifest), 0);
+    put_versions(manifest, "absent", 1, 1);
+    put_versions(manifest, "busy", 2, RP_RECEIPTS_MAX + 2);
+    struct rp_block *snapshot = NULL;
+    ck_assert_int_eq(rp_manifest_snapshot(manifest, &snapshot), 0);
+    ck_assert_int_eq(
+        rp_manifest_restore(manifest, rp_view_make(snapshot->bytes, snapshot->length_bytes), 0), 0);
+    rp_block_release(snapshot);
+    ck_assert(knows_version(manifest, "renamed", 1));
+    ck_assert(!knows_version(manifest, "absent", 0));
+    ck_assert(!knows_version(manifest, "busy", 2));
+    ck_assert(knows_version(manifest, "busy", 3));
+    ck_assert_uint_eq(rp_manifest_deletion_count(manifest), 0);
+    for (int count = 2; count <= RP_RECEIPT_ORIGINS_MAX; count += 1) {
+        char origin[32];
+        (void)snprintf(origin, sizeof origin, "writer-%d", count);
+        ck_assert(knows_version(manifest, "absent", 1));
+        put_versions(manifest, origin, 10000 + 2 * count, 2);
+    }
+    ck_assert(!knows_version(manifest, "absent", 1));
+    ck_assert(knows_version(manifest, "busy", 4));
+    rp_manifest_free(manifest);
+}
+
 TEST_DEFAULTS(.setup = setup, .teardown = teardown, .timeout_s = 60)
