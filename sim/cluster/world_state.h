@@ -219,7 +219,7 @@ struct sim_pod {
     bool has_stop_run_out;    /* the last process was still stopping at that time */
     bool is_volume_leaving;   /* the volume will be deleted when the process has ended */
     bool needs_scrub;         /* a fault has changed a file on the volume */
-    bool continues_start; /* it has the volume of a pod that ended before it was ready */
+    bool continues_start;     /* it has the volume of a pod that ended before it was ready */
     uint64_t ready_life;      /* the last incarnation that a probe found ready */
 };
 

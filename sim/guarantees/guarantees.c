@@ -275,8 +275,9 @@ void sim_guarantees_judge_start(const struct sim_probed_cluster *cluster,
     }
     (void)query_node(cluster, node);
     for (size_t index = 0; (write = write_at(cluster, index)) != NULL; index += 1) {
-        if (write->answer_count == 0 && is_due_at_start(cluster, node, write)) {
-            struct sim_breach breach = breach_of(SIM_BREACH_EARLY, node, write);
+        if (write->answer_count != 1 && is_due_at_start(cluster, node, write)) {
+            struct sim_breach breach = breach_of(
+                write->answer_count == 0 ? SIM_BREACH_EARLY : SIM_BREACH_DOUBLED, node, write);
             breach.final_ns = cluster->now_ns;
             add_breach(breaches, breach);
             return;

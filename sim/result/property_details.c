@@ -9,7 +9,8 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "return. The second copy is due after T, if two nodes run.",
     [SIM_PROP_READABLE] =
         "This guarantee is due after T (invariants.md). A node that starts and becomes ready with "
-        "no fault in between must also have the writes that were registered over 10 s earlier, and "
+        "no fault in between must meet it for the writes that were registered over 10 s earlier, "
+        "and "
         "a ready node must never remove its only copy of undeleted rows.",
     [SIM_PROP_NOTHING_ELSE] = "This guarantee covers each registration and each published file at "
                               "once. It covers the answers of ready nodes after T (invariants.md), "

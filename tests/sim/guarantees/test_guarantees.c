@@ -343,6 +343,16 @@ TEST(starting_node_may_lack_only_recent_files, .end = ROWS(STARTS))
     ck_assert_uint_eq(take_kinds(&breaches), STARTS[_i].kinds);
 }
 
+TEST(starting_node_must_not_double_rows)
+{
+    struct sim_breaches breaches = {0};
+    set_up();
+    source_is_merged_twice();
+    (void)pass_seconds(11);
+    sim_guarantees_judge_start(&bench.cluster, &bench.nodes[2], &breaches);
+    ck_assert_uint_eq(take_kinds(&breaches), KIND(DOUBLED));
+}
+
 TEST(source_may_be_removed_only_where_the_merged_file_is)
 {
     set_up();
