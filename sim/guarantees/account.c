@@ -88,8 +88,10 @@ bool sim_account_is_owed(const struct sim_account_write *write)
     if (write->is_void || write->is_deleted || write->origin == NULL) {
         return false;
     }
+    /* A later flush may win over a rewrite, even if it has the bytes that the rewrite has read. */
     return write->registered_ns != 0 ||
-           (write->is_acknowledged && sim_account_is_pending(write->origin));
+           (write->is_acknowledged && sim_account_is_pending(write->origin) &&
+            base_of(write->origin)->sent_ns <= write->origin->sent_ns);
 }
 
 /* Decides whether the fault model allows the removal of a write's last copy. */

@@ -353,6 +353,17 @@ TEST(starting_node_must_not_double_rows)
     ck_assert_uint_eq(take_kinds(&breaches), KIND(DOUBLED));
 }
 
+TEST(overtaken_rewrite_is_not_owed_when_its_source_is_flushed_again)
+{
+    set_up();
+    const struct sim_account_file *rewrite = store(A, bench.a, NULL);
+    ck_assert(sim_account_is_owed(rewrite->own));
+    (void)replicate(store(A, NULL, NULL), NODE_COUNT);
+    sim_account_resend(&bench.account, bench.a, false, pass_seconds(1));
+    (void)replicate(bench.a, NODE_COUNT);
+    ck_assert(!sim_account_is_owed(rewrite->own));
+}
+
 TEST(source_may_be_removed_only_where_the_merged_file_is)
 {
     set_up();
