@@ -15,14 +15,18 @@ install(FILES ${CMAKE_CURRENT_BINARY_DIR}/replisim.1.gz DESTINATION ${CMAKE_INST
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/changelog.gz copyright DESTINATION ${CMAKE_INSTALL_DOCDIR})
 
 # Install the manual and the files that it links to.
-install(DIRECTORY ${CMAKE_SOURCE_DIR}/docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR} PATTERN replisim.1 EXCLUDE)
-# The README is installed in the same folder as the pages, so its links change.
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/README.md)
-file(READ ${CMAKE_SOURCE_DIR}/README.md readme)
-string(REPLACE "](docs/" "](" readme "${readme}")
-string(REPLACE "](LICENSE)" "](copyright)" readme "${readme}")
-file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/README.md "${readme}")
-install(FILES ${CMAKE_CURRENT_BINARY_DIR}/README.md DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(DIRECTORY ${CMAKE_SOURCE_DIR}/docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR} PATTERN replisim.1 EXCLUDE
+    PATTERN limits.md EXCLUDE)
+install(DIRECTORY ${CMAKE_SOURCE_DIR}/tests/limits DESTINATION ${CMAKE_INSTALL_DOCDIR} FILES_MATCHING PATTERN *.lua)
+# All these files are installed in one folder, so the links of two pages change.
+foreach(page README.md docs/limits.md)
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/${page})
+    file(READ ${CMAKE_SOURCE_DIR}/${page} text)
+    string(REGEX REPLACE "][(](docs|[.][.]/tests)/" "](" text "${text}")
+    string(REPLACE "](LICENSE)" "](copyright)" text "${text}")
+    file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/${page} "${text}")
+    install(FILES ${CMAKE_CURRENT_BINARY_DIR}/${page} DESTINATION ${CMAKE_INSTALL_DOCDIR})
+endforeach()
 
 if(REPLISIM_FUZZ_INSTALL)
     include(fuzz.cmake)
