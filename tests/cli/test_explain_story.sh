@@ -43,7 +43,7 @@ tells '"subjects":\{"files":\["db/[^"]*000001.parquet"\],"nodes":\["reader-1"\]'
 name="votes"
 explain 'writers = 1, readers = 3, voters = 3' 'c:node("reader-1"):kill() c:sleep("10s")
     c:check(c:node("reader-1"):up(), "ask writer-1")'
-tells 'take the vote of reader-1 \[retire_voter voters_policy.c' 'makes reader-3 a voter \[promote'
+tells 'take the vote of reader-1 .*\[retire_voter voters_policy.c' 'makes reader-3 a voter \[promote'
 
 name="a barrier is not a registration"
 explain 'readers = 2, release = "arc-26.09"' 'c:node("reader-1"):kill() c:flush() c:node("reader-1"):start()

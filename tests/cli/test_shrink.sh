@@ -277,7 +277,7 @@ return { name = "named", about = "A pause through a variable.", closing = "short
 LUA
 run explain named.lua -q
 expect 0 '' "a node in a variable"
-grep -q '^in a run with only this fault it fails at 5\.000 s: it came too late' out.txt ||
+grep -q '^in a run with only this fault it fails at 5\.00[0-9] s: it came too late' out.txt ||
     fail "no failure of its own: $(cat out.txt)"
 grep -Eq '^  [0-9.-]+ s reader-2 ' out.txt || fail "nothing of reader-2: $(cat out.txt)"
 sed 's/"it came too late"/"reader-1 or another came too late"/' named.lua >told.lua

@@ -57,7 +57,7 @@ local CASES = {
     storage = { write = "250MB/s" },
     fault = function(c)
       c:at("4s", function() c:node("reader-1"):resize("1200MiB") end)
-      c:at("15s", function() c:node("reader-1"):resize("1TiB") end)
+      c:at("25s", function() c:node("reader-1"):resize("1TiB") end)
     end,
   },
   resumed_by_arc = {
