@@ -54,7 +54,7 @@ local function write_header(page, report, scenarios, collected)
   end
   -- PASS would suggest that the cluster kept up with every load.
   if verdict == "pass" and (overload or #scenarios > 1 and report.studies[1]) then
-    verdict, reason = overload and "overloaded" or "measured", overload or nil
+    verdict, reason = overload and "overloaded" or words.origin(scenarios), overload or nil
   elseif overload then
     reason = reason .. " " .. overload
   end

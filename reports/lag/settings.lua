@@ -17,7 +17,8 @@ local SQL = ([[
     WHERE run = ?1 AND key LIKE 'config.%' AND json_type(result, '$.config') IS NULL
   UNION ALL SELECT 'origin', 'release', json_extract(result, '$.release')
     FROM document WHERE run = ?1
-  UNION ALL SELECT 'origin', 'nodes', coalesce(json_extract(result, '$.traced'), 'simulated')
+  UNION ALL SELECT 'origin', 'nodes', coalesce(json_extract(result, '$.traced'),
+      CASE json_type(result, '$.live.driver') WHEN 'text' THEN 'real' ELSE 'simulated' END)
     FROM document WHERE run = ?1
   UNION ALL SELECT 'origin', 'replisim', nullif(program, '')
     FROM sweep JOIN run ON run.sweep = sweep.id WHERE run.id = ?1

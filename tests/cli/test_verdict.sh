@@ -195,7 +195,7 @@ has pages/index.html '<h1><span class="verdict pass">' "the page of runs that pa
 run report warned.db --at-most lag.max=1us --out exceeded
 has exceeded/index.html '<h1><span class="verdict fail">' "the page of an exceeded limit"
 run report upgrade.jsonl --out traced
-has traced/index.html '<h1><span class="verdict open">measured' "the page of a trace"
+has traced/index.html '<h1><span class="verdict open">simulated<' "the page of a simulated trace"
 
 # ---- Limits
 

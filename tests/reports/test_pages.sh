@@ -66,4 +66,22 @@ has changed/index.html '<text>before<' 'No timeline of the baseline: this replis
 sqlite3 old.db 'UPDATE run SET seed = 2'
 run report new.db --against old.db --unpaired --out unpaired
 has unpaired/index.html 'No timeline of the baseline: it has no run with this seed'
+
+# Only results of real nodes are called measured. Each copy takes over a second, and the cluster keeps up.
+cat >steady.lua <<'LUA'
+return { name = "steady", closing = "short", params = { link = "8KiB/s", rate = "20/min", files = 2, fault = false },
+  cluster = { writers = 1, readers = 1 },
+  network = function(params) return { bandwidth = params.link } end,
+  run = function(c)
+    if c.params.fault then c.net:isolate("reader-1", { for_ = "2s" }) end
+    c:flush{ files = c.params.files, bytes = "12KiB", rate = c.params.rate }
+    c:settle("5m")
+  end }
+LUA
+run sweep steady.lua --seeds 1 --vary rate=20/min,60/min --set files=25 --db varied.db
+run report varied.db --out varied
+has varied/index.html '<h1><span class="verdict open">simulated<'
+sqlite3 varied.db "UPDATE document SET result = json_set(result, '\$.live.driver', 'replisim')"
+run report varied.db --out live
+has live/index.html '<h1><span class="verdict open">measured<'
 finish
