@@ -59,11 +59,15 @@ local function render_summary(report)
     add("Violated: %s.", failure.violated)
   end
   add("**%s**", words.limits(report))
-  add("**Overloaded.** %s", varied_words.overload(report, report.scenarios, grid.code))
-  add_conclusions(paragraphs, report)
   if report.comparison then
     add("**Replication lag: %s**", words.verdicts(report))
     add("What differs: %s", grid.code(words.differences(report)))
+  elseif report.sides then
+    add("%s", ("**%s.** %s"):format(words.headline(report, grid.code)))
+  end
+  add("**Overloaded.** %s", varied_words.overload(report, report.scenarios, grid.code))
+  add_conclusions(paragraphs, report)
+  if report.comparison then
     add("%s", words.unmatched(report.comparison))
     add("After the change: %s", words.clients(report.scenarios))
     add("After the change: %s", answer)

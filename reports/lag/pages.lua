@@ -42,27 +42,40 @@ local function describe_guarantees(scenarios)
   return guarantees.of_runs(counts, #scenarios > 1)
 end
 
+--- Returns the title of a page, and for a comparison the numbers behind its verdict.
+local function choose_title(report, scenarios)
+  if scenarios ~= report.scenarios then return scenarios[1].name end
+  local headline, detail = words.headline(report, tostring)
+  if headline or #scenarios == 1 then return headline or scenarios[1].name, detail end
+  local study = report.studies[1]
+  if report.is_study then
+    return report.studies[2] and words.counted(#report.studies, "scenario") .. " by "
+      .. table.concat(study.keys, " and ") or varied_words.title(study)
+  end
+  local conclusions = report.by and #report.studies == 1
+    and varied_words.conclusions(study, tostring) or {}
+  return #conclusions == 1 and conclusions[1][1] or #scenarios .. " scenarios"
+end
+
 local function write_header(page, report, scenarios, collected)
   ---@type string, string?
   local verdict, reason = words.verdict(report, scenarios)
-  local title = #scenarios > 1 and #scenarios .. " scenarios" or scenarios[1].name
+  local title, detail = choose_title(report, scenarios)
   local failures = words.failures(scenarios)
   local overload = varied_words.overload(report, scenarios, tostring)
-  if #scenarios > 1 and report.is_study then
-    title = report.studies[2] and words.counted(#report.studies, "scenario") .. " by "
-      .. table.concat(report.studies[1].keys, " and ") or varied_words.title(report.studies[1])
-  end
   -- PASS would suggest that the cluster kept up with every load.
-  if verdict == "pass" and (overload or #scenarios > 1 and report.studies[1]) then
+  if verdict == "pass" and (overload or #scenarios > 1 and (report.studies[1] or report.sides)) then
     verdict, reason = overload and "overloaded" or words.origin(scenarios), overload or nil
   elseif overload then
     reason = reason .. " " .. overload
   end
+  if detail then reason = reason and reason .. " " .. detail or detail end
   page:header({
     verdict = verdict, title = title, reason = reason, remarks = collected,
     guarantees = describe_guarantees(scenarios),
   }, {
     { "violated", list.map(failures, function(failure) return failure.violated end) },
+    { "what differs", { detail and report.comparison and words.differences(report) } },
     { "configuration", { common_text(scenarios, function(scenario)
       local is_known = next(scenario.config) or
         scenario.remarks.releases[1] and not scenario.is_traced

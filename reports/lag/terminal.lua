@@ -171,6 +171,7 @@ function terminal.render(source)
   print_warnings(screen, report, true)
   print_failures_and_limits(screen, report)
   if report.comparison then print_changes(screen, report) end
+  if report.sides then screen.line("%s.\n  %s", words.headline(report, tostring)) end
   print_studies(screen, report)
   local prefix = report.comparison and "After the change: " or ""
   local seen = words.clients(report.scenarios)

@@ -165,7 +165,8 @@ end
 function varied_page.put(page, report, output)
   for index, study in ipairs(report.studies) do
     if report.studies[2] or not report.is_study then
-      page:put("<h2>%s</h2>\n", varied_words.title(study))
+      page:put("<h2>%s%s</h2>\n", varied_words.title(study),
+        study.params == "" and "" or ", " .. study.params)
     end
     for _, sentences in ipairs(varied_words.conclusions(study, tostring)) do
       page:put('<p class="answer"><strong>%s</strong> %s</p>\n', sentences[1],

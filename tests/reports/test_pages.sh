@@ -84,4 +84,16 @@ has varied/index.html '<h1><span class="verdict open">simulated<'
 sqlite3 varied.db "UPDATE document SET result = json_set(result, '\$.live.driver', 'replisim')"
 run report varied.db --out live
 has live/index.html '<h1><span class="verdict open">measured<'
+
+# A comparison begins with its verdict.
+run sweep steady.lua --seeds 1..8 --label a --db a.db
+run sweep steady.lua --seeds 1..8 --label b --set link=1MiB/s --db b.db
+run report a.db b.db --out sides
+has sides/index.html '</span> link=1MiB/s is faster than the default configuration</h1>'
+head -n 1 out.txt | grep -q '^link=1MiB/s is faster than' || fail "no verdict first: $(cat out.txt)"
+run report a.db b.db --by label --markdown
+head -n 1 out.txt | grep -q 'label=b.* is faster than .label=a' || fail "no verdict first: $(cat out.txt)"
+has both/index.html '</span> [^<]*story [^<]* the baseline</h1>'
+run report varied.db --against varied.db --markdown
+head -n 1 out.txt | grep -q '^..Replication lag: ' || fail "no verdict first: $(cat out.txt)"
 finish
