@@ -2,6 +2,7 @@
 local histogram = require "reports.lag.histogram"
 local list = require "sim.base.lua.list"
 local read = require "reports.lag.read"
+local summary = require "reports.lag.summary"
 
 local baseline = {}
 
@@ -16,6 +17,7 @@ end
 ---@return table
 function baseline.of(old, scenario)
   local described = describe_delay(old.runs, old.delay)
+  described.is_healthy = summary.is_healthy(old.runs)
   described.visible =
     describe_delay(list.map(old.runs, function(run) return run.visible end), old.visible.delay)
   for _, run in ipairs(not (old.is_traced or scenario.is_traced) and old.runs or {}) do

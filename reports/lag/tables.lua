@@ -33,7 +33,7 @@ end
 
 local function behind_runs_cell(scenario)
   if scenario.watched_runs == 0 then return "not known" end
-  return bad_if(scenario.behind_runs > 0, words.behind_runs(scenario))
+  return bad_if(scenario.behind_runs > 0 and not scenario.is_healthy, words.behind_runs(scenario))
 end
 
 local function p50(scenario) return estimate_cell(scenario.lag.p50) end
@@ -75,8 +75,8 @@ local function client_rows(scenarios)
   local rows = list.map(clients.PROBLEMS, function(kind)
     local show = kind.is_count and words.count or words.seconds
     local measured = list.map(scenarios, function(scenario) return scenario[kind.key] end)
-    return measured[1] and { kind.label,
-      if_known(kind.key, function(found) return bad_if(found.max > 0, show(found.max)) end) }
+    return measured[1] and { kind.label, if_known(kind.key,
+      function(found) return bad_if(found.max > (kind.normal_s or 0), show(found.max)) end) }
   end)
   return { { "never visible", if_known("visible", member("missing", failure_count_cell)) },
     { "visible max", if_known("visible", worst) }, { "visible p99", if_known("visible", p99) },
@@ -235,8 +235,7 @@ function tables.stages(scenario, report)
   end
   for _, stage in ipairs(stages) do
     table.insert(columns, right(stage.description, function(row)
-      local share = 100 * row.stages[stage.key] / row.sum_s
-      return { text = ("%.0f %%"):format(share), tone = share >= 50 and "warn" or nil }
+      return ("%.0f %%"):format(100 * row.stages[stage.key] / row.sum_s)
     end))
   end
   table.insert(columns,

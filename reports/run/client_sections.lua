@@ -30,7 +30,8 @@ local function key_numbers(result)
   end
   for _, kind in ipairs(result.availability and clients.OUTAGES or {}) do
     local seconds = result.availability[kind.key].seconds
-    table.insert(figures, { kind.label, format.seconds(seconds), is_bad = seconds > 0 })
+    table.insert(figures,
+      { kind.label, format.seconds(seconds), is_bad = seconds > (kind.normal_s or 0) })
   end
   return figures
 end
@@ -44,7 +45,7 @@ function client_sections.put_answer(page, result)
   page:put("<h2>What clients saw</h2>\n")
   page:paragraph(nil, visible and describe_visible(visible))
   for _, problem in ipairs(problems) do
-    page:paragraph("warn", clients.sentence(problem.text))
+    page:paragraph(not problem.is_normal and "warn" or nil, clients.sentence(problem.text))
   end
   if visible then page:figures(key_numbers(result)) end
 end

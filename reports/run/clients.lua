@@ -6,7 +6,7 @@ local clients = {}
 --- The outages of a result's `availability`. The key is also the name of the metric.
 clients.OUTAGES = {
   { key = "no_reader", label = "no reader", text = "no reader answered queries" },
-  { key = "no_writer", label = "no writer", text = "writes were refused" },
+  { key = "no_writer", label = "no writer", text = "writes were refused", normal_s = 1 },
 }
 
 ---@class clients.Problem
@@ -14,6 +14,7 @@ clients.OUTAGES = {
 ---@field label string
 ---@field text string
 ---@field is_count? boolean the metric counts files, instead of seconds
+---@field normal_s? number an outage up to this long is not highlighted, since any change of the primary causes one
 
 --- Summaries of many runs report these problems, worst first. The first two need controllers or clients.
 ---@type clients.Problem[]
@@ -92,7 +93,7 @@ end
 
 --- Lists what went wrong for clients, other than delays and losses.
 ---@param result table as result.read returns it
----@return { label: string, text: string }[]
+---@return { label: string, text: string, is_normal: boolean? }[]
 function clients.problems(result)
   local problems, writes = {}, result.writes
   local function add(label, text) problems[#problems + 1] = { label = label, text = text } end
@@ -107,7 +108,10 @@ function clients.problems(result)
   end
   for _, kind in ipairs(result.availability and clients.OUTAGES or {}) do
     local outage = result.availability[kind.key]
-    if outage.seconds > 0 then add(kind.label, describe_outage(kind.text, outage)) end
+    if outage.seconds > 0 then
+      add(kind.label, describe_outage(kind.text, outage))
+      problems[#problems].is_normal = outage.seconds <= (kind.normal_s or 0) and not outage.at_end
+    end
   end
   local function add_attempts(key, outcome)
     if writes[key] == 0 then return end

@@ -2,6 +2,7 @@
 -- or an error with the row's number.
 local delays = require "reports.run.delays"
 local lag = require "reports.run.lag"
+local load = require "reports.run.load"
 local timeline = require "reports.run.timeline"
 
 local files = {}
@@ -171,7 +172,10 @@ end
 ---@param output report.Output
 function files.read(run, result, output)
   local history = files.read_history(output, output.folder)
-  run.faults, run.timeline = history.faults, timeline.condense(history, result)
+  local window = load.choose(result.load, result.recovery ~= nil)
+  local is_healthy = result.verdict == "pass" and not (window and window.backlog == "growing")
+    and result.lost.count + result.lag_seconds.unbounded == 0
+  run.faults, run.timeline = history.faults, timeline.condense(history, result, is_healthy)
   run.lag = read_samples(run, delays.lag, output)
   run.visible = read_samples(run, delays.visible, output)
 end

@@ -38,12 +38,13 @@ local timeline = {}
 timeline.STALEST_MAX = 8
 local LANES_MAX = 12 -- With more nodes than this, all but the stalest share one lane.
 local RESOURCES_MAX, POINTS_MAX, SPANS_MAX = 3, 2000, 400
+local FRESH_S = 1 -- A node is "behind" once it has been ready without a file for this long.
 local IDLE_SHARE = 0.05 -- A resource that is less busy counts as idle.
 
---- The states of lanes.csv, in the order of drawing.
-timeline.STATES = { "ready", "not-ready", "down", "behind" }
+--- The states of lanes.csv, in the order of drawing. "copying" replaces "behind" where that is normal.
+timeline.STATES = { "ready", "not-ready", "down", "copying", "behind" }
 timeline.STATE_TEXTS = { ready = "ready", ["not-ready"] = "not ready", down = "down",
-  behind = "ready, but over 1 s behind" }
+  copying = "over 1 s behind, keeping up", behind = "ready, but over 1 s behind" }
 
 --- Keeps the first, highest, lowest and last point in each period of `slot_s`.
 local function thin_points(points, slot_s)
@@ -148,6 +149,22 @@ local function time_behind_s(node)
     if span.kind == "behind" then sum_s = sum_s + span.to_s - span.from_s end
   end
   return sum_s
+end
+
+--- Large files take over a second to copy even in a healthy cluster. Marks that as normal, unless the node was already
+--- missing files when it became ready.
+local function mark_normal_lag(node)
+  local starts = { math.huge }
+  for _, span in ipairs(node.spans) do
+    starts[1] = math.min(starts[1], span.from_s)
+    if span.kind == "down" or span.kind == "not-ready" then starts[#starts + 1] = span.to_s end
+  end
+  for _, span in ipairs(node.spans) do
+    local function is_start(start_s) return math.abs(span.from_s - FRESH_S - start_s) < 1e-6 end
+    if span.kind == "behind" and #list.filter(starts, is_start) == 0 then
+      span.kind, span.text = "copying", timeline.STATE_TEXTS.copying
+    end
+  end
 end
 
 --- Returns the lanes of the nodes in their own order, and the names of those that were longest and farthest behind.
@@ -256,11 +273,13 @@ end
 --- Returns nil if there is nothing to draw.
 ---@param history run.History
 ---@param result table as result.read returns it
+---@param is_healthy boolean? The run passed, kept up with its load, and has no lost files or missing copies.
 ---@return timeline.Timeline?
-function timeline.condense(history, result)
+function timeline.condense(history, result, is_healthy)
   local end_s = 0
   for _, node in ipairs(history.nodes) do
     for _, span in ipairs(node.spans) do end_s = math.max(end_s, span.to_s) end
+    if is_healthy and #history.faults + #result.violations == 0 then mark_normal_lag(node) end
   end
   if end_s < 1e-9 then return nil end
   local made = { end_s = end_s, active_s = 0, usage = {},

@@ -17,6 +17,7 @@ local PENS = {
   ready = { colour = COLOURS.band, width = 11, tick = 11, tick_width = 1 },
   ["not-ready"] = { colour = COLOURS.neutral, width = 7, tick = 7, tick_width = 1 },
   down = { colour = COLOURS.ink, width = 2, tick = 2, tick_width = 1 },
+  copying = { colour = COLOURS.axis, width = 15, tick = 15, tick_width = 1 },
   behind = { colour = COLOURS.incomplete, width = 17, tick = 17, tick_width = 1 },
   role = { width = 4, tick = 14, tick_width = 2 },
   fault = { colour = COLOURS.fault, width = 8, tick = 14, tick_width = 2 },
@@ -275,8 +276,12 @@ local function make_layout(drawn, panels, axes, variant)
   }, Layout)
   for _, panel in ipairs(panels) do layout:panel(panel) end
   layout.y = layout.y + 1.6 * font
+  local is_drawn = {}
+  for _, lane in ipairs(drawn.nodes) do
+    for _, span in ipairs(lane.spans) do is_drawn[span.kind] = true end
+  end
   layout:legend(layout.left, list.map(timeline.STATES,
-    function(state) return { timeline.STATE_TEXTS[state], PENS[state] } end))
+    function(state) return is_drawn[state] and { timeline.STATE_TEXTS[state], PENS[state] } end))
   layout.y = layout.y + 0.3 * font
   for _, lane in ipairs(drawn.nodes) do layout:lane(lane, axes) end
   for _, lane in ipairs(drawn.events) do layout:lane(lane, axes, true) end

@@ -69,11 +69,10 @@ has unpaired/index.html 'No timeline of the baseline: it has no run with this se
 
 # Only results of real nodes are called measured. Each copy takes over a second, and the cluster keeps up.
 cat >steady.lua <<'LUA'
-return { name = "steady", closing = "short", params = { link = "8KiB/s", rate = "20/min", files = 2, fault = false },
+return { name = "steady", closing = "short", params = { link = "8KiB/s", rate = "20/min", files = 2 },
   cluster = { writers = 1, readers = 1 },
   network = function(params) return { bandwidth = params.link } end,
   run = function(c)
-    if c.params.fault then c.net:isolate("reader-1", { for_ = "2s" }) end
     c:flush{ files = c.params.files, bytes = "12KiB", rate = c.params.rate }
     c:settle("5m")
   end }
@@ -96,4 +95,14 @@ head -n 1 out.txt | grep -q 'label=b.* is faster than .label=a' || fail "no verd
 has both/index.html '</span> [^<]*story [^<]* the baseline</h1>'
 run report varied.db --against varied.db --markdown
 head -n 1 out.txt | grep -q '^..Replication lag: ' || fail "no verdict first: $(cat out.txt)"
+
+# The colours of alarms are reserved for problems.
+orange='stroke="#ee7410"'
+run run steady.lua --out steady
+run run pod-rotation --set files=5 --out rotation
+for page in steady/index.html rotation/index.html sides/index.html varied/scenario-steady.html; do
+    ! grep -Eq " $orange|class=\"(bad|warn)\"" $page || fail "$page has the colour of an alarm"
+done
+has steady/index.html '>over 1 s behind, keeping up<'
+has varied/scenario-steady.2.html " $orange"
 finish

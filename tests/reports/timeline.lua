@@ -99,6 +99,18 @@ function tests.only_an_idle_end_is_omitted()
     object { node = "writer-1", from_s = 0, to_s = 7000 } } } }) == 7200, "the leader is lost")
 end
 
+function tests.lag_is_normal_only_without_faults_and_after_catching_up()
+  local function is_alarm(from_s, faults)
+    local spans = { { kind = "down", from_s = 0, to_s = 2 }, { kind = "behind", from_s = from_s, to_s = 9 } }
+    local made = timeline.condense({ nodes = { { name = "reader-1", points = {}, spans = spans } },
+      faults = faults, usage = {} }, read_result(object {}, {}), true)
+    return made.nodes[1].spans[2].kind == "behind"
+  end
+  assert(not is_alarm(8, {}))
+  assert(is_alarm(3, {}), "the node became ready without its files")
+  assert(is_alarm(8, { { kind = "isolate", node = "", detail = "", from_s = 6, to_s = 9 } }))
+end
+
 function tests.final_checks_lie_beyond_the_axis()
   local axes = timeline_plot.axes { condense(10, {}, nil,
     { violations = { object { time_s = 5000, final_checks = true } } }) }
