@@ -6,10 +6,13 @@
  * Times are in seconds, and positions in the units of the SVG.
  * @typedef {"seconds" | "bytes" | "rate" | "count" | "share"} Quantity
  * @typedef {{name: string, quantity: Quantity, points: number[], spans: [number, number, string][]}} Row
- * @typedef {{left: number, right: number, top: number, bottom: number, font: number}} Box
- * @typedef {{shown: number, end: number, scenarioEnd: number, boxes: Box[], rows: Row[]}} Timeline
+ * @typedef {{left: number, right: number, top: number, bottom: number, font: number,
+ *     panels: {top: number, bottom: number, title: string}[]}} Box
+ * @typedef {{quantity: Quantity, units: [number, number, string][], plot: string, rows: number[]}} Panel
+ * @typedef {{shown: number, end: number, scenarioEnd: number, boxes: Box[], rows: Row[], panels: Panel[]}} Timeline
  *     The final checks are drawn between `shown` and `end`. There is a box for each SVG of the figure.
- * @typedef {{svg: SVGSVGElement, box: Box, ticks: Element, cursor: Element,
+ * @typedef {{svg: SVGSVGElement, box: Box, ticks: Element, cursor: Element, levels: Element,
+ *     titles: (Element | undefined)[],
  *     shapes: {element: Element, attribute: string, value: string}[]}} Picture
  */
 
@@ -22,6 +25,8 @@ const TIME_UNITS = [[3 * 86400, 86400, "days"], [3 * 3600, 3600, "h"], [600, 60,
 const view = { from: 0, to: 0 };
 /** @type {(() => void)[]} */
 const redraws = [];
+/** @type {Timeline[]} */
+const timelines = [];
 
 /** @param {number} value @param {Quantity} quantity */
 function formatValue(value, quantity) {
@@ -91,21 +96,81 @@ function preparePicture(svg, box, id) {
     const ticks = append(svg, "g", { class: "zoomed-ticks", "font-size": box.font });
     svg.querySelector(".ticks")?.before(ticks);
     const cursor = append(svg, "rect", { class: "cursor", y: box.top, height: box.bottom - box.top });
-    return { svg, box, shapes, ticks, cursor };
+    const levels = append(svg, "g", { class: "levels", "font-size": box.font });
+    ticks.before(levels);
+    const texts = [...svg.querySelectorAll("text")];
+    const titles = box.panels.map(({ title }) => texts.find((text) => text.textContent === title));
+    return { svg, box, shapes, ticks, cursor, levels, titles };
+}
+
+/** Rounds up to 1, 2 or 5 times a power of ten. @param {number} least */
+function roundStep(least) {
+    const power = 10 ** Math.floor(Math.log10(least));
+    return power * ([1, 2, 5].find((factor) => factor * power >= least) ?? 10);
+}
+
+/** Returns the times and values of a curve, cut at the edges of the view. @param {Timeline} data @param {number} row */
+function visiblePoints({ rows, shown }, row) {
+    const points = rows[row].points, visible = [];
+    for (let at = 0; at + 3 < points.length; at += 2) {
+        const [start, first, end, last] = points.slice(at, at + 4);
+        const from = Math.max(start, view.from), to = Math.min(end, view.to, shown);
+        const slope = end > start ? (last - first) / (end - start) : 0;
+        if (from <= to) visible.push([from, first + slope * (from - start)], [to, last - slope * (end - to)]);
+    }
+    return visible;
+}
+
+/** Returns the greatest visible value in all timelines, or 1 if all are 0. @param {Quantity} quantity */
+function highestVisible(quantity) {
+    if (quantity === "share") return 1; // A resource must only look full if it is.
+    return timelines.flatMap((data) => data.panels.filter((panel) => panel.quantity === quantity)
+        .flatMap(({ rows }) => rows.flatMap((row) => visiblePoints(data, row))))
+        .reduce((highest, [, value]) => Math.max(highest, value), 0) || 1;
+}
+
+/** Fits the vertical axis of a panel to the view. The curves are drawn from their values, because gnuplot's positions
+ * are too coarse for milliseconds on an axis of hours.
+ * @param {Picture} picture @param {Timeline} data @param {number} index */
+function rescalePanel({ svg, box, levels, titles }, data, index) {
+    const { quantity, units, plot, rows } = data.panels[index], { top, bottom, title } = box.panels[index];
+    const highest = 1.04 * highestVisible(quantity), scale = (bottom - top) / highest;
+    const [, size, name] = units.filter(([least]) => least <= highest).at(-1) ?? units[0];
+    titles[index]?.replaceChildren(title.replace(/\([^(]*$/, `(${name})`));
+    const step = roundStep(box.font / 0.6 / scale / size);
+    for (let level = 0; level * size <= highest; level += step) {
+        const y = bottom - level * size * scale;
+        append(levels, "path", { d: `M${box.left},${y}H${box.right}` });
+        append(levels, "text", { x: box.left - 0.7 * box.font, y }, String(Number(level.toPrecision(6))));
+    }
+    // A panel without filled curves begins with an empty group.
+    const groups = [...svg.querySelectorAll(`[data-plot="${plot}"]`)].slice(-rows.length);
+    for (const [at, row] of rows.entries()) {
+        const points = visiblePoints(data, row).map(([time, value]) => [positionOf(box, time), bottom - value * scale]);
+        // gnuplot splits a long curve into several elements. The first one gets all points.
+        groups[at].querySelectorAll("path, polygon").forEach((element, part) => {
+            const line = part > 0 ? "" : points.join(" ");
+            if (element.tagName === "path") element.setAttribute("d", line && `M${line}`);
+            else element.setAttribute("points", line && `${points[0][0]},${bottom} ${line} ${points.at(-1)?.[0]},${bottom}`);
+        });
+    }
 }
 
 /** @param {Picture} picture @param {Timeline} data */
-function drawView({ svg, box, shapes, ticks }, data) {
+function drawView(picture, data) {
+    const { svg, box, shapes, ticks, levels, titles } = picture;
     const isZoomed = view.to - view.from < data.end, scale = data.end / (box.right - box.left);
     for (const { element, attribute, value } of shapes) {
         element.setAttribute(attribute, !isZoomed ? value : value.replace(/-?[\d.]+(?=,)/g,
             (x) => positionOf(box, (Number(x) - box.left) * scale).toFixed(2)));
     }
     svg.classList.toggle("zoomed", isZoomed);
+    levels.replaceChildren();
+    box.panels.forEach(({ title }, index) =>
+        isZoomed ? rescalePanel(picture, data, index) : titles[index]?.replaceChildren(title));
     ticks.replaceChildren();
     const least = (view.to - view.from) * 7 * box.font / (box.right - box.left), size = timeUnit(view.to)[1];
-    const power = size * 10 ** Math.floor(Math.log10(least / size));
-    const step = power * ([1, 2, 5].find((factor) => factor * power >= least) ?? 10);
+    const step = size * roundStep(least / size);
     for (let index = Math.ceil(view.from / step); isZoomed && index * step <= Math.min(view.to, data.shown); index++) {
         const x = positionOf(box, index * step);
         append(ticks, "path", { d: `M${x},${box.top}V${box.bottom}` });
@@ -143,6 +208,7 @@ function fillTip(tip, data, time, reach) {
 /** @param {HTMLElement} figure @param {number} number */
 function enhance(figure, number) {
     const data = /** @type {Timeline} */ (JSON.parse(figure.dataset.timeline ?? ""));
+    timelines.push(data);
     const pictures = [...figure.querySelectorAll("svg")].map((svg, index) =>
         preparePicture(svg, data.boxes[index], `clip-${number}-${index}`));
     const shown = () => pictures.find(({ svg }) => svg.getBoundingClientRect().width > 0) ?? pictures[0];

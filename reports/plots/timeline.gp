@@ -1,5 +1,6 @@
 # One run over time: panels of curves, and lanes below them. reports/run/timeline_plot.lua computes the layout.
-# When a page zooms, its script replaces the first plot, and moves the data of all others.
+# When a page zooms, its script replaces the first plot, redraws the panels, and moves the data of all others.
+# It finds the curves by the order of these plots (panel_data in timeline_plot.lua).
 load here.'/style.gp'
 set multiplot
 unset key

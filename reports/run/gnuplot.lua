@@ -135,7 +135,8 @@ end
 local REWRITES = {
   { "<defs>.-</defs>", "" }, { "<title>.-</title>", "" }, { "<desc>.-</desc>", "" },
   -- In a multiplot, the letter numbers the plot. timeline.js relies on these classes.
-  { ' id="gnuplot_plot_%d+a"', ' class="ticks"' }, { ' id="gnuplot_plot_%d+%l"', ' class="data"' },
+  { ' id="gnuplot_plot_%d+a"', ' class="ticks"' },
+  { ' id="gnuplot_plot_%d+(%l)"', ' class="data" data-plot="%1"' },
   { ' id=".-"', "" }, { "<g [^>]*>%s*</g>%s*", "" },
   -- The symbols of points were among the definitions, so each point becomes a dot.
   { "<use xlink:href='#gpPt%d+' (transform='.-') color=", "<circle r='1' stroke='none' %1 fill=" },

@@ -200,7 +200,8 @@ function Layout:panel(panel)
   self.y = self.y + 1.3 * self.font
   local title = gnuplot.shorten(panel.title,
     TITLE_LETTERS_MAX[self.is_narrow and "narrow" or "wide"] - #panel.unit_name - 3)
-  local x = self:text(self.left, ("%s (%s)"):format(title, panel.unit_name), COLOURS.ink)
+  title = ("%s (%s)"):format(title, panel.unit_name)
+  local x = self:text(self.left, title, COLOURS.ink)
   self:legend(x, list.map(panel.quantity == "rate" and panel.curves or {}, function(curve)
     return { curve.name, curve.is_area and { colour = COLOURS.band, width = 10 } or curve }
   end))
@@ -208,7 +209,7 @@ function Layout:panel(panel)
   table.insert(self.panels, { top = self.y + 0.8 * self.font, highest = highest,
     bottom = self.y + (0.8 + panel.lines) * self.font, unit = panel.unit,
     step = panel.quantity == "share" and 100 or round_step(highest, panel.lines * 0.6),
-    first = panel.first, last = panel.last, areas = panel.areas })
+    first = panel.first, last = panel.last, areas = panel.areas, title = title })
   self.y = self.panels[#self.panels].bottom
 end
 
@@ -314,10 +315,22 @@ local function json_list(items, encode)
   return "[" .. table.concat(list.map(items, encode), ",") .. "]"
 end
 
+--- Returns a Panel of timeline.js as JSON. `number` counts the plots of timeline.gp, which draws filled curves twice.
+local function panel_data(panel, number, row_of)
+  local curves = list.head(panel.curves, panel.areas)
+  table.move(panel.curves, 1, #panel.curves, #curves + 1, curves)
+  return ('{"quantity":"%s","plot":"%c","units":%s,"rows":%s}'):format(panel.quantity,
+    ("a"):byte() + number,
+    json_list(UNITS[panel.quantity],
+      function(unit) return ('[%.17g,%.17g,"%s"]'):format(table.unpack(unit)) end),
+    json_list(curves, function(curve) return row_of[curve.points] end))
+end
+
 --- Returns the Timeline of timeline.js as JSON.
 local function hover_data(drawn, panels, axes, layouts)
-  local rows = {}
+  local rows, row_of = {}, {}
   local function add(name, quantity, points, spans)
+    if points then row_of[points] = #rows end
     rows[#rows + 1] = ('{"name":%s,"quantity":"%s","points":%s,"spans":%s}'):format(json_text(name),
       quantity, json_list(points or {}, function(number) return ("%.8g"):format(number) end),
       json_list(spans or {}, function(span)
@@ -333,11 +346,17 @@ local function hover_data(drawn, panels, axes, layouts)
   end
   for _, lane in ipairs(drawn.nodes) do add(lane.name, "seconds", lane.points, lane.spans) end
   for _, lane in ipairs(drawn.events) do add(lane.name, "seconds", nil, lane.spans) end
-  return ('{"shown":%.9g,"end":%.9g,"scenarioEnd":%.9g,"boxes":%s,"rows":[%s]}'):format(
+  return ('{"shown":%.9g,"end":%.9g,"scenarioEnd":%.9g,"boxes":%s,"rows":[%s],"panels":%s}'):format(
     axes.shown_s, axes.end_s, drawn.end_s, json_list(layouts, function(layout)
-      return ('{"left":%.2f,"right":%.2f,"top":%.2f,"bottom":%.2f,"font":%d}')
-        :format(layout.left, layout.right, layout.top, layout.bottom, layout.font)
-    end), table.concat(rows, ","))
+      return ('{"left":%.2f,"right":%.2f,"top":%.2f,"bottom":%.2f,"font":%d,"panels":%s}')
+        :format(layout.left, layout.right, layout.top, layout.bottom, layout.font,
+          json_list(layout.panels, function(panel)
+            return ('{"top":%.2f,"bottom":%.2f,"title":%s}')
+              :format(panel.top, panel.bottom, json_text(panel.title))
+          end))
+    end), table.concat(rows, ","), json_list(panels, function(panel, index)
+      return panel_data(panel, index + (axes.end_s > axes.shown_s and 1 or 0), row_of)
+    end))
 end
 
 ---@class timeline.Figure

@@ -52,6 +52,14 @@ class Page:
             .map(([text, box]) => [text, box.left + box.width / 2])""")
         return {float(text.removesuffix(" s")): x for text, x in labels}
 
+    def staleness_axis(self, figure: int = 0) -> tuple[str, dict[float, float]]:
+        """Returns the title of the last panel, and the position of each of its labels by value."""
+        texts = self.browser.evaluate(f"""[...{SVG}[{figure}].querySelectorAll('text')]
+            .map((text) => [text.textContent.trim(), text.getBoundingClientRect()]).filter(([, box]) => box.width > 0)
+            .map(([text, box]) => [text, box.top + box.height / 2])""")
+        title, top = next(text for text in texts if text[0].startswith("Staleness"))
+        return title, {float(text): y for text, y in texts if y > top and text.replace(".", "").isdigit()}
+
     def x_of(self, time_s: float) -> float:
         (first, left), *_, (last, right) = sorted(self.ticks().items())
         return left + (time_s - first) / (last - first) * (right - left)
@@ -139,6 +147,20 @@ def test_mouse(page: Page, folder: Path) -> None:
     assert page.browser.evaluate("document.images.length") == 0
 
 
+def test_vertical_zoom(page: Page) -> None:
+    whole = page.staleness_axis()
+    page.drag(0.2, 5)
+    levels = page.staleness_axis()[1]
+    assert 2 <= max(levels) <= 4, levels
+    top = page.browser.evaluate(
+        f"""{SVG}[0].querySelector('.data [stroke-width="2.00"] path[stroke="#1f74e8"]').getBoundingClientRect().top""")
+    assert_near(2 * (levels[0] - top) / (levels[0] - levels[2]), 4, 0.2)
+    page.drag(0.5, 1.5)
+    assert page.staleness_axis()[0] == "Staleness (ms)"
+    page.click("Show all")
+    assert page.staleness_axis() == whole
+
+
 def test_keyboard(page: Page) -> None:
     whole = page.ticks()
     for _ in range(20):
@@ -171,6 +193,9 @@ def test_comparison(page: Page) -> None:
     assert page.ticks(1) == whole
     page.drag(5, 15)
     assert page.ticks(1) == page.ticks(0) != whole
+    page.click("Later")
+    page.click("Later")
+    assert page.staleness_axis(0)[1].keys() == page.staleness_axis(1)[1].keys()
 
 
 def main() -> int:
@@ -189,6 +214,7 @@ def main() -> int:
         browser, run = Chromium(program, scratch / "profile"), scratch / "run" / "index.html"
         try:
             test_mouse(Page(browser, run, 1280), run.parent)
+            test_vertical_zoom(Page(browser, run, 1280))
             test_keyboard(Page(browser, run, 1280))
             test_comparison(Page(browser, scratch / "both" / "index.html", 1280))
             test_touch(Page(browser, run, 390, has_touch=True))
