@@ -251,6 +251,14 @@ function enhance(figure, number) {
         tip.style.top = `${Math.max(top, controls.getBoundingClientRect().bottom, 0) - place.top}px`;
     }
 
+    /** Scrolls the charts out from under the values, if these are at the bottom of a narrow screen. */
+    function uncoverCharts() {
+        if (getComputedStyle(tip).position !== "sticky") return;
+        const { svg, box } = shown(), place = svg.getBoundingClientRect();
+        const height = (box.panels[box.panels.length - 1].bottom + box.font) * place.width / svg.viewBox.baseVal.width;
+        scrollBy(0, Math.max(0, Math.min(place.top, place.top + height + tip.offsetHeight - innerHeight)));
+    }
+
     /** @param {number} factor */
     function zoom(factor) {
         const centre = cursorTime ?? (view.from + view.to) / 2, half = (view.to - view.from) / factor / 2;
@@ -317,6 +325,7 @@ function enhance(figure, number) {
             drag = undefined;
             point(times ? undefined : timeOf(event), event.clientY);
             if (times) setView(Math.min(...times), Math.max(...times), data);
+            else uncoverCharts();
         });
         svg.addEventListener("pointercancel", () => point(drag = undefined));
         // The values stay after a tap, since a finger leaves at once.

@@ -179,6 +179,13 @@ def test_touch(page: Page) -> None:
     page.touch(page.x_of(11))
     assert_near(number(page.tip()["time"]), 11, 0.3)
     assert page.browser.evaluate("document.documentElement.scrollWidth") <= 390
+    page.browser.call("Emulation.setDeviceMetricsOverride", width=390, height=700, deviceScaleFactor=1, mobile=False)
+    page.browser.evaluate("scrollBy(0, -300)")
+    page.y += 300
+    page.touch(page.x_of(11))
+    top, bottom = page.browser.evaluate(
+        "((box) => [box.top, box.bottom])(document.querySelector('.tip').getBoundingClientRect())")
+    assert page.staleness_axis()[1][0] < top and bottom <= 700.5, "the tooltip hides a chart, or is off the screen"
     page.touch(*(page.x_of(time_s) for time_s in (10, 14, 18, 22)))
     assert 10 <= min(page.ticks()) and max(page.ticks()) <= 22, page.ticks()
 
