@@ -74,12 +74,15 @@
 ---@field latency? replisim.Duration
 ---@field bandwidth? replisim.Rate # of each node in each direction, shared equally by its connections
 ---@field zone_bandwidth? replisim.Rate|table<string, replisim.Rate> # of each zone of `cluster.zones`, or by zone. All connections that leave a zone share it equally, and so do all that enter. No fault changes it
+---@field window? replisim.Size # the bytes that a connection can have in transit, from 16KiB to 64MiB. Linux allows 4MiB by default, so set that to measure a long link
 ---@field loss? replisim.Probability
 ---@field redial? replisim.Duration # wait before consensus redials a member that refused
 
 ---@class (exact) replisim.Scenario.storage
 ---@field read? replisim.Rate
 ---@field write? replisim.Rate
+---@field iops? replisim.Count # limit on operations a second; 0 is none. Each 256 KiB count as one, and so does each file that is created, renamed, removed, or opened outside the cache
+---@field cache? replisim.Size # size of the page cache. The files that a process has last written or read cost its disk nothing to read. Durability does not change
 ---@field latency? replisim.Duration # of each operation
 ---@field sync? replisim.Duration # extra time to make a file, a removal or log entries durable; syncs overlap
 ---@field hash? replisim.Rate # speed of hashing, which blocks the simulated node (not a real one). Without it, writes take 1 s longer for each 1.75 GB
@@ -178,15 +181,17 @@
 ---@field arrivals? "even"|"poisson"
 ---@field every? replisim.Duration # the time between two writes, in place of `rate` and `arrivals`
 ---@field bytes? replisim.Size # what one write adds to a file
----@field rows? replisim.Count # of one write; see `ingest.max_buffer_size`
+---@field rows? replisim.Count # of one write; see `ingest.max_buffer_size`. With 4294967295, each write is a file, and at most 256 are in progress
 ---@field measurement? string # each has its own buffer and files
 ---@field writes? replisim.Controller|string|(replisim.Controller|string)[]|(replisim.Controller|string)[][] # the controllers, or pods such as "pod/writer-0", that get writes; other roles than writers forward to the primary. For several Services, give a list for each; an outage of any one counts
 ---@field queries? replisim.Controller|string|(replisim.Controller|string)[]|(replisim.Controller|string)[][] # likewise for queries; `visible`, `incomplete` and `no_reader` count only these pods
+---@field ready_replicas? boolean # in the whole run, `visible` ignores the writer itself, and nodes that are not ready unless no other can be queried
 ---@field on_sigterm? "stay"|"leave" # clients stay connected to a terminating pod, or a balancer moves them away
 
 ---@class (exact) replisim.Cluster.compact
 ---@field inputs? replisim.Count
 ---@field timeout? replisim.Duration
+---@field remerge? boolean # the outputs of earlier merges can be inputs
 
 ---@class (exact) replisim.Cluster.reconcile
 ---@field act? boolean # also deletes orphans

@@ -12,7 +12,7 @@ local varied = {}
 ---@field group lag.Group? only until the conclusions are drawn
 ---@field scenario lag.Scenario? likewise, and again after document.load
 
----@class lag.Capacity The conclusion from the points along the key of the load.
+---@class lag.Capacity: load.Finding The conclusion from the points along the key of the load.
 ---@field with string? the value of the other key
 ---@field sustained string? the highest value up to which all are sustained
 ---@field exceeded string? the next value, which is not
@@ -112,7 +112,7 @@ end
 local function add_estimate(capacity, series, key, below, above)
   local weight, is_from_below =
     estimate_weight(below and below.scenario.load, above and above.scenario.load)
-  if not weight then return end
+  if not weight or (capacity.cause or "capacity") ~= "capacity" then return end
   -- Under overload several resources fill up. The one that does so first is busiest at the last sustained point.
   local hardware, next = load_of(below or above, "hardware"), load_of(below or above, "next")
   if is_from_below and hardware and hardware.busy >= below.scenario.load.busiest.busy then
@@ -157,8 +157,9 @@ local function find_capacity(points, key)
     unjudged = list.map(points, function(point)
       return (load_of(point, "backlog") or "unknown") == "unknown" and point.values[key]
     end),
-    limit = load.limit or load.growing_runs == 0 and load.busiest or nil,
+    limit = load.limit or not load.cause and load.growing_runs == 0 and load.busiest or nil,
     hardware = load.hardware, wasted = load.wasted, failed = load.failed,
+    cause = load.cause, slow_disk = load.slow_disk, failing = load.failing,
   }
   -- What left the lower loads unsettled also distorts the throughput of the overloaded ones.
   if below or not capacity.unjudged[1] then add_estimate(capacity, series, key, below, above) end

@@ -12,6 +12,22 @@ local varied_words = {}
 
 local function setting(key, value, quote) return quote(key .. "=" .. value) end
 
+--- Returns a sentence on the files and the hardware that the scenarios have in common, or nil.
+---@param scenarios lag.Scenario[]
+local function describe_basis(scenarios)
+  local all = {}
+  local loads = list.map(scenarios, function(scenario)
+    return scenario.load and scenario.load.backlog ~= "unknown" and scenario.load
+  end)
+  for _, each in ipairs(loads) do
+    local phrases = load.basis(each)
+    table.move(phrases, 1, #phrases, #all + 1, all)
+  end
+  local common =
+    list.map(list.group(all, tostring), function(alike) return #alike == #loads and alike[1] end)
+  return common[1] and "Simulated with " .. table.concat(common, ", ") .. "."
+end
+
 --- Returns a paragraph for the overloaded scenarios that belong to no study, or nil if there are none.
 ---@param report lag.Report
 ---@param scenarios lag.Scenario[]
@@ -29,12 +45,12 @@ function varied_words.overload(report, scenarios, quote)
     #scenarios > 1 and " of " .. quote(found[1].name) or "",
     load.rate(first.files_per_s, first.bytes_per_s), first.growing_runs,
     words.counted(found[1].seeds, "run")) }
-  parts[2] = first.limit and ("The limit is %s."):format(load.resource(first.limit, quote))
-    or "No resource was full, so look for faults or retries."
+  parts[2] = ("The limit is %s."):format(load.limit(first, quote))
   parts[3] = load.advice(first, quote)
   if #found > 1 then
     parts[#parts + 1] = ("It also grew in %s."):format(words.counted(#found - 1, "other scenario"))
   end
+  parts[#parts + 1] = describe_basis { found[1] }
   return table.concat(parts, " ")
 end
 
@@ -71,17 +87,18 @@ local function describe_capacity(study, capacity, quote)
     parts[2] = resource and rate and ("The busiest resource is %s, at %s, which would be full at \z
       about %s."):format(resource, load.percent(capacity.limit.busy), rate)
   elseif resource then
-    parts[2] = ("The limit is %s%s."):format(resource, rate and ", at about " .. rate or "")
+    parts[2] = ("The limit is %s%s.")
+      :format(load.limit(capacity, quote), rate and ", at about " .. rate or "")
     parts[3] = load.advice(capacity, quote)
     parts[#parts + 1] = capacity.next
       and ("The next limit is close: %s."):format(load.resource(capacity.next, quote))
   else
-    parts[2] = "No resource was full, so look for faults or retries."
+    parts[2] = ("The limit is %s."):format(load.limit(capacity, quote))
   end
   if capacity.estimate and not (capacity.sustained and capacity.exceeded) then
     parts[#parts + 1] =
       ("To confirm that, try values around %s."):format(setting(key, capacity.estimate, quote))
-  elseif not capacity.sustained then
+  elseif not capacity.sustained and resource then
     parts[#parts + 1] = "Try lower loads."
   end
   parts[#parts + 1] = capacity.unjudged[1] and ("%s is not judged, because %s")
@@ -145,15 +162,17 @@ function varied_words.conclusions(study, quote)
     found[#found + 1] = { key = study.keys[study.keys[1] == choice.key and 2 or 1],
       with = choice.with, sentences = describe_choice(choice, quote) }
   end
-  return list.map(list.group(found, function(each) return table.concat(each.sentences) end),
-    function(alike)
-      local values, first = list.map(alike, function(each) return each.with end), alike[1]
-      if values[1] then
-        first.sentences[1] = ("With %s: %s")
-          :format(setting(first.key, table.concat(values, ","), quote), first.sentences[1])
-      end
-      return first.sentences
-    end)
+  local groups = list.group(found, function(each) return table.concat(each.sentences) end)
+  local basis = describe_basis(list.map(study.points, function(point) return point.scenario end))
+  return list.map(groups, function(alike)
+    local values, first = list.map(alike, function(each) return each.with end), alike[1]
+    if values[1] then
+      first.sentences[1] = ("With %s: %s")
+        :format(setting(first.key, table.concat(values, ","), quote), first.sentences[1])
+    end
+    first.sentences[#first.sentences + 1] = alike == groups[#groups] and basis or nil
+    return first.sentences
+  end)
 end
 
 --- Returns what the reader of a study's table must know, or nil.
@@ -227,6 +246,10 @@ local COLUMNS = {
   { "failures", failures_cell, is_text = true },
   { "backlog", function(row) return row.load and backlog_cell(row) end, is_text = true },
   { "load", function(row) return row.load and format.bytes(row.load.bytes_per_s) .. "/s" end },
+  { "between zones", function(row)
+    local bytes_per_s = row.load and row.load.zone_bytes_per_s or 0
+    return bytes_per_s > 0 and format.bytes(bytes_per_s) .. "/s"
+  end },
   { "visible p50", function(row) return quantile_cell(row.visible, "p50") end },
   { "visible p99", function(row) return quantile_cell(row.visible, "p99") end },
   { "lag p99", function(row) return quantile_cell(row, "p99") end },

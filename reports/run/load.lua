@@ -1,33 +1,51 @@
 -- Describes the members `load` and `recovery` of a result: whether the cluster kept up, its limit, and what helps.
 local format = require "sim.base.lua.format"
+local list = require "sim.base.lua.list"
 
 local load = {}
 
 ---@class load.Resource
 ---@field kind string
 ---@field name string of a node, a zone or a route
----@field size number? the bytes a second of a link, or a number of workers
+---@field size number? bytes or operations a second, or a number of workers
 ---@field busy number? the share of it that was in use
 
----@class load.Window A member of `load` (docs/fields.md).
----@field window string
----@field files number
----@field backlog "steady"|"growing"|"unsettled"|"unknown"
----@field files_per_s number?
----@field bytes_per_s number?
----@field carried number?
----@field node string?
+---@class load.Finding What lies behind a backlog.
+---@field cause "capacity"|"failures"|"fault"|"stall"|nil absent in older results
 ---@field limit load.Resource?
+---@field slow_disk string? the node on whose disk calls the workers spent most of their time
+---@field failing number? the share of the workers' time that went into failed attempts
+---@field node string?
 ---@field hardware load.Resource?
 ---@field wasted number?
 ---@field failed number?
+
+---@class load.Burst: load.Finding
+---@field seconds number
+---@field drain_s number
+
+---@class load.Window: load.Finding A member of `load` (docs/fields.md).
+---@field window string
+---@field files number
+---@field backlog "steady"|"growing"|"unsettled"|"unknown"
+---@field files_per_s number
+---@field bytes_per_s number
+---@field carried number?
+---@field offered number
 ---@field resources load.Resource[]
+---@field zone_bytes_per_s number
+---@field bursts number
+---@field burst load.Burst?
+---@field machine table<string, number>?
 
 ---@class load.Recovery
 ---@field node string
 ---@field bytes number
 ---@field seconds number? nil if the cluster never recovered
 ---@field load_ended_s number?
+
+local DRAIN_MIN_S = 5 -- A burst that drains sooner is not worth a line.
+local LINUX_WINDOW_BYTES = 4 << 20
 
 local FASTER_LINK = "Add bandwidth to that link, or send fewer copies over it. \z
   More workers do not help."
@@ -41,10 +59,14 @@ local KINDS = {
   ["zone-out"] = { "link out of %s", is_link = true, advice = FASTER_LINK },
   ["zone-in"] = { "link into %s", is_link = true, advice = FASTER_LINK },
   disk = { "disk of %s", of_node = true,
-    advice = "Give that node a faster disk. More workers do not help." },
+    advice = "Every node stores every file, so give all of them disks with more throughput. \z
+      More workers do not help." },
+  ["disk-operations"] = { "disk operations of %s", of_node = true, unit = " a second",
+    advice = "Give all nodes disks with more operations a second, or flush fewer and larger \z
+      files. More workers do not help." },
   hash = { "hashing on %s", of_node = true,
     advice = "Give that node a faster CPU. More workers do not help." },
-  workers = { "pull workers of %s", of_node = true },
+  workers = { "pull workers of %s", of_node = true, unit = "" },
   registrar = { "registrations of %s in the leader's log", of_node = true,
     advice = "Each file waits for a commit. Flush fewer and larger files, or shorten the commit \z
       with faster syncs or closer voters. More workers do not help." },
@@ -71,18 +93,21 @@ local function digits(number)
   return (number >= 999.5 and "%.0f" or "%.3g"):format(number)
 end
 
+local function bandwidth(bytes_per_s)
+  local is_gigabit = bytes_per_s >= 999.5e6 / 8
+  return ("%s %sbit/s"):format(digits(bytes_per_s * 8 / (is_gigabit and 1e9 or 1e6)),
+    is_gigabit and "G" or "M")
+end
+
 --- Returns the name of a resource with its size, as in "the link out of zone-1 (1 Gbit/s)".
 ---@param resource load.Resource
 ---@param quote? fun(text: string): string marks the part that may come from a user
 ---@return string
 function load.resource(resource, quote)
   local name, size = "the " .. (quote or tostring)(load.resource_name(resource)), resource.size or 0
-  if size > 0 and (KINDS[resource.kind] or {}).is_link then
-    local is_gigabit = size >= 999.5e6 / 8
-    return ("%s (%s %sbit/s)"):format(name, digits(size * 8 / (is_gigabit and 1e9 or 1e6)),
-      is_gigabit and "G" or "M")
-  end
-  return size > 0 and resource.kind == "workers" and ("%s (%.0f)"):format(name, size) or name
+  local kind = size > 0 and KINDS[resource.kind] or {}
+  if kind.is_link then return ("%s (%s)"):format(name, bandwidth(size)) end
+  return kind.unit and ("%s (%.0f%s)"):format(name, size, kind.unit) or name
 end
 
 --- Returns whether a resource was never idle. A steady backlog then proves little, since writes may have been refused.
@@ -106,56 +131,131 @@ function load.rate(files_per_s, bytes_per_s)
   return ("%s files/min (%s/s)"):format(digits(60 * files_per_s), format.bytes(bytes_per_s))
 end
 
---- Returns what would raise a limit, or nil if nothing follows from the measurements.
----@param found { limit: load.Resource?, hardware: load.Resource?, wasted: number?, failed: number? }
+--- Returns what would raise a limit, or nil if capacity is not the cause.
+---@param found load.Finding
 ---@param quote? fun(text: string): string
 ---@return string?
 function load.advice(found, quote)
   local limit, hardware = found.limit, found.hardware
-  if not limit then return nil end
-  if (found.wasted or 0) >= 0.1 then
-    return ("%s of the received bytes were discarded. If fetches time out, use fewer workers or \z
-      raise replication_fetch_timeout_ms."):format(load.percent(found.wasted))
-  end
+  -- Older results name a full resource also if failed fetches have filled it.
+  local may_have_failed = not found.cause and math.max(found.wasted or 0, found.failed or 0) >= 0.1
+  if not limit or may_have_failed then return nil end
   if limit.kind ~= "workers" then return (KINDS[limit.kind] or {}).advice end
-  if (found.failed or 0) >= 0.1 then
-    return ("%s of the fetches failed or timed out, which kept the workers busy. Look for a \z
-      faulty peer or link before adding workers."):format(load.percent(found.failed))
-  end
   return "Raise replication_pull_workers." .. (hardware and hardware.busy >= 0.01
-    and (" That helps only until %s is full, which is %s busy.")
+    and (" The next limit is %s, at %s.")
       :format(load.resource(hardware, quote), load.percent(hardware.busy)) or "")
 end
 
---- Names the limit behind a growing backlog.
----@param window load.Window
+--- Names the limit behind a backlog, or says why capacity is not its cause.
+---@param found load.Finding
+---@param quote? fun(text: string): string
 ---@return string
-function load.limit(window)
-  if window.limit then return load.resource(window.limit) end
-  return "no resource was full; " .. (window.node
-    and "look for faults or retries on " .. window.node or "files waited for their commit")
+function load.limit(found, quote)
+  quote = quote or tostring
+  local disk = found.slow_disk and "slow calls to the disk of " .. quote(found.slow_disk)
+  if found.limit then
+    local is_waiting = found.cause and found.limit.kind == "workers"
+    return load.resource(found.limit, quote)
+      .. (is_waiting and ", which wait for " .. (disk or "round trips") or "")
+  elseif found.cause == "failures" then
+    return ("attempts that fail, which took %s of the workers' time; look for a faulty peer or \z
+      link, or fetches that outlast replication_fetch_timeout_ms")
+      :format(load.percent(found.failing or 0))
+  elseif found.cause == "fault" then
+    return "a fault, not a lack of capacity" .. (disk and ": the workers wait for " .. disk or "")
+  end
+  return "not a lack of capacity, since no resource was full; look for faults, retries or \z
+    dropped files"
 end
 
+local function whole_number(number) return ("%.0f"):format(number) end
+
+-- Each row has a member of `machine`, how to show it, and what to say if it is 0.
+local MACHINE = {
+  { "writers", "writers %s", whole_number }, { "readers", "readers %s", whole_number },
+  { "workers", "pull workers %s", whole_number }, { "link", "links %s", bandwidth },
+  { "zone_link", "zone links %s", bandwidth },
+  { "round_trip", "longest round trip %s", format.seconds },
+  { "window", "TCP window %s", format.bytes }, { "write", "disk writes %s/s", format.bytes },
+  { "read", "reads %s/s", format.bytes }, { "iops", "%s IOPS", whole_number, "unlimited IOPS" },
+  { "sync", "sync %s", format.seconds },
+  { "cache", "page cache %s", format.bytes, "no page cache" },
+}
+
+--- Returns the phrases that say which files and hardware a figure rests on.
+---@param found { files_per_s: number, bytes_per_s: number, machine: table<string, number>? }
+---@return string[]
+function load.basis(found)
+  local machine = found.machine
+  local phrases = list.map(MACHINE, function(row)
+    local value = machine and machine[row[1]]
+    return value and (value > 0 and row[2]:format(row[3](value)) or row[4])
+  end)
+  if found.files_per_s > 0 then
+    local file_bytes = (found.bytes_per_s / found.files_per_s + 0.5) // 1
+    table.insert(phrases, 1, "files of " .. format.bytes(file_bytes))
+  end
+  return phrases
+end
+
+--- Returns a rate of traffic as in "20.0 MiB/s (1.65 TiB a day)".
+local function traffic(bytes_per_s)
+  return ("%s/s (%s a day)"):format(format.bytes(bytes_per_s), format.bytes(86400 * bytes_per_s))
+end
+
+--- Returns a caution if a default of the simulator that real machines lack may have made the limit.
+---@param window load.Window
+local function describe_doubt(window)
+  local machine, kind = window.machine, window.limit and window.limit.kind
+  if machine and kind == "disk" and machine.cache == 0 then
+    return "Real nodes serve new files from memory. Set storage.cache to simulate that."
+  end
+  return machine and kind == "workers" and not window.slow_disk
+    and machine.window < math.min(LINUX_WINDOW_BYTES, window.bytes_per_s / window.files_per_s)
+    and "Linux allows a window of 4 MiB, which needs fewer round trips. See network.window." or nil
+end
+
+---@param window load.Window
 local function describe_window(window, lines)
   local subject = window.window == "" and "" or (' in the window "%s"'):format(window.window)
-  local rate = load.rate(window.files_per_s or 0, window.bytes_per_s or 0)
+  local rate, burst = load.rate(window.files_per_s, window.bytes_per_s), window.burst
+  local offered = math.max(window.offered, 1e-9)
+  if math.abs(offered - 1) > 0.1 then
+    rate = load.rate(offered * window.files_per_s, offered * window.bytes_per_s) .. " at the end"
+  end
   local function add(label, text, is_bad)
-    lines[#lines + 1] = text and { label = label, text = text, is_bad = is_bad }
+    lines[#lines + 1] = text and { label = label, text = text, is_bad = is_bad } or nil
   end
   if window.backlog == "growing" then
-    add(window.limit and "overloaded" or "behind", ("the backlog was still growing when the load \z
-      ended%s; the cluster carried %s of %s")
-      :format(subject, load.percent(window.carried or 0), rate), true)
+    local growth = window.bursts > 1 and "did not drain between the bursts"
+      or "was still growing when the load ended"
+    add(window.limit and "overloaded" or "behind", window.limit
+      and ("the backlog %s%s; the cluster carried %s of %s")
+        :format(growth, subject, load.percent((window.carried or 0) / offered), rate)
+      or ("the backlog of %s %s%s, at %s")
+        :format(window.node or "uncommitted or refused files", growth, subject, rate), true)
     add("limit", load.limit(window))
     add("advice", load.advice(window))
+    add("caution", describe_doubt(window))
   elseif window.backlog == "unsettled" then
     add("load", ("%s%s; not judged, because a node was down or catching up on a backlog")
       :format(rate, subject))
+    return
   elseif window.resources[1] then
     add("load", ("%s%s, %s; the busiest resource was %s, at %s"):format(rate, subject,
       load.is_full(window.resources[1]) and "without any room" or "sustained",
       load.resource(window.resources[1]), load.percent(window.resources[1].busy)))
+    if window.cause then
+      add("limit", load.limit(window))
+    elseif burst and burst.limit and burst.drain_s >= DRAIN_MIN_S then
+      add("burst", ("a burst or round of merges lasted %s, and its backlog drained in %s")
+        :format(format.seconds(burst.seconds), format.seconds(burst.drain_s)))
+      add("limit", load.limit(burst))
+    end
   end
+  add("zones", window.zone_bytes_per_s > 0
+    and traffic(window.zone_bytes_per_s) .. " went from one zone to another")
+  add("simulated", window.machine and table.concat(load.basis(window), ", "))
 end
 
 ---@param recovery load.Recovery

@@ -60,11 +60,19 @@ local TOTALS = record { count = NUMBER, arrived = OPTIONAL_NUMBER, after_story =
 
 local RESOURCE = record { kind = text("?"), name = text("?"), size = NUMBER, busy = NUMBER }
 
+local BURST = record { seconds = NUMBER, drain_s = NUMBER, cause = OPTIONAL_TEXT,
+  limit = optional(RESOURCE), slow_disk = OPTIONAL_TEXT, failing = NUMBER }
+local MACHINE = record { link = NUMBER, zone_link = NUMBER, round_trip = NUMBER, window = NUMBER,
+  write = NUMBER, read = NUMBER, iops = NUMBER, sync = NUMBER, cache = NUMBER, writers = NUMBER,
+  readers = NUMBER, workers = NUMBER }
+
 --- These functions read the members `load` and `recovery` (load.lua).
 result.load = list(record { window = TEXT, backlog = text("unknown"), files = NUMBER,
   files_per_s = NUMBER, bytes_per_s = NUMBER, carried = number(1), node = OPTIONAL_TEXT,
-  limit = optional(RESOURCE), hardware = optional(RESOURCE), wasted = NUMBER,
-  failed = NUMBER, resources = list(RESOURCE) })
+  cause = OPTIONAL_TEXT, limit = optional(RESOURCE), slow_disk = OPTIONAL_TEXT, failing = NUMBER,
+  hardware = optional(RESOURCE), wasted = NUMBER, failed = NUMBER, resources = list(RESOURCE),
+  zone_bytes_per_s = NUMBER, offered = number(1), bursts = NUMBER, burst = optional(BURST),
+  machine = optional(MACHINE) })
 result.recovery = optional(record { node = text("?"), bytes = NUMBER, seconds = OPTIONAL_NUMBER,
   load_ended_s = OPTIONAL_NUMBER })
 

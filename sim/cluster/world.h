@@ -38,6 +38,7 @@ struct sim_zone_spec {
 struct sim_network_spec {
     struct sim_range latency_ns;    /* one way */
     uint64_t bandwidth_bytes_per_s; /* of a node's link, each direction */
+    uint64_t window_bytes;          /* of a connection */
     sim_chance loss;
     /* These limit the traffic that enters or leaves a zone: either every zone, or the listed ones. */
     uint64_t zone_bytes_per_s;
@@ -50,8 +51,9 @@ enum sim_pieces { SIM_PIECES_COARSE, SIM_PIECES_FINE };
 struct sim_storage_spec {
     enum sim_pieces pieces; /* how files above 1 MiB move */
     uint64_t read_bytes_per_s, write_bytes_per_s;
-    struct sim_range latency_ns; /* an operation */
-    struct sim_range sync_ns;    /* what it takes more to make something durable */
+    uint64_t cache_bytes, operations_per_s; /* 0: no cache, and no limit */
+    struct sim_range latency_ns;            /* an operation */
+    struct sim_range sync_ns;               /* what it takes more to make something durable */
     uint64_t capacity_bytes;
     uint64_t
         hash_bytes_per_s; /* by the node's one thread; 0: not given, and a part of each write */

@@ -194,7 +194,10 @@ struct sim_pod {
         struct rp_entry_pool *pool;         /* owned, or NULL */
     } memory_fault;
 
-    struct sim_meter *disk_meter, *hash_meter, *log_meter; /* borrowed; NULL until they are used */
+    SIM_ARRAY(rp_time_ns)
+    readiness_changes; /* held by the world; the first one made the node ready */
+    struct sim_store_meters disk_meters;
+    struct sim_meter *hash_meter, *log_meter; /* borrowed; NULL until they are used */
 
     /* The pull counters, summed over the pod's earlier processes. */
     uint64_t counters[RP_PULL_COUNTER_COUNT];
@@ -352,6 +355,8 @@ struct sim_world {
     const struct sim_process_watch *process_watch; /* NULL without c:clients */
     uint64_t buffered_count;     /* acknowledged writes that running processes have yet to flush */
     struct sim_alloc_scope held; /* the allocations made by sim_world_hold */
+    bool counts_ready_replicas;  /* `visible` ignores writers and unready nodes */
+    size_t open_flush_count;     /* of the writes of clients */
     size_t deletion_count;       /* deletions being retried (settle.c) */
 
     struct sim_nemesis *nemeses; /* oldest first */

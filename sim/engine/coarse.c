@@ -35,7 +35,7 @@ static size_t rest_of_piece(uint64_t total_bytes, uint64_t offset_bytes)
 
 static rp_time_ns occupy(const struct sim_coarse_disk *disk, size_t size_bytes)
 {
-    return disk->occupy(disk->store, disk->piece_ns * size_bytes / SIM_FINE_BYTES);
+    return disk->occupy(disk->store, disk->piece_ns * size_bytes / SIM_FINE_BYTES, size_bytes);
 }
 
 /* ---- Reports and ends -------------------------------------------------------------------------- */
@@ -45,7 +45,7 @@ void sim_coarse_cancel(struct sim_coarse *transfer)
     if (transfer->steps == NULL) {
         return;
     }
-    for (uint32_t index = 0; index < SIM_COARSE_SEGMENTS_MAX; index += 1) {
+    for (uint32_t index = 0; index < transfer->segment_count; index += 1) {
         for (uint32_t row = 0; row < transfer->network.line_count; row += 1) {
             sim_line_remove(&transfer->segments[index].loads[row]);
         }
@@ -136,15 +136,25 @@ void sim_coarse_wait(struct sim_coarse *transfer, uint64_t size_bytes)
 
 /* ---- The stages -------------------------------------------------------------------------------- */
 
+uint32_t sim_coarse_segment_count(const struct sim_coarse_list *list)
+{
+    uint32_t count = 4;
+    while (count < list->window_bytes / SIM_FINE_BYTES + 2) {
+        count *= 2;
+    }
+    return count;
+}
+
 static struct sim_coarse_segment *segment_at(struct sim_coarse *transfer, uint64_t index)
 {
-    return &transfer->segments[index % SIM_COARSE_SEGMENTS_MAX];
+    return &transfer->segments[index & (transfer->segment_count - 1)];
 }
 
 /* The sender sends what it has read as soon as the window has room. */
 static void arm_send(struct sim_coarse *transfer)
 {
-    const bool has_room = transfer->window_bytes < SIM_COARSE_WINDOW_BYTES;
+    const bool has_room = transfer->window_bytes < transfer->list->window_bytes &&
+                          transfer->sent_count - transfer->acked_count < transfer->segment_count;
     if (transfer->send.place == 0 && transfer->sent_bytes < transfer->size_bytes &&
         (has_room || transfer->acked_count < transfer->taken_count)) {
         const rp_time_ns room_ns =
@@ -183,7 +193,7 @@ static void on_line_passed(void *context)
 /* Adds a segment to the window. */
 static struct sim_coarse_segment *push_segment(struct sim_coarse *transfer, size_t size_bytes)
 {
-    RP_ASSERT(transfer->sent_count - transfer->acked_count < SIM_COARSE_SEGMENTS_MAX);
+    RP_ASSERT(transfer->sent_count - transfer->acked_count < transfer->segment_count);
     struct sim_coarse_segment *segment = segment_at(transfer, transfer->sent_count++);
     segment->size_bytes = size_bytes;
     transfer->window_bytes += size_bytes;
@@ -192,8 +202,9 @@ static struct sim_coarse_segment *push_segment(struct sim_coarse *transfer, size
 
 static void read_next(struct sim_coarse *transfer)
 {
-    const size_t size_bytes = rest_of_piece(transfer->asked_bytes, transfer->sent_bytes);
-    if (size_bytes > 0 && transfer->sent_bytes % SIM_FINE_BYTES == 0) {
+    const size_t size_bytes = rest_of_piece(transfer->size_bytes, transfer->sent_bytes);
+    if (transfer->sent_bytes < transfer->asked_bytes &&
+        transfer->sent_bytes % SIM_FINE_BYTES == 0) {
         transfer->read_ns = occupy(&transfer->source, size_bytes);
     }
     arm_send(transfer);
@@ -210,7 +221,7 @@ static void on_send(void *context)
     }
     const size_t size_bytes =
         (size_t)smaller(rest_of_piece(transfer->size_bytes, transfer->sent_bytes),
-                        SIM_COARSE_WINDOW_BYTES - transfer->window_bytes);
+                        transfer->list->window_bytes - transfer->window_bytes);
     RP_ASSERT(size_bytes > 0);
     struct sim_coarse_segment *segment = push_segment(transfer, size_bytes);
     transfer->sent_bytes += size_bytes;
@@ -271,7 +282,7 @@ bool sim_coarse_start(struct sim_coarse_list *list, struct sim_coarse *transfer)
         arm_take(transfer);
         return true;
     }
-    for (uint32_t index = 0; index < SIM_COARSE_SEGMENTS_MAX; index += 1) {
+    for (uint32_t index = 0; index < transfer->segment_count; index += 1) {
         struct sim_coarse_segment *segment = &transfer->segments[index];
         segment->transfer = transfer;
         for (uint32_t row = 0; row < transfer->network.line_count; row += 1) {
@@ -279,7 +290,7 @@ bool sim_coarse_start(struct sim_coarse_list *list, struct sim_coarse *transfer)
                 (struct sim_load){.is_coarse = true, .passed = on_line_passed, .context = segment};
         }
     }
-    RP_ASSERT(transfer->network.former_bytes <= SIM_COARSE_WINDOW_BYTES);
+    RP_ASSERT(transfer->network.former_bytes <= transfer->list->window_bytes);
     push_segment(transfer, transfer->network.former_bytes)->free_ns = transfer->network.former_ns;
     transfer->taken_count = 1;
     read_next(transfer);

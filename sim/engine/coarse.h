@@ -26,19 +26,18 @@
 /* Files up to this size always move in fine pieces. */
 #define SIM_FINE_FILE_BYTES_MAX (UINT64_C(1) << 20)
 #define SIM_COARSE_LINES_MAX    6
-#define SIM_COARSE_WINDOW_BYTES (2 * SIM_FINE_BYTES)
-#define SIM_COARSE_SEGMENTS_MAX 4 /* in the window */
 
-/* The coarse transfers of a run that are under way. The struct starts zeroed, apart from `queue`. */
+/* The coarse transfers of a run that are under way. The struct starts zeroed, apart from its first two members. */
 struct sim_coarse_list {
     struct sim_event_queue *queue; /* borrowed */
+    size_t window_bytes;           /* of a connection */
     struct sim_coarse *first, *last;
     uint64_t refused_count; /* how often a route took a fine piece of a large file instead */
 };
 
 struct sim_coarse_disk {
     /* Queues work on the disk now, and returns when that call completes. */
-    rp_time_ns (*occupy)(void *store, rp_time_ns work_ns);
+    rp_time_ns (*occupy)(void *store, rp_time_ns work_ns, size_t size_bytes);
     void *store;
     rp_time_ns piece_ns; /* the work for a whole fine piece */
 };
@@ -71,6 +70,8 @@ struct sim_coarse {
     uint64_t size_bytes;
     uint64_t asked_bytes; /* how much the sender asks of its disk, which may exceed the file */
     struct sim_coarse_disk source, target;
+    struct sim_coarse_segment *segments; /* the caller owns these too */
+    uint32_t segment_count;
     struct sim_coarse_network network;
     rp_time_ns passage_ns;      /* about how long a fine piece now needs for the whole route */
     rp_time_ns duration_max_ns; /* no wait for a report lasts longer, apart from its last write */
@@ -93,9 +94,10 @@ struct sim_coarse {
     rp_time_ns read_ns, written_ns; /* when the latest call on each disk completes */
     rp_time_ns wait_end_ns;
     struct sim_step send, take, deadline;
-    struct sim_coarse_segment segments[SIM_COARSE_SEGMENTS_MAX];
 };
 
+/* Returns the number of segments that a copy needs, which is a power of two. A local transfer needs one. */
+uint32_t sim_coarse_segment_count(const struct sim_coarse_list *list);
 /* Starts the transfer. Returns false, and starts nothing, if it is too short or too slow to save events. */
 bool sim_coarse_start(struct sim_coarse_list *list, struct sim_coarse *transfer);
 /* Returns true if the transfer is under way, or has written bytes that it has not reported. */

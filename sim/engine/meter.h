@@ -16,6 +16,7 @@
     X(SIM_METER_ZONE_OUT, "zone-out")                                                              \
     X(SIM_METER_ZONE_IN, "zone-in")                                                                \
     X(SIM_METER_DISK, "disk")                                                                      \
+    X(SIM_METER_DISK_OPERATIONS, "disk-operations")                                                \
     X(SIM_METER_HASH, "hash")                                                                      \
     X(SIM_METER_WORKERS, "workers")                                                                \
     X(SIM_METER_REGISTRAR, "registrar")                                                            \
@@ -30,7 +31,7 @@ struct sim_meter {
     enum sim_meter_kind kind;
     size_t index;        /* in the list */
     struct rp_view name; /* of the node, zone or link; owned by the list */
-    uint64_t size;       /* bytes a second of a link, or a number of workers; 0 for others */
+    uint64_t size;       /* bytes or operations a second, or a number of workers; 0 for others */
     double level,
         area; /* `area` is the integral in nanoseconds until `changed_ns`, with all work */
     rp_time_ns changed_ns, work_end_ns;

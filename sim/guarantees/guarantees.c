@@ -78,7 +78,7 @@ static const struct sim_probed_node *next_holder(const struct sim_probed_cluster
     return NULL;
 }
 
-static uint64_t listed_bytes(const struct sim_account *account)
+uint64_t sim_guarantees_data_bytes(const struct sim_account *account)
 {
     uint64_t size_bytes = 0;
     size_t cursor = 0;
@@ -191,7 +191,7 @@ static bool judge_copies(const struct sim_probed_cluster *cluster, struct sim_ac
 
 bool sim_guarantees_judge(const struct sim_probed_cluster *cluster, struct sim_breaches *breaches)
 {
-    const uint64_t data_bytes = listed_bytes(cluster->account);
+    const uint64_t data_bytes = sim_guarantees_data_bytes(cluster->account);
     const struct sim_probed_node *writer = NULL;
     bool is_accepting = false, is_worth_waiting = false;
     size_t node_count = 0;
@@ -270,7 +270,7 @@ void sim_guarantees_judge_start(const struct sim_probed_cluster *cluster,
 {
     const struct sim_account_write *write;
     RP_ASSERT(node->is_ready);
-    if (node->capacity_bytes < listed_bytes(cluster->account)) {
+    if (node->capacity_bytes < sim_guarantees_data_bytes(cluster->account)) {
         return;
     }
     (void)query_node(cluster, node);

@@ -80,6 +80,9 @@ struct sim_probed_cluster {
     struct sim_account_write *(*next_private)(void *context, uint64_t node, size_t *cursor);
 };
 
+/* Returns the size of the listed files. A node with a smaller volume is not judged. */
+uint64_t sim_guarantees_data_bytes(const struct sim_account *account);
+
 /* Appends everything that would break a guarantee if T had passed, and updates `is_unreturned` of each write. Returns
  * true if a running node has such a write, so that waiting could still save it. */
 bool sim_guarantees_judge(const struct sim_probed_cluster *cluster, struct sim_breaches *breaches);

@@ -1,10 +1,12 @@
 #include <stdlib.h>
 
+#include "protocol/replication/fetch_client.h"
 #include "sim/lag/usage_internal.h"
 
 #define FIRST_INTERVAL_NS (50 * RP_NS_PER_MS)
 /* Samples are this much rarer without a backlog, so that a long idle time does not displace those of the load. */
-#define IDLE_FACTOR 32
+#define IDLE_FACTOR  32
+#define DRAIN_FACTOR 64
 
 static rp_time_ns now_ns(const struct sim_usage *usage)
 {
@@ -27,7 +29,9 @@ struct sim_usage *sim_usage_new(const struct rp_alloc *alloc, struct sim_meters 
     usage->backlog_bytes = add_amount(usage, rp_view_text("backlog"));
     usage->backlog_copies = add_amount(usage, rp_view_text("backlog_copies"));
     usage->uncommitted = add_amount(usage, rp_view_text("uncommitted"));
-    usage->offered = add_amount(usage, rp_view_text("offered"));
+    rp_table_init(&usage->nodes_by_label, alloc);
+    usage->refused = add_amount(usage, rp_view_text("refused"));
+    usage->faulty = add_amount(usage, rp_view_text("faulty"));
     usage->running = add_amount(usage, rp_view_text("running"));
     return usage;
 }
@@ -39,12 +43,16 @@ void sim_usage_free(struct sim_usage *usage)
     }
     size_t cursor = 0;
     for (struct usage_node *node; (node = sim_dense_next(&usage->nodes, &cursor)) != NULL;) {
-        free((void *)node->pulls.items);
+        free(node->pulls.items);
+        free(node->peers.items);
     }
     for (size_t index = 0; index < usage->sample_count; index += 1) {
         free(usage->samples[index].readings);
     }
     free(usage->windows.items);
+    free(usage->offers.items);
+    free(usage->work.items);
+    rp_table_clear(&usage->nodes_by_label);
     rp_release(usage->alloc, (void *)usage->nodes.items);
     rp_release(usage->alloc, usage);
 }
@@ -77,25 +85,47 @@ static void take_sample(struct sim_usage *usage)
     }
 }
 
-void sim_usage_advance(struct sim_usage *usage)
+/* Samples also become rarer as the last offered file recedes, so that a long drain does not displace those of the load. */
+static rp_time_ns sample_interval_ns(const struct sim_usage *usage)
 {
-    if (usage->is_recording && now_ns(usage) - usage->samples[usage->sample_count - 1].at_ns >=
-                                   usage->interval_ns * (usage->is_active ? 1 : IDLE_FACTOR)) {
+    const struct usage_times *offers = &usage->offers;
+    const rp_time_ns usual_ns = usage->interval_ns * (usage->is_active ? 1 : IDLE_FACTOR);
+    const rp_time_ns drain_ns =
+        offers->count == 0 || usage->backlog.is_recovering ||
+                usage->backlog.copy_count + usage->backlog.uncommitted_count == 0
+            ? 0
+            : now_ns(usage) - offers->items[offers->count - 1];
+    return drain_ns / DRAIN_FACTOR > usual_ns ? drain_ns / DRAIN_FACTOR : usual_ns;
+}
+
+bool sim_usage_advance(struct sim_usage *usage)
+{
+    const rp_time_ns since_ns =
+        usage->is_recording ? now_ns(usage) - usage->samples[usage->sample_count - 1].at_ns : 0;
+    const bool is_due = since_ns >= usage->interval_ns && since_ns >= sample_interval_ns(usage);
+    if (is_due) {
         take_sample(usage);
     }
+    return is_due;
+}
+
+void sim_usage_set_faulty(struct sim_usage *usage, bool is_faulty)
+{
+    sim_meter_set(usage->faulty, is_faulty);
 }
 
 /* Ends an idle period with a sample, before the change that follows. */
 static void wake(struct sim_usage *usage)
 {
     usage->is_active = true;
-    sim_usage_advance(usage);
+    (void)sim_usage_advance(usage);
     usage->is_active = true;
 }
 
-void sim_usage_begin(struct sim_usage *usage)
+void sim_usage_begin(struct sim_usage *usage, const struct sim_usage_hardware *hardware)
 {
     RP_ASSERT(usage->sample_count == 0);
+    usage->hardware = *hardware;
     usage->is_recording = true;
     take_sample(usage);
     sim_usage_window_begins(usage, "");
@@ -225,7 +255,8 @@ static void offer_file(struct sim_usage *usage)
         window->last_ns = now_ns(usage);
         window->file_count += 1;
     }
-    sim_meter_count(usage->offered, 1);
+    *SIM_APPEND(usage->offers) = now_ns(usage);
+    *SIM_APPEND(usage->work) = now_ns(usage);
     usage->backlog.uncommitted_count += 1;
     backlog_changed(usage);
 }
@@ -244,6 +275,12 @@ void sim_usage_files_withdrawn(struct sim_usage *usage, uint64_t count)
     usage->due_count -= count;
     usage->backlog.uncommitted_count -= count;
     backlog_changed(usage);
+}
+
+void sim_usage_file_refused(struct sim_usage *usage)
+{
+    sim_meter_set(usage->refused, usage->refused->level + 1);
+    sim_usage_files_withdrawn(usage, 1);
 }
 
 bool sim_usage_flush_begins(struct sim_usage *usage, uint64_t size_bytes)
@@ -277,6 +314,13 @@ void sim_usage_committed(struct sim_usage *usage)
     backlog_changed(usage);
 }
 
+void sim_usage_merge_begins(struct sim_usage *usage, uint64_t input_count)
+{
+    for (uint64_t input = 0; usage->is_recording && input < input_count; input += 1) {
+        *SIM_APPEND(usage->work) = now_ns(usage);
+    }
+}
+
 /* ---- Nodes ------------------------------------------------------------------------------------ */
 
 static double share(uint64_t count, uint64_t count_max)
@@ -299,6 +343,8 @@ void sim_usage_life_begins(struct sim_usage *usage, uint64_t number, struct sim_
         node = sim_arena_allocate(&usage->meters->arena, sizeof *node);
         sim_dense_put(usage->alloc, &usage->nodes, number, node);
         node->due = add_amount(usage, process.label);
+        node->number = number;
+        sim_table_put(&usage->nodes_by_label, node->due->name, node);
         node->deficit = add_amount(usage, process.label);
         node->workers = sim_meters_add(usage->meters, SIM_METER_WORKERS, process.label, 0);
     }
@@ -330,15 +376,86 @@ void sim_usage_life_ends(struct sim_usage *usage, uint64_t number)
     backlog_changed(usage);
 }
 
-/* A pull can also end in the queue, without having had a worker. */
-static void release_worker(struct usage_node *node, struct rp_view path)
+/* Returns NULL if the pull has no worker. */
+static struct usage_pull *find_pull(const struct usage_node *node, struct rp_view path)
 {
     for (size_t index = 0; index < node->pulls.count; index += 1) {
-        if (node->pulls.items[index] == path.bytes) {
-            node->pulls.items[index] = node->pulls.items[--node->pulls.count];
-            return;
+        if (node->pulls.items[index].path == path.bytes) {
+            return &node->pulls.items[index];
         }
     }
+    return NULL;
+}
+
+static void end_step(struct sim_usage *usage, struct usage_node *node, struct usage_pull *pull)
+{
+    if (pull->has_failed) {
+        node->failing = node->failing != NULL ? node->failing : add_amount(usage, node->due->name);
+        sim_meter_count(node->failing,
+                        (double)(now_ns(usage) - pull->step_ns) / (double)RP_NS_PER_S);
+    }
+    pull->step_ns = now_ns(usage);
+}
+
+static void release_worker(struct sim_usage *usage, struct usage_node *node, struct rp_view path)
+{
+    struct usage_pull *pull = find_pull(node, path);
+    if (pull != NULL) {
+        end_step(usage, node, pull);
+        *pull = node->pulls.items[--node->pulls.count];
+    }
+}
+
+/* A limit stays on the route when the scenario lifts it, since it may explain an earlier backlog. */
+static void add_fetch_time(struct sim_usage *usage, struct usage_node *node,
+                           const struct usage_node *peer, rp_time_ns fetch_ns)
+{
+    size_t row = 0;
+    while (row < node->peers.count && node->peers.items[row].node != peer) {
+        row += 1;
+    }
+    if (row == node->peers.count) {
+        *SIM_APPEND(node->peers) = (struct usage_peer){.node = peer};
+    }
+    node->peers.items[row].fetch_ns += fetch_ns;
+    node->fetch_ns += fetch_ns;
+    const struct sim_usage_route route =
+        usage->hardware.route(usage->hardware.context, peer->number, node->number);
+    for (size_t link = 0; link < SIM_USAGE_LINK_COUNT; link += 1) {
+        if (route.links[link] != NULL) {
+            node->peers.items[row].links[link] = route.links[link];
+        }
+    }
+    if (route.round_trip_ns > usage->round_trip_ns) {
+        usage->round_trip_ns = route.round_trip_ns;
+    }
+}
+
+/* Asking a peer that has yet to get the file is a round trip, and not a failure. */
+static void note_fetch(struct sim_usage *usage, struct usage_node *node,
+                       const struct rp_observation *seen)
+{
+    struct usage_pull *pull = find_pull(node, seen->path);
+    if (pull == NULL || !usage->is_recording) {
+        return;
+    }
+    const bool is_end = seen->kind == RP_SEE_FETCH_END;
+    if (is_end) {
+        const struct usage_node *peer = rp_table_get(&usage->nodes_by_label, seen->peer_id);
+        node->received_bytes += seen->value2;
+        if (peer != NULL) {
+            add_fetch_time(usage, node, peer, now_ns(usage) - pull->step_ns + 1);
+        }
+        pull->has_failed = seen->value != RP_FETCH_OK && seen->value != RP_FETCH_NOT_ON_PEER &&
+                           seen->value != RP_FETCH_CANCELLED;
+    }
+    end_step(usage, node, pull);
+    pull->has_failed = is_end && seen->value != RP_FETCH_OK;
+}
+
+rp_time_ns sim_usage_longest_round_trip(const struct sim_usage *usage)
+{
+    return usage->round_trip_ns;
 }
 
 static void begin_registration(struct sim_usage *usage, struct usage_node *node)
@@ -357,10 +474,15 @@ void sim_usage_sees(struct sim_usage *usage, uint64_t number, const struct rp_ob
         return;
     }
     if (seen->kind == RP_SEE_PULL_BEGIN) {
-        release_worker(node, seen->path); /* A newer version takes the worker of an older one. */
-        *SIM_APPEND(node->pulls) = seen->path.bytes;
+        release_worker(usage, node,
+                       seen->path); /* A newer version takes the worker of an older one. */
+        *SIM_APPEND(node->pulls) = (struct usage_pull){seen->path.bytes, now_ns(usage), false};
+    } else if (seen->kind == RP_SEE_DIAL || seen->kind == RP_SEE_FETCH_END) {
+        note_fetch(usage, node, seen);
     } else if (seen->kind == RP_SEE_PULL_END || seen->kind == RP_SEE_PULL_PAUSED) {
-        release_worker(node, seen->path);
+        release_worker(usage, node, seen->path);
+    } else if (seen->kind == RP_SEE_PUBLISHED && seen->value == 0 && seen->error == 0) {
+        node->arrived_bytes += usage->is_recording ? (uint64_t)seen->size_bytes : 0;
     } else if (seen->kind == RP_SEE_FLUSH_QUEUED && seen->error == 0) {
         begin_registration(usage, node);
     } else if (seen->kind == RP_SEE_REGISTER_DONE && node->registration_count > 0) {

@@ -1,4 +1,4 @@
-/* Decides from the samples whether the backlog was still growing at the end of the load, and which resource was full. */
+/* Decides from the samples whether the backlog was still growing at the end of the load, and reports the load. */
 #include <math.h>
 #include <stdlib.h>
 
@@ -12,17 +12,12 @@
 #define FILE_COUNT_MIN   20
 #define SAMPLE_COUNT_MIN 8
 
-#define NEVER_IDLE_SHARE          0.99
 #define FULL_SHARE                0.95
 #define LISTED_RESOURCE_COUNT_MAX 5
 #define CSV_RESOURCE_COUNT_MAX    40
 
 #define RESOURCE_KEY(name, key) key,
 static const char *const resource_keys[] = {SIM_RESOURCE_TABLE(RESOURCE_KEY)};
-
-struct period {
-    rp_time_ns from_ns, to_ns;
-};
 
 /* ---- Means ------------------------------------------------------------------------------------ */
 
@@ -52,23 +47,28 @@ static double reading_at(const struct sim_usage *usage, const struct sim_meter *
                         (double)(sample[1].at_ns - sample->at_ns);
 }
 
-static double mean(const struct sim_usage *usage, const struct sim_meter *meter,
-                   struct period period)
+double usage_mean(const struct sim_usage *usage, const struct sim_meter *meter,
+                  struct usage_period period)
 {
+    RP_ASSERT(period.to_ns > period.from_ns);
+    if (meter == NULL) {
+        return 0;
+    }
     return (reading_at(usage, meter, period.to_ns) - reading_at(usage, meter, period.from_ns)) /
            (double)(period.to_ns - period.from_ns);
 }
 
 /* ---- Resources -------------------------------------------------------------------------------- */
 
-struct use {
-    const struct sim_meter *meter;
-    double busy;
-};
+struct usage_use usage_use_of(const struct sim_usage *usage, const struct sim_meter *meter,
+                              struct usage_period period)
+{
+    return (struct usage_use){meter, fmin(round(usage_mean(usage, meter, period) * 1e6) / 1e6, 1)};
+}
 
 static int compare_uses(const void *left_pointer, const void *right_pointer)
 {
-    const struct use *left = left_pointer, *right = right_pointer;
+    const struct usage_use *left = left_pointer, *right = right_pointer;
     if (left->busy != right->busy) {
         return left->busy > right->busy ? -1 : 1;
     }
@@ -77,164 +77,409 @@ static int compare_uses(const void *left_pointer, const void *right_pointer)
 
 /* Lists the resources that were used in the period, the busiest first, and then one without a meter. The caller frees
  * the list. */
-static struct use *list_uses(const struct sim_usage *usage, struct period period)
+static struct usage_use *list_uses(const struct sim_usage *usage, struct usage_period period)
 {
-    struct use *uses = sim_calloc(usage->meters->all.count + 1, sizeof *uses);
+    struct usage_use *uses = sim_calloc(usage->meters->all.count + 1, sizeof *uses);
     size_t count = 0;
     for (size_t index = 0; index < usage->meters->all.count; index += 1) {
         const struct sim_meter *meter = usage->meters->all.items[index];
-        const double busy = meter->kind == SIM_METER_AMOUNT ? 0 : mean(usage, meter, period);
-        if (busy > 0) {
-            uses[count++] = (struct use){meter, fmin(round(busy * 1e6) / 1e6, 1)};
+        if (meter->kind != SIM_METER_AMOUNT && usage_mean(usage, meter, period) > 0) {
+            uses[count++] = usage_use_of(usage, meter, period);
         }
     }
     qsort(uses, count, sizeof *uses, compare_uses);
     return uses;
 }
 
-static json_t *use_json(const struct use *use)
+static json_t *use_json(const struct usage_use *use)
 {
-    return use == NULL ? json_null()
-                       : json_pack("{ss so so sf}", "kind", resource_keys[use->meter->kind], "name",
-                                   lag_view_json(use->meter->name), "size",
-                                   sim_json_count(use->meter->size), "busy", use->busy);
+    return use->meter == NULL ? json_null()
+                              : json_pack("{ss so so sf}", "kind", resource_keys[use->meter->kind],
+                                          "name", lag_view_json(use->meter->name), "size",
+                                          sim_json_count(use->meter->size), "busy", use->busy);
 }
 
-/* Returns the busiest of the resources whose kinds are in this range, if it is busy for at least this share. */
-static const struct use *find_use(const struct use *uses, enum sim_meter_kind first,
-                                  enum sim_meter_kind last, double busy_min)
+/* Returns the busiest of the resources whose kinds are in this range, or the end of the list. */
+static const struct usage_use *find_use(const struct usage_use *uses, enum sim_meter_kind first,
+                                        enum sim_meter_kind last)
 {
     while (uses->meter != NULL && (uses->meter->kind < first || uses->meter->kind > last)) {
         uses += 1;
     }
-    return uses->meter != NULL && uses->busy >= busy_min ? uses : NULL;
-}
-
-/* Workers also count as busy while they wait for a link or disk, so hardware that is never idle takes precedence. The log
- * batches its writes, so it can always be busy and still have room. It is the limit only if nothing else is. */
-static const struct use *find_limit(const struct use *uses, bool is_at_commit)
-{
-    const enum sim_meter_kind workers = is_at_commit ? SIM_METER_REGISTRAR : SIM_METER_WORKERS;
-    const struct use *candidates[] = {
-        find_use(uses, SIM_METER_LINK_OUT, SIM_METER_HASH, NEVER_IDLE_SHARE),
-        find_use(uses, workers, workers, FULL_SHARE),
-        find_use(uses, SIM_METER_LINK_OUT, SIM_METER_HASH, FULL_SHARE),
-        is_at_commit ? find_use(uses, SIM_METER_LOG, SIM_METER_LOG, FULL_SHARE) : NULL,
-    };
-    size_t index = 0;
-    while (candidates[index] == NULL && index + 1 < sizeof candidates / sizeof candidates[0]) {
-        index += 1;
-    }
-    return candidates[index];
+    return uses;
 }
 
 /* Adds the busiest resources, the busiest hardware, and that of the other sort: a disk after a link, or the reverse. */
-static void add_resources(const struct use *uses, json_t *object)
+static void add_resources(const struct usage_use *uses, json_t *object)
 {
     json_t *resources = json_array();
-    for (const struct use *use = uses; use->meter != NULL; use += 1) {
+    for (const struct usage_use *use = uses; use->meter != NULL; use += 1) {
         /* A batching log would look like the next limit at any load. */
         if (use->meter->kind != SIM_METER_LOG &&
             json_array_size(resources) < LISTED_RESOURCE_COUNT_MAX) {
             json_array_append_new(resources, use_json(use));
         }
     }
-    const struct use *hardware = find_use(uses, SIM_METER_LINK_OUT, SIM_METER_HASH, 0);
-    const struct use *link = find_use(uses, SIM_METER_LINK_OUT, SIM_METER_ZONE_IN, 0);
-    const struct use *disk = find_use(uses, SIM_METER_DISK, SIM_METER_HASH, 0);
+    const struct usage_use *hardware = find_use(uses, SIM_METER_LINK_OUT, SIM_METER_HASH);
+    const struct usage_use *link = find_use(uses, SIM_METER_LINK_OUT, SIM_METER_ZONE_IN);
+    const struct usage_use *disk = find_use(uses, SIM_METER_DISK, SIM_METER_HASH);
     json_object_update_new(object, json_pack("{so so so}", "hardware", use_json(hardware), "next",
                                              use_json(hardware == link ? disk : link), "resources",
                                              resources));
 }
 
+/* Returns the bytes a second that left any zone whose bandwidth is limited. */
+static double zone_traffic(const struct usage_use *uses)
+{
+    double bytes_per_s = 0;
+    for (; uses->meter != NULL; uses += 1) {
+        bytes_per_s +=
+            uses->meter->kind == SIM_METER_ZONE_OUT ? uses->busy * (double)uses->meter->size : 0;
+    }
+    return bytes_per_s;
+}
+
+static json_t *add_limit(const struct usage_limit *limit, json_t *object)
+{
+    static const char *const CAUSES[] = {[USAGE_CAUSE_CAPACITY] = "capacity",
+                                         [USAGE_CAUSE_FAILURES] = "failures",
+                                         [USAGE_CAUSE_FAULT] = "fault",
+                                         [USAGE_CAUSE_STALL] = "stall"};
+    const struct sim_json_member members[] = {
+        {"cause", json_string(CAUSES[limit->cause])},
+        {"limit", use_json(&limit->use)},
+        {"slow_disk",
+         limit->awaited_disk == NULL ? json_null() : lag_view_json(limit->awaited_disk->name)},
+        {"failing", json_real(limit->failing_share)},
+        {0},
+    };
+    return sim_json_set(object, members);
+}
+
 /* ---- Growth ----------------------------------------------------------------------------------- */
 
-/* How a backlog changed from the third to the last quarter of the load. */
-struct growth {
-    const struct usage_node *node; /* NULL for the files that wait for their commit */
-    double file_count;             /* the rise of its mean */
-    double share;                  /* that rise, as a share of what arrived in a quarter */
+/* A load is judged by how its backlog has changed from one period to a later one, `apart_s` later. */
+struct trial {
+    const struct sim_usage *usage;
+    struct usage_period before, after;
+    double apart_s;
+    struct usage_period work; /* in which rates and resources are measured */
+    double file_bytes;
 };
 
-static double rise(const struct sim_usage *usage, const struct sim_meter *meter, struct period half)
+struct growth {
+    const struct usage_node *node; /* NULL for the files that wait for their commit */
+    double file_count;             /* the rise of the backlog */
+    double share;                  /* that rise, as a share of what has arrived meanwhile */
+};
+
+static double seconds_of(struct usage_period period)
 {
-    const rp_time_ns middle_ns = half.from_ns + (half.to_ns - half.from_ns) / 2;
-    return mean(usage, meter, (struct period){middle_ns, half.to_ns}) -
-           mean(usage, meter, (struct period){half.from_ns, middle_ns});
+    return lag_seconds(period.to_ns - period.from_ns);
+}
+
+static double count_offers(const struct sim_usage *usage, struct usage_period period)
+{
+    return (double)(usage_count_before(&usage->offers, period.to_ns) -
+                    usage_count_before(&usage->offers, period.from_ns));
+}
+
+/* Compares the third quarter of a load with the last. */
+static struct trial compare_quarters(const struct sim_usage *usage, struct usage_period load,
+                                     double file_bytes)
+{
+    const rp_time_ns quarter_ns = (load.to_ns - load.from_ns) / 4,
+                     last_ns = load.to_ns - quarter_ns;
+    /* Resources are measured from one file to another, since a part of an interval would distort their use. */
+    const rp_time_ns half_ns = last_ns - quarter_ns,
+                     offer_ns = usage->offers.items[usage_count_before(&usage->offers, half_ns)];
+    const struct usage_period work = {offer_ns < half_ns + quarter_ns / 4 ? offer_ns : half_ns,
+                                      load.to_ns};
+    return (struct trial){usage, {half_ns, last_ns}, {last_ns, load.to_ns}, lag_seconds(quarter_ns),
+                          work,  file_bytes};
+}
+
+/* Returns the last whole interval between two samples before this time. It is empty at the beginning. */
+static struct usage_period just_before(const struct sim_usage *usage, rp_time_ns at_ns)
+{
+    const size_t index = sample_before(usage, at_ns);
+    return (struct usage_period){usage->samples[index - (index > 0)].at_ns,
+                                 usage->samples[index].at_ns};
+}
+
+/* Compares the moments before the two ends of a period. */
+static struct trial compare_ends(const struct sim_usage *usage, struct usage_period period,
+                                 double file_bytes)
+{
+    return (struct trial){usage,
+                          just_before(usage, period.from_ns),
+                          just_before(usage, period.to_ns),
+                          seconds_of(period),
+                          period,
+                          file_bytes};
+}
+
+static double level_in(const struct sim_usage *usage, const struct sim_meter *meter,
+                       struct usage_period period)
+{
+    return period.to_ns == period.from_ns ? 0 : usage_mean(usage, meter, period);
+}
+
+static double rise(const struct trial *trial, const struct sim_meter *meter)
+{
+    return level_in(trial->usage, meter, trial->after) -
+           level_in(trial->usage, meter, trial->before);
+}
+
+static struct growth growth_of_commits(const struct trial *trial)
+{
+    const double file_count =
+        rise(trial, trial->usage->uncommitted) + rise(trial, trial->usage->refused);
+    const double offer_count = fmax(count_offers(trial->usage, trial->work), 1);
+    return (struct growth){NULL, file_count,
+                           file_count / offer_count * seconds_of(trial->work) / trial->apart_s};
 }
 
 /* Returns the growth of the node that falls behind fastest. With a `sign` of -1, returns by how much the backlog of a
  * node shrinks fastest. */
-static struct growth find_fastest_change(const struct sim_usage *usage, struct period half,
-                                         double file_bytes, double sign)
+static struct growth find_fastest_change(const struct trial *trial, double sign)
 {
-    const double quarter_s = lag_seconds(half.to_ns - half.from_ns) / 2;
     struct growth worst = {0};
     size_t cursor = 0;
-    for (const struct usage_node *node; (node = sim_dense_next(&usage->nodes, &cursor)) != NULL;) {
-        const double rise_bytes = sign * rise(usage, node->deficit, half);
-        const double due_bytes = mean(usage, node->due, half) * quarter_s;
+    for (const struct usage_node *node;
+         (node = sim_dense_next(&trial->usage->nodes, &cursor)) != NULL;) {
+        const double rise_bytes = sign * rise(trial, node->deficit);
+        const double due_bytes = usage_mean(trial->usage, node->due, trial->work) * trial->apart_s;
         if (due_bytes > 0 && rise_bytes / due_bytes > worst.share) {
-            worst = (struct growth){node, rise_bytes / (file_bytes + 1), rise_bytes / due_bytes};
+            worst =
+                (struct growth){node, rise_bytes / (trial->file_bytes + 1), rise_bytes / due_bytes};
         }
     }
     return worst;
 }
 
 /* Behind a full resource, a small change is overload. Otherwise it must exceed the noise of irregular arrivals. */
-static bool is_significant(struct growth growth, const struct use *limit)
+static bool is_significant(struct growth growth, double busy)
 {
-    return limit != NULL ? growth.file_count >= 0.5 && growth.share >= 0.01
-                         : growth.file_count >= 3 && growth.share >= 0.2;
+    return busy >= FULL_SHARE ? growth.file_count >= 0.5 && growth.share >= 0.01
+                              : growth.file_count >= 3 && growth.share >= 0.2;
+}
+
+/* Returns true if the queue grows, and then sets the members that say why, and the full resource or NULL. */
+static bool explain_growth(const struct trial *trial, struct growth growth, json_t *object,
+                           const struct sim_meter **full_out)
+{
+    const struct usage_limit limit =
+        usage_find_limit(trial->usage, growth.node, trial->work, 1 - growth.share);
+    const struct sim_meter *workers = growth.node == NULL ? NULL : growth.node->workers;
+    if (!is_significant(growth,
+                        fmax(limit.use.busy, usage_mean(trial->usage, workers, trial->work)))) {
+        return false;
+    }
+    *full_out = limit.use.meter;
+    json_object_set_new(add_limit(&limit, object), "node",
+                        workers == NULL ? json_null() : lag_view_json(workers->name));
+    return true;
 }
 
 /* A node that is down takes no copies, and one that catches up takes them from its peers. Either relieves the writer,
  * so a backlog that does not grow meanwhile proves nothing. */
-static bool is_unsettled(const struct sim_usage *usage, struct period load, struct period half,
-                         double file_bytes)
+static bool is_unsettled(const struct trial *trial, struct usage_period load)
 {
-    const struct period start = {load.from_ns, load.from_ns + (load.to_ns - load.from_ns) / 16};
-    return mean(usage, usage->running, half) < mean(usage, usage->running, start) - 0.1 ||
-           is_significant(find_fastest_change(usage, half, file_bytes, -1), NULL);
+    const struct sim_usage *usage = trial->usage;
+    const struct usage_period start = {load.from_ns,
+                                       load.from_ns + (load.to_ns - load.from_ns) / 16};
+    return usage_mean(usage, usage->running, trial->work) <
+               usage_mean(usage, usage->running, start) - 0.1 ||
+           is_significant(find_fastest_change(trial, -1), 0);
 }
 
-/* Returns the rate of the second half as a multiple of the whole load's. Regular arrivals give exactly 1. */
-static double relative_rate(const struct sim_usage *usage, struct period half, double files_per_s)
+/* Returns the rate of the trial as a multiple of the whole load's. Regular arrivals give exactly 1. */
+static double relative_rate(const struct trial *trial, double files_per_s)
 {
-    const double rate = mean(usage, usage->offered, half);
-    return fabs(rate - files_per_s) * lag_seconds(half.to_ns - half.from_ns) > 2
-               ? rate / files_per_s
-               : 1;
+    const double count = count_offers(trial->usage, trial->work),
+                 usual_count = files_per_s * seconds_of(trial->work);
+    return fabs(count - usual_count) > 2 ? count / usual_count : 1;
 }
 
-static void judge(const struct sim_usage *usage, struct period load, double files_per_s,
-                  double file_bytes, json_t *object)
+/* A full disk is shared by ever more flushes, so it finishes fewer files than it could, and may hide a tighter limit. If
+ * all files have arrived in the end, the hardware with the most work is the limit. This function then names it, and
+ * returns the files for each second of its work. Otherwise, and for other resources, it returns 0. */
+static double look_behind_disk(const struct sim_usage *usage, const struct sim_meter *full,
+                               struct usage_period load, json_t *object)
 {
-    const struct period half = {load.from_ns + (load.to_ns - load.from_ns) / 2, load.to_ns};
-    const double rise_files = rise(usage, usage->uncommitted, half);
-    const struct growth commits = {
-        NULL, rise_files, rise_files / (files_per_s * lag_seconds(half.to_ns - half.from_ns) / 2)};
-    const struct growth copies = find_fastest_change(usage, half, file_bytes, 1);
-    struct use *uses = list_uses(usage, half);
-    const bool is_at_commit = is_significant(commits, find_limit(uses, true));
-    const bool is_at_copy = is_significant(copies, find_limit(uses, false));
-    const double carried = (is_at_commit ? fmax(1 - commits.share, 0) : 1) *
-                           (is_at_copy ? fmax(1 - copies.share, 0) : 1);
-    const struct use *limit = is_at_copy ? find_limit(uses, false) : NULL;
-    limit = limit == NULL && is_at_commit ? find_limit(uses, true) : limit;
-    const char *backlog = is_at_commit || is_at_copy                    ? "growing"
-                          : is_unsettled(usage, load, half, file_bytes) ? "unsettled"
-                                                                        : "steady";
+    const struct usage_period all = {usage->samples[0].at_ns,
+                                     usage->samples[usage->sample_count - 1].at_ns};
+    const struct usage_window *whole = usage->windows.items;
+    if (full == NULL || (full->kind != SIM_METER_DISK && full->kind != SIM_METER_DISK_OPERATIONS) ||
+        load.from_ns != whole->first_ns || load.to_ns != whole->last_ns ||
+        usage->work.count != usage->offers.count ||
+        usage->backlog.copy_count + usage->backlog.uncommitted_count > 0 ||
+        usage_mean(usage, usage->faulty, all) > 0) {
+        return 0;
+    }
+    struct usage_use *uses = list_uses(usage, all);
+    const struct usage_use most = *find_use(uses, SIM_METER_LINK_OUT, SIM_METER_HASH);
+    free(uses);
+    if (most.meter->kind != full->kind) {
+        json_object_set_new(object, "limit", use_json(&most));
+    }
+    return (double)whole->flush_count / (usage_mean(usage, most.meter, all) * seconds_of(all));
+}
+
+/* Returns the share of the due bytes that were not copied. A full link is shared by connection and not by need, so the
+ * node that falls behind fastest would understate what it can carry. All nodes behind it then count together. */
+static double share_not_copied(const struct trial *trial, struct growth worst,
+                               const struct sim_meter *full)
+{
+    if (usage_mean(trial->usage, full, trial->work) < USAGE_NEVER_IDLE_SHARE) {
+        return worst.share;
+    }
+    double rise_bytes = 0, due_bytes = 0;
+    size_t cursor = 0;
+    for (const struct usage_node *node;
+         (node = sim_dense_next(&trial->usage->nodes, &cursor)) != NULL;) {
+        const double share = usage_share_of_link(node, full);
+        rise_bytes += share * rise(trial, node->deficit);
+        due_bytes += share * usage_mean(trial->usage, node->due, trial->work) * trial->apart_s;
+    }
+    return rise_bytes > 0 && due_bytes > 0 ? rise_bytes / due_bytes : worst.share;
+}
+
+/* Names the limit of a steady load that leaves a resource no idle time, from the node whose workers are busiest. */
+static void explain_lack_of_room(const struct trial *trial, const struct usage_use *uses,
+                                 json_t *object)
+{
+    const struct sim_meter *workers = find_use(uses, SIM_METER_WORKERS, SIM_METER_WORKERS)->meter;
+    if (workers != NULL &&
+        find_use(uses, SIM_METER_LINK_OUT, SIM_METER_WORKERS)->busy >= USAGE_NEVER_IDLE_SHARE) {
+        const struct usage_limit limit = usage_find_limit(
+            trial->usage, rp_table_get(&trial->usage->nodes_by_label, workers->name), trial->work,
+            1);
+        if (limit.cause != USAGE_CAUSE_STALL) {
+            (void)add_limit(&limit, object);
+        }
+    }
+}
+
+/* Only committed files are copied. So if both queues grow, that of the copies has the tighter limit. */
+static void judge(const struct trial *trial, struct usage_period load, double files_per_s,
+                  json_t *object)
+{
+    json_object_update_new(object, json_pack("{sn sn}", "node", "limit"));
+    const struct growth commits = growth_of_commits(trial), copies = find_fastest_change(trial, 1);
+    const struct sim_meter *full = NULL;
+    const bool is_at_commit = explain_growth(trial, commits, object, &full);
+    const bool is_at_copy = explain_growth(trial, copies, object, &full);
+    const bool is_growing = is_at_commit || is_at_copy;
+    const double offered = relative_rate(trial, files_per_s);
+    const double carried = offered * (is_at_commit ? fmax(1 - commits.share, 0) : 1) *
+                           (is_at_copy ? fmax(1 - share_not_copied(trial, copies, full), 0) : 1);
+    struct usage_use *uses = list_uses(trial->usage, trial->work);
+    const double by_work = look_behind_disk(trial->usage, full, load, object) / files_per_s;
+    if (!is_growing) {
+        explain_lack_of_room(trial, uses, object);
+    }
     const struct sim_json_member members[] = {
-        {"backlog", json_string(backlog)},
-        {"carried", json_real(carried * relative_rate(usage, half, files_per_s))},
-        {"node", is_at_copy ? lag_view_json(copies.node->due->name) : json_null()},
-        {"limit", use_json(limit)},
+        {"backlog", json_string(is_growing                  ? "growing"
+                                : is_unsettled(trial, load) ? "unsettled"
+                                                            : "steady")},
+        {"offered", json_real(offered)},
+        {"carried", json_real(fmin(fmax(carried, by_work), offered))},
+        {"zone_bytes_per_s", json_real(zone_traffic(uses))},
         {0},
     };
     add_resources(uses, sim_json_set(object, members));
     free(uses);
 }
+
+/* ---- Bursts ----------------------------------------------------------------------------------- */
+
+static double backlog_in(const struct sim_usage *usage, struct usage_period period)
+{
+    return level_in(usage, usage->backlog_copies, period) +
+           level_in(usage, usage->uncommitted, period) * level_in(usage, usage->running, period);
+}
+
+/* Returns when the backlog is again within one file for each node of its level before the burst, or RP_TIME_NEVER. */
+static rp_time_ns find_drain(const struct sim_usage *usage, struct usage_period burst)
+{
+    const double level = backlog_in(usage, just_before(usage, burst.from_ns));
+    for (size_t index = sample_before(usage, burst.to_ns) + 1; index + 1 < usage->sample_count;
+         index += 1) {
+        const struct usage_period period = {usage->samples[index].at_ns,
+                                            usage->samples[index + 1].at_ns};
+        if (backlog_in(usage, period) < level + level_in(usage, usage->running, period) - 1) {
+            return period.from_ns;
+        }
+    }
+    return RP_TIME_NEVER;
+}
+
+/* Describes a burst whose backlog has drained, and the limit behind the longest queue halfway through that. */
+static json_t *burst_json(const struct sim_usage *usage, struct usage_period burst,
+                          rp_time_ns drained_ns, double file_bytes)
+{
+    const struct trial rising = compare_ends(
+        usage, (struct usage_period){burst.from_ns, (burst.to_ns + drained_ns + 1) / 2},
+        file_bytes);
+    const struct growth copies = find_fastest_change(&rising, 1);
+    const struct usage_node *node =
+        copies.file_count > growth_of_commits(&rising).file_count ? copies.node : NULL;
+    const struct usage_limit limit =
+        usage_find_limit(usage, node, (struct usage_period){burst.to_ns, drained_ns}, 0);
+    return add_limit(&limit, json_pack("{sf sf}", "seconds", seconds_of(burst), "drain_s",
+                                       lag_seconds(drained_ns - burst.to_ns)));
+}
+
+/* Bursts that recur until the end make the load a series of cycles, of which the last is incomplete. */
+static bool is_cyclic(const struct usage_bursts *bursts, struct usage_period load)
+{
+    if (bursts->count < 2) {
+        return false;
+    }
+    const rp_time_ns last_ns = bursts->items[bursts->count - 1].from_ns;
+    return load.to_ns - last_ns <= 2 * (last_ns - bursts->items[0].from_ns) / (bursts->count - 1);
+}
+
+/* Cycles are judged by the backlog that each leaves to the next. Other loads are judged from the time when their last
+ * burst has drained, or else ended. Returns the rate of the load. */
+static double judge_with_bursts(const struct sim_usage *usage, struct usage_period load,
+                                double files_per_s, double file_bytes, json_t *object)
+{
+    struct usage_bursts bursts = usage_find_bursts(&usage->work, load);
+    struct trial trial = compare_quarters(usage, load, file_bytes);
+    if (bursts.count > 0) {
+        const bool has_cycles = is_cyclic(&bursts, load);
+        const struct usage_period last = bursts.items[bursts.count - 1],
+                                  shown = bursts.items[bursts.count - 1 - has_cycles];
+        const rp_time_ns drained_ns = find_drain(usage, shown);
+        if (has_cycles) {
+            const struct usage_period cycles = {bursts.items[0].from_ns, last.from_ns};
+            files_per_s = fmax(count_offers(usage, cycles), 1) / seconds_of(cycles);
+            trial = compare_ends(
+                usage,
+                (struct usage_period){bursts.items[(bursts.count - 1) / 2].from_ns, last.from_ns},
+                file_bytes);
+        } else {
+            const rp_time_ns latest_ns = load.to_ns - LOAD_NS_MIN / 4;
+            const rp_time_ns calm_ns = drained_ns < latest_ns ? drained_ns : last.to_ns;
+            if (calm_ns > trial.work.from_ns && calm_ns < latest_ns) {
+                trial =
+                    compare_quarters(usage, (struct usage_period){calm_ns, load.to_ns}, file_bytes);
+            }
+        }
+        if (drained_ns != RP_TIME_NEVER) {
+            json_object_set_new(object, "burst", burst_json(usage, shown, drained_ns, file_bytes));
+        }
+        json_object_set_new(object, "bursts", sim_json_count(bursts.count));
+    }
+    free(bursts.items);
+    judge(&trial, load, files_per_s, object);
+    return files_per_s;
+}
+
+/* ---- The members of the result ---------------------------------------------------------------- */
 
 static double scenario_s(const struct sim_usage *usage, rp_time_ns at_ns)
 {
@@ -245,21 +490,20 @@ static json_t *window_json(const struct sim_usage *usage, const struct usage_win
 {
     json_t *object = json_pack("{so so ss}", "window", lag_view_json(window->name), "files",
                                sim_json_count(window->file_count), "backlog", "unknown");
-    const struct period load = {window->first_ns, window->last_ns};
+    const struct usage_period load = {window->first_ns, window->last_ns};
     if (window->flush_count == 0 || load.to_ns == load.from_ns) {
         return object;
     }
-    const double files_per_s =
-        (double)(window->file_count - 1) / lag_seconds(load.to_ns - load.from_ns);
+    double files_per_s = (double)(window->file_count - 1) / seconds_of(load);
     const double file_bytes = (double)window->flushed_bytes / (double)window->flush_count;
+    if (window->file_count >= FILE_COUNT_MIN && load.to_ns - load.from_ns >= LOAD_NS_MIN &&
+        sample_before(usage, load.to_ns) - sample_before(usage, load.from_ns) >= SAMPLE_COUNT_MIN) {
+        files_per_s = judge_with_bursts(usage, load, files_per_s, file_bytes, object);
+    }
     json_object_update_new(object,
                            json_pack("{sf sf sf sf}", "from_s", scenario_s(usage, load.from_ns),
                                      "to_s", scenario_s(usage, load.to_ns), "files_per_s",
                                      files_per_s, "bytes_per_s", files_per_s * file_bytes));
-    if (window->file_count >= FILE_COUNT_MIN && load.to_ns - load.from_ns >= LOAD_NS_MIN &&
-        sample_before(usage, load.to_ns) - sample_before(usage, load.from_ns) >= SAMPLE_COUNT_MIN) {
-        judge(usage, load, files_per_s, file_bytes, object);
-    }
     return object;
 }
 
@@ -324,9 +568,9 @@ int sim_usage_write_csv(const struct sim_usage *usage, FILE *file)
         for (size_t index = 0; index < sizeof amounts / sizeof amounts[0]; index += 1) {
             write_series(usage, amounts[index], file);
         }
-        struct use *uses =
-            list_uses(usage, (struct period){usage->samples[0].at_ns,
-                                             usage->samples[usage->sample_count - 1].at_ns});
+        struct usage_use *uses =
+            list_uses(usage, (struct usage_period){usage->samples[0].at_ns,
+                                                   usage->samples[usage->sample_count - 1].at_ns});
         for (size_t index = 0; index < CSV_RESOURCE_COUNT_MAX && uses[index].meter != NULL;
              index += 1) {
             write_series(usage, uses[index].meter, file);

@@ -6,18 +6,17 @@
 #include "sim/base/memory.h"
 #include "sim/net/net_internal.h"
 
-/* Above this rate, a network site sends a whole flow-control window within a millisecond. Fair sharing is then skipped:
- * traffic is transmitted in the order of sending, which needs no simulator events. */
-#define RATE_SHARED_MAX (SIM_NET_WINDOW_BYTES * UINT64_C(1000))
-
 struct sim_net *sim_net_new(const struct sim_net_spec *spec)
 {
     struct sim_net *net = sim_allocate(spec->alloc, sizeof *net);
     net->spec = *spec;
     sim_alloc_scope_init(&net->memory, spec->alloc);
     rp_table_init(&net->hosts, &net->memory.alloc);
-    net->is_shared =
-        spec->bandwidth_bytes_per_s != 0 && spec->bandwidth_bytes_per_s <= RATE_SHARED_MAX;
+    RP_ASSERT(spec->window_bytes > 0);
+    /* If a site sends a whole window within a millisecond, fair sharing is skipped: traffic is transmitted in the order
+     * of sending, which needs no simulator events. */
+    net->is_shared = spec->bandwidth_bytes_per_s != 0 &&
+                     spec->bandwidth_bytes_per_s <= spec->window_bytes * UINT64_C(1000);
     net->segment_place = sim_reach_fault_place("segment");
     return net;
 }

@@ -13,7 +13,7 @@
  * taken in the order of sending. Bytes of one direction stay in order, and so do datagrams of one link. On
  * a slow line a piece is no more than it carries in a sixteenth of a second. A lost piece comes after the
  * retransmission time-out, 200 ms, doubling with each further loss. A dial takes one round trip. What is
- * sent and not yet taken by the receiving process is bounded (SIM_NET_WINDOW_BYTES); beyond it the sender
+ * sent and not yet taken by the receiving process is bounded by the window; beyond it the sender
  * is held up. A partition loses everything: connections stall, and resume at their next retransmission
  * after it is healed; nothing ever fails because of it. A process that dies closes its connections as a
  * kernel does; a host that dies falls silent, and sends nothing again. Bytes for a connection that its
@@ -39,7 +39,7 @@
 #include "sim/net/dns.h"
 #include "sim/result/reach.h"
 
-#define SIM_NET_WINDOW_BYTES ((size_t)524288) /* send and receive buffer together */
+#define SIM_NET_WINDOW_BYTES ((size_t)524288) /* unless the scenario sets one */
 #define SIM_NET_PIECE_BYTES  ((size_t)262144) /* the most one event delivers; less on slow lines */
 #define SIM_NET_RTO_NS       (200 * RP_NS_PER_MS)
 #define SIM_NET_RTO_MAX_NS   (120 * RP_NS_PER_S)
@@ -49,6 +49,9 @@ struct sim_endpoint;
 struct sim_line;
 typedef uint32_t sim_site; /* index, from 0, in order of sim_net_site */
 #define SIM_SITE_NONE UINT32_MAX
+
+/* Whether a link's own latency and jitter count as a fault. */
+enum sim_net_distance { SIM_NET_DISTANCE_IS_FAULT, SIM_NET_DISTANCE_IS_NORMAL };
 
 struct sim_net_spec {
     const struct rp_alloc *alloc;
@@ -61,6 +64,7 @@ struct sim_net_spec {
     uint64_t seed;
     struct sim_range latency_ns;
     uint64_t bandwidth_bytes_per_s; /* of a site, each direction; 0: no time */
+    size_t window_bytes;            /* of a connection: send and receive buffer together */
     sim_chance loss;
 };
 
@@ -167,6 +171,10 @@ const struct sim_link_faults *sim_net_link(struct sim_net *net, sim_site from, s
 bool sim_net_is_faultless(struct sim_net *net, sim_site left, sim_site right);
 /* Returns the lowest bandwidth limit on the route, or 0 if there is none. */
 uint64_t sim_net_bandwidth(struct sim_net *net, sim_site from, sim_site to);
+/* Lists the meters of the bandwidth limits on a route, some of which are NULL, and returns its mean round trip time. */
+#define SIM_NET_ROUTE_METERS 6
+rp_time_ns sim_net_describe_route(struct sim_net *net, sim_site from, sim_site to,
+                                  const struct sim_meter *meters_out[SIM_NET_ROUTE_METERS]);
 /* Nothing passes for so long from now, then all goes on; 0 ends a stall. */
 void sim_net_stall(struct sim_net *net, sim_site from, sim_site to, rp_time_ns duration_ns);
 
@@ -206,7 +214,7 @@ bool sim_net_is_cut(struct sim_net *net, sim_site from, sim_site to);
 bool sim_net_is_clear(struct sim_net *net, sim_site from, sim_site to);
 /* Returns true if any fault of the network or of DNS is active, or an attacker interferes with messages. A limit on
  * the bandwidth of a link counts only for the second function. */
-bool sim_net_has_fault(const struct sim_net *net);
+bool sim_net_has_fault(const struct sim_net *net, enum sim_net_distance distance);
 bool sim_net_has_slow_link(const struct sim_net *net);
 
 enum sim_net_inbound { SIM_NET_ANSWERS, SIM_NET_REFUSES, SIM_NET_BLACKHOLE };

@@ -173,9 +173,13 @@ bool sim_net_is_cut(struct sim_net *net, sim_site from, sim_site to)
     return net_is_cut(net, net_link(net, from, to));
 }
 
-static bool is_at_most_slow(const struct sim_net *net, const struct net_trouble *trouble)
+static bool is_at_most_slow(const struct sim_net *net, const struct net_trouble *trouble, enum sim_net_distance distance)
 {
     struct sim_link_faults faults = trouble->faults;
+    if (distance == SIM_NET_DISTANCE_IS_NORMAL) {
+ faults.has_latency = false;
+ faults.jitter_ns.high = 0;
+}
     faults.bandwidth_bytes_per_s = 0;
     faults.pipe = NULL;
     return !is_bent(&faults) && faults.late_ns == 0 && trouble->stalled_until_ns <= net_now(net);
@@ -185,7 +189,7 @@ bool sim_net_is_clear(struct sim_net *net, sim_site from, sim_site to)
 {
     const struct net_link *link = net_link(net, from, to);
     return net->sites[to].inbound == SIM_NET_ANSWERS && !net_would_cut(net, link) &&
-           is_at_most_slow(net, link->trouble);
+           is_at_most_slow(net, link->trouble, SIM_NET_DISTANCE_IS_FAULT);
 }
 
 bool sim_net_has_slow_link(const struct sim_net *net)
@@ -197,7 +201,7 @@ bool sim_net_has_slow_link(const struct sim_net *net)
     return each != NULL;
 }
 
-bool sim_net_has_fault(const struct sim_net *net)
+bool sim_net_has_fault(const struct sim_net *net, enum sim_net_distance distance)
 {
     bool has_fault =
         net->partitions != NULL || net->firewalls != NULL || sim_dns_is_stale(net->spec.dns);
@@ -206,7 +210,7 @@ bool sim_net_has_fault(const struct sim_net *net)
     }
     for (const struct net_trouble *each = net->troubles; each != NULL && !has_fault;
          each = each->next) {
-        has_fault = !is_at_most_slow(net, each);
+        has_fault = !is_at_most_slow(net, each, distance);
     }
     for (size_t site = 0; site < net->site_count; site += 1) {
         has_fault |= net->sites[site].inbound != SIM_NET_ANSWERS;

@@ -205,7 +205,8 @@ static rp_time_ns side_due(const struct net_conn *conn, unsigned index)
     rp_time_ns stream_ns = stream_due(conn, index);
     due_ns = stream_ns < due_ns ? stream_ns : due_ns;
     if (side->wants_room) {
-        rp_time_ns room_ns = side->out.unacked_bytes < SIM_NET_WINDOW_BYTES ? net_now(conn->net)
+        rp_time_ns room_ns = side->out.unacked_bytes < conn->net->spec.window_bytes
+                                 ? net_now(conn->net)
                              : side->out.ack_count > 0 ? side->out.acks[side->out.ack_first].at_ns
                                                        : RP_TIME_NEVER;
         due_ns = room_ns < due_ns ? room_ns : due_ns;
@@ -448,11 +449,11 @@ static size_t port_send(void *state, rp_conn handle, struct rp_chunk chunk)
     }
     struct net_side *side = &conn->sides[index];
     acks_take(conn->net, &side->out);
-    size_t room = side->is_told && side->out.unacked_bytes < SIM_NET_WINDOW_BYTES
-                      ? SIM_NET_WINDOW_BYTES - side->out.unacked_bytes
+    size_t room = side->is_told && side->out.unacked_bytes < conn->net->spec.window_bytes
+                      ? conn->net->spec.window_bytes - side->out.unacked_bytes
                       : 0;
     if (room > 0 && sim_piece_kind_of(chunk) == SIM_PIECE_PASSED) {
-        /* The window holds two fine pieces, and as many coarse ones. */
+        /* The window holds as many coarse pieces as fine ones. */
         rp_block_retain(chunk.block);
         send_taken(conn, index, chunk, SIM_NET_PIECE_BYTES, false);
         return chunk.length_bytes;
@@ -737,7 +738,7 @@ static enum due what_is_due(struct net_conn *conn, unsigned index)
         return DUE_STREAM;
     }
     acks_take(conn->net, &side->out);
-    if (side->wants_room && side->out.unacked_bytes < SIM_NET_WINDOW_BYTES) {
+    if (side->wants_room && side->out.unacked_bytes < conn->net->spec.window_bytes) {
         return DUE_ROOM;
     }
     return DUE_NOTHING;

@@ -21,6 +21,9 @@ void sim_run_note_lost(struct sim_run *run);
 /* Stop measuring staleness when the scenario is over, and record it in the result when the run is over. */
 void sim_run_end_staleness(struct sim_run *run);
 void sim_run_note_staleness(struct sim_run *run);
+/* These functions record the load during the scenario, and judge it at its end. */
+void sim_run_begin_load(struct sim_run *run);
+void sim_run_end_load(struct sim_run *run);
 
 /* Runs for the given virtual time, without clock skew. Returns false if the run was interrupted. */
 bool sim_run_for(struct sim_run *run, rp_time_ns duration_ns);

@@ -119,6 +119,11 @@ uint64_t store_free_bytes(const struct sim_store *store)
     return store->used_bytes < capacity ? capacity - store->used_bytes : 0;
 }
 
+bool sim_store_is_instant(const struct sim_store *store)
+{
+    return store->is_instant;
+}
+
 void sim_store_set_instant(struct sim_store *store, bool is_instant)
 {
     store->is_instant = is_instant;
@@ -195,6 +200,11 @@ static int show_as(struct sim_store *store, struct store_record *record, struct 
         return error;
     }
     store->used_bytes += object->content.length_bytes;
+    if (is_by_node) {
+        store_cache_add(store, record->number, object->content.length_bytes);
+    } else {
+        store_cache_remove(store, record->number);
+    }
     const struct sim_store_watch *watch = &store->disks->spec.watch;
     if (watch->visible != NULL) {
         watch->visible(watch->context, store, path, sha256_hex, &object->content, is_by_node);
@@ -236,9 +246,9 @@ void store_hide(struct sim_store *store, struct store_record *record, struct rp_
 
 /* ---- Lives ------------------------------------------------------------------------------------- */
 
-void sim_store_set_meter(struct sim_store *store, struct sim_meter *meter)
+void sim_store_set_meters(struct sim_store *store, struct sim_store_meters meters)
 {
-    store->meter = meter;
+    store->meters = meters;
 }
 
 const struct rp_store_port *sim_store_attach(struct sim_store *store, const struct sim_gate *gate,
@@ -269,6 +279,7 @@ void sim_store_detach(struct sim_store *store)
     store->clock = NULL;
     fault_disk_drop(store->fault);
     store_port_drop(store);
+    store_cache_clear(store);
 }
 
 /* Half of it is there, under its name, and stays from now on. */

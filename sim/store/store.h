@@ -5,6 +5,10 @@
  * the disk's range, which overlaps with others. Completions of one disk come in the order of calls. What is
  * synced takes longer by a time of its own, for which only calls for the same name wait.
  *
+ * A disk can also limit its operations a second. Each 256 KiB count as one, and so do the creation, renaming and removal
+ * of a file, and the opening of one that is not cached. The page cache has the files that the running process has last
+ * written or read whole. Opening or reading one of them takes only the latency, and may overtake earlier calls.
+ *
  * Durability: a published object and its name are durable at once (sync, rename, sync of the
  * folder). Staged bytes are not, until published: SIGKILL keeps them, power loss may not. A removal
  * is durable at once. A plain file (file_open) is durable SIM_STORE_WRITEBACK_NS after its last write
@@ -12,7 +16,7 @@
  * never syncs (behaviour.md 8), so there that holds for published objects too. With the trait RP_FILES_SYNCED such a
  * store syncs each file that it publishes or renames.
  *
- * Not modelled: page cache hits, elevator and queue depth, fragmentation, block sizes, metadata
+ * Not modelled: buffered writes, burst credits, elevator and queue depth, fragmentation, block sizes, metadata
  * space, time to truncate or unlink, the journal of the file system, folders and their modes. */
 #ifndef REPLISIM_SIM_STORE_STORE_H
 #define REPLISIM_SIM_STORE_STORE_H
@@ -28,7 +32,8 @@
 #include "sim/result/reach.h"
 #include "sim/store/body.h"
 
-#define SIM_STORE_WRITEBACK_NS (30 * RP_NS_PER_S)
+#define SIM_STORE_WRITEBACK_NS    (30 * RP_NS_PER_S)
+#define SIM_STORE_OPERATION_BYTES UINT64_C(262144)
 
 struct sim_disks; /* of a world: what all its stores share */
 struct sim_store; /* one volume */
@@ -85,6 +90,14 @@ struct sim_store_spec {
     struct sim_range latency_ns;
     struct sim_range sync_ns; /* of stage_publish and remove, besides */
     uint64_t capacity_bytes;
+    uint64_t cache_bytes;      /* 0: there is no page cache */
+    uint64_t operations_per_s; /* 0: no limit */
+};
+
+/* Each of these meters is borrowed, or NULL. */
+struct sim_store_meters {
+    struct sim_meter *bytes, *operations;
+    struct sim_meter *waits, *read_waits; /* open calls; those that read from the disk itself */
 };
 
 struct sim_disks *sim_disks_new(const struct sim_disks_spec *spec);
@@ -97,6 +110,7 @@ void sim_store_set_owner(struct sim_store *store, void *owner); /* the volume mo
 
 /* Calls have no latency while this is set. It is drawn all the same, so later calls take what they would have. */
 void sim_store_set_instant(struct sim_store *store, bool is_instant);
+bool sim_store_is_instant(const struct sim_store *store);
 /* The size of the volume, which a wipe leaves as it is. Below what is used it is full, and loses nothing. */
 void sim_store_set_capacity(struct sim_store *store, uint64_t capacity_bytes);
 uint64_t sim_store_capacity(const struct sim_store *store);
@@ -107,8 +121,8 @@ uint64_t sim_store_capacity(const struct sim_store *store);
  * stamps of files and is borrowed (NULL: stamps are true virtual time). */
 const struct rp_store_port *sim_store_attach(struct sim_store *store, const struct sim_gate *gate,
                                              const struct rp_clock_port *clock);
-/* Records the use of the disk in this meter from now on. */
-void sim_store_set_meter(struct sim_store *store, struct sim_meter *meter);
+/* Records the use of the disk in these meters from now on. */
+void sim_store_set_meters(struct sim_store *store, struct sim_store_meters meters);
 /* The journal of local copies is part of the volume. A kill loses the records of the last second. */
 struct rp_copies_port sim_store_copies_port(struct sim_store *store);
 /* Names on the disk are from now on those of this release (trait `store_names`); at first, exact.

@@ -11,6 +11,7 @@ struct store_transfer {
     struct store_op *op;   /* borrowed: the call that waits for a report, or NULL */
     uint64_t offset_bytes; /* where the transfer began in the file */
     rp_conn destination;
+    struct sim_coarse_segment segments[];
 };
 
 uint64_t sim_coarse_bytes_of_file(uint64_t file_bytes)
@@ -28,17 +29,31 @@ static uint64_t smaller(uint64_t left, uint64_t right)
     return left < right ? left : right;
 }
 
-static rp_time_ns occupy(void *store, rp_time_ns work_ns)
+static rp_time_ns occupy(void *store, rp_time_ns work_ns, size_t size_bytes)
 {
-    return store_occupy(store, store_now(store), work_ns);
+    return store_occupy(store, store_now(store), work_ns, size_bytes);
+}
+
+static rp_time_ns read_uncached(void *store, rp_time_ns work_ns, size_t size_bytes)
+{
+    return store_read_uncached(store, store_now(store), work_ns, size_bytes);
+}
+
+static rp_time_ns read_cached(void *store, rp_time_ns work_ns, size_t size_bytes)
+{
+    (void)work_ns;
+    (void)size_bytes;
+    return store_read_cached(store, store_now(store));
 }
 
 static void add_disk(struct sim_store *store, rp_time_ns piece_ns, struct sim_coarse *transfer,
                      struct sim_coarse_disk *disk_out)
 {
     *disk_out = (struct sim_coarse_disk){occupy, store, piece_ns};
-    const rp_time_ns backlog_ns =
-        store->busy_until_ns - smaller(store->busy_until_ns, store_now(store));
+    const rp_time_ns free_ns = store->busy_until_ns > store->throttled_until_ns
+                                   ? store->busy_until_ns
+                                   : store->throttled_until_ns;
+    const rp_time_ns backlog_ns = free_ns - smaller(free_ns, store_now(store));
     transfer->passage_ns += backlog_ns + piece_ns + store->spec.latency_ns.high;
 }
 
@@ -86,17 +101,25 @@ static bool start(struct store_op *op, struct store_handle *handle, uint64_t siz
         return false;
     }
     const bool is_read = op->call.kind == FAULT_CALL_READ;
-    struct store_transfer *transfer = sim_allocate(disks->alloc, sizeof *transfer);
+    const rp_conn destination = is_read ? op->request->destination : 0;
+    const uint32_t segment_count = destination == 0 ? 1 : sim_coarse_segment_count(disks->coarse);
+    struct store_transfer *transfer =
+        sim_allocate(disks->alloc, sizeof *transfer + segment_count * sizeof transfer->segments[0]);
     transfer->offset_bytes = op->call.offset_bytes;
-    transfer->destination = is_read ? op->request->destination : 0;
+    transfer->destination = destination;
     struct sim_coarse *coarse = &transfer->coarse;
     coarse->size_bytes = size_bytes;
     coarse->asked_bytes = asked_bytes;
     coarse->report = on_report;
     coarse->context = transfer;
-    if (is_read) {
-        add_disk(store, store_read_ns(store, SIM_FINE_BYTES), coarse,
-                 transfer->destination != 0 ? &coarse->source : &coarse->target);
+    coarse->segments = transfer->segments;
+    coarse->segment_count = segment_count;
+    struct sim_coarse_disk *read_disk = destination != 0 ? &coarse->source : &coarse->target;
+    if (is_read && handle->is_cached) {
+        *read_disk = (struct sim_coarse_disk){read_cached, store, 0};
+    } else if (is_read) {
+        add_disk(store, store_read_ns(store, SIM_FINE_BYTES), coarse, read_disk);
+        read_disk->occupy = read_uncached;
     } else {
         sim_store_add_target(store, coarse);
     }

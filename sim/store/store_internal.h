@@ -81,6 +81,15 @@ struct store_handle {
     struct store_object *object;     /* a reader, or a plain file's writer: owned reference */
     struct store_transfer *transfer; /* owned, or NULL */
     struct store_record *written;    /* the name under which a plain file was opened, or NULL */
+    bool is_cached;         /* a reader whose file was in the page cache when it was opened */
+    bool is_filling;        /* a reader that has yet to bring the end of its file into the cache */
+    uint32_t record_number; /* of a reader */
+};
+
+struct store_cache {
+    uint64_t *expiries; /* owned; by the number of a record */
+    size_t room;
+    uint64_t entered_bytes;
 };
 
 struct sim_disks {
@@ -106,7 +115,9 @@ struct sim_store {
     uint64_t used_bytes;
     size_t plain_count;
     rp_time_ns busy_until_ns, last_finish_ns, longest_call_ns;
-    struct sim_meter *meter;       /* borrowed, or NULL */
+    rp_time_ns throttled_until_ns; /* by the limit on operations */
+    struct store_cache cache;
+    struct sim_store_meters meters;
     bool is_instant;               /* its calls have no latency */
     struct fault_disk_spec faults; /* those of calls are in `fault` */
     rp_time_ns held_up_until_ns;   /* 0: it never was slow or stuck */
@@ -142,13 +153,25 @@ int64_t store_stamp(const struct sim_store *store);
 void store_port_init(struct sim_store *store);
 /* Drops the operations in flight and closes all handles. */
 void store_port_drop(struct sim_store *store);
+/* Schedules a read or write of which `passed_bytes` are complete at `at_ns`. With 0, it moves a fine piece. */
+void store_op_continue(struct store_op *op, uint64_t passed_bytes, rp_time_ns at_ns);
+
+/* store_time.c. The cache identifies a file by the number of its record. */
+bool store_cache_has(const struct sim_store *store, uint32_t number);
+void store_cache_add(struct sim_store *store, uint32_t number, uint64_t size_bytes);
+void store_cache_remove(struct sim_store *store, uint32_t number);
+void store_cache_clear(struct sim_store *store);
 /* These functions return how long the bytes occupy the disk. */
 rp_time_ns store_read_ns(const struct sim_store *store, uint64_t bytes);
 rp_time_ns store_write_ns(const struct sim_store *store, uint64_t bytes);
-/* Queues work on the disk at `now_ns`, and returns when that call completes. Calls complete in order. */
-rp_time_ns store_occupy(struct sim_store *store, rp_time_ns now_ns, rp_time_ns work_ns);
-/* Schedules a read or write of which `passed_bytes` are complete at `at_ns`. With 0, it moves a fine piece. */
-void store_op_continue(struct store_op *op, uint64_t passed_bytes, rp_time_ns at_ns);
+/* Queues work on the disk at `now_ns`, and returns when that call completes. Calls complete in order. `counted_bytes`
+ * are charged to the limit on operations. */
+rp_time_ns store_occupy(struct sim_store *store, rp_time_ns now_ns, rp_time_ns work_ns,
+                        uint64_t counted_bytes);
+/* These functions return when a read completes. */
+rp_time_ns store_read_uncached(struct sim_store *store, rp_time_ns now_ns, rp_time_ns work_ns,
+                               uint64_t size_bytes);
+rp_time_ns store_read_cached(struct sim_store *store, rp_time_ns now_ns);
 
 /* store_index.c */
 void store_index_init(struct store_index *index, const struct rp_alloc *alloc);

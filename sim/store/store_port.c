@@ -96,6 +96,9 @@ static void handle_close(struct sim_store *store, struct store_handle *handle)
         return;
     }
     store_coarse_end(store, handle);
+    if (handle->is_filling) {
+        store_cache_remove(store, handle->record_number);
+    }
     if (handle->stage != NULL) {
         handle->stage->is_open = false;
     }
@@ -152,19 +155,6 @@ static void op_schedule(struct store_op *op, rp_time_ns at_ns)
                                     store->spec.number << 8 | (uint64_t)op->call.kind);
 }
 
-static uint64_t time_of(uint64_t bytes, uint64_t bytes_per_s)
-{
-    if (bytes_per_s == 0) {
-        return 0;
-    }
-    uint64_t seconds = bytes / bytes_per_s;
-    uint64_t rest = bytes % bytes_per_s;
-    /* Above 18 GB/s the rest could overflow: microseconds are fine enough there. */
-    uint64_t part = bytes_per_s < RP_TIME_NEVER / RP_NS_PER_S ? rest * RP_NS_PER_S / bytes_per_s
-                                                              : rest / (bytes_per_s / RP_NS_PER_S);
-    return seconds * RP_NS_PER_S + part;
-}
-
 static rp_time_ns later(rp_time_ns left_ns, rp_time_ns right_ns)
 {
     return left_ns > right_ns ? left_ns : right_ns;
@@ -196,18 +186,65 @@ static rp_time_ns durable_at(const struct store_op *op, rp_time_ns finish_ns)
     return finish_ns + (is_synced(op) ? sim_rng_range(&store->rng, store->spec.sync_ns) : 0);
 }
 
-rp_time_ns store_occupy(struct sim_store *store, rp_time_ns now_ns, rp_time_ns work_ns)
+/* Returns true if the call counts as one operation of the disk, whatever bytes it moves. */
+static bool is_operation(const struct store_op *op)
 {
-    store->busy_until_ns = later(store->busy_until_ns, now_ns) + work_ns;
-    sim_meter_add_work(store->meter, work_ns);
-    const rp_time_ns latency_ns = sim_rng_range(&store->rng, store->spec.latency_ns);
-    store->last_finish_ns =
-        later(store->last_finish_ns, store->busy_until_ns + (store->is_instant ? 0 : latency_ns));
-    store->longest_call_ns = later(store->longest_call_ns, store->last_finish_ns - now_ns);
-    return store->last_finish_ns;
+    const enum fault_call_kind kind = op->call.kind;
+    if (kind == FAULT_CALL_READ_OPEN && op->store->spec.operations_per_s != 0) {
+        const struct store_record *record = store_find(op->store, op->call.path);
+        return record != NULL && !store_cache_has(op->store, record->number);
+    }
+    return kind == FAULT_CALL_STAGE_OPEN || kind == FAULT_CALL_STAGE_PUBLISH ||
+           kind == FAULT_CALL_FILE_OPEN || kind == FAULT_CALL_FILE_RENAME ||
+           kind == FAULT_CALL_REMOVE;
 }
 
-static void op_start(struct store_op *op, uint64_t cost_ns)
+/* Returns true if the page cache can answer this call about a name, which it cannot while an earlier call may change it. */
+static bool is_cached_lookup(const struct store_op *op)
+{
+    const enum fault_call_kind kind = op->call.kind;
+    if (op->store->spec.cache_bytes == 0 ||
+        (kind != FAULT_CALL_STAT && kind != FAULT_CALL_READ_OPEN)) {
+        return false;
+    }
+    const struct store_record *record = store_find(op->store, op->call.path);
+    bool is_cached = record != NULL && store_cache_has(op->store, record->number);
+    for (const struct store_op *other = op->store->first; is_cached && other != op;
+         other = other->next) {
+        is_cached = other->call.kind == FAULT_CALL_STAT ||
+                    other->call.kind == FAULT_CALL_READ_OPEN ||
+                    !(rp_view_equal(other->call.path, op->call.path) ||
+                      rp_view_equal(other->call.second, op->call.path));
+    }
+    return is_cached;
+}
+
+/* Queues the work of a call, and returns when it is done. A read costs the bytes that it will return. */
+static rp_time_ns queue_work(const struct store_op *op, rp_time_ns now_ns)
+{
+    struct sim_store *store = op->store;
+    if (is_cached_lookup(op)) {
+        return store_read_cached(store, now_ns);
+    }
+    if (op->call.kind == FAULT_CALL_STAGE_WRITE) {
+        const uint64_t size_bytes = op->call.chunk.length_bytes;
+        return store_occupy(store, now_ns, store_write_ns(store, size_bytes), size_bytes);
+    }
+    const struct store_handle *reader =
+        op->call.kind == FAULT_CALL_READ ? handle_find(store, op->call.handle) : NULL;
+    if (reader == NULL || reader->object == NULL) {
+        return store_occupy(store, now_ns, 0, is_operation(op) ? SIM_STORE_OPERATION_BYTES : 0);
+    }
+    const uint64_t end_bytes = reader->object->content.length_bytes;
+    const uint64_t left_bytes =
+        end_bytes > op->call.offset_bytes ? end_bytes - op->call.offset_bytes : 0;
+    const uint64_t size_bytes = left_bytes < op->call.count ? left_bytes : op->call.count;
+    return reader->is_cached
+               ? store_read_cached(store, now_ns)
+               : store_read_uncached(store, now_ns, store_read_ns(store, size_bytes), size_bytes);
+}
+
+static void op_start(struct store_op *op)
 {
     struct sim_store *store = op->store;
     rp_time_ns now_ns = later(store_now(store), sim_gate_free_at(&store->gate));
@@ -215,30 +252,11 @@ static void op_start(struct store_op *op, uint64_t cost_ns)
         op_free(op); /* a node that is torn down after its life ended: nobody waits */
         return;
     }
-    const rp_time_ns finish_ns = store_occupy(store, now_ns, cost_ns);
+    const rp_time_ns finish_ns = queue_work(op, now_ns);
     op->finish_ns = store->spec.sync_ns.high == 0 ? finish_ns : durable_at(op, finish_ns);
+    sim_meter_count(store->meters.waits, (double)(op->finish_ns - finish_ns) / (double)RP_NS_PER_S);
     store->longest_call_ns = later(store->longest_call_ns, op->finish_ns - now_ns);
     op_schedule(op, op->finish_ns);
-}
-
-/* Calls complete in order, so the slower ones of those in flight set the pace. */
-rp_time_ns sim_store_stat_ns(const struct sim_store *store)
-{
-    const struct sim_range latency_ns =
-        store->is_instant ? (struct sim_range){0} : store->spec.latency_ns;
-    return later(store->busy_until_ns, store_now(store)) - store_now(store) +
-           (latency_ns.low + 2 * latency_ns.high) / 3;
-}
-
-rp_time_ns store_read_ns(const struct sim_store *store, uint64_t bytes)
-{
-    return time_of(bytes, store->spec.read_bytes_per_s);
-}
-
-rp_time_ns store_write_ns(const struct sim_store *store, uint64_t bytes)
-{
-    return time_of(bytes, store->spec.write_bytes_per_s) +
-           time_of(bytes, store->spec.hash_bytes_per_s);
 }
 
 void store_op_continue(struct store_op *op, uint64_t passed_bytes, rp_time_ns at_ns)
@@ -253,10 +271,8 @@ void store_op_continue(struct store_op *op, uint64_t passed_bytes, rp_time_ns at
     op->passed_bytes = passed_bytes;
     if (passed_bytes != 0 && store->is_attached) {
         op_schedule(op, at_ns);
-    } else if (op->call.kind == FAULT_CALL_READ) {
-        op_start(op, store_read_ns(store, op->call.count));
     } else {
-        op_start(op, store_write_ns(store, op->call.chunk.length_bytes));
+        op_start(op);
     }
 }
 
@@ -404,7 +420,8 @@ static int apply_stage_discard(struct sim_store *store, struct store_op *op)
 
 static int apply_read_open(struct sim_store *store, struct store_op *op)
 {
-    struct store_object *object = store_object_at(store, op->call.path);
+    const struct store_record *record = store_find(store, op->call.path);
+    struct store_object *object = store_table_get(&store->table, record);
     if (object == NULL) {
         return RP_ERR_NOT_FOUND;
     }
@@ -414,6 +431,13 @@ static int apply_read_open(struct sim_store *store, struct store_op *op)
     }
     object->reference_count += 1;
     handle->object = object;
+    /* The file counts as cached from now on, so that concurrent readers share one pass over the disk. */
+    handle->record_number = record->number;
+    handle->is_cached = store_cache_has(store, record->number);
+    handle->is_filling = !handle->is_cached;
+    if (handle->is_filling) {
+        store_cache_add(store, record->number, object->content.length_bytes);
+    }
     handle_open(op, handle, &object->content);
     return 0;
 }
@@ -426,6 +450,8 @@ static int apply_read(struct sim_store *store, struct store_op *op)
         return RP_ERR_IO;
     }
     const struct sim_content *content = &handle->object->content;
+    handle->is_filling &=
+        op->call.offset_bytes + later(op->passed_bytes, op->call.count) < content->length_bytes;
     /* The file may have been damaged or truncated while a coarse piece was under way. */
     if (op->passed_bytes != 0 &&
         op->passed_bytes <= sim_content_generated_run(content, op->call.offset_bytes)) {
@@ -695,7 +721,7 @@ static void submit(void *state, struct rp_store_request *request, const struct f
     } else if (call->kind == FAULT_CALL_READ) {
         start_read(op, handle);
     } else {
-        op_start(op, 0);
+        op_start(op);
     }
 }
 

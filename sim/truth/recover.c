@@ -331,7 +331,7 @@ static bool is_sound(const struct sim_pod *pod)
            has_working_disk(pod);
 }
 
-bool sim_recover_has_fault(const struct sim_world *world)
+bool sim_recover_has_fault(const struct sim_world *world, enum sim_net_distance distance)
 {
     const struct sim_pod *first = NULL;
     for (size_t index = 0; index < world->pod_count; index += 1) {
@@ -344,7 +344,7 @@ bool sim_recover_has_fault(const struct sim_world *world)
             return true;
         }
     }
-    return sim_net_has_fault(world->net);
+    return sim_net_has_fault(world->net, distance);
 }
 
 /* With nothing in the way between the two. */

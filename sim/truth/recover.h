@@ -8,6 +8,7 @@
 #define REPLISIM_SIM_TRUTH_RECOVER_H
 
 #include "sim/truth/truth.h"
+#include "sim/net/net.h"
 
 /* ---- The log --------------------------------------------------------------------------------- */
 
@@ -72,7 +73,7 @@ bool sim_recover_could_serve(struct sim_world *world, const struct sim_pod *pod,
                              const struct sim_pod *other);
 
 /* Returns true if a fault is active on the network or on a running node. A limit on bandwidth does not count. */
-bool sim_recover_has_fault(const struct sim_world *world);
+bool sim_recover_has_fault(const struct sim_world *world, enum sim_net_distance distance);
 
 /* False: a fault keeps the pod from the node that leads now. */
 bool sim_recover_reaches_leader(struct sim_world *world, const struct sim_pod *pod);

@@ -16,6 +16,9 @@
 
 struct sim_clients;
 
+/* A write of this many rows fills any buffer, so it is a file. Such writes wait while 256 flushes are in progress. */
+#define SIM_CLIENTS_FILE_ROWS UINT32_MAX
+
 /* All pods of a controller, or one of them. */
 struct sim_backend {
     const char *controller; /* lives as long as the world */
@@ -39,6 +42,7 @@ struct sim_clients_spec {
     const char *measurement; /* is copied */
     /* Without a Service, writes go to all writers, and queries to all nodes but compactors. */
     struct sim_selector writes, queries;
+    bool counts_ready_replicas; /* `visible` ignores writers and unready nodes */
     bool
         leaves_at_sigterm; /* otherwise clients use a terminating pod for as long as it takes writes */
 };

@@ -39,8 +39,15 @@ struct input_list {
     size_t count, capacity;
 };
 
+static bool is_output(const struct sim_world *world, const struct rp_file_entry *entry)
+{
+    const struct sim_version *version = sim_truth_version(world->truth, entry->path, entry->sha256);
+    return version != NULL && version->account != NULL &&
+           version->account->kind == SIM_ACCOUNT_MERGE;
+}
+
 /* What the node knows of and has, intact, and nobody else is compacting. */
-static void list_inputs(struct sim_pod *pod, struct input_list *list)
+static void list_inputs(struct sim_pod *pod, bool takes_outputs, struct input_list *list)
 {
     /* Inputs of compactions that are still running: taken twice, their rows would be in two outputs. */
     struct rp_table taken;
@@ -58,7 +65,8 @@ static void list_inputs(struct sim_pod *pod, struct input_list *list)
         for (size_t row = 0; row < count; row += 1) {
             bool is_free = rp_table_get(&taken, page[row]->path) == NULL &&
                            !rp_manifest_is_waiting(manifest, page[row]->path);
-            if (is_free && sim_pod_has(pod, page[row]->path)) {
+            if (is_free && (takes_outputs || !is_output(pod->world, page[row])) &&
+                sim_pod_has(pod, page[row]->path)) {
                 *SIM_APPEND(*list) = page[row];
             }
             cursor = page[row]->path; /* the manifest keeps it through this call */
@@ -377,8 +385,8 @@ static struct sim_pod *choose_pod(struct sim_world *world)
     return is_able(leader, "reader") && rp_node_can_compact(leader->node) ? pod : leader;
 }
 
-int sim_compact(struct sim_world *world, uint64_t input_count, rp_time_ns timeout_ns,
-                const struct sim_compact_wait *wait, char note_out[160])
+int sim_compact(struct sim_world *world, uint64_t input_count, bool takes_outputs,
+                rp_time_ns timeout_ns, const struct sim_compact_wait *wait, char note_out[160])
 {
     note_out[0] = '\0';
     struct sim_pod *pod = choose_pod(world);
@@ -391,7 +399,7 @@ int sim_compact(struct sim_world *world, uint64_t input_count, rp_time_ns timeou
         return RP_ERR_STOPPED;
     }
     struct input_list list = {0};
-    list_inputs(pod, &list);
+    list_inputs(pod, takes_outputs, &list);
     const size_t first = choose_measurement(&list, (size_t)input_count);
     if (first == list.count) {
         (void)snprintf(note_out, 160, "%.60s does not have %llu files of one measurement", pod->id,
@@ -407,6 +415,7 @@ int sim_compact(struct sim_world *world, uint64_t input_count, rp_time_ns timeou
     free((void *)list.items);
     compaction->deadline =
         sim_world_after(world, timeout_ns, SIM_EVENT_WORKLOAD, give_up, compaction, 0);
+    sim_usage_merge_begins(world->run->usage, input_count);
     begin_compaction(compaction);
     return 0;
 }

@@ -18,10 +18,12 @@ struct sim_compact_wait {
 };
 
 /* The oldest `input_count` files, by log index, of the measurement whose oldest file is oldest.
+ * The outputs of earlier merges are among them only with `takes_outputs`.
  * Errors, at once: RP_ERR_STOPPED (no node is up for it, or that node is frozen), RP_ERR_NOT_FOUND (no measurement has so many
  * files that this node holds); `note_out` says what is missing. */
-RP_MUST_USE int sim_compact(struct sim_world *world, uint64_t input_count, rp_time_ns timeout_ns,
-                            const struct sim_compact_wait *wait, char note_out[160]);
+RP_MUST_USE int sim_compact(struct sim_world *world, uint64_t input_count, bool takes_outputs,
+                            rp_time_ns timeout_ns, const struct sim_compact_wait *wait,
+                            char note_out[160]);
 
 /* Is a compaction of that pod under way? */
 bool sim_compact_is_busy(const struct sim_pod *pod);

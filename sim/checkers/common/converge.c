@@ -54,6 +54,20 @@ void sim_converge_begin(struct sim_converge *converge, const struct sim_world_sp
                                                          ? spec->storage.hash_bytes_per_s
                                                          : SIM_HASH_BYTES_PER_S));
     converge->slowest_bytes_per_s = least(converge->slowest_bytes_per_s, network->zone_bytes_per_s);
+    if (network->window_bytes < SIM_NET_WINDOW_BYTES) {
+        converge->slowest_bytes_per_s =
+            least(converge->slowest_bytes_per_s,
+                  network->window_bytes * RP_NS_PER_S / greatest(trip_ns, 1));
+    }
+    if (spec->storage.operations_per_s != 0) {
+        converge->slowest_bytes_per_s =
+            least(converge->slowest_bytes_per_s,
+                  spec->storage.operations_per_s * SIM_STORE_OPERATION_BYTES);
+        /* Each worker creates and renames a file, and its peer opens one. */
+        converge->ack_ns =
+            plus(converge->ack_ns, times(3 * RP_NS_PER_S / spec->storage.operations_per_s,
+                                         spec->cluster.config.replication_pull_workers));
+    }
     for (size_t row = 0; row < network->zone_count; row += 1) {
         converge->slowest_bytes_per_s =
             least(converge->slowest_bytes_per_s, network->zones[row].bytes_per_s);

@@ -93,7 +93,8 @@ static void on_step(struct check_pod *pod)
         check_window(pod);
         pod->process.window_end_ns = now_ns + RP_NS_PER_S;
     }
-    pod->process.step_count += 1;
+    /* While the scenario places its initial files, disk calls take no time, so steps have no rate. */
+    pod->process.step_count += !sim_store_is_instant(sim_pod_store(pod->pod));
 }
 
 /* Each entry is offered once by the walk. A full queue takes an entry later: then it is offered again

@@ -103,19 +103,29 @@ availability: the outages `no_reader` and `no_writer` as in `service`, also with
   runs
 primaries: `{from_s, to_s, node}` for each primary writer; in a gap there was none
 load: for each of `windows`, `{window, files, from_s, to_s, files_per_s, bytes_per_s}` of the files
-  that were offered, and the next three rows. null in live runs
+  that were offered, and the next six rows. null in live runs
 load.backlog, wasted, failed: `steady`; `growing` at the end of the load; `unsettled` if a node was
   down or catching up; or `unknown` if the load had fewer than 20 files or 20 s, and then the next
-  two rows are absent. `wasted` is the share of the run's received bytes that were discarded, and
+  five rows are absent. `wasted` is the share of the run's received bytes that were discarded, and
   `failed` that of its fetches that broke off or timed out
-carried, load.node: the throughput in the second half, as a share of the load; the node that fell
+offered, carried, load.node: the rate and the throughput in the second half, as shares of the mean
+  rate; the node that fell
   behind fastest, or null if the files waited for their commit
-load.limit, hardware, next, resources: the full resource behind a growing backlog, or null; the
+load.limit, hardware, next, resources: the full resource behind a `cause`, or null; the
   busiest link, disk or hashing; the busiest disk if that is a link, or the reverse;
   the five busiest resources. Each is `{kind, name, size, busy}`, for the
   second half of the load. `kind` is `link-out` or `link-in` of a node, `link`, `shared-link`,
-  `zone-out`, `zone-in`, `disk`, `hash`, `workers`, `registrar` or `log`. `size` is the bytes a
-  second of a link, or a number of workers
+  `zone-out`, `zone-in`, `disk`, `disk-operations`, `hash`, `workers` or `registrar`. `size` is the
+  bytes a second of a link, the operations a second of a disk, or a number of workers
+load.cause, failing, slow_disk: only if the backlog is growing or a resource is never idle:
+  `capacity`, `failures`, `fault` or `stall` (results.md); the share of the workers' time that
+  failed attempts took; the node on whose
+  disk calls they spent most of their time although that disk was not full, or null
+bursts, burst: only if the load had bursts: their number; and for one whose backlog drained,
+  `{seconds, drain_s, cause, limit, failing, slow_disk}`. `drain_s` counts from its end
+zone_bytes_per_s, machine: the traffic that left zones with a `zone_bandwidth`; what was simulated,
+  in bytes and seconds: `{writers, readers, workers, link, zone_link, round_trip, window, write,
+  read, iops, sync, cache}`
 recovery: the longest time from the loss or addition of a node's files until the backlog was back at
   its earlier level: `{node, bytes, from_s, seconds, load_ended_s}`, or null. `seconds` is null if
   it never was. `load_ended_s` is set if the load ended first, that long after `from_s`
@@ -247,7 +257,7 @@ differences: `{name, before, now}` for what the two sides ran with
 scenarios.load: `{backlog, runs, growing_runs, files_per_s, bytes_per_s, capacity, limit, busiest}`,
   or null. `backlog` is `sustained`, `full` (steady, but without room), `unclear` (growing in at
   most half of the runs), `overloaded` or `unknown`. `capacity` is the estimated multiple of this
-  load that the cluster carries
+  load that the cluster carries. `cause`, `zone_bytes_per_s` and `machine` are as in a result
 scenarios.recovery: `{seconds, runs, unfinished_runs, unfinished_s}`: the median of the runs that
   recovered under load, as in `lag`; how many did not, and the least time for which they had load
 studies: with `--vary` or `--by`, for each scenario: `{scenario, params, keys, capacities, choices}`
@@ -289,7 +299,7 @@ each_step: `{is_proven, steps, runs, violating_runs, tolerating_runs}`
 version, verdict, command, folder, seeds: 1; `pass`, `fail` or `error`; what ran; the output folder
 release, release_title, is_arc, counts, target: the release and the nodes by role; those of `--to`
 load: `{data_bytes, file_bytes, file_count, ingest_every_s, ingest_bytes, disk_bytes_per_s,
-  network_bytes_per_s, has_merges, defaults, texts}`
+  network_bytes_per_s, disk_iops, cache_bytes, window_bytes, has_merges, defaults, texts}`
 limits_s: the limits by measure. Those of an operation add its unavoidable downtime
 is_exact, is_strict, fail_on: `--exact` and `--strict` were given; `all` or `manifests`
 not_judged: `{name, text, file, line, is_accepted}`; `name` is the value for `--accept`

@@ -41,7 +41,7 @@ static const struct {
 static const struct {
     const char *table, *keys, *reason;
 } refused_keys[] = {
-    {"storage", " read write latency sync hash ", "it needs a simulated disk"},
+    {"storage", " read write latency sync hash iops cache ", "it needs a simulated disk"},
     {"network", " redial ", "a real process decides when it dials"},
     {NULL, " shared_bandwidth zone_bandwidth ", "it needs a simulated network"},
     {"flush", " rate arrivals ", "a driver cannot keep a schedule; use `every`"},

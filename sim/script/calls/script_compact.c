@@ -40,6 +40,7 @@ static void compact_done(void *context, int error, struct rp_view path)
 struct compaction {
     uint64_t input_count;
     rp_time_ns timeout_ns;
+    bool takes_outputs;
 };
 
 static const struct script_option compact_options[] = {
@@ -47,12 +48,14 @@ static const struct script_option compact_options[] = {
      .by_default = "2"},
     {"timeout", SCRIPT_DURATION, .to = SCRIPT_MEMBER(struct compaction, timeout_ns),
      .by_default = "10m"},
+    {"remerge", SCRIPT_FLAG, .to = SCRIPT_MEMBER(struct compaction, takes_outputs),
+     .by_default = "true", .summary = "the outputs of earlier merges can be inputs"},
     {0},
 };
 
 static int compact(lua_State *lua, int status, lua_KContext since)
 {
-    struct compaction options = {2, COMPACT_TIMEOUT_NS};
+    struct compaction options = {2, COMPACT_TIMEOUT_NS, true};
     char note[160] = "";
     (void)status;
     script_read_options(lua, &options);
@@ -60,8 +63,8 @@ static int compact(lua_State *lua, int status, lua_KContext since)
         return luaL_error(lua, "c:compact: inputs must be from 1 to a million");
     }
     struct sim_compact_wait wait = {compact_done, script_running_task(lua)};
-    int error =
-        sim_compact(script_world(lua), options.input_count, options.timeout_ns, &wait, note);
+    int error = sim_compact(script_world(lua), options.input_count, options.takes_outputs,
+                            options.timeout_ns, &wait, note);
     if (error == RP_ERR_STOPPED ||
         (error != 0 && !script_has_waited(lua, &since, INPUTS_WAIT_NS))) {
         return script_wait_for_process(lua, note, since, compact);

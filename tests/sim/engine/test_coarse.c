@@ -21,6 +21,7 @@ struct bench {
 
 struct transfer {
     struct sim_coarse coarse;
+    struct sim_coarse_segment segments[4];
     struct bench *bench;
     struct sim_coarse *reference;
     struct sim_flow flow;
@@ -35,6 +36,7 @@ static void bench_init(struct bench *bench)
     test_alloc_init(&bench->test);
     struct sim_event_queue *queue = sim_event_queue_new(&bench->test.alloc);
     bench->list.queue = bench->source.queue = bench->target.queue = queue;
+    bench->list.window_bytes = 2 * SIM_FINE_BYTES;
     bench->line = (struct sim_line){.queue = queue, .bytes_per_s = 500 * SIM_FINE_BYTES};
 }
 
@@ -58,8 +60,9 @@ static uint64_t bench_finish(struct bench *bench)
     return event_count;
 }
 
-static rp_time_ns occupy(void *store, rp_time_ns work_ns)
+static rp_time_ns occupy(void *store, rp_time_ns work_ns, size_t size_bytes)
 {
+    ck_assert_uint_le(size_bytes, SIM_FINE_BYTES);
     struct disk *disk = store;
     const rp_time_ns now_ns = sim_event_queue_now(disk->queue);
     disk->busy_until_ns = (disk->busy_until_ns > now_ns ? disk->busy_until_ns : now_ns) + work_ns;
@@ -97,13 +100,16 @@ static void on_report(void *context, uint64_t size_bytes, rp_time_ns at_ns)
 /* Prepares a local write whose fine pieces each occupy the disk for a millisecond. */
 static void write_init(struct transfer *transfer, struct bench *bench)
 {
-    *transfer = (struct transfer){.bench = bench,
-                                  .report_bytes = UINT32_MAX,
-                                  .coarse = {.target = {occupy, &bench->target, MS},
-                                             .duration_max_ns = 1000 * MS,
-                                             .reference = &transfer->reference,
-                                             .report = on_report,
-                                             .context = transfer}};
+    *transfer =
+        (struct transfer){.bench = bench,
+                          .report_bytes = UINT32_MAX,
+                          .coarse = {.target = {occupy, &bench->target, MS},
+                                     .segments = transfer->segments,
+                                     .segment_count = sim_coarse_segment_count(&bench->list),
+                                     .duration_max_ns = 1000 * MS,
+                                     .reference = &transfer->reference,
+                                     .report = on_report,
+                                     .context = transfer}};
 }
 
 /* Prepares a copy whose reads take a millisecond too. */

@@ -126,6 +126,7 @@ static void world_make_slow(struct world *world, uint64_t bandwidth_bytes_per_s)
     world->trace = sim_trace_new(alloc);
     world->dns = sim_dns_new(alloc, 1);
     struct sim_net_spec spec = {.alloc = alloc,
+                                .window_bytes = SIM_NET_WINDOW_BYTES,
                                 .queue = world->queue,
                                 .trace = world->trace,
                                 .dns = world->dns,
