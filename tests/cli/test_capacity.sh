@@ -24,6 +24,13 @@ return { name = "load", closing = "short", params = { case = "", rate = "2/s", f
     if p.case == "shared" then
       c.net:link("writer-1", c:add{ role = "reader", id = "r`<b>" }, { shared_bandwidth = p.link })
     end
+    if p.case == "throttled" then reader:disk{ slow = "600ms" } end
+    if p.case == "small" then reader:resize("2MiB") end
+    if p.case == "refused" then
+      c:clients{ rate = "2/s" }
+      c:at("10s", function() c:node("writer-1"):disk{ full = true } end)
+      return c:sleep("30s")
+    end
     if p.case == "stopped" then reader:stop() end
     if p.case == "restart" then c:at("18s", function() reader:restart{ down = "6s" } end) end
     if p.case == "isolated" then c:at("10s", function() c.net:isolate(reader) end) end
@@ -62,8 +69,12 @@ says 'sustained; the busiest resource was the link from writer-1 to reader-1 .*,
 run run load.lua --set case=link --set link=16Mbit/s
 says overloaded "just above the limit"
 run run load.lua --set case=isolated
-says 'limit +no resource was full; look for faults or retries on reader-1' "a partition"
+says 'limit +a fault, not a lack of capacity$' "a partition"
+says 'behind +the backlog of reader-1' "a partition"
 omits 'advice|overloaded' "a partition"
+run run load.lua --set case=throttled
+says 'limit +a fault, .* slow calls to the disk of reader-1' "a throttled disk"
+omits 'advice|overloaded' "a throttled disk"
 run run load.lua --set case=restart
 says 'not judged, because a node was down or catching up' "a restart in the second half"
 for case in stopped retried; do
@@ -74,6 +85,11 @@ run run load.lua --set case=link --set rate=100/s
 omits 'overloaded|sustained' "a burst"
 run run load.lua --set case=ramp --set rate=4/s --set files=120
 says overloaded "overload after the window steady"
+says 'carried [5-7][0-9] % of 2[34][0-9] files/min .* at the end' "the rate of a ramp"
+run run load.lua --set case=refused --set files=1
+says 'behind .*refused files' "refused writes"
+run run load.lua --set case=small --set files=3
+says 'guarantees were not judged on reader-1' "a volume without room"
 run run load.lua --set storage.hash=1MiB/s --set cluster.readers=1
 says 'limit +the hashing on writer-1' "slow hashing"
 run run capacity --set file_size=1KiB --set rate=60/s --set storage.latency=30ms --set duration=25s --set readers=1 \
@@ -88,6 +104,7 @@ run report rates.db --out rates
 [ "$(grep -c '<figure' rates/index.html)" -eq 3 ] || fail "the plots of delay, use and recovery: $(cat err.txt)"
 says '^The cluster sustains rate=1.6/s, but rate=3/s overloads it' "the highest rate"
 says 'at about 1(19|20) files/min' "the estimate"
+says '^  Simulated with files of 1.19 MiB, .*links 20 Mbit/s' "the basis of the estimate"
 says '^3/s +growing .* never ' "no recovery under overload"
 grep -q '<h1>.*capacity by rate</h1>' rates/index.html || fail "the title: $(grep '<h1>' rates/index.html)"
 ! grep -q 'class="verdict pass"' rates/index.html || fail "the page says PASS"
@@ -139,11 +156,13 @@ return { name = "dropped", closing = "short", cluster = { writers = 1, readers =
 end }
 EOF
 run run dropped.lua
-says 'advice +[0-9]+ % of the fetches failed' "workers that wait for dropped requests"
+says 'limit +(attempts that fail|a fault)' "workers that wait for dropped requests"
+omits advice "workers that wait for dropped requests"
 
 run run capacity --set file_size=100MiB --set link=100Mbit/s --set rate=3/min --set release=arc-26.09 \
     --config replication_fetch_timeout_ms=30000
-says 'advice +[0-9]+ % of the received bytes were discarded' "fetches that time out"
+says 'limit +attempts that fail.*replication_fetch_timeout_ms' "fetches that time out"
+omits advice "fetches that time out"
 
 run run capacity --set rate=fast
 expect 2 "rate: 'fast' is not a frequency" "a wrong parameter"
