@@ -218,7 +218,8 @@ local function describe(source)
     previews = releases.previews(context.model.workloads, (context.target or {}).workloads or {}),
     upgrade = upgrade.summarize(context, source.outcomes),
     load = pick(context.load, "data_bytes file_bytes file_count ingest_every_s ingest_bytes \z
-      disk_bytes_per_s network_bytes_per_s has_merges defaults texts"),
+      disk_bytes_per_s network_bytes_per_s disk_iops cache_bytes window_bytes \z
+      has_merges defaults texts"),
     seeds = context.seeds, is_exact = context.is_exact, fail_on = context.fail_on,
     is_strict = context.is_strict, baseline = context.baseline, at_most = list_limits(context),
     limits_s = operations.base_limits(context), placement = describe_placement(context.model),

@@ -53,7 +53,7 @@ end
 function Experiment.small_size(context, operation, kind)
   local load, count = context.load, FILES_MIN
   if operation.reads_all_data and GROWS_WITH_REFILL[kind] then
-    local bytes_per_s = math.min(load.disk_bytes_per_s, load.network_bytes_per_s)
+    local bytes_per_s = load.copy_bytes_per_s
     count = math.max(count, math.ceil(REFILL_S * bytes_per_s / load.file_bytes))
   end
   return 3 * count > 2 * load.file_count and load.file_count or count

@@ -10,9 +10,14 @@ local native = require "sim.preflight.model.native"
 ---@field ingest_bytes integer the size of a new file
 ---@field disk_bytes_per_s integer
 ---@field network_bytes_per_s integer
+---@field disk_iops integer 0 if there is no limit
+---@field cache_bytes integer
+---@field window_bytes integer
+---@field store_bytes_per_s integer the disk's rate for files of `file_bytes`
+---@field copy_bytes_per_s integer the rate at which a pod can fetch these
 ---@field has_merges boolean the manifests have a compactor
----@field defaults table<"data"|"file_size"|"ingest"|"disk"|"network", boolean> true if the option was not given
----@field texts table<string, string> the same options as the user wrote them, and the default disk and network
+---@field defaults table<string, boolean> by the names in OPTIONS; true if the option was not given
+---@field texts table<string, string> the same options as the user wrote them, and the defaults of the hardware
 
 local load = {}
 
@@ -22,6 +27,9 @@ local KIB, MIB, GIB, TIB = 1 << 10, 1 << 20, 1 << 30, 1 << 40
 -- the network of a small instance. The simulator's own defaults are those of fast hardware, on which a pod catches up
 -- ten times sooner and most findings disappear.
 local DISK_DEFAULT, NETWORK_DEFAULT = "125MB/s", "1Gbit/s"
+local IOPS_DEFAULT, CACHE_DEFAULT, WINDOW_DEFAULT = "3000", "4GiB", "4MiB"
+local IOPS_MIN, IOPS_MAX, WINDOW_MIN, WINDOW_MAX = 100, 100000000, 16 * KIB, 64 * MIB
+local OPERATION_BYTES = 256 * KIB
 local FLUSH_EVERY_S = 5 -- Arc's default for the age of a write buffer
 local FILE_BYTES_DEFAULT = 20 * MIB
 local DATA_BYTES_DEFAULT = 20 * GIB -- applies if no volume has a size
@@ -39,7 +47,8 @@ local INGEST_EVERY_MIN_S, INGEST_EVERY_MAX_S = 0.05, 300
 local OPTIONS = {
   { "data", "data_bytes" }, { "file_size", "file_bytes" },
   { "ingest", "ingest_every_s", "ingest_bytes" }, { "disk", "disk_bytes_per_s" },
-  { "network", "network_bytes_per_s" },
+  { "network", "network_bytes_per_s" }, { "iops", "disk_iops" }, { "cache", "cache_bytes" },
+  { "window", "window_bytes" },
 }
 
 local EXAMPLES = {
@@ -68,6 +77,23 @@ local function parse(option, kind, text)
   local amount = text:find("%a") and parse_bytes(kind, text)
   if not amount or amount == 0 then refuse("%s %s: expected %s", option, text, EXAMPLES[kind]) end
   return amount
+end
+
+local function parse_iops(text)
+  local count = math.tointeger(tonumber(text:match("^%d+$") or ""))
+  if not count or count ~= 0 and (count < IOPS_MIN or count > IOPS_MAX) then
+    refuse("--iops %s: expected a whole number from %d to %d, or 0 for no limit", text, IOPS_MIN,
+      IOPS_MAX)
+  end
+  return count
+end
+
+local function parse_window(text)
+  local bytes = parse("--window", "size", text)
+  if bytes < WINDOW_MIN or bytes > WINDOW_MAX then
+    refuse("--window %s: expected a size from 16KiB to 64MiB", text)
+  end
+  return bytes
 end
 
 --- Returns the seconds of a period such as "min", "5s" or "2 hours", or nil.
@@ -118,10 +144,19 @@ local function default_file_bytes(data_bytes, room_bytes)
   return math.min(math.max(bytes // unit, 1) * unit, data_bytes, FILE_BYTES_MAX)
 end
 
+--- Returns the rate at which a disk stores or reads the files. Each file costs two operations besides its bytes.
+---@param chosen preflight.Load
+---@return integer
+local function disk_rate(chosen)
+  local files_per_s = chosen.disk_iops / (2 + chosen.file_bytes / OPERATION_BYTES)
+  return chosen.disk_iops == 0 and chosen.disk_bytes_per_s
+    or math.min(chosen.disk_bytes_per_s, math.ceil(files_per_s * chosen.file_bytes))
+end
+
 local function check_limits(chosen, pods)
   local data, size = format.bytes(chosen.data_bytes), format.bytes(chosen.file_bytes)
-  local copy_bytes_per_s = math.min(chosen.disk_bytes_per_s, chosen.network_bytes_per_s)
-  local copy_s = chosen.data_bytes / copy_bytes_per_s
+  local ingest_max = chosen.copy_bytes_per_s
+  local copy_s = chosen.data_bytes / chosen.copy_bytes_per_s
   local files_max = math.min(FILES_MAX, COPIES_MAX // pods)
   if chosen.file_bytes > FILE_BYTES_MAX or chosen.file_bytes > chosen.data_bytes then
     refuse("--file-size: a file of %s is larger than the data (%s) or than 1 TiB", size, data)
@@ -137,10 +172,10 @@ local function check_limits(chosen, pods)
   elseif chosen.ingest_every_s > INGEST_EVERY_MAX_S then
     refuse("--ingest: with less than one file in 5 min, an operation would run without load; "
       .. "give the rate of your busiest hour")
-  elseif chosen.ingest_bytes / chosen.ingest_every_s >= copy_bytes_per_s then
+  elseif chosen.ingest_bytes / chosen.ingest_every_s >= ingest_max then
     refuse("--ingest: %s/s is more than a pod can copy, %s/s, so no pod could ever catch up; "
-      .. "check --ingest, --file-size, --disk and --network",
-      format.bytes(chosen.ingest_bytes / chosen.ingest_every_s), format.bytes(copy_bytes_per_s))
+      .. "check --ingest, --file-size, --disk, --iops and --network",
+      format.bytes(chosen.ingest_bytes / chosen.ingest_every_s), format.bytes(ingest_max))
   elseif chosen.file_count + copy_s / chosen.ingest_every_s > files_max then
     refuse("with the files that arrive while a pod catches up, more than %d would be simulated; "
       .. "give less --ingest or --data, or a larger --file-size", files_max)
@@ -161,9 +196,14 @@ local function choose(given, model, target, stored)
     ingest_bytes = file_bytes or math.min(usual_bytes, FILE_BYTES_DEFAULT),
     disk_bytes_per_s = parse("--disk", "rate", given.disk or DISK_DEFAULT),
     network_bytes_per_s = parse("--network", "rate", given.network or NETWORK_DEFAULT),
+    disk_iops = parse_iops(given.iops or IOPS_DEFAULT),
+    cache_bytes = given.cache == "0" and 0
+      or parse("--cache", "size", given.cache or CACHE_DEFAULT),
+    window_bytes = parse_window(given.window or WINDOW_DEFAULT),
     has_merges = model.counts.compactors > 0,
     defaults = {},
-    texts = { disk = DISK_DEFAULT, network = NETWORK_DEFAULT },
+    texts = { disk = DISK_DEFAULT, network = NETWORK_DEFAULT, iops = IOPS_DEFAULT,
+      cache = CACHE_DEFAULT, window = WINDOW_DEFAULT },
   }
   if stored and not (file_bytes or stored.defaults.file_size) then
     chosen.ingest_bytes = usual_bytes
@@ -183,6 +223,8 @@ local function choose(given, model, target, stored)
   end
   chosen.file_bytes = file_bytes or usual_bytes
   chosen.file_count = math.floor(data_bytes / chosen.file_bytes + 0.5)
+  chosen.store_bytes_per_s = disk_rate(chosen)
+  chosen.copy_bytes_per_s = math.min(chosen.store_bytes_per_s, chosen.network_bytes_per_s)
   check_limits(chosen, math.max(model.pod_count, (target or model).pod_count))
   return chosen
 end

@@ -138,6 +138,12 @@ local function read_load(source)
     load[key] = need(source, key, "count")
     if load[key] == 0 then refuse("`%s` is 0", key) end
   end
+  -- A baseline without these members was simulated with the values that stand here.
+  for _, row in ipairs { { "iops", "disk_iops", 0, "0" }, { "cache", "cache_bytes", 0, "0" },
+    { "window", "window_bytes", 512 << 10, "512KiB" } } do
+    load[row[2]] = get(source, row[2], "count") or row[3]
+    load.texts[row[1]] = load.texts[row[1]] or row[4]
+  end
   for name, is_default in pairs(get(source, "defaults", "object") or {}) do
     load.defaults[name] = is_default == true
   end

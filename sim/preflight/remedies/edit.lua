@@ -45,7 +45,7 @@ function edit.is_on(site, key) return (edit.setting(site, key) or ""):find("^[tT
 
 --- Returns the time for copying this many bytes, in whole minutes.
 function edit.copy_s(site, bytes)
-  local rate = math.min(site.load.disk_bytes_per_s, site.load.network_bytes_per_s)
+  local rate = site.load.copy_bytes_per_s
   return 60 * math.ceil(bytes / rate / 60)
 end
 
@@ -117,7 +117,7 @@ end
 function edit.hashing_s(site)
   local _, old = patch.find((site.old_model or {}).workloads, "name", site.workload.name)
   return old and releases.starts_hashing(old.release, site.workload.release)
-    and 5 * site.load.data_bytes // (4 * site.load.disk_bytes_per_s) or nil
+    and 5 * site.load.data_bytes // (4 * site.load.store_bytes_per_s) or nil
 end
 
 return edit

@@ -20,7 +20,8 @@ return {
   name = "$NAME",
   about = $ABOUT,
   params = { every = $EVERY, bytes = $BYTES, pieces = $PIECES, merge = $MERGE, patience = $PATIENCE,
-    data = $DATA, file_size = $FILESIZE, disk = $DISK, network = $NETWORK },
+    data = $DATA, file_size = $FILESIZE, disk = $DISK, network = $NETWORK,
+    iops = $IOPS, cache = $CACHE, window = $WINDOW },
   cluster = {
     $CLUSTER
     files = function(p)
@@ -28,8 +29,10 @@ return {
     end,
   },
   -- Volumes are unlimited, since `replisim check` compares their sizes with the data itself.
-  storage = function(p) return { read = p.disk, write = p.disk, capacity = "1000TiB" } end,
-  network = function(p) return { bandwidth = p.network } end,
+  storage = function(p)
+    return { read = p.disk, write = p.disk, iops = p.iops, cache = p.cache, capacity = "1000TiB" }
+  end,
+  network = function(p) return { bandwidth = p.network, window = p.window } end,
   closing = "short", limit = "30d", shortcuts = $SHORTCUTS,
   expect = { properties = "report", lag_tolerance = $TOLERANCE,
     at_most = { $LIMITS } },
@@ -109,7 +112,7 @@ end
 function scenario.replacement_s(context, is_upgrade)
   local longest_s = 0
   -- A node that verifies its files reads them at each start, on a disk that it may share with the ingest.
-  local verify_s = 2 * context.load.data_bytes // context.load.disk_bytes_per_s
+  local verify_s = 2 * context.load.data_bytes // context.load.store_bytes_per_s
   local hashes_once = is_upgrade and scenario.starts_hashing(context)
   for _, model in ipairs({ context.model, context.target }) do
     for _, workload in ipairs(model.workloads) do
@@ -158,7 +161,7 @@ function scenario.write(context, operation, draft, file_count)
   local model, load, counts = context.model, context.load, context.model.counts
   -- A file is late only after twice the time in which one pod can send it to all others.
   local copy_s = model.pod_count * math.max(load.file_bytes, load.ingest_bytes)
-    / math.min(load.disk_bytes_per_s, load.network_bytes_per_s)
+    / load.copy_bytes_per_s
   local tolerance_s, limits = math.max(LAG_TOLERANCE_S, math.ceil(2 * copy_s)), {}
   for kind, limit_s in pairs(operation.limits) do
     local key = kind:find(".", 1, true) and ("[%q]"):format(kind) or kind
@@ -182,6 +185,7 @@ function scenario.write(context, operation, draft, file_count)
       table.unpack(draft.cluster_keys or model.cluster_keys) },
     DATA = (file_count or load.file_count) * load.file_bytes, FILESIZE = load.file_bytes,
     DISK = load.disk_bytes_per_s, NETWORK = load.network_bytes_per_s,
+    IOPS = load.disk_iops, CACHE = load.cache_bytes, WINDOW = load.window_bytes,
     TOLERANCE = tolerance_s, FINISH = draft.is_trial and "-- The cluster need not recover."
       or ("op:finish(%d)"):format(2 * tolerance_s + math.ceil(2 * load.ingest_every_s)),
     LIMITS = table.concat(limits, ", "), SETUP = setup_text(model, draft), STEPS = draft.steps,
