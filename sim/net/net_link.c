@@ -173,13 +173,14 @@ bool sim_net_is_cut(struct sim_net *net, sim_site from, sim_site to)
     return net_is_cut(net, net_link(net, from, to));
 }
 
-static bool is_at_most_slow(const struct sim_net *net, const struct net_trouble *trouble, enum sim_net_distance distance)
+static bool is_at_most_slow(const struct sim_net *net, const struct net_trouble *trouble,
+                            enum sim_net_distance distance)
 {
     struct sim_link_faults faults = trouble->faults;
     if (distance == SIM_NET_DISTANCE_IS_NORMAL) {
- faults.has_latency = false;
- faults.jitter_ns.high = 0;
-}
+        faults.has_latency = false;
+        faults.jitter_ns.high = 0;
+    }
     faults.bandwidth_bytes_per_s = 0;
     faults.pipe = NULL;
     return !is_bent(&faults) && faults.late_ns == 0 && trouble->stalled_until_ns <= net_now(net);

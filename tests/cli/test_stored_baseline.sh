@@ -23,7 +23,9 @@ compared='{s["id"]: s["baseline"] for o in r["operations"] for s in o["symptoms"
 check operations.yaml operations.json --only node-drain,delete-all --strict
 expect 0 '' "unchanged manifests"
 holds out.txt "unchanged manifests" \
-    'r["seeds"] == [1] and r["load"] == json.load(open("operations.json"))["load"]' \
+    'r["seeds"] == [1] and all(r["load"][key] == ({**r["load"][key], **old} if isinstance(old, dict) else old)
+        for key, old in json.load(open("operations.json"))["load"].items())' \
+    '[r["load"][key] for key in ("disk_iops", "cache_bytes", "window_bytes")] == [0, 0, 524288]' \
     '[(item["name"], item["is_accepted"]) for item in r["not_judged"]] == [("shared-node/db", True)]' \
     "${compared}['node-drain/stuck/db']['status'] == 'listed'" \
     "${compared}['delete-all/stuck/db']['status'] == 'listed'" \

@@ -85,6 +85,9 @@ effect data=64KiB "$merged == 16 - 64" --set merge=0
 effect file_size=2KiB "$merged == 16 - 8" --set merge=0
 effect disk=1MB/s "$lag > 2" --set bytes=2MB --set every=20 --set merge=0 --set data=0
 effect network=8Mbit/s "$lag > 2" --set bytes=2MB --set every=20 --set merge=0 --set data=0
+effect iops=4 "$lag > 2" --set bytes=2MB --set every=20 --set merge=0 --set data=0
+effect cache=1GiB 'r["load"][0]["machine"]["cache"] == 2**30' --set every=1
+effect window=16KiB 'r["load"][0]["machine"]["window"] == 2**14' --set every=1
 expect_all_tested
 
 # ---- The files that a released version wrote ----
