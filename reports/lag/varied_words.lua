@@ -14,6 +14,7 @@ local function setting(key, value, quote) return quote(key .. "=" .. value) end
 
 --- Returns a sentence on the files and the hardware that the scenarios have in common, or nil.
 ---@param scenarios lag.Scenario[]
+---@return string?
 local function describe_basis(scenarios)
   local all = {}
   local loads = list.map(scenarios, function(scenario)

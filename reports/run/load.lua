@@ -205,6 +205,7 @@ end
 
 --- Returns a caution if a default of the simulator that real machines lack may have made the limit.
 ---@param window load.Window
+---@return string?
 local function describe_doubt(window)
   local machine, kind = window.machine, window.limit and window.limit.kind
   if machine and kind == "disk" and machine.cache == 0 then
@@ -216,6 +217,7 @@ local function describe_doubt(window)
 end
 
 ---@param window load.Window
+---@param lines table[]
 local function describe_window(window, lines)
   local subject = window.window == "" and "" or (' in the window "%s"'):format(window.window)
   local rate, burst = load.rate(window.files_per_s, window.bytes_per_s), window.burst

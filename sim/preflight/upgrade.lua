@@ -131,7 +131,8 @@ function upgrade.summarize(context, outcomes)
   return {
     old_release_title = change == "one_way" and (old[1] or context.model).release_title or nil,
     is_partial = upgraded[1] ~= nil and remaining[1] ~= nil and change ~= "locked_out",
-    hashing_s = scenario.starts_hashing(context) and load.data_bytes / load.store_bytes_per_s or nil,
+    hashing_s = scenario.starts_hashing(context) and load.data_bytes / load.store_bytes_per_s
+      or nil,
     held_back = list.map(context.target.workloads, function(workload)
       return (workload.is_on_delete or workload.partition > 0) and workload.name
     end),

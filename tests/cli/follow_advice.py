@@ -90,7 +90,7 @@ def is_advice_right(seed: int) -> Optional[bool]:
     if load.get("backlog") != "growing":
         return None
     named = NAMED.get(load["limit"]["kind"] if load["limit"] else load["cause"], "nothing")
-    carried = {"nothing": load["carried"]}
+    carried: dict[str, float] = {"nothing": load["carried"]}
     for name in sorted(DOUBLINGS, key=lambda each: each != named):
         doubled = {**cluster, **{key: cluster[key] * factor for key, factor in DOUBLINGS[name].items()}}
         found = load if doubled == cluster else run(seed, doubled)

@@ -44,7 +44,7 @@ holds missing 'all("--namespace \"${NAMESPACE:?}\"" in command for command in fi
 
 # The files are in the containers, so the restart that mounts the claims would lose them.
 sed 's|mountPath: /app/data|mountPath: /srv|' arc.yaml >mount.yaml
-check mount --data 200MiB --file-size 10MiB --disk 10MB/s --ingest 1/min
+check mount --data 400MiB --file-size 10MiB --disk 10MB/s --ingest 1/min
 holds mount 'report["rollout"]["verdict"] == "needs_order" and "loses data" in fix["caution"]'
 holds mount 'fix["apply"] and all("OnDelete" in command for command in fix["apply"])'
 holds mount 'any("resume-statefulset-arc-writer" in each for step in report["rollout"]["steps"] for each in step["commands"])'

@@ -29,13 +29,11 @@ return {
     end,
   },
   -- Volumes are unlimited, since `replisim check` compares their sizes with the data itself.
-  storage = function(p)
-    return { read = p.disk, write = p.disk, iops = p.iops, cache = p.cache, capacity = "1000TiB" }
-  end,
+  storage = function(p) return { read = p.disk, write = p.disk, iops = p.iops, cache = p.cache,
+    capacity = "1000TiB" } end,
   network = function(p) return { bandwidth = p.network, window = p.window } end,
   closing = "short", limit = "30d", shortcuts = $SHORTCUTS,
-  expect = { properties = "report", lag_tolerance = $TOLERANCE,
-    at_most = { $LIMITS } },
+  expect = { properties = "report", lag_tolerance = $TOLERANCE, at_most = { $LIMITS } },
   run = function(c)
     local sets = {}
     $SETUP
