@@ -559,7 +559,8 @@ end)
 
 action("delete_pod", "a pod is deleted or evicted", merged(POD, {}), function(self, node)
   if self.rng:chance(0.7) then
-    node:delete_pod(self:options("n:delete_pod", { force = self.is_within_model and self.draw.NEVER or nil }))
+    node:delete_pod(self:options("n:delete_pod",
+      { force = self.is_within_model and self.draw.NEVER or nil }))
   else
     node:evict(self:options("n:evict", { for_ = self:period() }))
   end
@@ -604,7 +605,8 @@ end
 ---@return boolean
 function actions.fits(name, has_controllers, is_within_model)
   local traits = actions.by_name[name] or {}
-  return traits.on ~= (has_controllers and "bare" or "pod") and not (is_within_model and traits.leaves_model)
+  return traits.on ~= (has_controllers and "bare" or "pod")
+    and not (is_within_model and traits.leaves_model)
 end
 
 return actions

@@ -160,7 +160,8 @@ end
 ---@param config table<string, any>
 ---@return table<string, any> config the same table
 function draw.keep_within_model(config)
-  for _, key in ipairs{ "enabled", "replication_enabled", "replication_catchup_enabled", "scrub_interval" } do
+  for _, key in ipairs{ "enabled", "replication_enabled", "replication_catchup_enabled",
+    "scrub_interval" } do
     if config[key] == false or config[key] == 0 then config[key] = nil end
   end
   return config

@@ -205,7 +205,8 @@ end
 ---@return fun(kind: string, target: replisim.Node?)
 function driver.start_manual(c, options)
   c:nemesis{ faults = { "everything" }, swarm = false, every = "24h", heal = options.heal,
-    max_down = options.max_down, recoverable = options.recoverable, within_model = options.within_model }
+    max_down = options.max_down, recoverable = options.recoverable,
+    within_model = options.within_model }
   local self = assert(latest)
   return function(kind, target) perform(self, kind, target) end
 end
@@ -217,7 +218,8 @@ end
 function driver.start(c, options, native)
   local rng = c.rng
   local self = setmetatable({ c = c, rng = rng, draw = draw, native = native, config = {},
-    busy = {}, added = {}, forced_count = 0, is_within_model = options.within_model == true }, Context)
+    busy = {}, added = {}, forced_count = 0,
+    is_within_model = options.within_model == true }, Context)
   latest = self
   local kinds, events = list_kinds(self, options.faults or tables.nemesis), options.events or {}
   if options.swarm ~= false then kinds = draw_swarm(c, kinds) end
