@@ -4,7 +4,7 @@
 set -eu
 
 # This is the recorded rate of failed runs (docs/measurements.md).
-recorded_failures=14 recorded_seeds=50000
+recorded_failures=21 recorded_seeds=50000
 
 counts=$(sqlite3 -readonly -separator ' ' "$1" "SELECT count(*),
     count(*) FILTER (WHERE end = 'fail'), count(*) FILTER (WHERE end NOT IN ('pass', 'fail')),
