@@ -46,30 +46,29 @@ local load = {}
 
 local DRAIN_MIN_S = 5 -- A burst that drains sooner is not worth a line.
 local LINUX_WINDOW_BYTES = 4 << 20
+local FULL_SHARE = 0.9 -- as in sim/lag/usage_limit.c
 
-local FASTER_LINK = "Add bandwidth to that link, or send fewer copies over it. \z
-  More workers do not help."
+local FASTER_LINK = "Add bandwidth to that link, or send fewer copies over it."
 
 local KINDS = {
   ["link-out"] = { "outgoing link of %s", is_link = true, advice = FASTER_LINK, of_node = true },
   ["link-in"] = { "incoming link of %s", is_link = true, of_node = true,
-    advice = "Add bandwidth to that node. More workers do not help." },
+    advice = "Add bandwidth to that node." },
   link = { "link from %s", is_link = true, advice = FASTER_LINK },
   ["shared-link"] = { "shared link from %s", is_link = true, advice = FASTER_LINK },
   ["zone-out"] = { "link out of %s", is_link = true, advice = FASTER_LINK },
   ["zone-in"] = { "link into %s", is_link = true, advice = FASTER_LINK },
   disk = { "disk of %s", of_node = true,
-    advice = "Every node stores every file, so give all of them disks with more throughput. \z
-      More workers do not help." },
+    advice = "Every node stores every file, so give all of them disks with more throughput." },
   ["disk-operations"] = { "disk operations of %s", of_node = true, unit = " a second",
     advice = "Give all nodes disks with more operations a second, or flush fewer and larger \z
-      files. More workers do not help." },
+      files." },
   hash = { "hashing on %s", of_node = true,
-    advice = "Give that node a faster CPU. More workers do not help." },
+    advice = "Give that node a faster CPU." },
   workers = { "pull workers of %s", of_node = true, unit = "" },
   registrar = { "registrations of %s in the leader's log", of_node = true,
     advice = "Each file waits for a commit. Flush fewer and larger files, or shorten the commit \z
-      with faster syncs or closer voters. More workers do not help." },
+      with faster syncs or closer voters." },
   log = { "log of the leader %s", of_node = true,
     advice = "Flush fewer and larger files, or give the voters faster disks." },
 }
@@ -140,7 +139,16 @@ function load.advice(found, quote)
   -- Older results name a full resource also if failed fetches have filled it.
   local may_have_failed = not found.cause and math.max(found.wasted or 0, found.failed or 0) >= 0.1
   if not limit or may_have_failed then return nil end
-  if limit.kind ~= "workers" then return (KINDS[limit.kind] or {}).advice end
+  if limit.kind == "registrar" and found.node then
+    return "Each file waits for round trips and syncs, in its commit and again in its copy. Flush \z
+      fewer and larger files, or shorten those waits. More workers alone are not enough."
+  end
+  local kind = KINDS[limit.kind] or {}
+  if limit.kind ~= "workers" then
+    local has_room = (limit.busy or 1) < FULL_SHARE and limit.kind ~= "registrar"
+    return kind.advice
+      and kind.advice .. (has_room and " More workers gain less." or " More workers do not help.")
+  end
   return "Raise replication_pull_workers." .. (hardware and hardware.busy >= 0.01
     and (" The next limit is %s, at %s.")
       :format(load.resource(hardware, quote), load.percent(hardware.busy)) or "")

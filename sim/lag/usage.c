@@ -346,6 +346,7 @@ void sim_usage_life_begins(struct sim_usage *usage, uint64_t number, struct sim_
         node->number = number;
         sim_table_put(&usage->nodes_by_label, node->due->name, node);
         node->deficit = add_amount(usage, process.label);
+        node->moving = add_amount(usage, process.label);
         node->workers = sim_meters_add(usage->meters, SIM_METER_WORKERS, process.label, 0);
     }
     RP_ASSERT(!node->is_up);
@@ -408,7 +409,7 @@ static void release_worker(struct sim_usage *usage, struct usage_node *node, str
 
 /* A limit stays on the route when the scenario lifts it, since it may explain an earlier backlog. */
 static void add_fetch_time(struct sim_usage *usage, struct usage_node *node,
-                           const struct usage_node *peer, rp_time_ns fetch_ns)
+                           const struct usage_node *peer, rp_time_ns fetch_ns, uint64_t size_bytes)
 {
     size_t row = 0;
     while (row < node->peers.count && node->peers.items[row].node != peer) {
@@ -426,6 +427,10 @@ static void add_fetch_time(struct sim_usage *usage, struct usage_node *node,
             node->peers.items[row].links[link] = route.links[link];
         }
     }
+    /* The connection takes one round trip, the request another, and so does each further window. */
+    const uint64_t trip_count = 2 + size_bytes / (route.window_bytes + 1);
+    const double moving_ns = (double)fetch_ns - (double)trip_count * (double)route.round_trip_ns;
+    sim_meter_count(node->moving, moving_ns > 0 ? moving_ns / (double)RP_NS_PER_S : 0);
     if (route.round_trip_ns > usage->round_trip_ns) {
         usage->round_trip_ns = route.round_trip_ns;
     }
@@ -444,7 +449,7 @@ static void note_fetch(struct sim_usage *usage, struct usage_node *node,
         const struct usage_node *peer = rp_table_get(&usage->nodes_by_label, seen->peer_id);
         node->received_bytes += seen->value2;
         if (peer != NULL) {
-            add_fetch_time(usage, node, peer, now_ns(usage) - pull->step_ns + 1);
+            add_fetch_time(usage, node, peer, now_ns(usage) - pull->step_ns + 1, seen->value2);
         }
         pull->has_failed = seen->value != RP_FETCH_OK && seen->value != RP_FETCH_NOT_ON_PEER &&
                            seen->value != RP_FETCH_CANCELLED;

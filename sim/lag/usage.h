@@ -21,6 +21,7 @@ struct sim_usage_host {
 struct sim_usage_route {
     const struct sim_meter *links[SIM_USAGE_LINK_COUNT];
     rp_time_ns round_trip_ns;
+    uint64_t window_bytes;
 };
 struct sim_usage_hardware {
     void *context;

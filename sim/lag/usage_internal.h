@@ -50,6 +50,8 @@ struct usage_node {
     struct sim_meter *workers, *registrar;
     struct sim_meter
         *failing; /* the workers that are in a fetch that will fail, or wait after one */
+    struct sim_meter
+        *moving; /* the workers that are in a fetch, and do not wait for a round trip */
     SIM_ARRAY(struct usage_pull) pulls;
     SIM_ARRAY(struct usage_peer) peers;
     rp_time_ns fetch_ns; /* the sum over `peers` */

@@ -12,13 +12,16 @@
 #define FULL_SHARE 0.9
 /* A peer or its disk counts if the workers spent at least this share of their fetches' time on it. */
 #define PEER_SHARE_MIN 0.1
+#define PILE_COUNT_MIN 2
 
-/* What the workers of one queue did in a period. */
+/* The activity of one queue's workers in a period. */
 struct work {
     const struct sim_usage *usage;
     struct usage_period period;
     struct usage_use workers, hardware; /* the busiest of their hardware */
     double failing_share;               /* of the workers' time */
+    double moving_share;                /* of their time, in fetches and not in round trips */
+    bool is_piling_up;                  /* ever more registrations wait for the log */
     const struct sim_meter
         *awaited_disk; /* the one whose calls took most of the workers' time, or NULL */
 };
@@ -27,7 +30,7 @@ static void consider(struct work *work, const struct sim_meter *meter)
 {
     const struct usage_use use = usage_use_of(work->usage, meter, work->period);
     const struct sim_meter *other = work->hardware.meter;
-    /* Of two links that are never idle, the thinner one would remain a limit. */
+    /* The thinner of two links that are never idle would remain a limit. */
     const bool is_tie = meter != NULL && other != NULL &&
                         fmin(use.busy, work->hardware.busy) >= USAGE_NEVER_IDLE_SHARE &&
                         meter->kind < SIM_METER_DISK && other->kind < SIM_METER_DISK;
@@ -101,6 +104,8 @@ static void follow_copies(struct work *work, const struct usage_node *node)
     work->workers = usage_use_of(work->usage, node->workers, work->period);
     work->failing_share =
         busy_count > 0 ? usage_mean(work->usage, node->failing, work->period) / busy_count : 0;
+    work->moving_share =
+        busy_count > 0 ? usage_mean(work->usage, node->moving, work->period) / busy_count : 0;
     consider_host(work, &own, false, busy_count);
     for (size_t row = 0; row < node->peers.count; row += 1) {
         const struct usage_node *peer = node->peers.items[row].node;
@@ -120,6 +125,16 @@ static void follow_copies(struct work *work, const struct usage_node *node)
     }
 }
 
+/* A registrar accepts more files than it has in the log at one time, so it can be the limit before it is full. */
+static bool is_piling_up(const struct work *work, const struct sim_meter *registrar)
+{
+    const struct usage_period all = work->period,
+                              late = {all.from_ns + (all.to_ns - all.from_ns) / 2, all.to_ns};
+    const double rise =
+        usage_mean(work->usage, registrar, late) - usage_mean(work->usage, registrar, all);
+    return registrar != NULL && rise * (double)registrar->size >= PILE_COUNT_MIN;
+}
+
 /* Registrations come after flushes, so a full registrar is the tighter limit. */
 static void follow_commits(struct work *work)
 {
@@ -134,9 +149,17 @@ static void follow_commits(struct work *work)
             consider_host(work, &host, false, INFINITY);
         }
     }
+    work->is_piling_up = is_piling_up(work, work->workers.meter);
     if (work->workers.busy >= USAGE_NEVER_IDLE_SHARE) {
         work->hardware = (struct usage_use){0};
     }
+}
+
+/* More workers gain at most the hardware's idle time. Hardware that is twice as fast saves half of the time in which
+ * the workers move bytes. */
+static bool gains_more_from_hardware(const struct work *work)
+{
+    return fmin(work->moving_share, 1) / 2 > 1 - work->hardware.busy;
 }
 
 struct usage_limit usage_find_limit(const struct sim_usage *usage, const struct usage_node *node,
@@ -158,9 +181,9 @@ struct usage_limit usage_find_limit(const struct sim_usage *usage, const struct 
             (struct usage_limit){USAGE_CAUSE_CAPACITY, work.hardware, NULL, limit.failing_share};
     } else if (usage_mean(usage, usage->faulty, period) > 1 - FULL_SHARE) {
         limit.cause = USAGE_CAUSE_FAULT;
-    } else if (work.workers.busy >= FULL_SHARE) {
+    } else if (work.workers.busy >= FULL_SHARE || work.is_piling_up) {
         limit.cause = USAGE_CAUSE_CAPACITY;
-        limit.use = work.workers;
+        limit.use = gains_more_from_hardware(&work) ? work.hardware : work.workers;
     }
     return limit;
 }

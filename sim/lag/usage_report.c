@@ -265,9 +265,10 @@ static bool is_significant(struct growth growth, double busy)
                               : growth.file_count >= 3 && growth.share >= 0.2;
 }
 
-/* Returns true if the queue grows, and then sets the members that say why, and the full resource or NULL. */
+/* Returns true if the queue grows, and then sets the members that say why. `full` has the full resource of
+ * the queue before this one, or NULL, and gets that of both. */
 static bool explain_growth(const struct trial *trial, struct growth growth, json_t *object,
-                           const struct sim_meter **full_out)
+                           const struct sim_meter **full)
 {
     const struct usage_limit limit =
         usage_find_limit(trial->usage, growth.node, trial->work, 1 - growth.share);
@@ -276,8 +277,14 @@ static bool explain_growth(const struct trial *trial, struct growth growth, json
                         fmax(limit.use.busy, usage_mean(trial->usage, workers, trial->work)))) {
         return false;
     }
-    *full_out = limit.use.meter;
-    json_object_set_new(add_limit(&limit, object), "node",
+    /* More workers would only reach the registrar's limit, whereas fewer or shorter round trips help both queues. */
+    const bool is_behind_registrar = *full != NULL && (*full)->kind == SIM_METER_REGISTRAR &&
+                                     limit.use.meter == workers && growth.share < 0.5;
+    if (!is_behind_registrar) {
+        *full = limit.use.meter;
+        (void)add_limit(&limit, object);
+    }
+    json_object_set_new(object, "node",
                         workers == NULL ? json_null() : lag_view_json(workers->name));
     return true;
 }
