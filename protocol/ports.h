@@ -215,6 +215,20 @@ struct rp_unchanged_port {
     bool (*find)(void *state, struct rp_view cursor, struct rp_unchanged *unchanged_out);
 };
 
+/* ---- The CPU time of a walk ------------------------------------------------------------------- */
+
+struct rp_walk_cost {
+    rp_time_ns duration_ns;
+    rp_time_ns wait_ns; /* of a file that is registered meanwhile */
+};
+
+/* A real process spends this time by itself, so its `find` is NULL. */
+struct rp_walk_cost_port {
+    void *state;
+    /* Returns the cost of a walk or rescan that pauses after every `high_water` files. */
+    struct rp_walk_cost (*find)(void *state, size_t high_water);
+};
+
 /* ---- The journal of local copies (trait `copy_journal`) ---------------------------------------- */
 
 /* A file on the disk, and what is on record for it. Both numbers are 0 if nothing is. */
@@ -444,6 +458,7 @@ struct rp_ports {
     struct rp_consensus_port consensus;
     struct rp_log_port log;
     struct rp_unchanged_port unchanged;
+    struct rp_walk_cost_port walk_cost;
     struct rp_copies_port copies;
     struct rp_journal_port journal;
 };

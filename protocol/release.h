@@ -101,8 +101,8 @@ enum rp_candidates {
 enum rp_unresponsive_peers { RP_UNRESPONSIVE_ASKED_IN_TURN, RP_UNRESPONSIVE_ASKED_LAST };
 /* behaviour.md 9.1: whether the order of sources depends on how fast they have been, and how busy they are. */
 enum rp_source_choice { RP_SOURCE_ORIGIN_FIRST, RP_SOURCE_FASTEST_FIRST };
-/* behaviour.md 7.2 */
-enum rp_pull_queues { RP_PULL_QUEUE_SINGLE, RP_PULL_QUEUES_BY_SIZE };
+/* behaviour.md 7.2. No release has UNBOUNDED, which only removes a defect from a model. */
+enum rp_pull_queues { RP_PULL_QUEUE_SINGLE, RP_PULL_QUEUE_UNBOUNDED, RP_PULL_QUEUES_BY_SIZE };
 /* ASKS_THREE: up to three peers may send wrong bytes before the attempt ends. If in the last attempt all
  * peers did, an older copy under the name is doubted, once (behaviour.md 7.4). */
 enum rp_after_mismatch {
@@ -298,6 +298,8 @@ enum rp_secret_rule { RP_SECRET_IF_REPLICATING, RP_SECRET_ALWAYS };
 enum rp_secrets_accepted { RP_SECRETS_ONE, RP_SECRETS_TWO };
 /* behaviour.md 10.2. An empty page ends the walk, or only the end of the manifest does. */
 enum rp_walk_pages { RP_WALK_FULL_COPY, RP_WALK_EMPTY_PAGE_ENDS, RP_WALK_TO_THE_END };
+/* How often a walk sorts all paths while files are being registered (sim/base/walk_cost.h). */
+enum rp_walk_sorts { RP_WALK_SORTS_NEVER, RP_WALK_SORTS_EACH_PAGE, RP_WALK_SORTS_ONCE };
 /* behaviour.md 12.2. UNTIL_SEEN: jobs are known by the manifest, not by memory. */
 enum rp_compaction { RP_COMPACTION_NONE, RP_COMPACTION_WATCHED, RP_COMPACTION_UNTIL_SEEN };
 /* behaviour.md 12.3. OWN_COPY_GONE deletes the cluster's entry when the origin's own copy is
@@ -425,6 +427,7 @@ struct rp_traits {
     enum rp_secret_rule secret_rule;
     enum rp_secrets_accepted secrets_accepted;
     enum rp_walk_pages walk_pages;
+    enum rp_walk_sorts walk_sorts;
     enum rp_compaction compaction;
     enum rp_reconciliation reconciliation;
     enum rp_deletion_memory deletion_memory;

@@ -107,6 +107,20 @@ static void retry_failed_pulls(struct rp_traits *traits)
     }
 }
 
+/* 7.2 */
+static void queue_all_files(struct rp_traits *traits)
+{
+    AT_LEAST(traits->pull_queues, RP_PULL_QUEUE_UNBOUNDED);
+}
+
+/* Arc's issue 1341 */
+static void sort_once_in_a_walk(struct rp_traits *traits)
+{
+    if (traits->walk_sorts == RP_WALK_SORTS_EACH_PAGE) {
+        traits->walk_sorts = RP_WALK_SORTS_ONCE;
+    }
+}
+
 /* 7.1 */
 static void pull_own_files(struct rp_traits *traits)
 {
@@ -234,6 +248,12 @@ static const struct rp_defect DEFECTS[] = {
     {"pull-not-retried",
      "a pod that fails three times to pull a file does not try again until it restarts",
      "reference-attempts-used-up", "incomplete stuck no_reader visible lost", .fix_traits = retry_failed_pulls},
+    {"pull-queue-overflows",
+     "a pod that learns of more files at once than its pull queue holds drops the rest until its next rescan or restart",
+     "reference-burst-overflows-queue", "incomplete stuck no_reader visible", .fix_traits = queue_all_files},
+    {"walk-sorts-each-page",
+     "catch-up and rescans sort all paths again for each page of 1,000, which takes minutes with many files",
+     "reference-walk-sorts-each-page", "incomplete stuck no_reader visible", .fix_traits = sort_once_in_a_walk},
     {"own-files-not-pulled",
      "a writer never pulls a missing file that it wrote itself",
      "reference-own-file-lost", "incomplete stuck visible lost", .fix_traits = pull_own_files},

@@ -183,10 +183,16 @@
 ---@field bytes? replisim.Size # what one write adds to a file
 ---@field rows? replisim.Count # of one write; see `ingest.max_buffer_size`. With 4294967295, each write is a file, and at most 256 are in progress
 ---@field measurement? string # each has its own buffer and files
+---@field measurements? replisim.Count # divides the bytes of each write among this many measurements. Each part has `rows`, and counts as a write
+---@field buffer_age? replisim.Duration # overrides any shorter `ingest.max_buffer_age_ms`, in all nodes
 ---@field writes? replisim.Controller|string|(replisim.Controller|string)[]|(replisim.Controller|string)[][] # the controllers, or pods such as "pod/writer-0", that get writes; other roles than writers forward to the primary. For several Services, give a list for each; an outage of any one counts
 ---@field queries? replisim.Controller|string|(replisim.Controller|string)[]|(replisim.Controller|string)[][] # likewise for queries; `visible`, `incomplete` and `no_reader` count only these pods
 ---@field ready_replicas? boolean # in the whole run, `visible` ignores the writer itself, and nodes that are not ready unless no other can be queried
 ---@field on_sigterm? "stay"|"leave" # clients stay connected to a terminating pod, or a balancer moves them away
+
+---@class (exact) replisim.Cluster.assume_files
+---@field count? replisim.Count # files in the file manifest besides the simulated ones
+---@field rate? replisim.Frequency # registrations, each of which makes Arc before 27.01 sort all paths again
 
 ---@class (exact) replisim.Cluster.compact
 ---@field inputs? replisim.Count
@@ -497,6 +503,8 @@
 ---@field flush fun(self: replisim.Cluster, options?: replisim.Cluster.flush): string[], string
 --- Starts clients that write and query until the scenario ends.
 ---@field clients fun(self: replisim.Cluster, options?: replisim.Cluster.clients): replisim.Clients
+--- Makes catch-up and rescans of Arc's releases take as long as with many more files.
+---@field assume_files fun(self: replisim.Cluster, options?: replisim.Cluster.assume_files)
 --- Deletes a file through consensus.
 ---@field delete fun(self: replisim.Cluster, path: string): { status: string, code: string, error: string }
 --- Merges the oldest files, and returns the new path.
@@ -1066,11 +1074,16 @@
 --- Removes the machine and its local volumes.
 ---@field destroy fun(self: replisim.Machine)
 
+---@class (exact) replisim.Clients.combine
+---@field writes? replisim.Count # 1 restores the original load
+
 ---@class (exact) replisim.Clients.move
 ---@field writes? replisim.Controller|string|(replisim.Controller|string)[]|(replisim.Controller|string)[][]
 ---@field queries? replisim.Controller|string|(replisim.Controller|string)[]|(replisim.Controller|string)[][]
 
 ---@class (exact) replisim.Clients
+--- Sends the same bytes in fewer writes to one measurement, which makes fewer files.
+---@field combine fun(self: replisim.Clients, options?: replisim.Clients.combine)
 --- Sends one additional write, and returns at once.
 ---@field write fun(self: replisim.Clients)
 --- Replaces the Services that were given to `c:clients`.

@@ -287,7 +287,8 @@ int rp_puller_new(const struct rp_puller_settings *settings, const struct rp_all
     puller->spare_count =
         puller->traits->pull_queues == RP_PULL_QUEUES_BY_SIZE ? SPARE_WORKER_COUNT : 0;
     puller->worker_count = settings->worker_count + puller->spare_count;
-    puller->queue_max = settings->queue_max;
+    puller->queue_max =
+        puller->traits->pull_queues == RP_PULL_QUEUE_UNBOUNDED ? UINT32_MAX : settings->queue_max;
     puller->attempt_max = settings->attempt_max;
     puller->fetch_timeout_ns = settings->fetch_timeout_ns;
     puller->rescan_period_ns = settings->rescan_period_ns;

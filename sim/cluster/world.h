@@ -12,6 +12,7 @@
 #include "protocol/config.h"
 #include "protocol/release_defects.h"
 #include "protocol/release_version.h"
+#include "sim/base/walk_cost.h"
 #include "sim/engine/event_queue.h"
 #include "sim/engine/rng.h"
 #include "sim/engine/trace.h"
@@ -295,5 +296,8 @@ void sim_world_warn(struct sim_world *world, const char *text);
 /* What this run goes through, counted: whoever brings a fault about, counts it here. */
 struct sim_reach *sim_world_reach(struct sim_world *world);
 void sim_world_log(struct sim_world *world, struct rp_view node_id, const char *text);
+
+/* Makes the walks of Arc's models take the time that they would with these further files. */
+void sim_world_assume_files(struct sim_world *world, struct sim_assumed_files assumed);
 
 #endif

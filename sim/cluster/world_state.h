@@ -355,9 +355,11 @@ struct sim_world {
     const struct sim_process_watch *process_watch; /* NULL without c:clients */
     uint64_t buffered_count;     /* acknowledged writes that running processes have yet to flush */
     struct sim_alloc_scope held; /* the allocations made by sim_world_hold */
-    bool counts_ready_replicas;  /* `visible` ignores writers and unready nodes */
-    size_t open_flush_count;     /* of the writes of clients */
-    size_t deletion_count;       /* deletions being retried (settle.c) */
+    struct sim_assumed_files assumed_files;
+    rp_time_ns buffer_age_min_ns; /* overrides any shorter `ingest.max_buffer_age_ms` */
+    bool counts_ready_replicas;   /* `visible` ignores writers and unready nodes */
+    size_t open_flush_count;      /* of the writes of clients */
+    size_t deletion_count;        /* deletions being retried (settle.c) */
 
     struct sim_nemesis *nemeses; /* oldest first */
     /* The ongoing faults injected by all nemeses, oldest first. */

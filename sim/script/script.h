@@ -23,7 +23,7 @@ struct script_options {
     size_t set_count;
     uint64_t seed;
     uint64_t permutation_key; /* of simultaneous events; 0: first in, first out */
-    /* Checkers that are switched off; for tests of checkers. */
+    /* Checkers that are switched off; for tests of checkers, and for `check`. */
     const enum sim_property *withouts;
     size_t without_count;
     bool is_no_loss;            /* as if the file said expect = { lost = 0 } */

@@ -31,6 +31,8 @@ sim_body_key sim_bodies_literal(struct sim_bodies *bodies, struct rp_view bytes)
 #define SIM_BODY_UNSHARED_BYTES_MAX (UINT64_C(1) << 20)
 sim_body_key sim_body_key_share(struct sim_bodies *bodies, sim_body_key key, uint64_t length_bytes,
                                 size_t prefix_number);
+/* Lets all later files of more than a few KiB share a prefix. */
+void sim_bodies_share_small_files(struct sim_bodies *bodies);
 /* Returns the number of earlier calls with this path. */
 size_t sim_bodies_count_path_use(struct sim_bodies *bodies, struct rp_view path);
 /* Returns true for two different bodies with the same prefix. They belong to different paths, so a node that confuses

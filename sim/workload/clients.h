@@ -40,6 +40,9 @@ struct sim_clients_spec {
     struct sim_range size_bytes;
     uint64_t row_count;
     const char *measurement; /* is copied */
+    uint64_t
+        measurement_count; /* each write is divided among this many, whose names are numbered */
+    rp_time_ns buffer_age_min_ns; /* overrides any shorter `ingest.max_buffer_age_ms` */
     /* Without a Service, writes go to all writers, and queries to all nodes but compactors. */
     struct sim_selector writes, queries;
     bool counts_ready_replicas; /* `visible` ignores writers and unready nodes */
@@ -60,6 +63,9 @@ void sim_clients_write(struct sim_clients *clients);
 /* Replaces the Services of the clients. */
 void sim_clients_move(struct sim_clients *clients, struct sim_selector writes,
                       struct sim_selector queries);
+/* From now on, sends this many regular writes as one, to a single measurement. 1 restores the load of the spec.
+ * Returns false, and changes nothing, if a write would exceed 1 TiB or come less than once an hour. */
+bool sim_clients_combine(struct sim_clients *clients, uint64_t count);
 void sim_clients_stop(struct sim_clients *clients);
 struct sim_clients_status sim_clients_status(const struct sim_clients *clients);
 

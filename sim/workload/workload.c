@@ -223,7 +223,7 @@ static bool may_be_alias(struct rp_view path)
 static size_t choose_prefix(const struct sim_flush *flush)
 {
     const struct rp_view path = flush->spec.path;
-    if (path.length_bytes == 0 || flush->request.size_bytes <= SIM_BODY_UNSHARED_BYTES_MAX) {
+    if (path.length_bytes == 0) {
         return 0;
     }
     return sim_bodies_count_path_use(flush->world->bodies, path) + may_be_generated_name(path);
@@ -250,7 +250,11 @@ static void make_body(struct sim_flush *flush)
     if (request_id != 0 || flush->spec.is_sparse || may_be_alias(flush->spec.path)) {
         flush->key = key;
     } else if (!is_retry) {
-        flush->key = sim_body_key_share(world->bodies, key, size_bytes, choose_prefix(flush));
+        const bool is_named_and_small =
+            flush->spec.path.length_bytes > 0 && size_bytes <= SIM_BODY_UNSHARED_BYTES_MAX;
+        flush->key = is_named_and_small
+                         ? key
+                         : sim_body_key_share(world->bodies, key, size_bytes, choose_prefix(flush));
     }
 }
 

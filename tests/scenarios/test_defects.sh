@@ -59,6 +59,8 @@ no-leadership-transfer 26.09.4 liveness
 catch-up-without-leader 26.09.4 query-complete
 lost-file-blocks-queries 26.09.4 scenario-check
 pull-not-retried 26.06.3 converges
+pull-queue-overflows 26.09.4 liveness
+walk-sorts-each-page 26.09.4 liveness
 own-files-not-pulled 26.06.3 converges
 dead-writer-asked-first 26.09.4 liveness
 writer-refuses-new-file 26.09.4 scenario-check

@@ -278,6 +278,9 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
 static void on_pull_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     check_workers(pod, seen);
+    if (check_traits(pod)->pull_queues == RP_PULL_QUEUE_UNBOUNDED) {
+        return;
+    }
     uint64_t bound = queue_max(pod) + 2 * check_pull_count_max(pod);
     check_require(pod, SIM_PROP_BOUNDED_STATE, pod->process.owed_count <= bound, "queue",
                   "%llu announcements are pending; the limit is %llu",
