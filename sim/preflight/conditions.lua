@@ -73,7 +73,11 @@ function conditions.choose(context, request, known)
   if known.is_complete then return nil end
   -- The versions that wrote incomplete baselines took nothing from them, and accepted them under any load.
   context.baseline.inherited = { known.seeds == context.seeds and "--seeds" or nil }
-  return choose_load(context, request, nil)
+  cause = choose_load(context, request, nil)
+  if not (cause or request.load.writes or request.load.measurements) then
+    context.load.measurements = nil
+  end
+  return cause
 end
 
 --- Returns the message for a finding that may be due to options with which the baseline was not made.

@@ -3,6 +3,7 @@ local baseline = require "sim.preflight.baseline"
 local conditions = require "sim.preflight.conditions"
 local delivery = require "sim.preflight.delivery.delivery"
 local explore = require "sim.preflight.runs.explore"
+local load = require "sim.preflight.model.load"
 local native = require "sim.preflight.model.native"
 local operations = require "sim.preflight.runs.operations"
 local report = require "sim.preflight.report"
@@ -167,6 +168,7 @@ function main.check(request)
 
   context.unjudged = operations.list_single_pods(context)
   safeguards.note_short_grace(context)
+  for _, text in ipairs(load.list_warnings(context.load)) do table.insert(context.warnings, text) end
   local outcomes = explore.run(context, plan)
   local undecided = known and baseline.accept(context, known, outcomes)
   cause = undecided and conditions.explain_conflict(context, request, undecided)

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "protocol/base/quantity.h"
+#include "sim/base/walk_cost.h"
 #include "sim/base/json_value.h"
 #include "sim/base/lua/host.h"
 #include "sim/base/memory.h"
@@ -103,7 +104,12 @@ static struct job *add_job(struct batch *batch)
                                     .scenario = lua_tostring(lua, -3),
                                     .timeout_s = batch->host->timeout_s,
                                     .is_reduced = true};
-    lua_pop(lua, 4);
+    static const enum sim_property GUARANTEES[SIM_GUARANTEE_COUNT] = {
+        SIM_PROP_KEPT, SIM_PROP_READABLE, SIM_PROP_NOTHING_ELSE, SIM_PROP_AVAILABLE};
+    (void)lua_getfield(lua, -4, "skips_guarantees");
+    job->task.script.withouts = GUARANTEES;
+    job->task.script.without_count = lua_toboolean(lua, -1) ? SIM_GUARANTEE_COUNT : 0;
+    lua_pop(lua, 5);
     return job;
 }
 
@@ -168,6 +174,19 @@ static int parse_quantity(lua_State *lua)
     return error == 0;
 }
 
+static int walk_seconds(lua_State *lua)
+{
+    enum rp_release release;
+    char note[RP_RELEASE_NOTE_BYTES];
+    RP_ASSERT(rp_release_resolve(rp_view_text(luaL_checkstring(lua, 1)), &release, note));
+    const struct sim_assumed_files assumed = {(uint64_t)luaL_checkinteger(lua, 2),
+                                              (rp_time_ns)(1e9 / luaL_checknumber(lua, 3))};
+    const struct rp_walk_cost cost = sim_walk_cost(rp_release_traits(release)->walk_sorts, assumed,
+                                                   0, (uint64_t)luaL_checkinteger(lua, 4));
+    lua_pushnumber(lua, (double)cost.duration_ns / 1e9);
+    return 1;
+}
+
 static int make_folder(lua_State *lua)
 {
     lua_pushstring(lua, host_of(lua)->make_folder());
@@ -181,11 +200,10 @@ struct main_call {
 
 static void call_main(lua_State *lua, void *context)
 {
-    static const luaL_Reg functions[] = {{"import_objects", import_objects},
-                                         {"run", run},
-                                         {"parse_quantity", parse_quantity},
-                                         {"make_folder", make_folder},
-                                         {NULL, NULL}};
+    static const luaL_Reg functions[] = {
+        {"import_objects", import_objects}, {"run", run},
+        {"parse_quantity", parse_quantity}, {"walk_seconds", walk_seconds},
+        {"make_folder", make_folder},       {NULL, NULL}};
     struct main_call *call = context;
     lua_getglobal(lua, "require");
     lua_pushliteral(lua, "sim.preflight.model.native");

@@ -1,6 +1,7 @@
 -- Turns the report of a check into the document that --json prints and that every view reads (docs/results.md).
 local native = ...
 local filter = require("sim.base.lua.list").filter
+local flushes = require "sim.preflight.model.flushes"
 local format = require "sim.base.lua.format"
 local kustomize = require "sim.preflight.delivery.kustomize"
 local map = require("sim.base.lua.list").map
@@ -206,6 +207,17 @@ local function list_limits(context)
   return limits
 end
 
+local function describe_load(context)
+  local plan = flushes.during(context)
+  return pick(context.load, "data_bytes file_bytes file_count ingest_every_s ingest_bytes \z
+    disk_bytes_per_s network_bytes_per_s disk_iops cache_bytes window_bytes writes_per_s \z
+    measurements defaults texts", {
+    has_merges = plan.merges.is_simulated, merged_by = plan.merges.role,
+    new_files_per_s = plan.files_per_s, new_file_bytes = plan.file_bytes,
+    unmerged_files = plan.unmerged_count, walk_s = plan.walk_s,
+  })
+end
+
 --- Returns what --json and the views have in common.
 local function describe(source)
   local context = source.context
@@ -217,9 +229,7 @@ local function describe(source)
     target = context.target and pick(context.target, "release release_title counts"),
     previews = releases.previews(context.model.workloads, (context.target or {}).workloads or {}),
     upgrade = upgrade.summarize(context, source.outcomes),
-    load = pick(context.load, "data_bytes file_bytes file_count ingest_every_s ingest_bytes \z
-      disk_bytes_per_s network_bytes_per_s disk_iops cache_bytes window_bytes \z
-      has_merges defaults texts"),
+    load = describe_load(context),
     seeds = context.seeds, is_exact = context.is_exact, fail_on = context.fail_on,
     is_strict = context.is_strict, baseline = context.baseline, at_most = list_limits(context),
     limits_s = operations.base_limits(context), placement = describe_placement(context.model),

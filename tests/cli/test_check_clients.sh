@@ -44,7 +44,7 @@ END
     role=$2
     shift 3
     for pair in CLUSTER_ENABLED=true CLUSTER_REPLICATION_ENABLED=true CLUSTER_SHARED_SECRET=made-up \
-        "CLUSTER_ROLE=$role" "$@"; do
+        INGEST_MAX_BUFFER_AGE_MS=5000 INGEST_MAX_BUFFER_SIZE=50000 "CLUSTER_ROLE=$role" "$@"; do
         printf '            - {name: ARC_%s, value: "%s"}\n' "${pair%%=*}" "${pair#*=}"
     done
 }
@@ -306,10 +306,7 @@ title="visible follows the age of the buffer"
 check 1 rolling-restart --no-fixes --at-most visible.p50=1.5s
 failures visible
 has out.txt 'half of all acknowledged writes take' 'visible.p50  '
-has out.txt "Arc's image sets ingest.max_buffer_age_ms to 100"
 check 0 rolling-restart --no-fixes --at-most visible.p50=1.5s --config ingest.max_buffer_age_ms=100
-has out.txt 'ingest.max_buffer_age_ms is simulated as 1000'
-lacks out.txt "Arc's image sets"
 
 title="shrink keeps the bundled module"
 check 1 rolling-restart --no-fixes --at-most no_writer=1s
@@ -363,7 +360,7 @@ others='--at-most incomplete=1h --at-most lost=9'
     workload in writer 3 WAL_ENABLED=true CLUSTER_FAILOVER_ENABLED=false | sed 's,/ready,/ready/read,' >in.yaml
     check 1 node-loss --no-fixes $others
     failures cannot_start/in/the-readinessprobe-would-always-fail-because-arc-has-no-suc
-    has out.txt 'ARC_CLUSTER_FAILOVER_ENABLED is not simulated'
+    has out/check.json 'cluster.failover_enabled is off'
     ! grep -q no_writer out/node-loss.lua || fail "$title"
 }
 

@@ -49,7 +49,8 @@ END
 quick()
 {
     title="check $*"
-    run check --only node-drain --seeds 1 --no-fixes --json --config replication_reconciliation_interval_seconds=2 "$@"
+    run check --only node-drain --seeds 1 --no-fixes --json --config replication_reconciliation_interval_seconds=2 \
+        --config ingest.max_buffer_age_ms=5000 "$@"
     [ "$code" -le 1 ] || fail "$title: exit code $code: $(cat err.txt)"
 }
 

@@ -25,6 +25,7 @@ spec:
             - {name: ARC_CLUSTER_REPLICATION_ENABLED, value: "true"}
             - {name: ARC_CLUSTER_SHARED_SECRET, value: made-up}
             - {name: ARC_CLUSTER_ROLE, value: writer}
+            - {name: ARC_INGEST_MAX_BUFFER_AGE_MS, value: "5000"}
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: ARC_CLUSTER_RAFT_ADVERTISE_ADDR, value: "$(POD):9200"}
           readinessProbe: {httpGet: {path: /ready, port: 8000}}
@@ -114,7 +115,7 @@ has check.json 'pod replisim-0 stays Running but not ready, and there is no lead
 # The operations still run if the manifests alone show a symptom.
 edit arc.yaml 's/CLUSTER_SHARED_SECRET, value: made-up/WAL_ENABLED, value: "true"/; s/3Gi/1Gi/'
 check 1 pod-crash edited.yaml
-has check.json '"start/cannot_start/store/' '"start/no_room/store"' '"line": 20' '"verdict": "pass"'
+has check.json '"start/cannot_start/store/' '"start/no_room/store"' '"line": 21' '"verdict": "pass"'
 
 # ---- Limits and waits ----
 

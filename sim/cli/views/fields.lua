@@ -299,7 +299,9 @@ each_step: `{is_proven, steps, runs, violating_runs, tolerating_runs}`
 version, verdict, command, folder, seeds: 1; `pass`, `fail` or `error`; what ran; the output folder
 release, release_title, is_arc, counts, target: the release and the nodes by role; those of `--to`
 load: `{data_bytes, file_bytes, file_count, ingest_every_s, ingest_bytes, disk_bytes_per_s,
-  network_bytes_per_s, disk_iops, cache_bytes, window_bytes, has_merges, defaults, texts}`
+  network_bytes_per_s, disk_iops, cache_bytes, window_bytes, writes_per_s, measurements, defaults,
+  texts}` from the options, and `{new_files_per_s, new_file_bytes, has_merges, merged_by,
+  unmerged_files, walk_s}` from those and the manifests
 limits_s: the limits by measure. Those of an operation add its unavoidable downtime
 is_exact, is_strict, fail_on: `--exact` and `--strict` were given; `all` or `manifests`
 not_judged: `{name, text, file, line, is_accepted}`; `name` is the value for `--accept`

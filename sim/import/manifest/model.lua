@@ -58,7 +58,7 @@ local function describe_settings(setup)
     local is_public = not setting.is_secret and (lua or PUBLIC_SETTINGS[variable])
     value.put(settings, variable, {
       [is_public and "value" or "private_value"] = setup:value(variable),
-      pair = lua,
+      pair = lua, is_from_image = setting.is_from_image,
       is_variable = setting.is_variable or false,
       is_in_command = setting.is_in_command or setting.is_option or false,
     })

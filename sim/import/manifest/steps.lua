@@ -95,13 +95,14 @@ end
 --- which they buffer rows. A load of less than one file in that time is not continuous, and stays in one piece.
 ---@param workloads preflight.Workload[]
 ---@param every_s number the time between two files
+---@param age_min_s? number overrides a shorter buffer age
 ---@return integer
-function steps.pieces(workloads, every_s)
+function steps.pieces(workloads, every_s, age_min_s)
   local writes_per_s, longest_s = 0, BUFFER_AGE_S
   for _, workload in ipairs(workloads) do
     if workload.role == "writer" and releases.ingest(workload.exact_release).has_buffer then
       local age_ms = tonumber(steps.setting(workload, "ARC_INGEST_MAX_BUFFER_AGE_MS") or "") or 0
-      local age_s = age_ms > 0 and age_ms / 1000 or BUFFER_AGE_S
+      local age_s = math.max(age_ms > 0 and age_ms / 1000 or BUFFER_AGE_S, age_min_s or 0)
       writes_per_s = writes_per_s
         + workload.replicas * WRITES_PER_BUFFER / math.min(age_s, BUFFER_AGE_S)
       longest_s = math.max(longest_s, age_s)

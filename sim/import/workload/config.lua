@@ -31,11 +31,12 @@ for index = 0, math.maxinteger do
   }
 end
 
--- These variables are not in protocol/config.h, but checks.lua, ingest.lua or probe.lua needs them.
+-- These variables are not in protocol/config.h, but checks.lua, ingest.lua, probe.lua or `check` needs them.
 local CHECKED = value.set_of [[
   ARC_LICENSE_KEY ARC_LICENSE_FILE_PATH ARC_SERVER_PORT ARC_SERVER_TLS_ENABLED
   ARC_SERVER_TLS_CERT_FILE ARC_SERVER_TLS_KEY_FILE ARC_DATABASE_MEMORY_LIMIT ARC_EDGE_SYNC_ENABLED
-  ARC_EDGE_SYNC_HUB_ID ARC_ENCRYPTION_KEY ARC_SERVER_HOST ARC_WAL_DIRECTORY]]
+  ARC_EDGE_SYNC_HUB_ID ARC_ENCRYPTION_KEY ARC_SERVER_HOST ARC_WAL_DIRECTORY ARC_COMPACTION_ENABLED
+  ARC_COMPACTION_HOURLY_ENABLED ARC_COMPACTION_HOURLY_MIN_AGE_HOURS ARC_COMPACTION_DAILY_ENABLED]]
 
 -- More variables that the importer needs. If the value of one is unknown, a warning states the assumed value.
 local ASSUMPTIONS = {
@@ -90,7 +91,10 @@ local function apply(setup, setting, entry)
   local variable = setting.variable
   local key, assumed = KEYS[variable], ASSUMPTIONS[variable]
   if versions.ignores(setup, variable) then return end
-  if not KNOWN[variable] or failover.is_ignored(setup, variable) then
+  if variable == "ARC_CLUSTER_FAILOVER_ENABLED" and failover.is_ignored(setup, variable)
+    and native.options.is_strict and setup.program == "arc" then
+    return store(setup, setting) -- It still decides whether a writer merges.
+  elseif not KNOWN[variable] or failover.is_ignored(setup, variable) then
     table.insert(setup.ignored, setting)
     return
   end

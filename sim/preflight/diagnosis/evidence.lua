@@ -52,9 +52,10 @@ function evidence.describe_fix(finding, base, choice, fix_count)
     local old = Experiment.summarize(experiment:sizes(base, seeds))
     local new = Experiment.summarize(experiment:sizes(fixed, seeds))
     fix.seeds, fix.failed_seeds = #seeds, #new
-    fix.evidence = ("With %s, the finding appeared in %d of %s with new random seeds%s; without, \z
-      in %d%s.%s%s"):format(fix_count == 1 and "this fix" or "all fixes", #new,
-      words.counted(#seeds, "run"), describe_size(new), #old, describe_size(old),
+    fix.evidence = ("With %s, the finding appeared in %d of %s with new random seeds%s%s; \z
+      without, in %d%s.%s%s"):format(fix_count == 1 and "this fix" or "all fixes", #new,
+      words.counted(#seeds, "run"), experiment.is_sparse and " and fewer new files" or "",
+      describe_size(new), #old, describe_size(old),
       new[1] and " No known remedy removes the rest." or "", repeat_worst_run(fix, first, fixed))
   end
   for _, remedy in ipairs(finding.remedies) do

@@ -1,8 +1,9 @@
 -- An experiment compares one kind of symptom, in one operation, between candidates.
 --
--- It has random seeds of its own and the least data that shows the symptom. Its answer therefore hardly depends on
--- --seeds or --only, and costs little more for a large cluster than for a small one.
+-- It has random seeds of its own and the fewest old and new files that show the symptom. Its answer therefore hardly
+-- depends on --seeds or --only, and costs little more for a large cluster than for a small one.
 local effect = require "sim.preflight.runs.effect"
+local flushes = require "sim.preflight.model.flushes"
 local list = require "sim.base.lua.list"
 local trial = require "sim.preflight.runs.trial"
 
@@ -13,6 +14,7 @@ local trial = require "sim.preflight.runs.trial"
 ---@field symptoms preflight.Symptom[] those that it stands for, the worst first
 ---@field limit_s? number
 ---@field file_count integer
+---@field is_sparse boolean its runs make far fewer new files than those of the table
 ---@field small_file_count? integer that of the table's runs with less data
 ---@field targets table<integer, true> the seeds that hit the affected pods, modulo the operation's `variants`
 ---@field seed_count integer in this many seeds the symptom is expected FAILURES_MIN times, unless it is rare
@@ -74,6 +76,7 @@ function Experiment.new(work, base, symptoms)
   assert(next(targets))
   return setmetatable({ work = work, operation = operation, kind = first.kind, symptoms = symptoms,
     limit_s = first.limit_s, targets = targets, seed_count = ROUNDS[1],
+    is_sparse = flushes.during(base.context, operation.is_upgrade).sparse ~= nil,
     file_count = Experiment.small_size(base.context, operation, first.kind) }, Experiment)
 end
 
@@ -108,12 +111,14 @@ end
 --- Returns the worst failure of this kind in each run, or false. An error counts as a huge failure.
 ---@param candidate preflight.Candidate
 ---@param seeds integer[]
----@param file_count? integer
+---@param file_count? integer that of the table, whose rate of new files then applies too
+---@param is_sparse? boolean overrides that rate
 ---@return preflight.Size[]
-function Experiment:sizes(candidate, seeds, file_count)
+function Experiment:sizes(candidate, seeds, file_count, is_sparse)
   local key, sizes = Experiment.key(self.symptoms[1]), {}
   for index, run in ipairs(trial.run(self.work, { candidate = candidate, seeds = seeds,
-    operation = self.operation.name, file_count = file_count or self.file_count })) do
+    operation = self.operation.name, file_count = file_count or self.file_count,
+    is_sparse = is_sparse or not file_count and self.is_sparse })) do
     sizes[index] = run.is_error
       and { seconds = ERROR_SIZE, files = ERROR_SIZE, seed = seeds[index] }
       or list.filter(run.failures, function(each) return Experiment.key(each) == key end)[1]
@@ -142,7 +147,9 @@ function Experiment:choose_size(base, count_max)
   local _, wanted = Experiment.summarize { self.symptoms[1] }
   local function is_like_table(sizes)
     return list.filter(sizes, function(size)
-      return Experiment.FACTOR * select(2, Experiment.summarize { size }) >= wanted
+      -- A number of files shrinks with the rate of new ones.
+      return size and self.is_sparse and not size.seconds
+        or Experiment.FACTOR * select(2, Experiment.summarize { size }) >= wanted
     end)[1]
   end
   if count >= count_max or is_like_table(self:sizes(base, seeds)) then return end
@@ -151,12 +158,36 @@ function Experiment:choose_size(base, count_max)
   while count < count_max and not is_like_table(sizes) do
     count = count < OVERFLOW_FILES and OVERFLOW_FILES or SIZE_STEP * count
     count = 3 * count > 2 * count_max and count_max or count
-    local failures, larger = Experiment.summarize(self:sizes(base, seeds, count))
+    local failures, larger = Experiment.summarize(self:sizes(base, seeds, count, self.is_sparse))
     if #failures > 1 and larger > 2 * mean then
       self.file_count = count
       return
     end
   end
+end
+
+--- Changes to the true rate of new files if few of them do not show a symptom that is frequent in the table.
+---@param base preflight.Candidate
+---@return boolean has_changed
+function Experiment:choose_rate(base)
+  if not self.is_sparse then return false end
+  self:count_seeds(base, Experiment.FEW_SEEDS, true)
+  self.is_sparse, self.seed_count, self.is_rare = not self.is_rare, ROUNDS[1], nil
+  return not self.is_sparse
+end
+
+--- Repeats the table's worst run with the remedies, at the true rate. If they do not halve the symptom there, the
+--- experiment changes to that rate, and this function returns false.
+---@param fixed preflight.Candidate
+---@return boolean
+function Experiment:confirm_rate(fixed)
+  if not (self.is_sparse and flushes.during(fixed.context, self.operation.is_upgrade).sparse) then
+    return true
+  end
+  local worst = self.symptoms[1]
+  local file_count = worst.is_small_only and self.small_file_count or fixed.context.load.file_count
+  self.is_sparse = effect.has_win({ worst }, self:sizes(fixed, { worst.seed }, file_count))
+  return self.is_sparse
 end
 
 --- Returns true if all seeds together are unlikely to give enough failures.

@@ -98,7 +98,11 @@ local function plan_experiments(work, base, symptoms, outcomes)
     local outcome = outcomes[experiment.operation.name]
     experiment.small_file_count = outcome.exploration and outcome.exploration.file_count
     for _, symptom in ipairs(experiment.symptoms) do symptom.experiment = experiment end
-    experiment:choose_size(base, find_frequent_size(base.context, experiment, outcome) or 0)
+    local frequent_size = find_frequent_size(base.context, experiment, outcome)
+    experiment:choose_size(base, frequent_size or 0)
+    if frequent_size and experiment:choose_rate(base) then
+      experiment:choose_size(base, frequent_size)
+    end
   end)
   return experiments
 end

@@ -216,7 +216,7 @@ local function survey(state, kept, reference)
     local file_count = Experiment.small_size(reference.context, operation, "no_reader")
     local tried = state.remedies:build(kept, operation.name)
     for _, run in ipairs(trial.run(state.work, { candidate = tried, operation = operation.name,
-      seeds = Experiment.first_seeds(seed_count), file_count = file_count })) do
+      seeds = Experiment.first_seeds(seed_count), file_count = file_count, is_sparse = true })) do
       table.move(run.failures, 1, #run.failures, #symptoms + 1, symptoms)
     end
     for _, group in ipairs(list.group(symptoms, Experiment.key)) do
@@ -296,7 +296,16 @@ local function guard_against(state, harm, pool, kept, goals)
   for index, goal in ipairs(goals) do goal.needs = needs[index] end
 end
 
---- Returns the smallest set of remedies for the experiments, or nil after it has rejected a remedy.
+local function holds_at_true_rate(state, kept, goals)
+  local holds = true
+  trial.each(state.work, filter(goals, function(goal) return not goal.is_harm end), function(goal)
+    if not goal:confirm_rate(state.remedies:build(kept, goal.operation.name)) then holds = false end
+  end)
+  return holds
+end
+
+--- Returns the smallest set of remedies for the experiments. Returns nil after it has rejected a remedy, or has changed
+--- an experiment to the true rate of new files.
 local function choose_once(state, experiments)
   local pool = test_tuning(state, experiments, test_known(state, experiments))
   local goals = filter(experiments, function(each) return each.answer == "yes" end)
@@ -306,7 +315,7 @@ local function choose_once(state, experiments)
   local kept, is_guarded = minimize_and_confirm(state, pool, goals), {}
   while true do
     local harm = find_harm(state, kept)[1]
-    if not harm then return kept end
+    if not harm then return holds_at_true_rate(state, kept, goals) and kept or nil end
     local key = Experiment.key(harm.symptoms[1])
     local wider, smallest, guarded
     if not is_guarded[key] then

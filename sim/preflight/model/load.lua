@@ -1,13 +1,18 @@
 -- The data, the ingest rate and the hardware under which `replisim check` runs its operations.
+local flushes = require "sim.preflight.model.flushes"
 local format = require "sim.base.lua.format"
 local native = require "sim.preflight.model.native"
+local words = require "reports.lag.words"
 
 ---@class preflight.Load
 ---@field data_bytes integer what every writer and reader holds when an operation begins
 ---@field file_bytes integer the size of each of those files
 ---@field file_count integer
----@field ingest_every_s number the time between two new files in the whole cluster
----@field ingest_bytes integer the size of a new file
+---@field ingest_every_s number the time in which clients write `ingest_bytes` to the whole cluster
+---@field ingest_bytes integer
+---@field writes_per_s? number absent if they write continuously
+---@field measurements? integer absent in the load of a baseline that ignored short buffer ages
+---@field fixed_model preflight.Model the manifests to which remedies apply, without any remedy
 ---@field disk_bytes_per_s integer
 ---@field network_bytes_per_s integer
 ---@field disk_iops integer 0 if there is no limit
@@ -15,7 +20,6 @@ local native = require "sim.preflight.model.native"
 ---@field window_bytes integer
 ---@field store_bytes_per_s integer the disk's rate for files of `file_bytes`
 ---@field copy_bytes_per_s integer the rate at which a pod can fetch these
----@field has_merges boolean the manifests have a compactor
 ---@field defaults table<string, boolean> by the names in OPTIONS; true if the option was not given
 ---@field texts table<string, string> the same options as the user wrote them, and the defaults of the hardware
 
@@ -42,13 +46,14 @@ local DEFAULT_FILES_MIN, DEFAULT_FILES_MAX = 1000, 50000
 local FILES_MAX, FILE_BYTES_MAX = 1000000, TIB
 local COPIES_MAX, COPY_MAX_S = 5000000, 24 * 3600
 local INGEST_EVERY_MIN_S, INGEST_EVERY_MAX_S = 0.05, 300
+local NEW_FILES_PER_S_MAX, WRITES_PER_S_MAX, MEASUREMENTS_MAX = 500, 1000, 1000
 
 --- Each option with the members of a load that it decides.
 local OPTIONS = {
   { "data", "data_bytes" }, { "file_size", "file_bytes" },
   { "ingest", "ingest_every_s", "ingest_bytes" }, { "disk", "disk_bytes_per_s" },
   { "network", "network_bytes_per_s" }, { "iops", "disk_iops" }, { "cache", "cache_bytes" },
-  { "window", "window_bytes" },
+  { "window", "window_bytes" }, { "writes", "writes_per_s" }, { "measurements", "measurements" },
 }
 
 local EXAMPLES = {
@@ -122,6 +127,24 @@ local function parse_ingest(text, file_bytes)
   return size / bytes_per_s, size
 end
 
+local function parse_writes(text)
+  local count, period = text:gsub("%s+per%s+", "/"):match("^%s*([%d.]+)%s*/%s*(.-)%s*$")
+  local period_s = period and parse_period(period)
+  local rate = period_s and (tonumber(count) or 0) / period_s or 0
+  if rate * INGEST_EVERY_MAX_S < 1 or rate > 1e9 then
+    refuse("--writes %s: expected at least one request in 5 min, such as 200/s or 6/min", text)
+  end
+  return rate
+end
+
+local function parse_measurements(text)
+  local count = math.tointeger(tonumber(text:match("^%d+$") or "")) or 0
+  if count < 1 or count > MEASUREMENTS_MAX then
+    refuse("--measurements %s: expected a whole number from 1 to %d", text, MEASUREMENTS_MAX)
+  end
+  return count
+end
+
 --- Returns a third of the smallest volume claim, or else of the smallest other volume that has a size.
 local function default_data_bytes(model)
   local claim_bytes, other_bytes
@@ -182,6 +205,15 @@ local function check_limits(chosen, pods)
   end
 end
 
+local function check_flushes(chosen, model)
+  local plan = flushes.of(model, chosen)
+  if plan.files_per_s > NEW_FILES_PER_S_MAX or plan.writes_per_s > WRITES_PER_S_MAX then
+    refuse("this load makes %s files a second, and at most %d can be simulated. Set a longer \z
+      ingest.max_buffer_age_ms in the manifests, or check a part of the load with fewer \z
+      --measurements or --writes", words.count(plan.files_per_s // 1), NEW_FILES_PER_S_MAX)
+  end
+end
+
 local function choose(given, model, target, stored)
   local room_bytes = default_data_bytes(model)
   local data_bytes = parse("--data", "size", given.data) or stored and stored.data_bytes
@@ -200,7 +232,8 @@ local function choose(given, model, target, stored)
     cache_bytes = given.cache == "0" and 0
       or parse("--cache", "size", given.cache or CACHE_DEFAULT),
     window_bytes = parse_window(given.window or WINDOW_DEFAULT),
-    has_merges = model.counts.compactors > 0,
+    writes_per_s = given.writes and parse_writes(given.writes),
+    measurements = parse_measurements(given.measurements or "1"), fixed_model = target or model,
     defaults = {},
     texts = { disk = DISK_DEFAULT, network = NETWORK_DEFAULT, iops = IOPS_DEFAULT,
       cache = CACHE_DEFAULT, window = WINDOW_DEFAULT },
@@ -226,6 +259,8 @@ local function choose(given, model, target, stored)
   chosen.store_bytes_per_s = disk_rate(chosen)
   chosen.copy_bytes_per_s = math.min(chosen.store_bytes_per_s, chosen.network_bytes_per_s)
   check_limits(chosen, math.max(model.pod_count, (target or model).pod_count))
+  chosen.measurements = chosen.measurements or given.writes and 1
+  for _, each in ipairs { model, target } do check_flushes(chosen, each) end
   return chosen
 end
 
@@ -242,6 +277,23 @@ function load.choose(given, model, target, stored)
   return nil, result.refusal
 end
 
+--- Returns sentences about files that nobody merges, and about a baseline's load that the pods do not have.
+---@param chosen preflight.Load
+---@return string[]
+function load.list_warnings(chosen)
+  local model, texts = chosen.fixed_model, {}
+  local actual =
+    flushes.of(model, setmetatable({ measurements = chosen.measurements or 1 }, { __index = chosen }))
+  texts[1] = actual.merges.obstacle and ("No pod merges files, because %s. Each day adds %s files \z
+    to every volume and to the file manifest; one day's are assumed.")
+    :format(actual.merges.obstacle, words.count(actual.unmerged_count))
+  texts[#texts + 1] = not chosen.measurements and model.is_arc and ("The load of the baseline was \z
+    simulated, which is not the pods' true load: they make %s files a minute, and their catch-up \z
+    also walks the unmerged ones. Make a new baseline to check that.")
+    :format(words.count((60 * actual.files_per_s + 0.5) // 1)) or nil
+  return texts
+end
+
 --- Returns the given options that differ from the load of a baseline, with their values, and the omitted options.
 ---@param given table<string, string>
 ---@param chosen preflight.Load
@@ -253,11 +305,12 @@ function load.compare(given, chosen, stored)
     local text, flag, is_equal = given[option[1]], "--" .. option[1]:gsub("_", "-"), true
     for index = 2, #option do
       -- JSON keeps 15 digits of a period.
-      is_equal = is_equal and math.abs(chosen[option[index]] - stored[option[index]]) < 1e-9
+      is_equal = is_equal
+        and math.abs((chosen[option[index]] or 0) - (stored[option[index]] or 0)) < 1e-9
     end
     different[#different + 1] = text and not is_equal and flag .. " " .. format.shell_word(text)
       or nil
-    omitted[#omitted + 1] = not text and flag or nil
+    omitted[#omitted + 1] = not text and stored[option[2]] and flag or nil
   end
   return different, omitted
 end

@@ -26,6 +26,7 @@ local releases = require "sim.base.lua.releases"
 ---@field value? string nil if it is unknown, comes from a Secret, or may be a credential
 ---@field private_value? string a known value that `value` withholds; it may be compared, but never printed
 ---@field pair? string the Lua fragment "key = value", if the setting is simulated
+---@field is_from_image? boolean nothing overrides the arc.toml of Arc's image
 ---@field is_variable boolean an environment variable sets it, which overrides any file
 ---@field is_in_command boolean the container's command or `--config KEY=VALUE` sets it, which overrides `env`
 
@@ -128,6 +129,8 @@ local releases = require "sim.base.lua.releases"
 ---@field name string names the scenario in errors
 ---@field text string a complete scenario
 ---@field seed integer
+--- Arc's models break the guarantees in most runs, which takes a long wait to establish and changes no symptom.
+---@field skips_guarantees? boolean
 
 --- Is called as each run ends. It may append tasks, and reorder those after the first `started_count`.
 ---@alias preflight.OnResult fun(task: any, result: table, started_count: integer)
@@ -139,6 +142,8 @@ local releases = require "sim.base.lua.releases"
 --- Runs the tasks on all cores, and returns their results (docs/results.md) in the same order. A worker that crashes or
 --- times out gives a result with the verdict "error". `title` labels the progress. Raises an error after Ctrl-C.
 ---@field run fun(tasks: preflight.Task[], title: string, on_result?: preflight.OnResult): table[]
+--- Returns the estimate of sim/base/walk_cost.h.
+---@field walk_seconds fun(release: string, files: integer, files_per_s: number, high_water: integer): number
 ---@field make_folder fun(): string? creates a temporary directory that takes the place of --out
 local native = {}
 

@@ -30,7 +30,7 @@ stored.VERSION = 1
 ---@field is_complete boolean it records its limits, the sizes of its findings, and its scenarios
 ---@field listed table<string, preflight.Listed> by the id of the symptom
 ---@field operations table<string, preflight.StoredOperation> by name
----@field load? preflight.Load without `file_count` and `has_merges`
+---@field load? preflight.Load only the members that options decide
 ---@field seeds? integer[]
 ---@field limits table<string, preflight.Limit>
 ---@field counts table<string, integer>
@@ -132,7 +132,12 @@ end
 
 local function read_load(source)
   local load = { texts = get_map(source, "texts", "text"), defaults = {},
-    ingest_every_s = need(source, "ingest_every_s", "number") }
+    ingest_every_s = need(source, "ingest_every_s", "number"),
+    writes_per_s = get(source, "writes_per_s", "number"),
+    measurements = get(source, "measurements", "count") }
+  if (load.writes_per_s or 1) < 1e-3 or load.measurements == 0 then
+    refuse("`writes_per_s` or `measurements` is too small")
+  end
   for key in ("data_bytes file_bytes ingest_bytes disk_bytes_per_s network_bytes_per_s")
     :gmatch("%S+") do
     load[key] = need(source, key, "count")

@@ -13,6 +13,7 @@ local candidate = {}
 
 ---@class preflight.Proposal
 ---@field replacement? table the whole new object, for a change that no patch can make
+---@field companion? preflight.Proposal a second change that `spec` includes, for its texts
 
 ---@class preflight.Candidate
 ---@field context preflight.Context with the patched model, or with --to the patched target
@@ -128,9 +129,11 @@ function candidate.sentences(self, field)
   local texts, names = {}, {}
   for _, step in ipairs(self.steps) do
     for _, proposal in ipairs(step.proposals) do
-      local text = proposal[field]
-      if text and not names[text] then texts[#texts + 1] = text end
-      if text then names[text] = append(names[text] or {}, proposal.workload) end
+      for _, part in ipairs { proposal, proposal.companion } do
+        local text = part[field]
+        if text and not names[text] then texts[#texts + 1] = text end
+        if text then names[text] = append(names[text] or {}, proposal.workload) end
+      end
     end
   end
   for index, text in ipairs(texts) do

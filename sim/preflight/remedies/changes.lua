@@ -1,6 +1,7 @@
 -- The changes that `replisim check` can recommend. The modules in remedies/ say when each applies, and what it patches.
 local addresses = require "sim.preflight.remedies.addresses"
 local controllers = require "sim.preflight.remedies.controllers"
+local many_files = require "sim.preflight.remedies.many_files"
 local placement = require "sim.preflight.remedies.placement"
 local pods = require "sim.preflight.remedies.pods"
 local services = require "sim.preflight.remedies.services"
@@ -91,7 +92,9 @@ tuning(2, "longer-max-staleness", "no_reader", settings.longer_max_staleness)
 for _, default in ipairs(settings.DEFAULTS) do
   row(2, "default-" .. default.key:match("%.(.*)"):gsub("_", "-"), ANY, settings.restore(default))
 end
-row(2, "reconciliation-interval", "stuck incomplete visible", settings.reconciliation_interval)
+row(2, "burst-queue", "stuck incomplete visible", many_files.burst_queue)
+row(2, "reconciliation-interval", "stuck incomplete visible", many_files.rescan_interval)
+row(2, "flush-interval", "stuck incomplete no_reader", many_files.flush_interval)
 tuning(2, "fetch-timeout", "lost stuck incomplete",
   settings.tune("REPLICATION_FETCH_TIMEOUT_MS", 60000, settings.transfer_ms,
     "Pods of @ abandon the download of a file after %d ms."))
@@ -136,7 +139,7 @@ changes.SETTINGS = {
   ["node-pin"] = "choice of Nodes", ["zone-pin"] = "choice of zones",
   ["pre-stop"] = "preStop", ["pod-management"] = "podManagementPolicy",
   ["min-ready"] = "minReadySeconds", ["stateful-set"] = "the kind of controller",
-  ["await-hashing"] = "minReadySeconds",
+  ["await-hashing"] = "minReadySeconds", ["burst-queue"] = "pull queue",
   ["readers"] = "number of readers", ["voters"] = "number of voters",
   ["writers"] = "number of writers", ["pre-vote"] = "pre-vote", ["no-pre-vote"] = "pre-vote",
   ["write-ahead-log"] = "write-ahead log", ["shutdown-timeout"] = "server.shutdown_timeout",

@@ -149,12 +149,6 @@ function settings.restore(default)
   end
 end
 
-function settings.reconciliation_interval(site)
-  if not releases.by_name[site.workload.release].rescans then return end
-  return settings.tune("REPLICATION_RECONCILIATION_INTERVAL_SECONDS", 300, 10,
-    "Pods of @ look for missed files only every %d s.")(site)
-end
-
 --- Returns true if the workload votes, and asks for pre-votes unless raft_pre_vote is off.
 local function can_ask_pre_votes(workload)
   local facts = releases.by_name[workload.release]

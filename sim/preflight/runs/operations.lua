@@ -1,4 +1,5 @@
 -- Plans the operations of `replisim check`: their steps, their limits, and what the manifests alone show.
+local flushes = require "sim.preflight.model.flushes"
 local format = require "sim.base.lua.format"
 local list = require "sim.base.lua.list"
 local loss = require "sim.preflight.model.loss"
@@ -389,7 +390,7 @@ local function inspect_manifests(model, load, operation_name)
     end
   end
   local needed_bytes = load.data_bytes + load.ingest_bytes
-    + (load.has_merges and scenario.MERGE_INPUTS * load.file_bytes or 0)
+    + (flushes.of(model, load).merges.is_simulated and scenario.MERGE_INPUTS * load.file_bytes or 0)
   for _, workload in ipairs(model.workloads) do
     local object, volume = model.objects[workload.object], workload.volume
     if workload.replicas > 0 and volume.bytes and volume.bytes < needed_bytes then

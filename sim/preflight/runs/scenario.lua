@@ -1,18 +1,19 @@
 -- Writes the scenario of an operation: the user's cluster, its load, and the steps.
+local flushes = require "sim.preflight.model.flushes"
 local releases = require "sim.base.lua.releases"
 local steps = require "sim.import.manifest.steps"
 
 local scenario = {}
 
 local LAG_TOLERANCE_S = 10
+local WALK_PATIENCE_S = 120 -- A pod that waits for a much longer walk counts as stuck.
 local KEYS_COLUMNS = 96
 scenario.MERGE_INPUTS = 4
 
 local TEMPLATE = [[
--- Written by `replisim check`. docs/scenario-api.md describes the operations.
+-- Written by `replisim check`. docs/scenario-api.md describes the operations and parameters.
 -- Change the parameters with --set, or with `replisim sweep --vary every=10s,5s,1s`. Clients write
--- a file of `bytes` in `every` seconds, as `pieces` writes. Pods begin with `data` in files of
--- `file_size`. `disk` and `network` are the rates of each pod. A merge has `merge` inputs, and a
+-- `bytes` in `every` seconds, as `pieces` writes. Pods begin with `data` in files of `file_size`. A
 -- wait fails after `patience` without progress. That and `expect` do not follow other values.
 $PREAMBLE
 
@@ -21,7 +22,7 @@ return {
   about = $ABOUT,
   params = { every = $EVERY, bytes = $BYTES, pieces = $PIECES, merge = $MERGE, patience = $PATIENCE,
     data = $DATA, file_size = $FILESIZE, disk = $DISK, network = $NETWORK,
-    iops = $IOPS, cache = $CACHE, window = $WINDOW },
+    iops = $IOPS, cache = $CACHE, window = $WINDOW, $WRITES },
   cluster = {
     $CLUSTER
     files = function(p)
@@ -134,6 +135,24 @@ local function config_statements(model, draft)
   return statements
 end
 
+--- Returns how many writes become one while nothing changes. A limit on visibility counts writes, so it needs them all.
+local function count_combined(context, writes)
+  for measure in pairs(context.limits) do
+    if measure:find("^visible") then return 1 end
+  end
+  local every_s = math.min(flushes.AGE_DEFAULT_S / writes.writer_count, context.load.ingest_every_s)
+  return writes.sparse and not context.is_exact
+    and math.max(math.floor(writes.writes_per_s * every_s), 2) or 1
+end
+
+--- Returns the parameters for the writes and their files. The old files that a run omits still cost time in a walk.
+local function writes_text(context, plan, writes, omitted_count)
+  return ('measurements = %d, merger = "%s",\n   file_rows = %d, buffer_age = %d, combine = %d, \z
+    unmerged = %d, registrations = %s'):format(writes.measurements, plan.merges.role or "compactor",
+    writes.rows, writes.age_min_s, count_combined(context, writes),
+    plan.unmerged_count + omitted_count, context.load.measurements and decimal(plan.files_per_s) or 0)
+end
+
 --- The parts that an operation adds to the common scenario.
 ---@class preflight.Draft
 ---@field steps string Lua statements
@@ -154,11 +173,14 @@ end
 ---@param operation preflight.Operation
 ---@param draft preflight.Draft
 ---@param file_count? integer the number of old files, if it is not that of the load; nothing else changes
+---@param is_sparse? boolean the same bytes make few new files, but a walk still costs what it does with all of them
 ---@return string
-function scenario.write(context, operation, draft, file_count)
+function scenario.write(context, operation, draft, file_count, is_sparse)
   local model, load, counts = context.model, context.load, context.model.counts
+  local plan = flushes.during(context, operation.is_upgrade)
+  local writes = is_sparse and plan.sparse or plan
   -- A file is late only after twice the time in which one pod can send it to all others.
-  local copy_s = model.pod_count * math.max(load.file_bytes, load.ingest_bytes)
+  local copy_s = model.pod_count * math.max(load.file_bytes, load.ingest_bytes, plan.file_bytes)
     / load.copy_bytes_per_s
   local tolerance_s, limits = math.max(LAG_TOLERANCE_S, math.ceil(2 * copy_s)), {}
   for kind, limit_s in pairs(operation.limits) do
@@ -174,9 +196,9 @@ function scenario.write(context, operation, draft, file_count)
     PREAMBLE = steps.REQUIRE .. (#configs == 0 and ""
       or "\nlocal configs = {}\n" .. table.concat(configs, "\n")),
     EVERY = decimal(load.ingest_every_s), BYTES = load.ingest_bytes,
-    MERGE = load.has_merges and scenario.MERGE_INPUTS or 0,
+    MERGE = plan.merges.is_simulated and scenario.MERGE_INPUTS or 0,
     PATIENCE = steps.LONGEST_RETRY_S + scenario.replacement_s(context, operation.is_upgrade)
-      + math.ceil(scenario.MERGE_INPUTS * copy_s),
+      + math.ceil(scenario.MERGE_INPUTS * copy_s + math.min(2 * plan.walk_s, WALK_PATIENCE_S)),
     CLUSTER = fill {
       ("writers = %d, readers = %d, compactors = %d")
         :format(counts.writers, counts.readers, counts.compactors),
@@ -185,10 +207,12 @@ function scenario.write(context, operation, draft, file_count)
     DISK = load.disk_bytes_per_s, NETWORK = load.network_bytes_per_s,
     IOPS = load.disk_iops, CACHE = load.cache_bytes, WINDOW = load.window_bytes,
     TOLERANCE = tolerance_s, FINISH = draft.is_trial and "-- The cluster need not recover."
-      or ("op:finish(%d)"):format(2 * tolerance_s + math.ceil(2 * load.ingest_every_s)),
+      or ("op:finish(%d)"):format(2 * tolerance_s
+        + math.ceil(2 * math.max(load.ingest_every_s, 1 / writes.writes_per_s))),
     LIMITS = table.concat(limits, ", "), SETUP = setup_text(model, draft), STEPS = draft.steps,
     SHORTCUTS = not context.is_exact, BEGIN = steps.begin(model.workloads),
-    PIECES = steps.pieces(model.workloads, load.ingest_every_s),
+    PIECES = decimal(writes.writes_per_s * load.ingest_every_s),
+    WRITES = writes_text(context, plan, writes, load.file_count - (file_count or load.file_count)),
   }
   return (TEMPLATE:gsub("( *)%$(%u+)", function(indent, name)
     return indent .. tostring(values[name]):gsub("\n", "\n" .. indent)

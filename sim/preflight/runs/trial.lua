@@ -24,6 +24,7 @@ local trial = {}
 ---@field candidate preflight.Candidate
 ---@field operation string
 ---@field file_count integer
+---@field is_sparse? boolean see scenario.write
 ---@field seeds integer[]
 
 local SETUP_EVENTS = 400000 -- A run's set-up takes about as long as this many events.
@@ -42,16 +43,18 @@ end
 ---@param candidate preflight.Candidate
 ---@param name string
 ---@param file_count integer
+---@param is_sparse? boolean
 ---@return string?
-function trial.text(candidate, name, file_count)
-  local operation, key = candidate.operations[name], name .. " " .. file_count
+function trial.text(candidate, name, file_count, is_sparse)
+  local operation, key = candidate.operations[name], ("%s %d %s"):format(name, file_count, is_sparse)
   if not (operation and operation.draft) then return nil end
   if not candidate.texts[key] then
     local keys = operation.draft.cluster_keys or candidate.context.model.cluster_keys
     local draft = setmetatable({ cluster_keys = { table.unpack(keys) } },
       { __index = operation.draft })
     draft.cluster_keys[#keys + 1] = candidate.without
-    candidate.texts[key] = scenario.write(candidate.context, operation, draft, file_count)
+    candidate.texts[key] =
+      scenario.write(candidate.context, operation, draft, file_count, is_sparse)
   end
   return candidate.texts[key]
 end
@@ -74,7 +77,7 @@ end
 ---@param job preflight.Job
 ---@return preflight.TrialRun[]
 function trial.run(work, job)
-  local text, tasks = trial.text(job.candidate, job.operation, job.file_count), {}
+  local text, tasks = trial.text(job.candidate, job.operation, job.file_count, job.is_sparse), {}
   if not text then return list.map(job.seeds, function() return { failures = {} } end) end
   work.runs[text] = work.runs[text] or {}
   local is_waiting = false
@@ -82,7 +85,8 @@ function trial.run(work, job)
     local run = work.runs[text][seed]
     if not run then
       run = {}
-      tasks[#tasks + 1] = { name = job.operation, text = text, seed = seed, job = job, run = run }
+      tasks[#tasks + 1] = { name = job.operation, text = text, seed = seed, job = job, run = run,
+        skips_guarantees = job.candidate.context.model.is_arc }
     end
     work.runs[text][seed], is_waiting = run, is_waiting or not run.failures
     return run

@@ -27,6 +27,7 @@ local OPERATION_PARAMETERS = {
   bytes = { SIZE, takes_range = true }, data = { SIZE }, file_size = { SIZE, is_positive = true },
   disk = { RATE, is_positive = true }, network = { RATE, is_positive = true },
   files = { COUNT }, merge = { COUNT }, pieces = { COUNT, is_positive = true },
+  buffer_age = { DURATION }, measurements = { COUNT, is_positive = true },
 }
 
 ---@class script.Settings

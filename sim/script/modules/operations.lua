@@ -1,6 +1,7 @@
 -- The module "replisim.operations": the steps and waits of the scenarios that `replisim check` and `import-k8s` write
 -- (docs/scenario-api.md, Operations). It runs in the sandbox, and uses only the calls that any scenario has. Users keep
 -- those scenarios, so a function here must keep its meaning.
+local pace = require "replisim.pace"
 local tables = require "replisim.tables"
 local parse, release_facts = tables.parse, tables.release_facts
 
@@ -9,7 +10,7 @@ local operations = {}
 local FILE_ROWS = 50000 -- the default of Arc's ingest.max_buffer_size
 local BUFFER_WAIT_S = 6 -- a little more than the default of Arc's ingest.max_buffer_age_ms
 local SOAK_S = 30 -- Arc's leader tries three times in this period to turn staged compaction on.
-local WRITES_PER_S_MAX = 1000 -- the limit of c:clients
+local WRITES_PER_S_MAX, WRITES_MAX = 1000, 1000000 -- the limits of c:clients
 local JOIN_WAIT_S, PAUSE_ROUNDS = 15, 3
 
 --- An operation on the controllers of a cluster, under the load of clients.
@@ -19,6 +20,7 @@ local JOIN_WAIT_S, PAUSE_ROUNDS = 15, 3
 ---@field options operations.Options
 ---@field began number
 ---@field clients? table
+---@field pace? pace.Pace
 ---@field is_staged? boolean the cluster has turned staged compaction on; absent unless that is watched
 ---@field is_queried? table<string, boolean> by controller or "pod/NAME"; absent if clients query all pods
 local Operation = {}
@@ -29,7 +31,15 @@ Operation.__index = Operation
 ---@field merge? integer the inputs of the merge that accompanies each step
 ---@field every number|string clients write `bytes` in this time; a duration, or a range of durations
 ---@field bytes number|string a size, or a range of sizes
----@field pieces? integer the number of writes in that time; the default is 1
+---@field pieces? number the number of writes in that time; the default is 1
+---@field file_rows? integer in `bytes`
+---@field measurements? integer this and `buffer_age` are options of c:clients
+---@field buffer_age? number
+---@field merger? "compactor"|"writer" the role that merges; the default is the first
+---@field unmerged? integer the `count` of c:assume_files
+---@field registrations? number its `rate`; with 0 or by default, sorting takes no time
+---@field combine? integer the writes that become one while nothing changes; it needs `registrations` and `file_size`
+---@field file_size? integer
 
 --- The controllers and pods behind the clients' Services, as in c:clients.
 ---@alias operations.Services { writes: (string|string[])[]?, queries: (string|string[])[]? }
@@ -73,7 +83,8 @@ local function client_options(options)
       and ("%.9f..%.9f"):format(shortest_s / pieces, longest_s / pieces) or nil,
     bytes = smallest == largest and piece_bytes(largest)
       or piece_bytes(smallest) .. ".." .. piece_bytes(largest),
-    rows = math.ceil(FILE_ROWS / pieces),
+    rows = math.ceil((options.file_rows or FILE_ROWS) / pieces / (options.measurements or 1)),
+    measurements = options.measurements, buffer_age = options.buffer_age,
   }
 end
 
@@ -199,16 +210,17 @@ end
 
 -- ---- Steps --------------------------------------------------------------------------------------
 
---- A step closely follows a flush, so that it meets copies under way, and coincides with a merge if a compactor is able
+--- A step closely follows a flush, so that it meets copies under way, and coincides with a merge if a pod is able
 --- to make one.
 local function begin_step(self)
   local c, inputs = self.c, self.options.merge or 0
+  if self.pace then self.pace:prepare_step(BUFFER_WAIT_S) end
   local file_count, deadline = self.clients:status().files, c:now() + BUFFER_WAIT_S
   self.clients:write()
   while self.clients:status().files == file_count and c:now() < deadline do c:sleep("50ms") end
   c:go(function()
     c:sleep("0s..20s")
-    local compactors = c:nodes{ role = "compactor", up = true }
+    local compactors = c:nodes{ role = self.options.merger or "compactor", up = true }
     local can_merge = inputs > 1 and #compactors > 0
     for _, node in ipairs(compactors) do
       can_merge = can_merge and node:ready() and #node:files{ limit = 2 * inputs + 1 } > 2 * inputs
@@ -457,6 +469,9 @@ function Operation:finish(tail_s)
   self.c:metric("takes", self.c:now() - self.began)
   self.c:sleep(tail_s)
   self:recover()
+  if self.options.measurements and self.clients:status().writes >= WRITES_MAX then
+    error("the load is too large to simulate: this operation needs over a million writes", 0)
+  end
 end
 
 --- Removes the initial files from a controller's pods, except from the first writer, which wrote them.
@@ -476,6 +491,10 @@ end
 function operations.begin(c, sets, options, services)
   local self = setmetatable({ c = c, sets = sets, options = options }, Operation)
   self:connect(services or {})
+  if (options.registrations or 0) > 0 then
+    c:assume_files{ count = options.unmerged, rate = options.registrations }
+  end
+  self.pace = (options.combine or 1) > 1 and pace.start(c, sets, self.clients, options) or nil
   c:sleep("15s..20s")
   self.began = c:now()
   begin_step(self)

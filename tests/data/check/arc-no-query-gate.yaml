@@ -67,6 +67,7 @@ spec:
             - {name: ARC_CLUSTER_NODE_ID, value: "$(POD_NAME)"}
             - {name: ARC_CLUSTER_ROLE, value: "writer"}
             - {name: ARC_WAL_ENABLED, value: "true"}
+            - {name: ARC_INGEST_MAX_BUFFER_AGE_MS, value: "5000"}
             - name: ARC_CLUSTER_SHARED_SECRET
               valueFrom: {secretKeyRef: {name: arc, key: secret}}
             - {name: ARC_CLUSTER_ADVERTISE_ADDR, value: "$(POD_NAME).arc-writer:9100"}

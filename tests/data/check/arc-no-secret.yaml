@@ -67,6 +67,7 @@ spec:
             - {name: ARC_CLUSTER_NODE_ID, value: "$(POD_NAME)"}
             - {name: ARC_CLUSTER_ROLE, value: "writer"}
             - {name: ARC_WAL_ENABLED, value: "true"}
+            - {name: ARC_INGEST_MAX_BUFFER_AGE_MS, value: "5000"}
             - {name: ARC_CLUSTER_ADVERTISE_ADDR, value: "$(POD_NAME).arc-writer:9100"}
             - {name: ARC_CLUSTER_RAFT_ADVERTISE_ADDR, value: "$(POD_NAME).arc-writer:9200"}
             - {name: ARC_CLUSTER_SEEDS, value: "arc-writer-0.arc-writer:9100,arc-writer-1.arc-writer:9100,arc-writer-2.arc-writer:9100"}
