@@ -14,6 +14,7 @@ return {
     local reader = c:node("reader-1")
     c.net:isolate(reader)
     c:flush{ files = 60 }
+    c:sleep("20s")
     c.net:heal()
     c:wait(function() return reader:holds_all() end, "1m", "the reader has all files")
   end,
