@@ -203,6 +203,12 @@ static void keep_wal_at_start(struct rp_ingest_rules *rules)
     rules->wal_recovers = true;
 }
 
+/* No leader is known at that time, so this also needs a registrar that retries. */
+static void register_replayed_rows(struct rp_ingest_rules *rules)
+{
+    rules->registers_replay = !rules->journals_flushes;
+}
+
 /* Arc's issue 948 */
 static void replay_only_unflushed_rows(struct rp_ingest_rules *rules)
 {
@@ -223,6 +229,10 @@ static const struct rp_defect DEFECTS[] = {
     {"unregistered-after-restart",
      "a restarted writer does not register the files that it finds unregistered on its volume",
      "reference-killed-before-it-registered", "unregistered", .fix_traits = register_files_found_at_start},
+    {"replay-not-registered",
+     "a starting writer flushes the rows of its write-ahead log before it can register files",
+     "reference-replay-before-registrar", "unregistered", .fix_traits = retry_registrations,
+     .fix_ingest = register_replayed_rows},
     {"last-flush-stays-behind",
      "a stopping writer exits without waiting until another pod has its last files",
      "reference-last-copy-leaves", "incomplete stuck no_reader visible lost", .fix_traits = await_copies_at_stop},

@@ -44,6 +44,7 @@ struct rp_ingest_rules {
     bool flushes_replayed_rows; /* recovery flushes its rows before it deletes their WAL files */
     bool
         journals_flushes; /* each file enters a journal, also during the start, and only then leaves the WAL */
+    bool registers_replay;     /* without a journal too, the files of the start are registered */
     bool keeps_wal_local;      /* otherwise a writer streams its WAL to the readers that have one */
     bool has_ack_mode;         /* unless `wal.ack_mode` is "queued", a write awaits the sync */
     bool registers_last_flush; /* otherwise that flush comes after consensus has stopped */

@@ -104,7 +104,9 @@ static bool has_caught_up(struct sim_settling *settling)
 {
     struct sim_world *world = settling->world;
     rp_time_ns now_ns = sim_world_true_now(world); /* as commits are stamped */
-    if (sim_truth_version_count(world->truth) == settling->version_count) {
+    /* Rescans over assumed files can be so long that the nodes are never idle together. */
+    if (sim_truth_version_count(world->truth) == settling->version_count &&
+        world->assumed_files.interval_ns == 0) {
         return false; /* no load: what is not at rest is not settled */
     }
     if (settling->mark_ns == 0 && has_all_registered(settling)) {

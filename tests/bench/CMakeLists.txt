@@ -65,6 +65,8 @@ replisim_add_bench(check_terabyte CPUS 2 COMMAND ${check} terabyte --only node-d
 # Every fourth case, and the first ones with the two operations that those lack.
 replisim_add_bench(check_shortcuts CPUS 2 COMMAND ${check} shortcuts --only-cases 1 5 9 13 17 21 25 29 2 6)
 replisim_add_bench(check_objects COMMAND ${check} objects)
+replisim_add_bench(check_load CPUS 2 COMMAND python3 ${here}/check_load.py ${program} cost)
+replisim_add_bench(check_rates CPUS 2 COMMAND python3 ${here}/check_load.py --cases 6 ${program} exact)
 
 add_test(NAME rules.benchmarks COMMAND python3 ${here}/test_judge.py ${benchmarks})
 set_tests_properties(rules.benchmarks PROPERTIES LABELS "unit;source" TIMEOUT 120)

@@ -50,6 +50,7 @@ cat >rows.txt <<'END'
 registration-not-retried 26.09.4 registers-all
 last-flush-not-registered 26.09.2 scenario-check
 unregistered-after-restart 26.09.4 nothing-forgotten
+replay-not-registered 26.09.4 scenario-check
 last-flush-stays-behind 26.09.4 last-copy
 compaction-not-atomic 26.09.4 rows-stay
 compaction-not-atomic 27.01.1 rows-stay

@@ -15,6 +15,7 @@ local trial = require "sim.preflight.runs.trial"
 ---@field limit_s? number
 ---@field file_count integer
 ---@field is_sparse boolean its runs make far fewer new files than those of the table
+---@field is_dense? boolean it has changed to the true rate, whose runs are too costly to decide a narrow difference
 ---@field small_file_count? integer that of the table's runs with less data
 ---@field targets table<integer, true> the seeds that hit the affected pods, modulo the operation's `variants`
 ---@field seed_count integer in this many seeds the symptom is expected FAILURES_MIN times, unless it is rare
@@ -173,7 +174,8 @@ function Experiment:choose_rate(base)
   if not self.is_sparse then return false end
   self:count_seeds(base, Experiment.FEW_SEEDS, true)
   self.is_sparse, self.seed_count, self.is_rare = not self.is_rare, ROUNDS[1], nil
-  return not self.is_sparse
+  self.is_dense = not self.is_sparse
+  return self.is_dense
 end
 
 --- Repeats the table's worst run with the remedies, at the true rate. If they do not halve the symptom there, the
@@ -187,6 +189,7 @@ function Experiment:confirm_rate(fixed)
   local worst = self.symptoms[1]
   local file_count = worst.is_small_only and self.small_file_count or fixed.context.load.file_count
   self.is_sparse = effect.has_win({ worst }, self:sizes(fixed, { worst.seed }, file_count))
+  self.is_dense = not self.is_sparse
   return self.is_sparse
 end
 
@@ -287,7 +290,8 @@ function Experiment:is_smaller(before, after, rule)
     end
     self.compared_count = count
     if answer == "yes" or answer == "no" and count >= self.seed_count then return answer end
-    if is_too_rare(#Experiment.summarize(old), count) then break end
+    local failure_count = #Experiment.summarize(old)
+    if is_too_rare(failure_count, count) or self.is_dense and failure_count >= WINS_MIN then break end
   end
   return "maybe"
 end

@@ -5,7 +5,8 @@ local pace = {}
 
 local LEAD_S = 3 -- at the true rate before a step
 local QUIET_S = 8 -- likewise after the last change
-local PERIOD_S, CHANGE_MIN = 3, 6 -- A backlog moves if it changes by this many copies in each period.
+-- A backlog moves if it changes in each period by this many copies, and by the files of half a second.
+local PERIOD_S, CHANGE_MIN = 3, 6
 local OUTAGE_MAX_S = 120 -- A pod that stays down, or a cluster that stays leaderless, counts as a change for this long.
 local REFILL_FILES = 2000 -- The middle of a refill does not count, while a pod lacks more old files than this.
 
@@ -46,7 +47,8 @@ local function has_backlog_moved(self)
   end
   local function lowest(age) return math.min(table.unpack(counts, age + 1, age + PERIOD_S)) end
   local last, before = lowest(0) - lowest(PERIOD_S), lowest(PERIOD_S) - lowest(2 * PERIOD_S)
-  return math.min(last, before) >= CHANGE_MIN or math.max(last, before) <= -CHANGE_MIN
+  local change_min = math.max(CHANGE_MIN, self.options.registrations / 2)
+  return math.min(last, before) >= change_min or math.max(last, before) <= -change_min
 end
 
 local function adjust(self)
