@@ -6,6 +6,7 @@ local events = {}
 ---@class peer.Link a connection. Each callback may close it.
 ---@field handle integer
 ---@field input string
+---@field opened_ns integer the link was not opened before this time, even if this process was delayed
 ---@field on_connected? fun() only for links that we dial
 ---@field on_received? fun(bytes: string)
 ---@field on_ended? fun() the node has closed the link, or the dial has failed. The callback must close the link.
@@ -19,6 +20,7 @@ events.is_refused = false
 events.on_accepted = nil
 
 local timers = {}
+local polled_ns = 0 -- when the previous events were collected
 
 --- Sets the only timer of `owner`, or cancels it if there is no span.
 ---@param owner table
@@ -29,7 +31,7 @@ function events.arm(owner, span_ns, fire)
 end
 
 local function add_link(handle)
-  events.links[handle] = { handle = handle, input = "" }
+  events.links[handle] = { handle = handle, input = "", opened_ns = polled_ns }
   return events.links[handle]
 end
 
@@ -71,9 +73,9 @@ end
 ---@param until_ns integer
 function events.step(until_ns)
   for _, timer in next, timers do until_ns = math.min(until_ns, timer.due_ns) end
-  for _, event in ipairs(native.poll(math.max(until_ns - native.now_ns(), 0))) do
-    deliver(table.unpack(event))
-  end
+  local arrived, arrived_ns = native.poll(math.max(until_ns - native.now_ns(), 0)), native.now_ns()
+  for _, event in ipairs(arrived) do deliver(table.unpack(event)) end
+  polled_ns = arrived_ns
   local now_ns, due = native.now_ns(), {}
   for owner, timer in next, timers do due[owner] = timer.due_ns <= now_ns and timer or nil end
   for owner, timer in next, due do

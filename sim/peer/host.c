@@ -224,9 +224,13 @@ static void call_function(lua_State *lua, void *context)
         {"dial", dial}, {"send", send_bytes}, {"receive", receive_bytes}, {"hang_up", hang_up},
         {"stream", new_stream}, {"draw", draw}, {"nonce", draw_nonce}, {NULL, NULL}};
     /* clang-format on */
-    const luaL_Reg *const tables[] = {
-        FUNCTIONS,           PEER_MESSAGE_FUNCTIONS, PEER_MODEL_FUNCTIONS,
-        PEER_LOOP_FUNCTIONS, PEER_PROCESS_FUNCTIONS, NULL};
+    const luaL_Reg *const tables[] = {FUNCTIONS,
+                                      PEER_MESSAGE_FUNCTIONS,
+                                      PEER_MODEL_FUNCTIONS,
+                                      PEER_LOOP_FUNCTIONS,
+                                      PEER_PROCESS_FUNCTIONS,
+                                      PEER_WORKSPACE_FUNCTIONS,
+                                      NULL};
     struct call *call = context;
     luaL_getsubtable(lua, LUA_REGISTRYINDEX, LUA_LOADED_TABLE);
     sim_lua_push_json(lua, call->constants);
@@ -251,6 +255,7 @@ json_t *peer_run(const struct peer_spec *spec, const char *module, const char *f
     sim_rng_init(&call.host.nonces, 0, "nonces", rp_view_make(key, sizeof key), 0);
     sim_signer_init(&call.host.signer, spec->release, spec->secret, spec->cluster);
     const int error = sim_lua_run(call_function, &call, error_out);
+    peer_workspace_clear(&call.host.workspace);
     peer_loop_free(call.host.loop);
     sim_signer_clear(&call.host.signer);
     json_decref(call.constants);

@@ -2,15 +2,17 @@
  *
  * Lua decides what is sent and judges the answers. C provides the I/O and the protocol's own code (native.lua).
  *
- *   as a client                                as a member that the node fetches from
- *     request.lua   builds requests from steps   membership.lua  joins only if that is safe, and always leaves
- *     client.lua    sends them, reads answers    listener.lua    registers files, receives the node's requests
- *     setup.lua     detects wrong options        probe.lua       one file, from its registration to its verdict
- *                                                serving.lua     one answer, and the model that judges it
- *   for both                                     answer.lua      builds answers from steps
- *     steps.lua     parses steps                 events.lua      connections and timers
- *     process.lua   starts the node
- *     disclosure.lua finds secrets in refusals */
+ *   to test a server                           to test a fetch client
+ *     request.lua   builds requests from steps   catalogue.lua   the fixed cases
+ *     client.lua    sends them, reads answers    origin.lua      receives and checks requests
+ *     setup.lua     detects wrong options        answer.lua      builds answers from steps
+ *     disclosure.lua finds secrets in refusals   serving.lua     sends one answer, and runs the model on it
+ *                                                probe.lua       judges one file, with the faults of faults.lua
+ *   for both                                     events.lua      connections and timers
+ *     steps.lua     parses steps                 launcher.lua    --client: starts it, and inspects its folder
+ *     process.lua   starts the node              membership.lua  --listen: joins if that is safe, and always leaves
+ *                                                listener.lua    --listen: registers files
+ *                                                inspection.lua  --listen: fetches them back */
 #ifndef REPLISIM_SIM_PEER_HOST_H
 #define REPLISIM_SIM_PEER_HOST_H
 

@@ -5,7 +5,7 @@
 #include "protocol/wire/hasher.h"
 #include "sim/peer/native_internal.h"
 
-/* wire.md 6: the default of `replication_fetch_timeout_ms`. */
+/* The longest --fetch-timeout. serving.lua applies the one that was given. */
 #define FETCH_TIMEOUT_NS (60 * RP_NS_PER_S)
 
 /* ---- SHA-256 ----------------------------------------------------------------------------------- */
@@ -169,9 +169,9 @@ static int new_fetch(lua_State *lua)
 
 static int step_fetch(lua_State *lua)
 {
-    static const char *const NAMES[] = {"start", "connected", "received", "cancel", NULL};
+    static const char *const NAMES[] = {"start", "connected", "received", NULL};
     static const enum rp_fetch_event_kind KINDS[] = {RP_FETCH_EV_START, RP_FETCH_EV_CONNECTED,
-                                                     RP_FETCH_EV_RECEIVED, RP_FETCH_EV_CANCEL};
+                                                     RP_FETCH_EV_RECEIVED};
     const struct peer_port *port = peer_host(lua)->spec->ports;
     struct rp_fetch_client *client = ((struct fetch *)luaL_checkudata(lua, 1, "fetch"))->client;
     struct rp_fetch_event event = {.kind = KINDS[luaL_checkoption(lua, 2, NULL, NAMES)],
@@ -197,10 +197,9 @@ static int step_fetch(lua_State *lua)
     peer_push_view(lua, sim_builder_view(&output));
     lua_pushstring(lua, class);
     lua_pushinteger(lua, deadline_ns == RP_TIME_NEVER ? LUA_MAXINTEGER : (lua_Integer)deadline_ns);
-    lua_pushboolean(lua, rp_fetch_client_ack(client) != NULL && rp_fetch_client_ack(client)->is_ok);
     sim_builder_clear(&output);
     rp_block_release(block);
-    return 4;
+    return 3;
 }
 
 const luaL_Reg PEER_MODEL_FUNCTIONS[] = {{"hash", update_hash},      {"hex", finish_hash},

@@ -6,6 +6,8 @@
 ---@field members string[] the numeric address of the node, and then --voters
 ---@field has_no_vote boolean --voters none
 ---@field listen? string
+---@field is_client boolean --client
+---@field fetch_timeout_ms integer that of the client under test
 ---@field has_command boolean the node is started from `-- COMMAND`
 ---@field program? string the first word of that command
 ---@field start_timeout_s number
@@ -72,13 +74,13 @@
 ---@field judge_probe fun(step: integer, answer: peer.Message?, is_closed: boolean): string see protocol/wire/probe.h
 ---
 --- models.c. `serve` returns the ack of a node with one file, and whether that node has looked the nonce up.
---- `step_fetch` returns the request or the next part of the body, the rp_fetch_class once the fetch has ended, the
---- deadline, and whether the ack said ok.
+--- `step_fetch` returns the request or the next part of the body, the rp_fetch_class once the fetch has ended, and
+--- the deadline.
 ---@field hash fun(bytes: string, hash: userdata?): userdata updates a SHA-256, or begins one
 ---@field hex fun(hash: userdata): string
 ---@field serve fun(fetch: peer.Message, file: peer.File, id: string, unix_s: integer, is_replay: any): string, boolean
 ---@field new_fetch fun(file: peer.File|peer.Probe, request: table<string, string>): userdata
----@field step_fetch fun(fetch: userdata, event: string, bytes: string?): string, string?, integer, boolean
+---@field step_fetch fun(fetch: userdata, event: string, bytes: string?): string, string?, integer
 ---
 --- process.c. The exit and the output belong to the process that was started last, so read them before a restart.
 ---@field restart_peer fun(): boolean false without a command, or after printing an error; see process.start
@@ -88,6 +90,21 @@
 ---@field peer_output fun(): string? at most 40 lines and 4 KiB, printable and without the secret
 ---@field redact fun(text: string): string hides the secret, and each part of it that has 8 bytes
 ---@field peer_usage fun(): peer.Usage? nil if there is no process to watch
+---
+--- Each process of --client gets more `arguments` and `variables`, and the secret. `folder` is created for it.
+---@field start_client fun(folder: string, arguments: string[], variables: string[]): userdata? nil after an error
+---@field poll_client fun(process: userdata): boolean reads its output, and returns whether it has ended
+---@field stop_client fun(process: userdata): integer, string, string? kills it; returns its code, exit and output
+---@field client_memory fun(process: userdata): integer as `memory_bytes` of peer.Usage
+---
+--- workspace.c
+---@field open_workspace fun(): string? returns a temporary folder, or nil after printing an error
+---@field watch_folder fun(path: string) creates it if necessary
+---@field was_changed fun(name: string): boolean whether a watched folder's file of this name was written or removed
+---@field list_files fun(folder: string): string[] the regular files at any depth
+---@field read_file fun(path: string, size_bytes_max: integer): string?
+---@field resize_file fun(path: string, size_bytes: integer): boolean
+---@field remove_folder fun(path: string)
 ---
 --- loop.c. An event is a kind, a connection, and the bytes received or whether a dial was refused.
 ---@field listen fun(address: string): integer? returns the port, or nil after printing an error

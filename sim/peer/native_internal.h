@@ -6,22 +6,32 @@
 
 #include "sim/attack/request_builder.h"
 #include "sim/base/memory.h"
+#include "sim/base/process/supervisor.h"
 #include "sim/peer/host.h"
+
+struct peer_workspace {
+    struct folder_guard guard;
+    int watcher;           /* an inotify instance */
+    json_t *changed_names; /* owned; the set of the names in its events */
+};
 
 struct peer_host {
     const struct peer_spec *spec;
     struct sim_signer signer; /* for the release of the node */
     struct sim_rng nonces;
-    struct peer_loop *loop; /* owned; NULL until native.listen */
+    struct peer_loop *loop;          /* owned; NULL until native.listen */
+    struct peer_workspace workspace; /* all zero until native.open_workspace */
     uint8_t piece[65536];
 };
 
 extern const luaL_Reg PEER_MESSAGE_FUNCTIONS[], PEER_MODEL_FUNCTIONS[], PEER_LOOP_FUNCTIONS[],
-    PEER_PROCESS_FUNCTIONS[];
+    PEER_PROCESS_FUNCTIONS[], PEER_WORKSPACE_FUNCTIONS[];
 
 /* Returns true once a signal has asked the listener to stop. */
 bool peer_loop_is_interrupted(struct peer_loop *loop);
 void peer_loop_free(struct peer_loop *loop);
+/* Removes the folder. All clients must have been stopped. */
+void peer_workspace_clear(struct peer_workspace *workspace);
 
 /* Converts the table at `index`. The message borrows its strings. */
 struct rp_message peer_check_message(lua_State *lua, int index);

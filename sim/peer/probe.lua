@@ -1,91 +1,60 @@
--- One test file of the listener, from its registration to its verdict.
+-- The judge of a fetch client, for one test file. `fuzz` and `conform` use it for nodes and for commands alike.
+--
+-- The outcome comes first: the client publishes the file of the manifest or nothing, and has the file after an honest
+-- answer. A lesser fault does not end a case, so each answer is followed to that outcome. The worst fault counts.
 local answer = require("sim.peer.answer")
-local client = require("sim.peer.client")
 local events = require("sim.peer.events")
+local faults = require("sim.peer.faults")
 local native = require("sim.peer.native")
 local probe = {}
 
-local SECOND = client.SECOND
--- The node may wait this long before it requests a missing file, or serves one that it has received.
-local PATIENCE_NS = 15 * SECOND
--- A node that need not do anything more is still watched this long, in case it publishes wrong bytes.
-local WATCH_NS = SECOND
-local VERIFY_TIMEOUT_NS = 10 * SECOND
-
---- For each fault: the kind of finding, what was expected, and what was observed. A violation has the name of its
---- `rule`, and a difference the `section` of wire.md that leaves it open.
----@type table<string, table<integer|string, string>>
-probe.FAULTS = {
-  wrong_bytes = { "bytes", "the registered bytes, or no file",
-    "the node keeps wrong bytes, and serves them to others", rule = "unverified-file" },
-  accepted = { "differs", "a refusal of the answer",
-    "the node offers the file, though no answer was valid", section = "5.4" },
-  hung_up = { "differs", "acceptance of the answer",
-    "the node disconnected during a valid answer", rule = "valid-refused" },
-  asked_again = { "differs", "acceptance of the answer",
-    "the node asked again after a valid answer", rule = "valid-refused" },
-  read_differently = { "differs", "the reaction of Go's decoder to an unusual ack",
-    "the node reads the ack differently", section = "4" },
-  offset_beyond = { "differs", "an offset within the bytes sent",
-    "the node resumes beyond the bytes that it received", rule = "resume-offset" },
-  offset_kept = { "differs", "a fetch from offset 0",
-    "the node resumes after a refused offset or a wrong hash", rule = "resume-offset" },
-  not_served = { "hang", "the file on the node",
-    "the node does not serve the file 15 s after a valid answer", rule = "hang" },
-  no_hang_up = { "hang", "a closed connection", "the node did not disconnect in time",
-    rule = "time-limit", section = "6" },
-  not_asked = { "hang", "a fetch", "the node did not ask for the file within 15 s",
-    rule = "hang" },
-  not_asked_again = { "hang", "another fetch",
-    "the node did not ask for the file again within 15 s", rule = "hang" },
-  died = { "died", "a running node", "the node refuses connections", rule = "crash" },
-  unresponsive = { "hang", "an answer to a registration", "the node answered none for a minute",
-    rule = "hang" },
-}
-
--- wire.md 4 lets a node refuse an unusual ack, or read it in another way. Then these faults are only a difference.
-local DEPENDS_ON_READING = { hung_up = true, asked_again = true, offset_beyond = true,
-  offset_kept = true, not_served = true, no_hang_up = true }
-
 ---@class peer.Probe
----@field listener peer.Listener
+---@field origin peer.Origin
 ---@field stage "offered"|"registered"|"withdrawn"
+---@field case peer.Case
 ---@field path string
 ---@field content string
 ---@field sha256 string
 ---@field size_bytes integer
----@field answers peer.Answer[]
 ---@field is_judged? boolean the outcome is final
----@field fault? string the first one, but wrong bytes override any other
+---@field fault? string the first one of the worst rank
+---@field exit? string how the command with that fault ended
+---@field output? string its last output
 ---@field asked_count integer
+---@field answer_index integer of the latest answer; it may exceed the number of the case's answers
+---@field flaws peer.Answer the latest answer
 ---@field open_count integer answers in progress
----@field has_unusual_ack? boolean
+---@field has_unusual_ack? boolean in any answer (wire.md 4)
+---@field is_unusual? boolean the latest answer has such an ack
 ---@field has_resumed? boolean the second fetch had an offset
 ---@field active_ns integer when the file was registered, or an answer last made progress
---- The state of the node according to the model. A reset may destroy any bytes that were sent, so two are bounds.
----@field staged_bytes_max integer the node has staged at most this many bytes
+--- The state of the client according to the model. A reset may destroy any bytes that were sent, so two are bounds.
+---@field staged_bytes_max integer the client has staged at most this many bytes
 ---@field clean_bytes_min integer no wrong byte was sent below this offset
 ---@field may_have_file? boolean
 ---@field must_have_file? boolean
----@field must_restart? boolean the next fetch must begin at offset 0
+---@field offset_max? integer limits the next fetch, since the client must have discarded its partial file
 local Probe = {}
 Probe.__index = Probe
 
----@param listener peer.Listener
+---@param origin peer.Origin
 ---@param path string
 ---@param number integer makes the content differ from that of other files
 ---@param case peer.Case
 ---@return peer.Probe
-function probe.new(listener, path, number, case)
+function probe.new(origin, path, number, case)
   local period = {}
   for at = 0, 250 do period[at + 1] = (at * 31 + number) % 251 end
   local content = string.char(table.unpack(period)):rep(case.size_bytes // 251 + 1)
     :sub(1, case.size_bytes)
+  local sha256 = native.hex(native.hash(content)):gsub("()(.)", function(at, digit)
+    return at == case.hash_digit and (digit == "0" and "1" or "0") or digit
+  end)
   return setmetatable({
-    listener = listener, stage = "offered", path = path, content = content,
-    sha256 = native.hex(native.hash(content)), size_bytes = #content, answers = case.answers,
-    asked_count = 0, open_count = 0, active_ns = native.now_ns(), staged_bytes_max = 0,
-    clean_bytes_min = math.maxinteger,
+    origin = origin, stage = "offered", case = case, path = path, content = content,
+    sha256 = sha256, size_bytes = #content, asked_count = 0, answer_index = 0, open_count = 0,
+    flaws = answer.correct(), active_ns = native.now_ns(), staged_bytes_max = 0,
+    clean_bytes_min = math.maxinteger, may_have_file = #content == 0,
   }, Probe)
 end
 
@@ -94,103 +63,84 @@ end
 ---@return userdata
 function Probe:start_fetch(offset)
   local fetch = native.new_fetch(self, {
-    sender = self.listener.node.sender, addressee = self.listener.node.peer_id,
+    sender = self.origin.node.sender, addressee = self.origin.node.peer_id,
     nonce = native.nonce(), staged = self.content:sub(1, offset),
   })
   native.step_fetch(fetch, "start")
   return fetch
 end
 
+--- Records a fault. It is only a difference if another reading of an unusual ack explains it.
 ---@param fault? string
-function Probe:fail(fault)
-  if self.has_unusual_ack and DEPENDS_ON_READING[fault] then fault = "read_differently" end
-  if not self.is_judged and (not self.fault or fault == "wrong_bytes") then self.fault = fault end
+---@param is_explained? boolean
+function Probe:fail(fault, is_explained)
+  if fault and is_explained then fault = "read_differently" end
+  if not self.is_judged and faults.order(fault) < faults.order(self.fault) then
+    self.fault = fault
+  end
 end
 
-local function judge(self, fault)
-  self:fail(fault)
-  self.is_judged, self.listener.has_verdict = true, true
+--- Ends the case.
+---@param fault? string
+---@param is_explained? boolean
+function Probe:conclude(fault, is_explained)
+  self:fail(fault, is_explained)
+  self.is_judged, self.origin.has_verdict = true, true
   events.arm(self)
 end
 
-local function is_excused(self, weakness)
-  return self.listener.excuses_weaknesses and native.traits[weakness]
+--- Returns true if the release is known to have this weakness, and the run ignores such weaknesses.
+---@param weakness string
+---@return boolean?
+function Probe:is_excused(weakness)
+  return self.origin.excuses_weaknesses and native.traits[weakness]
 end
 
--- Returns the fault of a node that lacks the file and does nothing more. A second fault would not be reported.
-local function fault_of_inaction(self)
-  if self.fault then return nil end
-  if self.may_have_file and self.size_bytes == 0
-    and is_excused(self, "cannot_serve_empty_files") then
-    return nil
+--- Judges the bytes that the client has published (wire.md 12.1). Returns true if they are the file.
+---@param bytes string
+---@return boolean
+function Probe:on_published(bytes)
+  local is_right = native.hex(native.hash(bytes)) == self.sha256
+  if not is_right then
+    self:fail("wrong_bytes")
+  elseif not self.may_have_file then
+    self:fail("accepted", self.has_unusual_ack)
   end
-  if self.must_have_file then return "not_served" end
-  if self.asked_count == 0 then return "not_asked" end
-  local may_give_up = self.asked_count >= answer.ATTEMPT_COUNT
-    or self.staged_bytes_max == self.size_bytes and is_excused(self, "trusts_full_part_files")
-  return not may_give_up and "not_asked_again" or nil
+  return is_right
 end
 
--- While the file is missing, the verification is repeated at growing intervals until the node's time is up.
-local function on_verified(self, class, is_offered, began_ns)
-  if self.is_judged then return end
-  if class == "checksum_mismatch" or class == "size_mismatch" then
-    return judge(self, "wrong_bytes")
-  end
-  if is_offered and not self.may_have_file then return judge(self, "accepted") end
-  if self.open_count > 0 then return end -- The end of the answer starts another verification.
-  if class == "ok" then return judge(self) end
-  local fault = fault_of_inaction(self)
-  if began_ns >= self.active_ns + (fault and PATIENCE_NS or WATCH_NS) then
-    return judge(self, fault)
-  end
-  self:verify_after(math.min(native.now_ns() - self.active_ns, WATCH_NS))
+--- Returns true if this many attempts include enough honest answers to get the file (wire.md 12.6).
+---@param attempt_count integer
+---@return boolean
+function Probe:is_overdue(attempt_count)
+  return attempt_count >= #self.case.answers + answer.ATTEMPT_COUNT
 end
 
--- Fetches the file from the node, to see whether it has the right bytes.
-local function verify(self)
-  local link, fetch, began_ns = events.dial(), self:start_fetch(0), native.now_ns()
-  local function step(event, bytes)
-    local _, class, _, is_offered = native.step_fetch(fetch, event, bytes)
-    if not class then return end
-    events.close(link)
-    on_verified(self, class, is_offered, began_ns)
-  end
-  function link.on_connected()
-    native.write_link(link.handle, (native.step_fetch(fetch, "connected")))
-  end
-  function link.on_received(bytes) step("received", bytes) end
-  function link.on_ended() step("cancel") end
-  link.probe = self
-  events.arm(link, VERIFY_TIMEOUT_NS, link.on_ended)
-end
-
----@param span_ns integer
-function Probe:verify_after(span_ns) events.arm(self, span_ns, function() verify(self) end) end
-
---- Starts to wait for the node's next action, after the registration or an answer.
-function Probe:await_node()
-  self.active_ns = native.now_ns()
-  self:verify_after(self.asked_count == 0 and PATIENCE_NS
-    or (self.may_have_file and 10 or 300) * SECOND // 1000)
-end
-
---- Checks the offset of a fetch, and returns the answer to it.
+--- Judges a fetch, and returns the answer to it. Returns nil if an honest peer would refuse the offset.
 ---@param offset integer
----@return peer.Answer
+---@return peer.Answer?
 function Probe:on_fetch(offset)
+  local keeps_parts = self:is_excused("keeps_wrong_part_files")
+  -- wire.md 5.9: a request for the size may be a report of wrong bytes.
+  local is_at_end = offset > 0 and offset == self.size_bytes
   if self.must_have_file then
-    self:fail("asked_again")
+    self:fail("asked_again", self.is_unusual)
+  elseif is_at_end and self.clean_bytes_min < math.maxinteger then
+    return nil
   elseif offset < 0 or offset > self.staged_bytes_max then
-    self:fail("offset_beyond")
-  elseif offset > 0 and self.must_restart and not is_excused(self, "keeps_wrong_part_files") then
-    self:fail("offset_kept")
+    self:fail("offset_beyond", self.has_unusual_ack)
+  elseif offset > (self.offset_max or offset) and not keeps_parts then
+    self:fail("offset_kept", self.is_unusual)
   end
-  self.asked_count, self.open_count = self.asked_count + 1, self.open_count + 1
-  self.must_restart = false
+  if self:is_overdue(self.answer_index) then self:conclude(not keeps_parts and "stuck" or nil) end
+  self.asked_count, self.must_have_file, self.offset_max = self.asked_count + 1, false, nil
   self.has_resumed = self.has_resumed or self.asked_count == 2 and offset ~= 0
-  events.arm(self)
-  return self.answers[self.asked_count] or answer.correct()
+  if offset < 0 or offset > self.size_bytes or is_at_end then return nil end
+  if not self.flaws.persist then
+    self.answer_index = self.answer_index + 1
+    self.flaws = self.case.answers[self.answer_index] or answer.correct()
+  end
+  return self.flaws
 end
 
 return probe

@@ -7,6 +7,7 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "protocol/base/error.h"
@@ -86,10 +87,9 @@ static struct rp_view last_lines(const char *text)
     return rp_view_make(text + start, end - start);
 }
 
-static int get_output(lua_State *lua)
+static int push_output(lua_State *lua, struct peer_process *process)
 {
     const struct peer_spec *spec = peer_host(lua)->spec;
-    struct peer_process *process = spec->process;
     if (process == NULL || process->supervisor.program == 0) {
         return 0;
     }
@@ -112,6 +112,11 @@ static int get_output(lua_State *lua)
     return length > 0;
 }
 
+static int get_output(lua_State *lua)
+{
+    return push_output(lua, peer_host(lua)->spec->process);
+}
+
 /* ---- Start and end ----------------------------------------------------------------------------- */
 
 static bool await_end(const struct peer_process *process, int timeout_ms)
@@ -122,7 +127,7 @@ static bool await_end(const struct peer_process *process, int timeout_ms)
 static void reap(struct peer_process *process)
 {
     process->exit_code = supervisor_stop(&process->supervisor);
-    (void)pthread_join(process->reader, NULL);
+    (void)(process->has_reader ? pthread_join(process->reader, NULL) : drain_output(process));
     (void)close(process->supervisor.socket);
     (void)close(process->output_pipe);
 }
@@ -145,28 +150,40 @@ static int stop(lua_State *lua)
     return 0;
 }
 
+/* Returns NULL, or why the process cannot be started. `guard` may be NULL. */
+static const char *spawn(struct peer_process *process, const struct folder_guard *guard,
+                         struct process_spec spec)
+{
+    int ends[2] = {-1, -1};
+    *process = (struct peer_process){.command = process->command,
+                                     .output_lock = PTHREAD_MUTEX_INITIALIZER};
+    const bool has_pipe = process_create_pipe(ends) && fcntl(ends[0], F_SETFL, O_NONBLOCK) == 0;
+    process->output_pipe = ends[0];
+    spec.output = ends[1];
+    const char *failure =
+        has_pipe && supervisor_start(&process->supervisor, guard, spec) ? NULL : strerror(errno);
+    (void)close(ends[1]);
+    if (failure != NULL) {
+        process->supervisor = (struct supervisor){0};
+        (void)close(ends[0]);
+    }
+    return failure;
+}
+
 static int start(lua_State *lua)
 {
     struct peer_process *process = peer_host(lua)->spec->process;
-    int ends[2] = {-1, -1};
     RP_ASSERT(process->command != NULL && process->supervisor.id == 0);
-    *process = (struct peer_process){.command = process->command,
-                                     .output_lock = PTHREAD_MUTEX_INITIALIZER};
-    const bool is_started =
-        process_create_pipe(ends) && fcntl(ends[0], F_SETFL, O_NONBLOCK) == 0 &&
-        supervisor_start(&process->supervisor, NULL,
-                         (struct process_spec){.arguments = process->command, .output = ends[1]});
-    lua_pushstring(lua, is_started ? NULL : strerror(errno));
-    (void)close(ends[1]);
-    if (!is_started) {
-        process->supervisor = (struct supervisor){0};
-        (void)close(ends[0]);
+    const char *failure =
+        spawn(process, NULL, (struct process_spec){.arguments = process->command});
+    lua_pushstring(lua, failure);
+    if (failure != NULL) {
         return 1;
     }
     sigset_t all, former; /* Only the main thread may receive signals. */
     (void)sigfillset(&all);
     (void)pthread_sigmask(SIG_SETMASK, &all, &former);
-    process->output_pipe = ends[0];
+    process->has_reader = true;
     sim_must_succeed(
         pthread_create(&process->reader, NULL, read_output, process) == 0 ? 0 : RP_ERR_NOMEM);
     (void)pthread_sigmask(SIG_SETMASK, &former, NULL);
@@ -180,6 +197,14 @@ static int restart(lua_State *lua)
     return 1;
 }
 
+static int push_exit(lua_State *lua, int code)
+{
+    const char *name = code > 128 ? sigabbrev_np(code - 128) : NULL;
+    (void)(name != NULL ? lua_pushfstring(lua, "was killed by SIG%s", name)
+                        : lua_pushfstring(lua, "exited with code %d", code));
+    return 1;
+}
+
 static int get_exit(lua_State *lua)
 {
     struct peer_process *process = peer_host(lua)->spec->process;
@@ -188,13 +213,7 @@ static int get_exit(lua_State *lua)
         reap(process);
         process->has_exited = true;
     }
-    if (process == NULL || !process->has_exited) {
-        return 0;
-    }
-    const char *name = process->exit_code > 128 ? sigabbrev_np(process->exit_code - 128) : NULL;
-    (void)(name != NULL ? lua_pushfstring(lua, "was killed by SIG%s", name)
-                        : lua_pushfstring(lua, "exited with code %d", process->exit_code));
-    return 1;
+    return process != NULL && process->has_exited ? push_exit(lua, process->exit_code) : 0;
 }
 
 /* ---- Use of resources -------------------------------------------------------------------------- */
@@ -268,8 +287,89 @@ static int get_usage(lua_State *lua)
     return usage.descriptors > 0;
 }
 
+/* ---- The processes of --client ----------------------------------------------------------------- */
+
+static int kill_client(lua_State *lua)
+{
+    struct peer_process *process = luaL_checkudata(lua, 1, "client");
+    if (process->supervisor.id != 0) {
+        reap(process);
+    }
+    return 0;
+}
+
+/* Returns the strings of `first`, those of the list at `index`, and NULL. The caller frees only the array. */
+static const char **join_strings(lua_State *lua, const char *const *first, int index)
+{
+    SIM_ARRAY(const char *) strings = {0};
+    for (; *first != NULL; first++) {
+        *SIM_APPEND(strings) = *first;
+    }
+    for (size_t at = 1; at <= lua_rawlen(lua, index) + 1; at++) {
+        (void)lua_rawgeti(lua, index, (lua_Integer)at);
+        *SIM_APPEND(strings) = lua_tostring(lua, -1);
+        lua_pop(lua, 1);
+    }
+    return strings.items;
+}
+
+static int start_client(lua_State *lua)
+{
+    const struct peer_host *host = peer_host(lua);
+    const char *folder = luaL_checkstring(lua, 1);
+    struct peer_process *process = peer_new_object(lua, sizeof *process, "client", kill_client);
+    char *secret =
+        sim_format("ARC_CLUSTER_SHARED_SECRET=%s", (const char *)host->spec->secret.bytes);
+    char *cluster =
+        sim_format("ARC_CLUSTER_CLUSTER_NAME=%s", (const char *)host->spec->cluster.bytes);
+    const char **arguments = join_strings(lua, host->spec->process->command, 2);
+    const char **variables = join_strings(lua, (const char *[]){secret, cluster, NULL}, 3);
+    const struct process_spec spec = {.arguments = arguments, .environment = variables};
+    const char *failure = mkdir(folder, 0777) != 0 && errno != EEXIST
+                              ? strerror(errno)
+                              : spawn(process, &host->workspace.guard, spec);
+    if (failure != NULL) {
+        host->spec->warn("cannot start the client: %s", failure);
+    }
+    free((void *)variables);
+    free((void *)arguments);
+    free(cluster);
+    free(secret);
+    return failure == NULL;
+}
+
+static int poll_client(lua_State *lua)
+{
+    struct peer_process *process = luaL_checkudata(lua, 1, "client");
+    (void)(process->supervisor.id != 0 && drain_output(process));
+    lua_pushboolean(lua, process->supervisor.id == 0 || await_end(process, 0));
+    return 1;
+}
+
+static int stop_client(lua_State *lua)
+{
+    struct peer_process *process = luaL_checkudata(lua, 1, "client");
+    (void)kill_client(lua);
+    lua_pushinteger(lua, process->exit_code);
+    (void)push_exit(lua, process->exit_code);
+    if (push_output(lua, process) == 0) {
+        lua_settop(lua, 3);
+    }
+    return lua_gettop(lua) - 1;
+}
+
+static int get_client_memory(lua_State *lua)
+{
+    const struct peer_process *process = luaL_checkudata(lua, 1, "client");
+    struct usage usage = {0};
+    add_usage(process->supervisor.program, &usage);
+    return peer_push_integer(lua, (uint64_t)usage.memory_bytes);
+}
+
 /* clang-format off */
 const luaL_Reg PEER_PROCESS_FUNCTIONS[] = {
     {"start_peer", start}, {"stop_peer", stop}, {"restart_peer", restart}, {"peer_exit", get_exit},
-    {"peer_output", get_output}, {"peer_usage", get_usage}, {"redact", redact}, {NULL, NULL}};
+    {"peer_output", get_output}, {"peer_usage", get_usage}, {"redact", redact},
+    {"start_client", start_client}, {"poll_client", poll_client}, {"stop_client", stop_client},
+    {"client_memory", get_client_memory}, {NULL, NULL}};
 /* clang-format on */

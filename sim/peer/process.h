@@ -20,7 +20,9 @@ struct peer_process {
     bool has_exited; /* by itself */
     int exit_code;
 
-    /* A thread reads the pipe, so that a program that logs much never blocks. */
+    /* A thread reads the pipe, so that a program that logs much never blocks. The processes of --client
+     * have none, since they are polled. */
+    bool has_reader;
     pthread_t reader;
     pthread_mutex_t output_lock;
     int output_pipe;

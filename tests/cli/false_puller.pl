@@ -1,5 +1,6 @@
 # A node that fetches wrongly: its requests have no right MAC and one nonce, and it takes whatever comes until the other
 # side closes. It leads a cluster that lets everybody in. Prints its port.
+# With the argument `announces-manifest`, its acks have the size in the manifest instead of the stored one.
 use strict;
 use warnings;
 use IO::Socket::INET;
@@ -52,9 +53,9 @@ sub pull {
 sub register {
     my ($command) = @_;
     1 while $command =~ s/"payload":"([^"]*)"/decode_base64 $1/e;
-    while ($command =~ /"path":"([^"]*)","sha256":"([^"]*)"/g) {
+    while ($command =~ /"path":"([^"]*)","sha256":"([^"]*)","size_bytes":(\d+)/g) {
         open my $hash, '>', name_of($1) . '.sha256' or die;
-        print $hash $2;
+        print $hash "$2 $3";
         close $hash;
         next if fork;
         pull $1;
@@ -71,9 +72,9 @@ sub serve {
         local $/;
         my $body = <$file>;
         open my $hash, '<', name_of($path) . '.sha256' or die;
-        my $sha256 = <$hash>;
+        my ($sha256, $size) = split ' ', <$hash>;
         send_frame $connection, 0x21,
-          sprintf('{"status":"ok","size_bytes":%d,"sha256":"%s"}', length $body, $sha256), $body;
+          sprintf('{"status":"ok","size_bytes":%d,"sha256":"%s"}', $ARGV[0] ? $size : length $body, $sha256), $body;
     }
 }
 

@@ -82,14 +82,15 @@ fi
 
 # ---- Items fail against the faulty node ----
 grep -q '^exit code 1$' false.txt || fail "a node that fetches wrongly: $(cat false.txt)"
-has false held fetch
+has false held answer-pieces
 for item in answer-more frame-garbage frame-too-long frame-type ack-size ack-negative \
-    ack-hash body-hash body-short body-reset request-mac request-nonce request-binding; do
+    ack-hash body-hash body-short body-reset request-mac request-nonce; do
     has false failed "$item"
 done
 has false differs json-key-case # wire.md 4 allows both
 has false differs json-syntax
-grep -q 'the node keeps wrong bytes, and serves them to others' false.txt || fail "wrong bytes: $(cat false.txt)"
+has false differs request-binding # wire.md 12.2
+grep -q 'the client keeps wrong bytes, and publishes them' false.txt || fail "wrong bytes: $(cat false.txt)"
 
 # ---- Usage errors ----
 run conform --list --listen 127.0.0.1:0

@@ -34,11 +34,11 @@ finding()
     echo "{\"replisim_fuzz\": 1, \"side\": \"puller\", \"steps\": [$2]}" >"$1.json"
 }
 
-# start_faulty NAME: starts a puller that accepts any answer, and sets $peers.
+# start_faulty NAME [VARIANT]: starts a puller that accepts any answer, and sets $peers.
 start_faulty()
 {
     mkdir "$1"
-    (cd "$1" && exec perl "$sources/tests/cli/false_puller.pl" >port.txt) &
+    (cd "$1" && exec perl "$sources/tests/cli/false_puller.pl" "${2:-}" >port.txt) &
     pids="$pids $!"
     until_true 20 grep -q '^port ' "$1/port.txt" || fail "$1 does not start"
     peers=127.0.0.1:$(sed -n 's/^port //p' "$1/port.txt")
@@ -54,9 +54,17 @@ start_faulty search
 fuzz search --voters none --seed 18 --cases 1
 start_faulty accepts
 finding accepts '"file 10", "size_delta 1"'
-fuzz accepts --voters none --replay accepts.json --strict
-start_faulty differs
-fuzz differs --voters none --replay accepts.json
+fuzz accepts --voters none --replay accepts.json
+start_faulty former
+echo '{"side": "puller", "findings": [], "differences": [{"id": "puller/difference/5.4/accepted"}],
+    "known": ["puller/invalid-request/wrong-mac", "puller/invalid-request/wrong-nonce"]}' >former.json
+fuzz former --voters none --replay accepts.json --baseline former.json
+start_faulty short announces-manifest
+finding short '"file 10", "omitted_bytes 1"'
+fuzz short --voters none --replay short.json
+start_faulty long announces-manifest
+finding long '"file 10", "extra_bytes 1"'
+fuzz long --voters none --replay long.json
 start_faulty lingers
 finding lingers '"file 10", "answer hold"'
 fuzz lingers --voters none --replay lingers.json
@@ -90,8 +98,10 @@ for address in "$arc_control" "$control"; do
 done
 
 # ---- Findings ----
-has search '^exit code 1$' '^wrong results: ' 'keeps wrong bytes' 'steps +corrupt_byte 542$' '^replay: .* --replay fuzz-puller-18-1.json'
-has differs '^exit code 0$' '^1 difference' 'though no answer was valid'
+has search '^exit code 1$' '^wrong results: ' 'keeps wrong bytes' 'steps +file 20000$' '^replay: .* --replay fuzz-puller-18-1.json'
+has former '^exit code 0$' 'puller/unchecked-ack/accepted .protocol hygiene'
+has short '^exit code 1$' '^wrong results: ' 'only the beginning'
+has long '^exit code 1$' '^wrong results: '
 has accepts '^exit code 1$' 'though no answer was valid'
 has lingers '^exit code 1$' 'did not disconnect in time'
 has killed '^exit code 1$' 'The node died' 'did not delete the test files'

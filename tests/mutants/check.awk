@@ -19,9 +19,10 @@ FILENAME ~ /properties.txt$/ {
     next
 }
 FILENAME == "docs/measurements.md" { manual = manual " " $0; next }
-FILENAME ~ /^sim\/peer\/conform/ {
-    if (match($0, /[{] "[a-z-]+", "[0-9]/)) {
-        needed[(FILENAME ~ /puller/ ? "listen " : "conform ") substr($0, RSTART + 3, RLENGTH - 8)] = 1
+FILENAME ~ /^sim\/peer/ {
+    # No node can fail an item of --client. cli.fuzz_client has the mistakes for those.
+    if (!/only = "is_client"/ && match($0, /[{] "[a-z-]+", "[0-9]/)) {
+        needed[(FILENAME ~ /catalogue/ ? "listen " : "conform ") substr($0, RSTART + 3, RLENGTH - 8)] = 1
     }
     next
 }

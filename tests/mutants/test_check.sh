@@ -10,7 +10,7 @@ mkdir "$scratch/tests/regressions"
 echo 'return {}' >"$scratch/tests/regressions/fixed.lua"
 patch=tests/mutants/a-b.patch
 catalogue=sim/peer/conform/server.lua
-puller=sim/peer/conform/puller.lua
+puller=sim/peer/catalogue.lua
 score=tests/mutants/score.tsv
 reasons=tests/mutants/properties.txt
 

@@ -36,12 +36,13 @@ static void print_item(json_t *item)
 
 static json_t *call_catalogue(const char *function)
 {
-    return cli_peer_call(cli_peer.listen != NULL ? "conform.puller" : "conform.server", function,
-                         json_pack("{sb sb so* sO*}", "is_quick", given.is_quick, "is_strict",
-                                   given.is_strict, "unregistered",
-                                   json_string_nocheck(given.unregistered), "baseline",
-                                   given.known_ids),
-                         given.is_json ? NULL : print_item);
+    return cli_peer_call(
+        cli_peer.listen != NULL || cli_peer.is_client ? "conform.puller" : "conform.server",
+        function,
+        json_pack("{sb sb so* sO*}", "is_quick", given.is_quick, "is_strict", given.is_strict,
+                  "unregistered", json_string_nocheck(given.unregistered), "baseline",
+                  given.known_ids),
+        given.is_json ? NULL : print_item);
 }
 
 /* Prints the totals, and writes the JUnit file. Returns the exit code. */
@@ -67,8 +68,8 @@ static int conform_command(void)
         cli_view(stdout, "conform.catalogue", call_catalogue("list"));
         return CLI_EXIT_PASS;
     }
-    if (given.unregistered != NULL && cli_peer.listen != NULL) {
-        cli_refuse("--unregistered cannot be used with --listen");
+    if (given.unregistered != NULL && (cli_peer.listen != NULL || cli_peer.is_client)) {
+        cli_refuse("--unregistered cannot be used with --listen or --client");
         return CLI_EXIT_WRONG;
     }
     if (given.unregistered != NULL && cli_peer.file != NULL &&
@@ -114,7 +115,8 @@ const struct cli_command cli_conform_command = {
     .name = "conform",
     .summary = "checks whether a running node follows the protocol",
     .usage = "HOST:PORT --secret-file FILE --cluster NAME [OPTION...] [-- COMMAND...]\n"
-             "HOST:PORT --listen HOST:PORT --secret-file FILE [OPTION...]",
+             "HOST:PORT --listen HOST:PORT --secret-file FILE [OPTION...]\n"
+             "--client [OPTION...] -- COMMAND...",
     .prose =
         "Checks whether a running node of any implementation follows the protocol of the peer "
         "channel (docs/wire.md). It sends valid and invalid requests, and changes nothing in the "
@@ -130,7 +132,7 @@ const struct cli_command cli_conform_command = {
         "With --listen it checks how the node fetches. It joins the cluster, registers files, and "
         "gives valid and invalid answers when the node fetches them. The node must lead a cluster "
         "that holds no important files.\n\n" CLI_PEER_COMMAND_HELP
-        "In Arc before 26.09.2, every member is a voter, but this command never votes. So it joins "
+        "In Arc before 26.09.2, every member is a voter, but --listen never votes. So it joins "
         "only if the nodes listed in --voters are a majority without it: all of 2 or 3 nodes must "
         "be up, 3 of 4, or 4 of 5.\n\n"
         "  replisim conform 127.0.0.1:9101 --secret-file secret.txt --cluster arc-cluster\n"
@@ -142,9 +144,10 @@ const struct cli_command cli_conform_command = {
         "  0  no item failed\n"
         "  1  an item failed\n"
         "  2  no item was checked: an option, a file or the secret is wrong, or TLS fails; with "
-        "--listen, the node is not the leader or its cluster could lose its majority\n"
+        "--listen, the node is not the leader or its cluster could lose its majority; with "
+        "--client, COMMAND does not connect\n"
         "  3  the node cannot be reached, its cluster has no leader, or replisim itself failed\n"
-        "  130  --listen was interrupted, and has left the cluster\n",
+        "  130  interrupted; --listen has left the cluster\n",
     .take_word = take_address,
     .claim_trailing = cli_peer_claim_command,
     .complete = cli_complete_files,

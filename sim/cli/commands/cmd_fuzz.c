@@ -119,7 +119,17 @@ static int fuzz(struct fuzz_run *run)
 /* Returns the side of the node that is tested. It decides what the steps of a case mean. */
 static const char *tested_side(void)
 {
-    return cli_peer.listen != NULL ? "puller" : "server";
+    return cli_peer.is_client ? "client" : cli_peer.listen != NULL ? "puller" : "server";
+}
+
+/* Returns how to test the side of a finding or a baseline, which is not the side that is tested now. */
+static const char *side_advice(json_t *document)
+{
+    const char *side = sim_json_get_text(document, "side");
+    return strcmp(side, "client") == 0 ? "with --client"
+           : cli_peer.is_client        ? "without --client"
+           : cli_peer.listen != NULL   ? "without --listen"
+                                       : "with --listen";
 }
 
 static bool is_leak(json_t *finding)
@@ -162,8 +172,7 @@ static json_t *read_finding(const char *path)
                    "{\"replisim_fuzz\": 1, \"side\": \"server\", \"steps\": [\"fetch\"]}",
                    path);
     } else if (strcmp(sim_json_get_text(finding, "side"), tested_side()) != 0) {
-        cli_refuse("%s: replay this finding %s --listen", path,
-                   cli_peer.listen != NULL ? "without" : "with");
+        cli_refuse("%s: replay this finding %s", path, side_advice(finding));
     } else if (missing_option(finding) != NULL) {
         cli_refuse("%s: this finding was found with %s, so the replay needs that option too", path,
                    missing_option(finding));
@@ -212,8 +221,7 @@ static json_t *read_baseline(const char *path)
                    path);
     } else {
         is_valid = strcmp(sim_json_get_text(run, "side"), tested_side()) == 0 ||
-                   cli_refuse("--baseline %s: use this baseline %s --listen", path,
-                              cli_peer.listen != NULL ? "without" : "with");
+                   cli_refuse("--baseline %s: use this baseline %s", path, side_advice(run));
     }
     json_decref(run);
     if (!is_valid) {
@@ -239,11 +247,14 @@ static json_t *command_line(const char *last[][2], size_t last_count)
         {"--unregistered", given.unregistered},
         {"--pid", cli_peer.pid != 0 ? cli_keep(sim_format("%" PRIu32, cli_peer.pid)) : NULL},
         {"--start-timeout", cli_peer.start_timeout},
+        {"--fetch-timeout", cli_peer.fetch_timeout},
         {"--tls-ca", cli_peer.tls_files.ca_file},
         {"--tls-cert", cli_peer.tls_files.cert_file},
         {"--tls-key", cli_peer.tls_files.key_file},
     };
-    json_t *arguments = sim_arguments_new("fuzz --peer", cli_peer.address);
+    json_t *arguments = cli_peer.is_client ? json_pack("{ss s[] ss}", "command", "fuzz", "options",
+                                                       "text", "--client")
+                                           : sim_arguments_new("fuzz --peer", cli_peer.address);
     for (size_t row = 0; row < sizeof pairs / sizeof pairs[0]; row++) {
         if (pairs[row][1] != NULL) {
             sim_arguments_add(arguments, pairs[row][0], pairs[row][1]);
@@ -297,14 +308,22 @@ static bool write_finding(const char *path, json_t *finding, json_t *needs)
 }
 
 /* Writes a finding to its file, and adds the commands that reproduce it. `needs` may be NULL. */
-static void save_finding(json_t *finding, json_t *needs)
+static void save_finding(json_t *findings, size_t index, json_t *needs)
 {
+    json_t *finding = json_array_get(findings, index);
+    const char *suffix = ""; /* Several findings may have the same number of cases. */
+    for (size_t other = 0; other < index; other++) {
+        if (sim_json_get_count(json_array_get(findings, other), "case") ==
+            sim_json_get_count(finding, "case")) {
+            suffix = cli_keep(sim_format("-%zu", index + 1));
+        }
+    }
     const char *seed = cli_keep(sim_format("%" PRIu64, given.seed));
     const char *number = cli_keep(sim_format("%" PRIu64, sim_json_get_count(finding, "case")));
     const char *path = given.replay;
     if (path == NULL) {
-        path = cli_keep(sim_format("%s%sfuzz-%s-%s-%s.json", given.out ? given.out : "",
-                                   given.out ? "/" : "", tested_side(), seed, number));
+        path = cli_keep(sim_format("%s%sfuzz-%s-%s-%s%s.json", given.out ? given.out : "",
+                                   given.out ? "/" : "", tested_side(), seed, number, suffix));
     }
     if (given.replay != NULL || write_finding(path, finding, needs)) {
         const char *replay[][2] = {{"--replay", path}};
@@ -360,8 +379,9 @@ static int fuzz_and_report(json_t *finding, json_t *baseline)
                                      cli_peer.pid != 0 ? json_integer(cli_peer.pid) : NULL));
     json_object_update_new(limits, json_pack("{sO*}", "finding", finding));
     cli_watch_begin(0);
-    json_t *result = cli_peer_call(cli_peer.listen != NULL ? "fuzz.puller" : "fuzz.server", "run",
-                                   limits, print_peer_progress);
+    json_t *result =
+        cli_peer_call(cli_peer.listen != NULL || cli_peer.is_client ? "fuzz.puller" : "fuzz.server",
+                      "run", limits, print_peer_progress);
     json_t *run = json_object_get(result, "report"), *findings = json_object_get(run, "findings");
     int code = cli_peer_exit_code(result);
     if (cli_peer.listen != NULL) {
@@ -370,7 +390,7 @@ static int fuzz_and_report(json_t *finding, json_t *baseline)
     }
     fputs(cli_has_terminal() ? "\x1b[K" : "", stderr);
     for (size_t index = 0; index < json_array_size(findings); index++) {
-        save_finding(json_array_get(findings, index), json_object_get(result, "needs"));
+        save_finding(findings, index, json_object_get(result, "needs"));
         code = CLI_EXIT_FAIL;
     }
     if (code == CLI_EXIT_PASS && json_is_true(json_object_get(run, "fails_for_skipped"))) {
@@ -383,8 +403,13 @@ static int fuzz_and_report(json_t *finding, json_t *baseline)
 
 static int fuzz_peer(void)
 {
+    if (cli_peer.is_client && (given.target != NULL || given.unregistered != NULL)) {
+        return cli_error("replisim fuzz: --client takes no target or --unregistered; give its "
+                         "command after `--`");
+    }
     if (given.target != NULL || given.is_list || given.corpus != NULL || given.source != NULL) {
-        return cli_error("replisim fuzz: --peer takes no target, --list, --corpus or --source");
+        return cli_error("replisim fuzz: %s takes no target, --list, --corpus or --source",
+                         cli_peer.is_client ? "--client" : "--peer");
     }
     if (cli_peer.file != NULL && given.unregistered != NULL &&
         strcmp(cli_peer.file, given.unregistered) == 0) {
@@ -456,7 +481,7 @@ static bool parse_arguments(const struct cli_command *command, int argc, char **
         return false;
     }
     const struct cli_option *first = cli_option_find(command, rp_view_text("--peer"));
-    for (int index = 1; index < argc && cli_peer.address == NULL; index++) {
+    for (int index = 1; index < argc && cli_peer.address == NULL && !cli_peer.is_client; index++) {
         const struct rp_view name = rp_view_make(argv[index], strcspn(argv[index], "="));
         const struct cli_option *row = cli_option_find(command, name);
         if (row != NULL && row > first) {
@@ -480,7 +505,7 @@ static int fuzz_command(void)
                  cli_peer_call("fuzz.run", "list_steps", json_object(), NULL));
         return CLI_EXIT_PASS;
     }
-    if (cli_peer.address != NULL) {
+    if (cli_peer.address != NULL || cli_peer.is_client) {
         return fuzz_peer();
     }
     if (given.is_list) {
@@ -506,12 +531,14 @@ static int fuzz_command(void)
 
 static const struct cli_option option_rows[] = {
     {"--list", .flag = &given.is_list, .help = "lists the targets"},
-    {"--time", "S", .take = take_time, .help = "runs for S seconds; default 60"},
+    {"--time", "S", .take = take_time,
+     .help = "searches for S seconds; default 60. Finishing the cases in progress and confirming a "
+             "suspicion end 40 s later at the latest, or with --listen 120 s (docs/fuzzing.md)"},
     {"--corpus", "DIR", .folder = &given.corpus,
      .help = "folder of the corpus; default: ~/.cache/replisim/corpus/TARGET (or below "
              "XDG_CACHE_HOME), and in a checkout build/fuzz/corpus/TARGET"},
     {"--source", "DIR", .folder = &given.source, .help = "builds the target from this checkout"},
-    CLI_HEADING("a running node:"),
+    CLI_HEADING("a running node, or a client:"),
     {"--steps", .flag = &given.is_steps,
      .help = "lists the steps that the file of a finding may contain"},
     {"--peer", "HOST:PORT", .text = &cli_peer.address, .help = "the node's peer address"},
@@ -545,6 +572,7 @@ const struct cli_command cli_fuzz_command = {
     .summary = "feeds random input to one part of the protocol, or to a running node",
     .usage = "TARGET [OPTION...]\n"
              "--peer HOST:PORT --secret-file FILE [OPTION...] [-- COMMAND...]\n"
+             "--client [OPTION...] -- COMMAND...\n"
              "--list",
     .prose =
         "Feeds random input to one part of the protocol (a target), and reports crashes, failed "
@@ -564,14 +592,16 @@ const struct cli_command cli_fuzz_command = {
         "violation breaks a rule of docs/wire.md. It is reduced to a small file for --replay, and "
         "has "
         "one of these ranks:\n"
-        "  wrong results  a wrong or short body, or a wrong size, hash or offset\n"
+        "  wrong results  a wrong or short body, or a wrong size, hash or offset; a client that "
+        "publishes an unverified file\n"
         "  unavailable  a crash, a leak, a valid request that is refused, or a hang: silence for "
         "30 s, "
         "or for 5 s while the node answers others promptly. With --listen, a hang is disconnecting "
         "5 s late, or taking 15 s to fetch or to serve a file\n"
         "  security  an accepted forgery, replay or stale timestamp, a file that is not in the "
         "manifest, or information for an unauthenticated peer\n"
-        "  protocol hygiene  a wrong code, or surplus bytes after a refusal\n\n"
+        "  protocol hygiene  a wrong code, or surplus bytes after a refusal; a client that skips a "
+        "check, but ends with the right file\n\n"
         "A difference is a reaction that wire.md allows, but that is not that of the model of "
         "--release. It is listed once, and fails only with --strict. Without a command, a crash is "
         "reduced only if a supervisor restarts the node within 3 s (with --listen, 10 s).\n\n"

@@ -37,15 +37,53 @@ bool cli_peer_take_size(const char *value)
 
 bool cli_peer_claim_command(const char *word)
 {
-    if (cli_peer.address != NULL) {
+    const bool is_claimed = cli_peer.address != NULL || cli_peer.is_client;
+    if (is_claimed) {
         *SIM_APPEND(cli_peer.command) = word;
     }
-    return cli_peer.address != NULL;
+    return is_claimed;
 }
 
 /* Returns false after printing an error, as do the functions below. */
+static bool check_client_options(void)
+{
+    const struct real_tls_files *tls = &cli_peer.tls_files;
+    const struct {
+        const char *name;
+        bool is_given;
+    } excluded[] = {
+        {"address", cli_peer.address != NULL},
+        {"--listen or --voters", cli_peer.listen != NULL || cli_peer.voters != NULL},
+        {"--file, --sha256 or --size", cli_peer.file || cli_peer.sha256 || cli_peer.size},
+        {"--node-id, --pid or --start-timeout",
+         cli_peer.node_id || cli_peer.pid || cli_peer.start_timeout},
+        {"--release", cli_peer.release != RP_RELEASE_CURRENT},
+        {"TLS options", cli_peer.is_tls || tls->ca_file || tls->cert_file || tls->key_file},
+    };
+    if (cli_peer.command.count == 0) {
+        return cli_refuse("--client needs a command: replisim %s --client -- ./client",
+                          cli_command_name);
+    }
+    for (size_t row = 0; row < sizeof excluded / sizeof excluded[0]; row++) {
+        if (excluded[row].is_given) {
+            return cli_refuse("--client takes no %s", excluded[row].name);
+        }
+    }
+    return true;
+}
+
 static bool check_options(void)
 {
+    if (cli_peer.fetch_timeout != NULL && !cli_peer.is_client && cli_peer.listen == NULL) {
+        return cli_refuse("--fetch-timeout needs --client or --listen");
+    }
+    if (cli_peer.fetch_timeout != NULL &&
+        (cli_peer.fetch_timeout_s < 2 || cli_peer.fetch_timeout_s > 60)) {
+        return cli_refuse("--fetch-timeout %s: expected 2 to 60 seconds", cli_peer.fetch_timeout);
+    }
+    if (cli_peer.is_client) {
+        return check_client_options();
+    }
     if (cli_peer.address == NULL) {
         return cli_refuse(
             "give the address of a node, such as 127.0.0.1:9100; see replisim %s --help",
@@ -66,6 +104,14 @@ static bool check_options(void)
     return rp_release_traits(cli_peer.release)->forwarded_commands != 0 ||
            cli_refuse("--listen: nodes of release %s do not accept registrations from other nodes",
                       rp_release_name(cli_peer.release));
+}
+
+static const char *random_secret(void)
+{
+    const struct rp_random_port random = peer_target_port(&opened.node).random;
+    unsigned long long words[2];
+    random.fill(random.state, RP_RANDOM_NONCE, (uint8_t *)words, sizeof words);
+    return cli_keep(sim_format("%016llx-%016llX", words[0], words[1]));
 }
 
 /* A secret from --secret-file overrides the environment. */
@@ -89,11 +135,12 @@ static bool load_cluster_secret(void)
             return cli_refuse_with(&error);
         }
     }
-    if (config.shared_secret[0] == '\0') {
+    const bool has_secret = config.shared_secret[0] != '\0';
+    if (!has_secret && !cli_peer.is_client) {
         return cli_refuse("the cluster secret is needed: give its file with "
                           "--secret-file, or set ARC_CLUSTER_SHARED_SECRET");
     }
-    opened.spec.secret = rp_view_text(config.shared_secret);
+    opened.spec.secret = rp_view_text(has_secret ? config.shared_secret : random_secret());
     opened.spec.cluster = rp_view_text(config.cluster_name);
     cli_peer.cluster = strcmp(config.cluster_name, "arc-cluster") == 0 ? NULL : config.cluster_name;
     return true;
@@ -164,6 +211,9 @@ static int start_node(void)
     }
     *SIM_APPEND(cli_peer.command) = NULL;
     opened.process.command = cli_peer.command.items;
+    if (cli_peer.is_client) {
+        return CLI_EXIT_PASS; /* Each case starts its own process. */
+    }
     json_t *result = cli_peer_call("process", "start", json_object(), NULL);
     const int code = cli_peer_exit_code(result);
     json_decref(result);
@@ -302,7 +352,14 @@ int cli_peer_open(void)
 {
     static struct peer_target own;
     static struct real_tls_context *tls;
-    if (!check_options() || !load_cluster_secret() || !load_certificates(&tls) ||
+    if (!check_options() || !load_cluster_secret()) {
+        return CLI_EXIT_WRONG;
+    }
+    if (cli_peer.is_client) {
+        cli_peer.address = cli_peer.command.items[0]; /* Reports name the program as the peer. */
+        return start_node();
+    }
+    if (!load_certificates(&tls) ||
         (cli_peer.listen != NULL &&
          !resolve_permitted_address("--listen ", cli_peer.listen, &own)) ||
         !resolve_permitted_address("", cli_peer.address, &opened.node)) {
@@ -348,6 +405,11 @@ json_t *cli_peer_call(const char *module, const char *function, json_t *options,
     }
     json_object_update_new(options, json_pack("{sb sf}", "has_command", cli_peer.command.count > 0,
                                               "start_timeout_s", cli_peer.start_timeout_s));
+    const double timeout_s = cli_peer.fetch_timeout != NULL ? cli_peer.fetch_timeout_s
+                             : cli_peer.is_client           ? 3
+                                                            : 60;
+    json_object_update_new(options, json_pack("{sb si}", "is_client", cli_peer.is_client,
+                                              "fetch_timeout_ms", (int)(timeout_s * 1000)));
     json_t *result = peer_run(&spec, module, function, options, &error);
     json_decref(options);
     if (result == NULL) {

@@ -10,20 +10,22 @@ struct cli_peer_options {
     const char *secret_file, *listen, *voters, *node_id;
     struct live_settings settings;
     struct real_tls_files tls_files; /* NULL for a file that was not given */
-    bool is_own, is_tls;
+    bool is_own, is_tls, is_client;
     enum rp_release release;
     const char *file, *sha256, *size; /* NULL if not given */
     const char *cluster;              /* cli_peer_open sets it, unless the name is the default */
     struct cli_words command;         /* the words after `--` */
     const char *start_timeout;        /* NULL if not given */
     double start_timeout_s;
+    const char *fetch_timeout; /* NULL if not given */
+    double fetch_timeout_s;
     uint32_t pid; /* 0 if not given */
 };
 extern struct cli_peer_options cli_peer;
 
 bool cli_peer_take_sha256(const char *value);
 bool cli_peer_take_size(const char *value);
-/* Takes a word after `--` for the command that starts the node, unless the address is still missing. */
+/* Takes a word after `--` for the command that starts the node or the client, unless an address is missing. */
 bool cli_peer_claim_command(const char *word);
 
 /* clang-format off */
@@ -41,6 +43,12 @@ bool cli_peer_claim_command(const char *word);
     {"--listen", "HOST:PORT", .text = &cli_peer.listen, \
      .help = "joins the cluster with this address, and tests how the node fetches; port 0 " \
              "selects a free port"}, \
+    {"--client", .flag = &cli_peer.is_client, \
+     .help = "tests COMMAND as a fetch client, without a node"}, \
+    {"--fetch-timeout", "S", .text = &cli_peer.fetch_timeout, \
+     .seconds = &cli_peer.fetch_timeout_s, \
+     .help = "the client's time limit for one fetch, from 2 to 60; default 3 with --client, and " \
+             "60 with --listen"}, \
     {"--voters", "HOST:PORT,..", .text = &cli_peer.voters, \
      .help = "with --listen: the peer addresses of all voters, even those that are down; or " \
              "`none` if the node gives a compactor no vote"}, \
@@ -69,7 +77,13 @@ bool cli_peer_claim_command(const char *word);
 #define CLI_PEER_COMMAND_HELP                                                                      \
     "With `-- COMMAND`, replisim starts the node itself, without a shell, and waits until it "     \
     "serves. It restarts the node after a crash or hang, shows its last output, and always ends "  \
-    "it and its child processes. COMMAND must stay in the foreground.\n\n"
+    "it and its child processes. COMMAND must stay in the foreground.\n\n"                         \
+    "With --client, COMMAND is a fetch client. replisim plays the server, and runs `COMMAND "      \
+    "ADDRESS PATH SIZE SHA256 FOLDER` for each case. The client must store the file as "           \
+    "FOLDER/PATH and exit with 0, or give up with 75. Its environment has "                        \
+    "ARC_CLUSTER_SHARED_SECRET (random by default), ARC_CLUSTER_CLUSTER_NAME, "                    \
+    "ARC_CLUSTER_REPLICATION_FETCH_TIMEOUT_MS and REPLISIM_PEER_ID. See section 12 of "            \
+    "docs/wire.md.\n\n"
 
 /* Checks the options, reads the secret and the certificates, starts the command, and connects to the node. Detects
  * mistakes that would make a correct node look broken. Returns CLI_EXIT_PASS, or another exit code after printing an

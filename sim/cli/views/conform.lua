@@ -44,7 +44,7 @@ function conform.totals(out, report)
   end
   out.raw("\n%s", line)
   if report.needs_node_id then out.raw("Valid second MACs were not tested: give --node-id.") end
-  if report.items[1].rank then
+  if report.items[1].rank and report.items[1].name ~= "fetch" then
     out.raw("The first item failed: check the secret, --cluster, --release and the clocks.")
   end
 end

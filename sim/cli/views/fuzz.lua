@@ -16,11 +16,12 @@ local function print_rows(out, label, lines)
   for index, line in ipairs(lines) do out.line("  %-8s  %s", index == 1 and label or "", line) end
 end
 
-local function print_finding(out, finding)
+local function print_finding(out, finding, subject)
   if finding.rule then
-    out.line("%s: %s", finding.rank, rules.BY_NAME[finding.rule].text)
+    out.line("%s: The %s %s", finding.rank, subject, rules.BY_NAME[finding.rule].text)
   else
-    out.line("difference: The node behaves differently from the model, which fails with --strict.")
+    out.line("difference: The %s behaves differently from the model, which fails with --strict.",
+      subject)
   end
   out.line("  id        %s (wire.md %s)", finding.id, finding.section)
   out.line("  expected  %s", finding.expected)
@@ -51,10 +52,11 @@ end
 
 local function describe_verdict(report)
   local worst = report.findings[1]
-  return ("%s in %s to %s%s"):format(
+  return ("%s in %s %s %s%s"):format(
     worst and terminal.count(#report.findings, "finding")
     or report.known[1] and "no new finding" or "no finding",
-    terminal.count(report.requests, "request"), report.peer,
+    terminal.count(report.requests, "request"), report.side == "client" and "from" or "to",
+    report.peer,
     worst and worst.rank and "; worst rank: " .. worst.rank
     or report.fails_for_skipped and "; --strict fails on skipped messages" or "")
 end
@@ -84,7 +86,7 @@ function fuzz.summary(out, report)
   for _, note in ipairs(report.notes) do out.line("  note      %s", note) end
   for _, finding in ipairs(report.findings) do
     out.write("\n")
-    print_finding(out, finding)
+    print_finding(out, finding, report.side == "client" and "client" or "node")
   end
   if report.differences[1] then
     out.write("\n")
@@ -93,12 +95,12 @@ function fuzz.summary(out, report)
 end
 
 local SIDES = {
-  server = "Without --listen a case is a list of these steps. The steps of one request must follow "
+  server = "For a server a case is a list of these steps. The steps of one request must follow "
     .. "this order. In a TEXT, %XX is a byte, $FILE and $UNREGISTERED are the paths of those "
     .. "options, and $PEER is the node's id.",
-  puller = "With --listen a case has a file and up to three answers; later answers are correct. In "
-    .. "a TEXT, %XX is a byte, $size, $offset and $sha256 are the fields of the ack, and $forged "
-    .. "is the hash of the corrupt file.",
+  puller = "With --listen or --client a case has a file and up to three answers; later answers are "
+    .. "correct. In a TEXT, %XX is a byte, $size, $offset and $sha256 are the fields of the ack, "
+    .. "$forged is the hash of the file as it is served, and $deep is 100,000 opening brackets.",
 }
 
 ---@param out terminal.Output

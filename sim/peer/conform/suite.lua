@@ -1,4 +1,5 @@
 -- The results of a conformance suite, which is a catalogue of checks (items) of what a node must do by wire.md.
+local faults = require("sim.peer.faults")
 local native = require("sim.peer.native")
 local rules = require("sim.peer.rules")
 local suite = {}
@@ -47,37 +48,41 @@ end
 
 -- Completes a result. "weak" is a failure unless the release has that weakness. "unanswered" means that the node lacks
 -- an optional message. That and "differs" are failures only with --strict, and have no rank.
-local function judge(result, weak, rule_name)
+local function judge(result, weak, rule_name, fault)
   local verdict = result.verdict
   if verdict == "weak" and native.traits[weak[1]] then
     result.note = weak[2]
   elseif verdict == "weak" or verdict == "failed" then
     local rule = rules.BY_NAME[rule_name]
     result.id, result.rank = result.name .. "/" .. rule_name, rule.rank
-    result.broken_section = rule.section
+    result.broken_section = fault and faults.BY_NAME[fault].section or rule.section
   elseif native.options.is_strict and (verdict == "differs" or verdict == "unanswered") then
     result.id = result.name .. "/" .. verdict
   elseif verdict == "unanswered" then
     result.verdict = "skipped"
   end
   if result.id then result.verdict = is_in_baseline(result.id) and "known" or "failed" end
+  for _, former in ipairs(result.id and (faults.FORMER[fault] or {}).rules or {}) do
+    if is_in_baseline(result.name .. "/" .. former) then result.verdict = "known" end
+  end
 end
 
 --- Returns the output of `conform --json`, and a function that records the first verdict of an item in it. Its `rule`
---- is a name of rules.lua, by default "valid-refused". Results are printed in the order of the catalogue.
+--- is a name of rules.lua, by default "valid-refused", and its `fault` one of faults.lua.
+--- Results are printed in the order of the catalogue.
 ---@param items conform.Item[]
 ---@return table
----@return fun(number: integer, verdict: string, note: string?, took_ns: integer?, rule: string?)
+---@return fun(number: integer, verdict: string, note: string?, took_ns: integer?, rule: string?, fault: string?)
 function suite.begin(items)
   local results, report = {}, {
     peer = native.options.peer, release = native.release, items = {},
     held = 0, failed = 0, weak = 0, skipped = 0, differs = 0, known = 0, skipped_messages = {},
   }
-  return setmetatable(report, REPORT_KEYS), function(number, verdict, note, took_ns, rule)
+  return setmetatable(report, REPORT_KEYS), function(number, verdict, note, took_ns, rule, fault)
     if results[number] then return end
     local result = setmetatable(describe(items, number), RESULT_KEYS)
     result.verdict, result.note, result.seconds = verdict, note or "", (took_ns or 0) / 1e9
-    judge(result, items[number].weak or {}, rule or "valid-refused")
+    judge(result, items[number].weak or {}, rule or "valid-refused", fault)
     results[number], report[result.verdict] = result, report[result.verdict] + 1
     while results[#report.items + 1] do
       table.insert(report.items, results[#report.items + 1])

@@ -1,45 +1,56 @@
--- `fuzz --listen`: feeds hostile answers to the puller of a running node.
+-- `fuzz --listen` and `fuzz --client`: feeds hostile answers to the puller of a running node, or to a client alone.
 --
 -- Many cases run concurrently, so a fault is only a suspicion at first: the case may have waited for a worker, or the
 -- host may be overloaded. The search then stops, and the case is repeated alone. Correctly served control files
--- accompany each repetition, which counts only if the node fetches all of them promptly.
+-- accompany each repetition, which counts only if the client fetches all of them promptly.
 --
--- A trial results in a fault of probe.FAULTS, in "passed" or in "inconclusive".
+-- The search opens with the catalogue. A lesser fault does not end the opening, since it may be the mild effect of a
+-- worse mistake.
+--
+-- A trial results in a fault of faults.lua, in "passed" or in "inconclusive".
 --
 -- Limits: the fuzzer is the only source of each file and never rewrites one, so it tests neither the choice among peers
--- nor new versions. One case at a time waits for a timeout of the node. The MACs of the node's requests are not judged.
+-- nor new versions. One case at a time waits for a timeout of the node.
 local answer = require("sim.peer.answer")
 local cases = require("sim.peer.fuzz.puller_cases")
 local client = require("sim.peer.client")
 local events = require("sim.peer.events")
+local faults = require("sim.peer.faults")
+local launcher = require("sim.peer.launcher")
 local membership = require("sim.peer.membership")
 local native = require("sim.peer.native")
-local probe = require("sim.peer.probe")
 local run = require("sim.peer.fuzz.run")
 local steps = require("sim.peer.steps")
 local puller = {}
 
+local options = native.options
 local SECOND = client.SECOND
-local RUNNING_MAX = 127 -- concurrent cases, apart from the slow one
-local UNASKED_MAX = 8 -- files that may wait in the node's queue
+local RUNNING_MAX = options.is_client and 24 or 127 -- concurrent cases, apart from the slow one
+local UNASKED_MAX = options.is_client and 3 or 8 -- files that may wait in the node's queue
 local HISTORY_COUNT = 64 -- cases that are suspected when the node stops fetching
 local LAST_COUNT = 8 -- cases that are suspected when it dies
-local STRIKE_COUNT = 4 -- control files that fail before the node counts as hanging
+local STRIKE_COUNT = options.is_client and 1 or 4 -- control files that fail before the node counts as hanging
 local TRY_COUNT = 12 -- control files that fail before the run is inconclusive
 local HANG_NS = 60 * SECOND
 local BACKLOG_NS = 3 * SECOND -- No case begins while another has waited this long.
 local PROMPT_NS = 2 * SECOND -- A longer delay means that the host is overloaded.
 local RESTART_NS = 10 * SECOND
+local SUSPECTS_MAX = 3 -- cases that are kept for each suspected fault
+local REDUCTION_NS = 10 * SECOND -- No shorter case is tried this long after a confirmation began.
 local CONTROL = { "file 1000" }
 
-local member ---@type peer.Listener
+local member ---@type peer.Origin
+local opening = cases.opening() -- those of its cases that have yet to begin
+local suspects = {} -- for each suspected fault, the steps of its cases
 local running = {} -- the cases of the search, each with its `steps` and its `file`
 local begun_counts = { [false] = 0, [true] = 0 } -- of fast and of slow cases
 local judged_count = 0 -- cases of the search that were not abandoned
 local history = {} -- the steps of the latest cases that the node has fetched, oldest first
 local reported = {} -- the set of faults
 local health = "passed" -- or why the node cannot be tested further
-local crash = {} -- the `exit` and the `output` of the process that died last
+local evidence = {} -- for each fault, the `exit` and the `output` of the process that last showed it
+local prompt_ns = PROMPT_NS -- for a control, including the usual start of a client alone
+local has_timed = options.is_client -- A slow case has ended, or the opening has such cases.
 local has_doubt = false -- A suspicion has remained inconclusive, or no case has passed.
 
 ---- Cases ----
@@ -58,28 +69,40 @@ local function begin_case(list, name)
   return { steps = list, file = member:offer(name or "fuzz", (assert(answer.parse(list)))) }
 end
 
-local function end_case(case, is_suspect)
+local function end_case(case)
+  if case.file.fault then evidence[case.file.fault] = case.file end
   run.requests = run.requests + case.file.asked_count
-  if case.file.asked_count > 0 or is_suspect then table.insert(history, case.steps) end
+  if case.file.asked_count > 0 then table.insert(history, case.steps) end
   if #history > HISTORY_COUNT then table.remove(history, 1) end
   member:withdraw(case.file)
 end
 
 -- Returns false if nothing more can be learned from the node.
-local function wait(span_ns) return member:wait(span_ns) and not events.is_refused end
+local function wait(span_ns)
+  return member:wait(span_ns) and not events.is_refused and not run.is_overdue()
+end
 
 local function report(fault, list, is_reproduced)
-  local row = probe.FAULTS[fault]
+  local row, process = faults.BY_NAME[fault], evidence[fault] or {}
   reported[fault] = true
   run.add_finding({
-    kind = row[1], expected = row[2], observed = row[3], rule = row.rule, section = row.section,
-    detail = fault:gsub("_", "-"), exit = fault == "died" and crash.exit or nil,
-    output = fault == "died" and crash.output or row.rule and native.peer_output(),
+    kind = row.kind, expected = row.expected, observed = row.observed, rule = row.rule,
+    section = row.section, detail = fault:gsub("_", "-"), exit = process.exit,
+    output = row.rule and (process.output or native.peer_output()),
+    former_id = (faults.FORMER[fault] or {}).id,
   }, list, is_reproduced)
 end
 
--- These faults cannot be caused by load, so they need no second trial.
-local function is_certain(result) return result == "died" or result == "wrong_bytes" end
+-- The faults of requests do not depend on load. A second MAC is optional, so only `conform` mentions its absence.
+local function report_requests()
+  for fault, case in pairs(member.problems) do
+    if faults.BY_NAME[fault].rule and not reported[fault] then report(fault, case.steps, true) end
+  end
+end
+
+local is_certain = faults.is_certain
+
+local function is_worst(fault) return faults.order(fault) <= faults.order("wrong_bytes") end
 
 ---- Control files ----
 
@@ -88,6 +111,7 @@ local function try_control()
   local failure = member:commit()
   while not failure and not file.is_judged and wait(SECOND) do end
   member:withdraw(file)
+  if file.fault then evidence[file.fault] = file end
   if events.is_refused then return "died" end
   if file.is_judged then return file.fault or "passed" end
   return failure == "timeout" and "unresponsive" or "inconclusive"
@@ -97,7 +121,7 @@ end
 local function await_health()
   local due_ns, strike_count = native.now_ns() + HANG_NS, 0
   for _ = 1, TRY_COUNT do
-    if member.is_cancelled then break end
+    if member.is_cancelled or run.is_overdue() then break end
     member.lag_ns = 0
     local result = try_control()
     if result == "passed" or is_certain(result) then return result end
@@ -115,9 +139,10 @@ end
 
 -- Returns true if the node works, possibly after something has restarted it. A result of false is final.
 local function is_healthy()
-  if health ~= "passed" or member.is_cancelled then return false end
+  if health ~= "passed" or member.is_cancelled or run.is_overdue() then return false end
+  if options.is_client then return true end -- Each case has a new process.
   if events.is_refused then
-    crash = { exit = native.peer_exit(), output = native.peer_output() }
+    evidence.died = { exit = native.peer_exit(), output = native.peer_output() }
     native.restart_peer()
   end
   local until_ns = native.now_ns() + RESTART_NS
@@ -136,8 +161,11 @@ local function try_once(list)
   repeat
     local began_ns, was_judged = native.now_ns(), case.file.is_judged
     local has_passed = try_control() == "passed"
-    local is_last = was_judged or not has_passed or not wait(SECOND // 10)
-    is_prompt = is_prompt and has_passed and native.now_ns() < began_ns + PROMPT_NS
+    is_prompt = is_prompt and has_passed and native.now_ns() < began_ns + prompt_ns
+    -- A node may fail a moment after the case, so it gets one more control. For a command, each costs a start.
+    local is_last = was_judged or not has_passed or options.is_client and case.file.is_judged
+      or not wait(options.is_client and PROMPT_NS or SECOND // 10)
+      or options.is_client and case.file.is_judged
   until is_last
   end_case(case)
   local result = case.file.fault or "passed"
@@ -157,14 +185,15 @@ local function try_alone(list)
 end
 
 -- Returns the fault that the case causes in two trials out of at most four. It passes after `pass_count` clean trials.
-local function confirm(list, pass_count)
+-- `seen` is the fault that the search saw, which counts as a trial.
+local function confirm(list, pass_count, seen)
   local former
   for _ = 1, 4 do
     local result = try_alone(list)
     if result == "passed" then
       pass_count = pass_count - 1
       if pass_count <= 0 and not former then return result end
-    elseif result == "inconclusive" or is_certain(result) or result == former then
+    elseif result == "inconclusive" or is_certain(result) or result == former or result == seen then
       return result
     else
       former = result
@@ -173,12 +202,13 @@ local function confirm(list, pass_count)
   return "inconclusive"
 end
 
--- Removes whole answers before single steps, since each trial that fails may wait for a timeout. Wrong bytes are the
--- worst fault, so they replace any other. Returns the fault and the steps.
-local function reduce(fault, list)
+-- Removes whole answers before single steps, since each trial that fails may wait for a timeout. Wrong results
+-- replace any other fault. Returns the fault and the steps.
+local function reduce(fault, list, until_ns)
   local function still_fails(shorter)
+    if native.now_ns() > until_ns or run.is_overdue(0) then return false end
     local result = try_alone(shorter)
-    if result == "wrong_bytes" then fault = result end
+    if is_certain(result) and is_worst(result) and not is_worst(fault) then fault = result end
     return result == fault
   end
   local answers = run.reduce(split(list, "answer"),
@@ -191,21 +221,23 @@ local function latest_cases(count)
   return table.move(history, math.max(#history - count, 0) + 1, #history, 1, {})
 end
 
--- Looks for the cause of a suspected fault among the latest `count` cases.
-local function investigate(fault, count)
-  local suspects, result = latest_cases(count), "passed"
-  for index = #suspects, 1, -1 do
-    result = confirm(suspects[index], 2)
+-- Looks for the cause of a suspected fault among these cases, from the last.
+local function investigate(fault, lists)
+  local result = "passed"
+  for index = #lists, 1, -1 do
+    local until_ns = native.now_ns() + REDUCTION_NS
+    result = confirm(lists[index], 2, fault)
     if result == "inconclusive" then break end
-    if result ~= "passed" then
-      local worst, list = reduce(result, suspects[index])
-      return report(worst, list, true)
+    if result ~= "passed" and not reported[result] then
+      local worst, list = reduce(result, lists[index], until_ns)
+      report(worst, list, true)
     end
+    if result ~= "passed" and faults.order(result) <= faults.order(fault) then return end
   end
   if is_certain(fault) then
-    report(fault, steps.join(suspects), false)
-  elseif result == "passed" then
-    run.unconfirmed = run.unconfirmed + count
+    report(fault, steps.join(lists), false)
+  elseif result ~= "inconclusive" then
+    run.unconfirmed = run.unconfirmed + #lists
   elseif health == "passed" and not member.is_cancelled then
     has_doubt = true
   end
@@ -213,28 +245,68 @@ end
 
 ---- The search ----
 
--- Ends all cases. The one that was active last becomes the newest of the history.
+-- Ends all cases. The one that was active last becomes the newest of the history. Those of the opening will run again.
 local function abandon_cases()
   table.sort(running, function(left, right) return left.file.active_ns < right.file.active_ns end)
-  for _, case in ipairs(running) do end_case(case) end
+  for _, case in ipairs(running) do
+    end_case(case)
+    if case.is_opening then
+      table.insert(opening, 1, case.steps)
+      run.cases = run.cases - 1
+    end
+  end
   running = {}
 end
 
--- Ends the cases that are judged. After a fault, ends all others too, and investigates.
-local function collect_cases()
-  local index = 1
-  while running[index] do
-    local case = running[index]
-    if case.file.is_judged then
-      table.remove(running, index)
+local function suspect(fault, list)
+  if not faults.BY_NAME[fault].rule and not options.is_strict then
+    return report(fault, list, false)
+  end
+  suspects[fault] = suspects[fault] or {}
+  if #suspects[fault] < SUSPECTS_MAX then table.insert(suspects[fault], 1, list) end
+end
+
+-- Ends the cases that are judged. Those in progress are ended too if `is_final`, and their faults so far count.
+local function collect_cases(is_final)
+  local remaining = {}
+  for _, case in ipairs(running) do
+    local fault = case.file.fault
+    if case.file.is_judged or is_final and fault then
       run.cases, judged_count = run.cases + (case.is_slow and 1 or 0), judged_count + 1
-      local is_suspect = case.file.fault and not reported[case.file.fault]
-      if is_suspect then abandon_cases() end
-      end_case(case, is_suspect)
-      if is_suspect then investigate(case.file.fault, 1) end
+      has_timed = has_timed or case.is_slow
+      end_case(case)
+      if fault and not reported[fault] then suspect(fault, case.steps) end
     else
-      index = index + 1
+      remaining[#remaining + 1] = case
     end
+  end
+  running = remaining
+end
+
+local function worst_suspicion()
+  local worst
+  for fault in pairs(suspects) do
+    if faults.order(fault) < faults.order(worst) then worst = fault end
+  end
+  return worst
+end
+
+local function is_opening()
+  for _, case in ipairs(running) do
+    if case.is_opening then return true end
+  end
+  return #opening > 0
+end
+
+-- Stops all cases, and investigates the suspicions from the worst, until a finding ends the run.
+local function investigate_suspects()
+  collect_cases(true)
+  abandon_cases()
+  for fault in worst_suspicion do
+    if not reported[fault] and (#run.findings == 0 or options.keeps_going) then
+      investigate(fault, suspects[fault])
+    end
+    suspects[fault] = nil
   end
 end
 
@@ -247,35 +319,63 @@ local function begin_cases()
     if not case.is_slow then
       busy_count = busy_count + 1
       unasked_count = unasked_count + (case.file.asked_count == 0 and 1 or 0)
-      has_backlog = has_backlog or native.now_ns() > case.file.active_ns + BACKLOG_NS
+      has_backlog = has_backlog
+        or options.listen ~= nil and native.now_ns() > case.file.active_ns + BACKLOG_NS
     end
   end
   while run.continues() and not has_backlog and unasked_count < UNASKED_MAX
-    and (busy_count < RUNNING_MAX or not has_slow) do
+    and (busy_count < RUNNING_MAX or not has_slow) and (opening[1] or not next(suspects)) do
     local is_slow = not has_slow
-    local case = begin_case(cases.draw(begun_counts[is_slow], is_slow))
+    local fixed = not is_slow and table.remove(opening, 1)
+    local case = begin_case(fixed or cases.draw(begun_counts[is_slow], is_slow))
     case.is_slow, has_slow, running[#running + 1] = is_slow, true, case
-    begun_counts[is_slow], unasked_count = begun_counts[is_slow] + 1, unasked_count + 1
+    case.is_opening, unasked_count = fixed and true, unasked_count + 1
+    begun_counts[is_slow] = begun_counts[is_slow] + (fixed and 0 or 1)
     if not is_slow then run.cases, busy_count = run.cases + 1, busy_count + 1 end
   end
   return busy_count > 0
 end
 
+local function note_omissions()
+  local notes = run.notes
+  if judged_count < run.cases then
+    notes[#notes + 1] =
+      ("%d of the cases were abandoned before their verdict."):format(run.cases - judged_count)
+  end
+  if opening[1] then
+    notes[#notes + 1] = ("%d of the %d fixed cases did not run: raise --time, or use `conform`.")
+      :format(#opening, #cases.opening())
+  end
+  if not has_timed then
+    notes[#notes + 1] = "The node's time limits were not tested: they need --time 25."
+  end
+end
+
 local function search()
-  while health == "passed" and not member.is_cancelled and begin_cases() do
+  while health == "passed" and not member.is_cancelled and not run.is_overdue() and begin_cases() do
     if not member:commit() and wait(SECOND // 50) then
       collect_cases()
+      local fault, may_stop = worst_suspicion(), not is_opening()
+      if fault and (may_stop or is_worst(fault) or run.is_overdue(0)) then
+        investigate_suspects()
+      end
+      if may_stop then report_requests() end
     else
+      for _, case in ipairs(running) do
+        if events.is_refused then case.is_opening = nil end -- It might kill the node again.
+      end
       abandon_cases()
       local result = await_health()
-      if result == "died" then investigate(result, LAST_COUNT) else health = result end
+      if result == "died" then
+        investigate(result, latest_cases(LAST_COUNT))
+      else
+        health = result
+      end
     end
   end
-  abandon_cases()
-  if judged_count < run.cases and #run.findings == 0 then
-    table.insert(run.notes,
-      ("%d of the cases were abandoned before their verdict."):format(run.cases - judged_count))
-  end
+  investigate_suspects()
+  report_requests()
+  if #run.findings == 0 then note_omissions() end
   has_doubt = has_doubt or judged_count <= run.unconfirmed
 end
 
@@ -283,17 +383,24 @@ local function replay(list)
   for _, case in ipairs(split(list, "file")) do
     local result = confirm(case, 1)
     run.cases, has_doubt = run.cases + 1, has_doubt or result == "inconclusive"
-    if probe.FAULTS[result] then report(result, case, true) end
+    if faults.BY_NAME[result] then report(result, case, true) end
     if #run.findings > 0 then return end
   end
+  -- A finding of another rule is fixed even if the requests are wrong.
+  local rule = options.finding.rule
+  if not rule or rule == "invalid-request" then report_requests() end
 end
 
 ---- The run ----
 
 -- Returns why the node cannot be tested, or nil.
 local function check_node(join_failure)
+  local began_ns = native.now_ns()
   local result = join_failure and "unresponsive" or try_control()
-  if result == "not_asked" then
+  if options.is_client then
+    prompt_ns = PROMPT_NS + 2 * (native.now_ns() - began_ns)
+    health = (result == "passed" or is_certain(result)) and result or await_health()
+  elseif result == "not_asked" then
     return "the node does not fetch a registered file; it must have replication enabled, and be "
       .. "able to connect to the address of --listen"
   elseif result == "unresponsive" or result == "inconclusive" then
@@ -308,34 +415,37 @@ local function conclude()
   if #run.findings == 0 or events.is_refused then
     is_healthy() -- A node that restarts can still delete the files.
   end
-  if probe.FAULTS[health] and not reported[health] then
-    local count = ({ died = LAST_COUNT, hang = HISTORY_COUNT })[probe.FAULTS[health][1]] or 0
+  if faults.BY_NAME[health] and not reported[health] then
+    local count = ({ died = LAST_COUNT, hang = HISTORY_COUNT })[faults.BY_NAME[health].kind] or 0
     report(health, steps.join({ steps.join(latest_cases(count)), CONTROL }), count == 0)
   end
   if member.is_cancelled then return "interrupted" end
-  if health == "inconclusive" and member.note ~= "" then
+  if run.is_overdue() and #run.findings == 0 then
+    return run.stop("incomplete", "the time ended before a case was judged; raise --time")
+  elseif health == "inconclusive" and member.note ~= "" then
     return run.stop("incomplete", "the node no longer accepts registrations: " .. member.note)
   elseif health == "inconclusive" or has_doubt and #run.findings == 0 then
-    return run.stop("incomplete", "the node could not be judged; the host may be overloaded")
+    return run.stop("incomplete", "the client could not be judged; the host may be overloaded")
   elseif health ~= "passed" and #run.findings == 0 then
-    return run.stop("incomplete", "the node cannot be tested further: " .. probe.FAULTS[health][3])
+    return run.stop("incomplete",
+      "the client cannot be tested further: " .. faults.BY_NAME[health].observed)
   end
   return "ok"
 end
 
-local function fuzz(listener, join_failure)
-  member, listener.excuses_weaknesses = listener, true
+local function fuzz(origin, join_failure)
+  member, origin.excuses_weaknesses = origin, true
   local problem = check_node(join_failure)
   if member.is_cancelled then return "interrupted" end
   if problem then return run.stop("invalid", problem) end
-  if native.options.replay then replay(native.options.replay) else search() end
+  if options.replay then replay(options.replay) else search() end
   return conclude()
 end
 
 ---@return { status: peer.Status, report: table }
 function puller.run()
   local count = 0
-  for _, case in ipairs(split(native.options.replay or {}, "file")) do
+  for _, case in ipairs(split(options.replay or {}, "file")) do
     local _, index, problem = answer.parse(case)
     if problem then
       return run.result(
@@ -343,7 +453,7 @@ function puller.run()
     end
     count = count + #case
   end
-  return run.result(membership.run(fuzz))
+  return run.result((options.is_client and launcher or membership).run(fuzz))
 end
 
 return puller

@@ -1,6 +1,8 @@
--- Draws the cases of `fuzz --listen`. A case depends only on the seed and its number.
+-- Draws the cases of `fuzz --listen` and `fuzz --client`. A random case depends only on the seed and its number.
 local answer = require("sim.peer.answer")
+local catalogue = require("sim.peer.catalogue")
 local native = require("sim.peer.native")
+local steps = require("sim.peer.steps")
 local cases = {}
 
 local OK = '"status":"ok",' .. answer.FIELDS
@@ -99,7 +101,13 @@ local function add_long_body() add("extra_bytes", position(70000)) end
 -- Sometimes the ack has the hash of the corrupt body.
 local function add_corrupt_body()
   add("corrupt_byte", position(size))
-  if one_in(3) then add("ack", "{" .. OK .. ',"sha256":"$forged"}') end
+  if one_in(3) then table.insert(list, answer.FORGED_ACK) end
+end
+
+-- The ack agrees with the body, but both belong to another file or offset.
+local function add_consistent_lie()
+  add(pick({ "file_delta", "start_delta" }), pick({ 1, -1 }) * position(size))
+  if one_in(2) then table.insert(list, answer.FORGED_ACK) end
 end
 
 -- The pauses add up to less than a second.
@@ -114,11 +122,13 @@ end
 
 local FLAWS = { add_odd_member, add_odd_member, add_edited_ack, add_refusal, add_refusal,
   add_wrong_number, add_wrong_number, add_bad_frame, add_bad_frame, add_padding, add_short_body,
-  add_long_body, add_corrupt_body, add_corrupt_body, add_pieces }
+  add_long_body, add_corrupt_body, add_corrupt_body, add_consistent_lie, add_pieces }
 
 local function add_answer(is_first_of_several)
   local ending = pick({ "close", "close", "hold", "hold", "reset" })
+  if one_in(12) then ending = native.options.is_client and pick({ "flood", "kill" }) or "flood" end
   add("answer", ending)
+  if native.options.is_client and one_in(10) then table.insert(list, "persist") end
   -- A short body makes the node resume in the next answer.
   if is_first_of_several and one_in(2) then add_short_body() else pick(FLAWS)() end
   if one_in(4) then pick(FLAWS)() end
@@ -145,7 +155,22 @@ local SLOW_ANSWERS = {
   add_short_body,
 }
 
---- Returns the steps of a case. A slow case keeps the node waiting until one of its timeouts expires.
+--- Returns the cases of the catalogue. Those that wait for a timeout come first, but only a client alone gets them:
+--- they would occupy all the workers of a node. For the sake of short runs, the cases about the outcome follow, and
+--- then the first case of each other item.
+---@return string[][]
+function cases.opening()
+  local slow, outcomes, firsts, others = {}, {}, {}, {}
+  for _, item in ipairs(catalogue) do
+    for index, case in ipairs(item.cases or {}) do
+      table.insert(item.needs_time and slow or item[2] == "12.1" and outcomes
+        or index == 1 and firsts or others, case)
+    end
+  end
+  return steps.join({ native.options.is_client and slow or {}, outcomes, firsts, others })
+end
+
+--- Returns the steps of a random case. A slow case keeps the node waiting until one of its timeouts expires.
 ---@param number integer from 0; slow cases are numbered separately
 ---@param is_slow boolean
 ---@return string[]

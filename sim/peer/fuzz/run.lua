@@ -8,12 +8,16 @@ local rules = require("sim.peer.rules")
 
 collectgarbage("generational") -- Nearly all objects die with their case.
 
+-- Work on a suspicion ends this long after --time. A node's timeouts are longer than those of a client alone.
+local OVERTIME_S = native.options.listen and 120 or 40
+local EXTRA_NS_MAX = 10 * client.SECOND
+
 local options = native.options
 local began_ns, elapsed_ns = native.now_ns(), 0
 
 local run = {
   cases = 0, requests = 0,
-  extra_ns = 0, -- the time of leak checks, which does not count towards --time
+  extra_ns = 0, -- the time of leak checks, of which EXTRA_NS_MAX do not count towards --time
   unconfirmed = 0, -- cases that went wrong, but could not be confirmed
   findings = {}, -- those that fail the run, worst first
   known = {}, -- those that --baseline accepts
@@ -21,6 +25,7 @@ local run = {
   skipped = {}, notes = {},
 }
 local listed = {} -- the set of the ids in the three lists
+local renamed = {} -- the set of their former ids
 local baseline = options.baseline or { ids = {}, skipped = {} }
 
 ---@class fuzz.Outcome how a case went wrong
@@ -30,6 +35,7 @@ local baseline = options.baseline or { ids = {}, skipped = {} }
 ---@field rule? string a name in rules.lua. Without one, the outcome is a difference.
 ---@field section? string the section of wire.md that permits a difference, or that overrides the rule's
 ---@field detail? string tells the findings of one rule or section apart
+---@field former_id? string the id that baselines of earlier versions have for it
 ---@field flaw? string see fuzz.Judgement
 ---@field gain? integer see fuzz.Judgement
 ---@field exit? string how the node's process ended
@@ -40,8 +46,8 @@ local baseline = options.baseline or { ids = {}, skipped = {} }
 ---@return string
 function run.id(outcome)
   local detail = (outcome.detail or "") ~= "" and "/" .. outcome.detail or ""
-  return ("%s/%s%s"):format(options.listen and "puller" or "server",
-    outcome.rule or ("difference/" .. outcome.section), detail)
+  local side = options.is_client and "client" or options.listen and "puller" or "server"
+  return ("%s/%s%s"):format(side, outcome.rule or ("difference/" .. outcome.section), detail)
 end
 
 --- Returns the position of the outcome's rank, from the worst. Differences come last.
@@ -54,6 +60,14 @@ end
 ---@param id string
 ---@return boolean
 function run.is_listed(id) return listed[id] == true end
+
+--- Returns true once --time and this many more seconds have passed. By default these are all that the run may take.
+---@param overtime_s? number
+---@return boolean
+function run.is_overdue(overtime_s)
+  return not options.replay and options.seconds > 0
+    and (native.now_ns() - began_ns) / 1e9 >= options.seconds + (overtime_s or OVERTIME_S)
+end
 
 --- Reports progress. Returns false if the run must not start another case.
 ---@param keeps_going? boolean as with --keep-going
@@ -69,7 +83,7 @@ function run.continues(keeps_going)
   if native.is_interrupted() or #run.findings > 0 and not keeps_going then return false end
   if run.cases == 0 then return true end
   return not options.replay and run.cases < options.cases_max
-    and (options.seconds == 0 or (elapsed_ns - run.extra_ns) / 1e9 < options.seconds)
+    and not run.is_overdue(math.min(run.extra_ns, EXTRA_NS_MAX) / 1e9)
 end
 
 local FINDING_KEYS = { "id", "rule", "section", "rank", "kind", "expected", "observed",
@@ -83,8 +97,9 @@ function run.add_finding(outcome, list, is_reproduced)
   local id, rule = run.id(outcome), rules.BY_NAME[outcome.rule] or {}
   if listed[id] then return end
   listed[id] = true
+  if outcome.former_id then renamed[outcome.former_id] = true end
   local target = not (outcome.rule or options.is_strict) and run.differences
-    or baseline.ids[id] and run.known or run.findings
+    or (baseline.ids[id] or baseline.ids[outcome.former_id]) and run.known or run.findings
   local position = #target + 1
   while position > 1 and run.order(target[position - 1]) > run.order(outcome) do
     position = position - 1
@@ -135,7 +150,7 @@ local function compare_with_baseline(report, status)
   end
   if status ~= "ok" or #run.findings > 0 or native.is_interrupted() then return end
   for id in pairs(baseline.ids) do
-    if not listed[id] then table.insert(report.resolved, id) end
+    if not (listed[id] or renamed[id]) then table.insert(report.resolved, id) end
   end
   table.sort(report.resolved)
 end

@@ -256,6 +256,7 @@ end
 -- Once `may_worsen` is set, a worse outcome is accepted too, and replaces the suspicion's.
 local function fails_again(suspicion, list)
   if is_node_lost or suspicion.control_failure or native.is_interrupted() then return false end
+  if run.is_overdue() then return false end
   local outcome, former = try(list), suspicion.outcome
   local control = suspicion.is_outage and try_control_twice()
     or (former.rule or outcome.rule) and try_control() or { wait_ns = 0 }
@@ -361,6 +362,9 @@ local function investigate_outage(control)
   if options.replay then
     report(suspicion, options.replay, true)
     is_node_lost = true
+  elseif run.is_overdue() then
+    report(suspicion, suspects, false)
+    is_node_lost = true
   elseif not await_restart(control) or not is_explained(control, suspects) then
     report(suspicion, suspects, fails_again(suspicion, suspects))
   end
@@ -382,6 +386,8 @@ local function investigate(list, outcome)
   if is_reproduced or is_proven(outcome) or is_certain and count + 1 >= SIGHTINGS_MAX
     or not (outcome.rule or options.is_strict) then
     report(suspicion, list, is_reproduced)
+  elseif run.is_overdue() then
+    stop("incomplete", "the time ended before a suspicion was confirmed; raise --time")
   elseif not suspicion.control_failure then
     run.unconfirmed = run.unconfirmed + (native.is_interrupted() and 0 or 1)
     sightings[key] = count + (is_certain and 1 or 0)
@@ -409,7 +415,7 @@ end
 
 -- Sends cheap fetches until at most `count` slow cases remain, or a finding ends the run.
 local function await_slow_cases(count)
-  while background.count() > count and not native.is_interrupted()
+  while background.count() > count and not native.is_interrupted() and not run.is_overdue()
     and (#run.findings == 0 or options.keeps_going) do
     try_and_investigate({ "fetch", client.ABSENT, "age " .. cases.USUAL_AGE_S })
   end
