@@ -12,6 +12,9 @@ local TRICKLE = "answer stall|piece_count " .. answer.ALL .. "|piece_bytes 1|pau
 local OK = '"status":"ok",' .. answer.FIELDS
 local FORGED = "|" .. answer.FORGED_ACK
 local ACK_LENGTH = 111 -- of the frame for a file of 20000 bytes
+-- The ack takes most of the fetch timeout, but stays within its own limit.
+local LATE_ACK = "answer stall|piece_count 10|piece_bytes 1|pause_ms "
+  .. math.min(native.options.fetch_timeout_ms // 12, 700) .. "|"
 
 -- Each argument is a case, with "|" between its steps.
 local function cases(...)
@@ -36,7 +39,7 @@ local ITEMS = {
   { "command", "5.5", "a member with a writing role can register files", only = "listen" },
   { "fetch", "12.4", "a file is fetched and published",
     cases = cases("", "file 1", "file 1500000|answer hold") },
-  { "answer-pieces", "12.4", "an answer may arrive in pieces",
+  { "answer-pieces", "12.4", "an answer may arrive in pieces, and have the longest frame",
     cases = cases("piece_count 60|piece_bytes 3|pause_ms 2", "first_bytes 9000|pause_ms 600",
       frame_of(native.FRAME_LENGTH_MAX)) },
   { "answer-more", "12.4", "bytes beyond the announced length are ignored",
@@ -74,7 +77,7 @@ local ITEMS = {
     cases = cases(refusal("not_found", "file not found on local backend")) },
   { "code-manifest", "12.6", "a peer whose manifest lacks the file is asked again later",
     cases = cases(refusal("manifest", "file not in manifest")) },
-  { "code-backend", "12.6", "a peer that refuses for another reason is asked again later",
+  { "code-backend", "12.6", "after any other status or code, the peer is asked again later",
     cases = cases("answer hold|" .. refusal("backend", "the disk is unavailable"),
       'ack {"status":"error",' .. answer.FIELDS .. "}",
       'ack {"status":"busy","code":"unheard_of",' .. answer.FIELDS .. "}") },
@@ -125,6 +128,8 @@ local ITEMS = {
     cases = cases("answer kill|" .. HALF, "answer kill|corrupt_byte 1|" .. HALF,
       "file 300000|answer kill|part_bytes 300000|" .. HALF,
       "file 300000|answer kill|part_bytes 300100|" .. HALF) },
+  { "deadline-total", "12.7", "the fetch timeout includes the wait for the ack", only = "is_client",
+    needs_time = true, cases = cases(LATE_ACK .. HALF) },
 }
 
 local catalogue = {} ---@type conform.Item[]

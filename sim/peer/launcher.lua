@@ -10,6 +10,7 @@ local SECOND = client.SECOND
 local POLL_NS, SAMPLE_NS = SECOND // 200, SECOND // 10
 local START_NS = 15 * SECOND -- until the first request of a process
 local IDLE_NS = 7 * SECOND -- after a fetch; wire.md allows 5 s
+local PROMPT_NS = SECOND -- shorter than any time limit of the client or of the judge
 local STARTING_MAX = 3 -- processes that have not sent a request yet, and compete for the CPU
 local FETCHES_MAX, GAVE_UP = 10, 75
 local MEMORY_BYTES_MAX = 512 << 20
@@ -20,6 +21,8 @@ local MEMORY_BYTES_MAX = 512 << 20
 ---@field process? userdata nil between two starts
 ---@field fetch_count integer of this process
 ---@field sampled_ns integer when its memory was last read
+---@field started_ns? integer
+---@field is_delayed? boolean a process has taken PROMPT_NS
 ---@field is_killed? boolean
 ---@field former_fault? string that of the file when the process started
 
@@ -32,7 +35,11 @@ local function final_path(file) return jobs[file].folder .. "/" .. file.path end
 
 local function start(self, file, job)
   -- A watch creates the parent folders. Cases without flaws leave that to the client.
-  if file.case.answers[1] then native.watch_folder(final_path(file):match("(.*)/")) end
+  if file.case.answers[1] and not native.watch_folder(final_path(file):match("(.*)/")) then
+    self.is_cancelled = true
+    return
+  end
+  job.started_ns, file.is_prompt = native.now_ns(), false
   job.process = native.start_client(job.folder,
     { self.address, file.path, tostring(file.size_bytes), file.sha256, job.folder },
     { "REPLISIM_PEER_ID=" .. self.node.sender,
@@ -58,7 +65,7 @@ end
 local function on_missing(file, job, code)
   if code == 0 then file:fail("false_success") end
   if file.must_have_file then file:fail("gave_up", file.is_unusual) end
-  if file.asked_count == 0 and not file.case.hash_digit then file:fail("not_asked") end
+  if file.asked_count == 0 and not file.case.hash_digit then file:fail("no_request") end
   if code == 0 or file.asked_count == 0 or file.case.hash_digit then return false end
   if file:is_overdue(job.start_count) then
     file:fail("stuck")
@@ -67,15 +74,17 @@ local function on_missing(file, job, code)
   local paths = native.list_files(job.folder)
   if file.flaws.part_bytes > 0 then resize_partial_files(file, paths, file.flaws.part_bytes) end
   file.flaws.persist, file.flaws.part_bytes, file.must_have_file = nil, 0, false
-  -- An honest answer to a client without any file would repeat the simplest case.
-  return #paths > 0 or file.answer_index < #file.case.answers
+  -- An honest answer to a client without any file would repeat the simplest case. A kill may leave a lock, though.
+  return #paths > 0 or job.is_killed or job.fetch_count == 0
+    or file.answer_index < #file.case.answers
 end
 
 -- Ends a process, and judges what it has left. `fault` is the limit that it has exceeded, if any.
 local function finish(file, job, fault)
   local code, exit, output = native.stop_client(job.process)
   local bytes = native.read_file(final_path(file), file.size_bytes + 1)
-  job.process = nil
+  job.is_delayed = job.is_delayed or native.now_ns() >= job.started_ns + PROMPT_NS
+  job.process, file.is_prompt = nil, not job.is_delayed
   file:fail(fault)
   if not (fault or job.is_killed or code == 0 or code == GAVE_UP) then file:fail("crashed") end
   if bytes and file:on_published(bytes) and code == GAVE_UP then file:fail("gave_up") end

@@ -99,7 +99,7 @@
 ---
 --- workspace.c
 ---@field open_workspace fun(): string? returns a temporary folder, or nil after printing an error
----@field watch_folder fun(path: string) creates it if necessary
+---@field watch_folder fun(path: string): boolean creates it if necessary; false after printing an error
 ---@field was_changed fun(name: string): boolean whether a watched folder's file of this name was written or removed
 ---@field list_files fun(folder: string): string[] the regular files at any depth
 ---@field read_file fun(path: string, size_bytes_max: integer): string?

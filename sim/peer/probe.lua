@@ -20,6 +20,7 @@ local probe = {}
 ---@field fault? string the first one of the worst rank
 ---@field exit? string how the command with that fault ended
 ---@field output? string its last output
+---@field is_prompt? boolean each of its processes ended before any time limit, so load cannot explain a fault
 ---@field asked_count integer
 ---@field answer_index integer of the latest answer; it may exceed the number of the case's answers
 ---@field flaws peer.Answer the latest answer

@@ -42,7 +42,7 @@ function steps.parser(kinds)
         value = steps.integer(value)
         if not value then return nil, "expected " .. kind[1] end
         if kind.max and (value < 0 or value > kind.max) then
-          return nil, "the number is out of range"
+          return nil, ("the number is out of range; %s takes 0 to %d"):format(name, kind.max)
         end
       end
       arguments[#arguments + 1] = value

@@ -43,13 +43,15 @@ static int watch_folder(lua_State *lua)
     const char *path = luaL_checkstring(lua, 1);
     struct sim_builder error = {0};
     size_t existing_bytes = 0;
-    if (!atomic_folder_make(path, &existing_bytes, &error) ||
-        inotify_add_watch(host->workspace.watcher, path, IN_MODIFY | IN_DELETE | IN_MOVED_FROM) <
-            0) {
+    const uint32_t events = IN_MODIFY | IN_DELETE | IN_MOVED_FROM;
+    const bool is_watched = atomic_folder_make(path, &existing_bytes, &error) &&
+                            inotify_add_watch(host->workspace.watcher, path, events) >= 0;
+    if (!is_watched) {
         host->spec->warn("cannot watch %s: %s", path, strerror(errno));
     }
     sim_builder_clear(&error);
-    return 0;
+    lua_pushboolean(lua, is_watched);
+    return 1;
 }
 
 static int was_changed(lua_State *lua)

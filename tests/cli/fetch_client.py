@@ -2,7 +2,7 @@
 
 usage: fetch_client.py [VARIANT...] ADDRESS PATH SIZE SHA256 FOLDER
 
-Without a variant it is correct, as it is with `retries` or `never-resumes`. Each other variant is a mistake.
+Without a variant it is correct, as it is with `retries`, `never-resumes` or `delayed-once`. Each other variant is a mistake.
 """
 import hashlib
 import hmac
@@ -18,6 +18,15 @@ SIZE, FINAL = int(SIZE_TEXT), os.path.join(FOLDER, PATH)
 PART = FINAL + ".part"
 CLUSTER = os.environ["ARC_CLUSTER_CLUSTER_NAME"]
 TIMEOUT_S = int(os.environ["ARC_CLUSTER_REPLICATION_FETCH_TIMEOUT_MS"]) / 1000
+
+
+def is_first(folder: str) -> bool:
+    """Creates the folder. Returns False if an earlier process has done so."""
+    try:
+        os.mkdir(folder)
+    except FileExistsError:
+        return False
+    return True
 
 
 def sign(*fields: object) -> str:
@@ -93,8 +102,15 @@ def fetch() -> None:
     host, port = ADDRESS.split(":")
     deadline = time.monotonic() + TIMEOUT_S
     with socket.create_connection((host, int(port)), TIMEOUT_S) as peer, open(PART, "ab" if offset else "wb", 0) as part:
+        if "stale-lock" in VARIANTS and SIZE == 2:
+            os.remove(PART)  # Only the lock remains.
         peer.sendall(request(offset))
         wanted = read_ack(peer, offset, min(deadline, time.monotonic() + 15))
+        if "restarts-timeout" in VARIANTS:
+            deadline = time.monotonic() + TIMEOUT_S
+        if SIZE == 1 and "-fetch." in PATH and "delayed-once" in VARIANTS and is_first("delayed"):
+            time.sleep(TIMEOUT_S)  # as on an overloaded host
+            raise ValueError("timeout")
         while part.tell() < SIZE:
             part.write(read_some(peer, 65536 if "takes-surplus" in VARIANTS else SIZE - part.tell(), deadline))
     publish(wanted, offset)
@@ -102,6 +118,10 @@ def fetch() -> None:
 
 def main() -> int:
     os.makedirs(os.path.dirname(FINAL), exist_ok=True)
+    if "stale-lock" in VARIANTS and not is_first(FINAL + ".lock"):
+        return 75
+    if SIZE == 20000 and "fails-once" in VARIANTS and is_first("failed"):
+        return 75
     for _ in range(1000 if "never-gives-up" in VARIANTS else 3 if "retries" in VARIANTS else 1):
         try:
             fetch()

@@ -25,6 +25,10 @@ finds()
 # The slow cases of this run would outlast --time by a minute. It mostly waits, and is checked at the end.
 "$program" fuzz --client --time 5 --cases 4 --fetch-timeout 60 --json -- "$python" -S "$client" >late.json 2>late.txt &
 
+"$program" fuzz --client --time 5 --cases 6 --fetch-timeout 4 --out total -- "$python" -S "$client" restarts-timeout >total.txt 2>&1 &
+"$program" fuzz --client --cases 1 --json -- "$python" -S "$client" >few.json 2>few.txt &
+"$program" fuzz --client --cases 1 --out once --json -- "$python" -S "$client" fails-once >once.json 2>once.txt &
+
 # ---- Each fault. Those that take time run in the background. ----
 finds sliding-timeout time-limit/no-hang-up '"answer stall", "piece_count 99", "piece_bytes 1", "pause_ms 500"' &
 finds lingers hang/no-exit '"truncated_bytes 1"' &
@@ -37,9 +41,10 @@ finds always-succeeds false-success/false-success '"omitted_bytes 1"'
 finds same-nonce invalid-request/wrong-nonce '"omitted_bytes 1"'
 finds milliseconds invalid-request/wrong-time '"file 1"'
 finds wrong-addressee invalid-request/wrong-binding '"file 1"'
-finds lowercase-path hang/not-asked '"name A"'
+finds lowercase-path invalid-request/no-request '"name A"'
 finds takes-surplus valid-refused/gave-up '"extra_bytes 1"'
 finds keeps-offset valid-refused/stuck '"omitted_bytes 9", "part_bytes 1000"'
+finds stale-lock valid-refused/stuck '"file 2", "answer kill", "omitted_bytes 1"'
 finds any-length unbounded/unbounded '"answer flood", "preface %7F"'
 finds hoards unbounded/memory '"truncated_bytes 1"'
 finds any-json crash/crashed '"ack null"'
@@ -47,13 +52,13 @@ finds never-gives-up hang/endless '"persist", "omitted_bytes 1"'
 finds any-ack unchecked-ack/accepted '"offset_delta 1"'
 grep -q 'output .*\[secret\]' always-succeeds-false-success.txt || fail "the secret is not hidden"
 
-# ---- A correct client passes, and the search ends on time ----
-run conform --client --json -- "$python" -S "$client" retries
+# ---- A correct client passes, even if it is delayed. A short search does not skip fixed cases. ----
+run conform --client --json -- "$python" -S "$client" retries delayed-once
 expect 0 '' "a correct client"
 holds out.txt "a correct client" '[i["name"] for i in r["items"] if i["verdict"] != "held"] == ["json-key-case"]'
-run fuzz --client --time 1 --json -- "$python" -S "$client" never-resumes
-expect 0 '' "a short search"
-holds out.txt "a short search" 'r["seconds"] < 15' 'any("fixed cases did not run" in note for note in r["notes"])'
+run fuzz --client --time 1 --out short --json -- "$python" -S "$client" never-resumes trusts-full-part
+holds out.txt "a mistake that only a late case shows" 'r["verdict"] != "pass"' \
+    'all(f["rank"] == "wrong results" for f in r["findings"])'
 
 # ---- A search reports the worst effect, and its finding serves as a replay and as a baseline ----
 run fuzz --client --json -- "$python" -S "$client" hash-from-ack
@@ -83,5 +88,10 @@ expect 2 'step 1: .* without /' "a name that leaves the folder"
 wait
 [ ! -e missed.txt ] || fail "$(cat missed.txt)"
 holds late.json "the end of the time" 'r["verdict"] == "incomplete"' 'r["seconds"] < 55'
+holds few.json "too few cases" 'r["verdict"] == "incomplete"'
+holds once.json "a fault that does not recur" 'r["unconfirmed"] or not r["findings"][0]["reproduced"]' # Load may delay it.
+grep -q client/time-limit total.txt || fail "a timeout that restarts after the ack: $(cat total.txt)"
+run fuzz --client --replay total/*.json -- true
+expect 2 'found with --fetch-timeout 4' "a replay with another timeout"
 rmdir tmp || fail "temporary files remain"
 finish

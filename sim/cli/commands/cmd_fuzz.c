@@ -137,8 +137,8 @@ static bool is_leak(json_t *finding)
     return strcmp(sim_json_get_text(finding, "kind"), "leak") == 0;
 }
 
-/* Returns an option that was used to find the finding and is absent now, or NULL. Without it the steps would request
- * other paths, and the replay could pass although the defect remains. */
+/* Returns an option that was used to find the finding and is absent now, or NULL. Without it the steps would test
+ * something else, and the replay could pass although the defect remains. */
 static const char *missing_option(json_t *finding)
 {
     if (cli_peer.file == NULL && json_is_true(json_object_get(finding, "needs_file"))) {
@@ -152,6 +152,10 @@ static const char *missing_option(json_t *finding)
     }
     if (is_leak(finding) && cli_peer.pid == 0 && cli_peer.command.count == 0) {
         return "--pid or `-- COMMAND`";
+    }
+    const double timeout_s = json_number_value(json_object_get(finding, "fetch_timeout_s"));
+    if (cli_peer.fetch_timeout == NULL && timeout_s > 0) {
+        return cli_keep(sim_format("--fetch-timeout %g", timeout_s));
     }
     const bool is_needed = json_is_true(json_object_get(finding, "needs_unregistered"));
     return given.unregistered == NULL && is_needed ? "--unregistered" : NULL;
@@ -208,7 +212,7 @@ static json_t *read_baseline(const char *path)
     if (run == NULL && error.line < 0) {
         cli_refuse("--baseline: %s", error.text);
     } else if (run == NULL) {
-        cli_refuse("--baseline %s:%d: %s; expected the output of replisim fuzz --peer --json", path,
+        cli_refuse("--baseline %s:%d: %s; expected the output of replisim fuzz --json", path,
                    error.line, error.text);
     } else if (!json_is_array(json_object_get(run, "findings")) ||
                sim_json_get_text(run, "side")[0] == '\0' ||
@@ -216,7 +220,7 @@ static json_t *read_baseline(const char *path)
                !add_names(ids, json_object_get(run, "known")) ||
                !add_names(ids, json_object_get(run, "differences")) ||
                !add_names(skipped, json_object_get(run, "skipped"))) {
-        cli_refuse("--baseline %s: expected the output of replisim fuzz --peer --json, with an id "
+        cli_refuse("--baseline %s: expected the output of replisim fuzz --json, with an id "
                    "for each finding",
                    path);
     } else {
@@ -299,6 +303,9 @@ static bool write_finding(const char *path, json_t *finding, json_t *needs)
         json_pack("{si ss ss sb sb}", "replisim_fuzz", FINDING_FORMAT, "side", tested_side(),
                   "release", rp_release_name(cli_peer.release), "needs_file", cli_peer.file != NULL,
                   "needs_unregistered", given.unregistered != NULL);
+    if (cli_peer.fetch_timeout != NULL) {
+        json_object_set_new(document, "fetch_timeout_s", json_real(cli_peer.fetch_timeout_s));
+    }
     (void)json_object_update(document, needs);
     json_object_update(document, finding);
     (void)json_dumpf(document, output.file, JSON_INDENT(2));
@@ -404,8 +411,8 @@ static int fuzz_and_report(json_t *finding, json_t *baseline)
 static int fuzz_peer(void)
 {
     if (cli_peer.is_client && (given.target != NULL || given.unregistered != NULL)) {
-        return cli_error("replisim fuzz: --client takes no target or --unregistered; give its "
-                         "command after `--`");
+        return cli_error("replisim fuzz: --client takes %s",
+                         given.target != NULL ? "its command after `--`" : "no --unregistered");
     }
     if (given.target != NULL || given.is_list || given.corpus != NULL || given.source != NULL) {
         return cli_error("replisim fuzz: %s takes no target, --list, --corpus or --source",
@@ -485,7 +492,7 @@ static bool parse_arguments(const struct cli_command *command, int argc, char **
         const struct rp_view name = rp_view_make(argv[index], strcspn(argv[index], "="));
         const struct cli_option *row = cli_option_find(command, name);
         if (row != NULL && row > first) {
-            return cli_refuse("%s needs --peer HOST:PORT", row->name);
+            return cli_refuse("%s needs --peer HOST:PORT or --client", row->name);
         }
     }
     return true;
@@ -532,8 +539,9 @@ static int fuzz_command(void)
 static const struct cli_option option_rows[] = {
     {"--list", .flag = &given.is_list, .help = "lists the targets"},
     {"--time", "S", .take = take_time,
-     .help = "searches for S seconds; default 60. Finishing the cases in progress and confirming a "
-             "suspicion end 40 s later at the latest, or with --listen 120 s (docs/fuzzing.md)"},
+     .help = "searches for S seconds; default 60. The cases in progress, a client's fixed cases "
+             "and the confirmation of a suspicion may take 40 s more, or 120 s with --listen or "
+             "for a leak (docs/fuzzing.md)"},
     {"--corpus", "DIR", .folder = &given.corpus,
      .help = "folder of the corpus; default: ~/.cache/replisim/corpus/TARGET (or below "
              "XDG_CACHE_HOME), and in a checkout build/fuzz/corpus/TARGET"},
@@ -551,7 +559,8 @@ static const struct cli_option option_rows[] = {
              "the node must therefore refuse"},
     CLI_SEED_OPTION(.number = &given.seed),
     {"--cases", "N", .number = &given.case_count_max, .min = 1,
-     .help = "stops after N cases; then --time has no default"},
+     .help = "stops after N cases, apart from slow ones that end meanwhile; then --time has no "
+             "default"},
     {"--keep-going", .flag = &given.keeps_going,
      .help = "continues after a finding, as long as the node answers"},
     {"--strict", .flag = &given.is_strict,
@@ -612,17 +621,17 @@ const struct cli_command cli_fuzz_command = {
         "first. "
         "`skipped` lists messages, and `resolved` the ids of the baseline that did not appear.\n",
     .options = option_rows,
-    .epilogue =
-        "exit codes:\n"
-        "  0  no finding\n"
-        "  1  a finding, or with --strict a skipped message\n"
-        "  2  an option or the secret is wrong, or the target cannot be built\n"
-        "  3  no verdict: the target did not run, or the node is unreachable, overloaded, or "
-        "changed its state during the run\n"
-        "  130  interrupted before a finding\n\n"
-        "examples:\n"
-        "  replisim fuzz --list\n"
-        "  replisim fuzz fetch_client --time 600\n",
+    .epilogue = "exit codes:\n"
+                "  0  no finding\n"
+                "  1  a finding, or with --strict a skipped message\n"
+                "  2  an option or the secret is wrong, or the target cannot be built\n"
+                "  3  no verdict: the target did not run, a case was not judged, or the node is "
+                "unreachable, overloaded, or "
+                "changed its state during the run\n"
+                "  130  interrupted before a finding\n\n"
+                "examples:\n"
+                "  replisim fuzz --list\n"
+                "  replisim fuzz fetch_client --time 600\n",
     .take_word = take_target,
     .claim_trailing = cli_peer_claim_command,
     .complete_first = complete_targets,

@@ -15,6 +15,7 @@ local JOIN, COMMAND = 1, 2 -- the numbers of these items with --listen
 -- A known weakness shows as one of these faults.
 local WEAK_FAULTS = { offset_kept = true, no_hang_up = true, not_asked_again = true, stuck = true,
   not_served = true, no_binding = true }
+local confirmed = {} -- the set of the faults that a case has shown alone
 
 -- `found` has the `fault` if there is one, and its `case`.
 local function record_fault(record, number, found, took_ns)
@@ -31,11 +32,36 @@ local function record_fault(record, number, found, took_ns)
     table.concat(lines, "\n"), took_ns, fault.rule, found.fault)
 end
 
--- Returns false if one of the item's files is not judged yet.
+-- Returns true if the fault of a command may result from the load of the other cases.
+local function is_doubtful(file)
+  return native.options.is_client and (faults.BY_NAME[file.fault] or {}).rule ~= nil
+    and not (file.is_prompt or faults.is_certain(file.fault) or confirmed[file.fault])
+end
+
+-- Once all files are judged, replaces the first doubtful one with a repetition, which therefore runs alone.
+local function repeat_doubtful(member, running)
+  for _, file in ipairs(member.probes) do
+    if not file.is_judged then return end
+  end
+  for number, files in pairs(running) do
+    for index, file in ipairs(files) do
+      if is_doubtful(file) then
+        local again = member:offer(ITEMS[number][1], file.case)
+        member:commit()
+        while not again.is_judged and member:wait(client.SECOND) do end
+        if again.fault then confirmed[again.fault] = true end
+        files[index] = again
+        return
+      end
+    end
+  end
+end
+
+-- Returns false if one of the item's files has no final verdict yet.
 local function record_files(record, number, files, took_ns)
   local worst, has_resumed = files[1], false
   for _, file in ipairs(files) do
-    if not file.is_judged then return false end
+    if not file.is_judged or is_doubtful(file) then return false end
     if faults.order(file.fault) < faults.order(worst.fault) then worst = file end
     has_resumed = has_resumed or file.has_resumed
   end
@@ -74,6 +100,7 @@ local function run_files(member, record, needs_time)
   end
   while may_continue and next(running) do
     may_continue = member:wait(client.SECOND)
+    if native.options.is_client then repeat_doubtful(member, running) end
     for number, files in next, running do
       if record_files(record, number, files, native.now_ns() - began_ns) then
         running[number] = nil

@@ -69,16 +69,17 @@ local deadline_ns = 0 -- of the current investigation
 
 local function usage() return native.peer_usage() or NO_USAGE end
 
+local function must_stop() return native.is_interrupted() or run.is_overdue(run.LONG_OVERTIME_S) end
+
 local function can_continue()
-  return native.now_ns() < deadline_ns and not native.is_interrupted() and not run.is_overdue()
+  return native.now_ns() < deadline_ns and not must_stop()
 end
 
 -- Waits until the use is down to `floor`, or has not fallen for `quiet_ns`. Returns the use.
 local function settle(resource, floor, quiet_ns)
   local began_ns, level = native.now_ns(), usage()[resource.key]
   local fell_ns = began_ns
-  while level > floor and native.now_ns() - fell_ns < quiet_ns and not native.is_interrupted()
-    and not run.is_overdue() do
+  while level > floor and native.now_ns() - fell_ns < quiet_ns and not must_stop() do
     native.pause(math.min(MILLISECOND + (native.now_ns() - began_ns) // 4, 100 * MILLISECOND))
     local latest = usage()[resource.key]
     if latest < level then level, fell_ns = latest, native.now_ns() end
@@ -227,7 +228,7 @@ local function investigate(resource, cases)
   deadline_ns = began_ns + INVESTIGATION_NS
   local list, rate = find_cause(resource, cases)
   if not rate then
-    if deadline_ns > 0 and native.now_ns() > deadline_ns or run.is_overdue() then
+    if deadline_ns > 0 and native.now_ns() > deadline_ns then
       table.insert(run.notes, ("The node's use of %s grew, but too slowly to confirm a leak.")
         :format(resource.name))
     end

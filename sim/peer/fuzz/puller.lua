@@ -5,7 +5,7 @@
 -- accompany each repetition, which counts only if the client fetches all of them promptly.
 --
 -- The search opens with the catalogue. A lesser fault does not end the opening, since it may be the mild effect of a
--- worse mistake.
+-- worse mistake. Nor does --time, since a pass would then depend on the speed of the host.
 --
 -- A trial results in a fault of faults.lua, in "passed" or in "inconclusive".
 --
@@ -35,12 +35,14 @@ local HANG_NS = 60 * SECOND
 local BACKLOG_NS = 3 * SECOND -- No case begins while another has waited this long.
 local PROMPT_NS = 2 * SECOND -- A longer delay means that the host is overloaded.
 local RESTART_NS = 10 * SECOND
-local SUSPECTS_MAX = 3 -- cases that are kept for each suspected fault
+local SUSPECTS_MAX = 3 -- No further random case is kept for a fault that has this many.
 local REDUCTION_NS = 10 * SECOND -- No shorter case is tried this long after a confirmation began.
 local CONTROL = { "file 1000" }
 
 local member ---@type peer.Origin
 local opening = cases.opening() -- those of its cases that have yet to begin
+local counted = {} -- the set of those that have begun before, and were abandoned
+local proven = {} -- the set of the faults that one of them showed without any delay
 local suspects = {} -- for each suspected fault, the steps of its cases
 local running = {} -- the cases of the search, each with its `steps` and its `file`
 local begun_counts = { [false] = 0, [true] = 0 } -- of fast and of slow cases
@@ -50,7 +52,7 @@ local reported = {} -- the set of faults
 local health = "passed" -- or why the node cannot be tested further
 local evidence = {} -- for each fault, the `exit` and the `output` of the process that last showed it
 local prompt_ns = PROMPT_NS -- for a control, including the usual start of a client alone
-local has_timed = options.is_client -- A slow case has ended, or the opening has such cases.
+local has_timed = options.is_client -- A case with a slow body has ended, or the opening has one.
 local has_doubt = false -- A suspicion has remained inconclusive, or no case has passed.
 
 ---- Cases ----
@@ -234,9 +236,13 @@ local function investigate(fault, lists)
     end
     if result ~= "passed" and faults.order(result) <= faults.order(fault) then return end
   end
-  if is_certain(fault) then
+  if is_certain(fault) or proven[fault] then
     report(fault, steps.join(lists), false)
   elseif result ~= "inconclusive" then
+    if run.unconfirmed == 0 then
+      table.insert(run.notes, ("The first unconfirmed suspicion: %s (%s)")
+        :format(faults.BY_NAME[fault].observed, table.concat(lists[#lists], "; ")))
+    end
     run.unconfirmed = run.unconfirmed + #lists
   elseif health == "passed" and not member.is_cancelled then
     has_doubt = true
@@ -252,18 +258,21 @@ local function abandon_cases()
     end_case(case)
     if case.is_opening then
       table.insert(opening, 1, case.steps)
-      run.cases = run.cases - 1
+      counted[case.steps] = true
     end
   end
   running = {}
 end
 
-local function suspect(fault, list)
+local function suspect(fault, case)
   if not faults.BY_NAME[fault].rule and not options.is_strict then
-    return report(fault, list, false)
+    return report(fault, case.steps, false)
   end
   suspects[fault] = suspects[fault] or {}
-  if #suspects[fault] < SUSPECTS_MAX then table.insert(suspects[fault], 1, list) end
+  proven[fault] = proven[fault] or case.is_opening and case.file.is_prompt
+  if case.is_opening or #suspects[fault] < SUSPECTS_MAX then
+    table.insert(suspects[fault], 1, case.steps)
+  end
 end
 
 -- Ends the cases that are judged. Those in progress are ended too if `is_final`, and their faults so far count.
@@ -273,9 +282,9 @@ local function collect_cases(is_final)
     local fault = case.file.fault
     if case.file.is_judged or is_final and fault then
       run.cases, judged_count = run.cases + (case.is_slow and 1 or 0), judged_count + 1
-      has_timed = has_timed or case.is_slow
+      has_timed = has_timed or case.is_slow and begun_counts[true] > cases.SLOW_ACK_COUNT
       end_case(case)
-      if fault and not reported[fault] then suspect(fault, case.steps) end
+      if fault and not reported[fault] then suspect(fault, case) end
     else
       remaining[#remaining + 1] = case
     end
@@ -310,6 +319,13 @@ local function investigate_suspects()
   end
 end
 
+local function may_begin_case()
+  local has_time = run.continues()
+  if not opening[1] then return has_time and not next(suspects) end
+  return (#run.findings == 0 or options.keeps_going)
+    and (counted[opening[1]] or run.cases < options.cases_max)
+end
+
 -- Begins as many cases as the node's workers keep up with. Returns false when the search is over. It does not wait for
 -- the last slow case, which is therefore counted only when it ends.
 local function begin_cases()
@@ -323,15 +339,16 @@ local function begin_cases()
         or options.listen ~= nil and native.now_ns() > case.file.active_ns + BACKLOG_NS
     end
   end
-  while run.continues() and not has_backlog and unasked_count < UNASKED_MAX
-    and (busy_count < RUNNING_MAX or not has_slow) and (opening[1] or not next(suspects)) do
+  while may_begin_case() and not has_backlog and unasked_count < UNASKED_MAX
+    and (busy_count < RUNNING_MAX or not has_slow) do
     local is_slow = not has_slow
     local fixed = not is_slow and table.remove(opening, 1)
     local case = begin_case(fixed or cases.draw(begun_counts[is_slow], is_slow))
     case.is_slow, has_slow, running[#running + 1] = is_slow, true, case
     case.is_opening, unasked_count = fixed and true, unasked_count + 1
     begun_counts[is_slow] = begun_counts[is_slow] + (fixed and 0 or 1)
-    if not is_slow then run.cases, busy_count = run.cases + 1, busy_count + 1 end
+    if not is_slow then busy_count = busy_count + 1 end
+    if not (is_slow or counted[case.steps]) then run.cases = run.cases + 1 end
   end
   return busy_count > 0
 end
@@ -343,11 +360,11 @@ local function note_omissions()
       ("%d of the cases were abandoned before their verdict."):format(run.cases - judged_count)
   end
   if opening[1] then
-    notes[#notes + 1] = ("%d of the %d fixed cases did not run: raise --time, or use `conform`.")
+    notes[#notes + 1] = ("%d of the %d fixed cases did not run.")
       :format(#opening, #cases.opening())
   end
   if not has_timed then
-    notes[#notes + 1] = "The node's time limits were not tested: they need --time 25."
+    notes[#notes + 1] = "Not all time limits of the node were tested: they need --time 120."
   end
 end
 
@@ -421,7 +438,7 @@ local function conclude()
   end
   if member.is_cancelled then return "interrupted" end
   if run.is_overdue() and #run.findings == 0 then
-    return run.stop("incomplete", "the time ended before a case was judged; raise --time")
+    return run.stop("incomplete", "the time ended before all cases were judged; raise --time")
   elseif health == "inconclusive" and member.note ~= "" then
     return run.stop("incomplete", "the node no longer accepts registrations: " .. member.note)
   elseif health == "inconclusive" or has_doubt and #run.findings == 0 then
@@ -429,6 +446,8 @@ local function conclude()
   elseif health ~= "passed" and #run.findings == 0 then
     return run.stop("incomplete",
       "the client cannot be tested further: " .. faults.BY_NAME[health].observed)
+  elseif options.is_client and not options.replay and opening[1] and #run.findings == 0 then
+    return run.stop("incomplete", "a client passes only after all fixed cases; raise --cases")
   end
   return "ok"
 end

@@ -154,6 +154,8 @@ local SLOW_ANSWERS = {
   function() add_trickle(200) end,
   add_short_body,
 }
+--- This many slow cases delay the ack, before the first one delays the body.
+cases.SLOW_ACK_COUNT = 3
 
 --- Returns the cases of the catalogue. Those that wait for a timeout come first, but only a client alone gets them:
 --- they would occupy all the workers of a node. For the sake of short runs, the cases about the outcome follow, and

@@ -8,14 +8,16 @@ local rules = require("sim.peer.rules")
 
 collectgarbage("generational") -- Nearly all objects die with their case.
 
--- Work on a suspicion ends this long after --time. A node's timeouts are longer than those of a client alone.
-local OVERTIME_S = native.options.listen and 120 or 40
+-- All work ends this long after --time. A node's timeouts and the confirmation of a leak need the longer span.
+local LONG_OVERTIME_S = 120
+local OVERTIME_S = native.options.listen and LONG_OVERTIME_S or 40
 local EXTRA_NS_MAX = 10 * client.SECOND
 
 local options = native.options
 local began_ns, elapsed_ns = native.now_ns(), 0
 
 local run = {
+  LONG_OVERTIME_S = LONG_OVERTIME_S,
   cases = 0, requests = 0,
   extra_ns = 0, -- the time of leak checks, of which EXTRA_NS_MAX do not count towards --time
   unconfirmed = 0, -- cases that went wrong, but could not be confirmed
@@ -61,7 +63,7 @@ end
 ---@return boolean
 function run.is_listed(id) return listed[id] == true end
 
---- Returns true once --time and this many more seconds have passed. By default these are all that the run may take.
+--- Returns true once --time and this many more seconds have passed. The default is OVERTIME_S.
 ---@param overtime_s? number
 ---@return boolean
 function run.is_overdue(overtime_s)

@@ -415,8 +415,11 @@ end
 
 -- Sends cheap fetches until at most `count` slow cases remain, or a finding ends the run.
 local function await_slow_cases(count)
-  while background.count() > count and not native.is_interrupted() and not run.is_overdue()
+  while background.count() > count and not native.is_interrupted()
     and (#run.findings == 0 or options.keeps_going) do
+    if run.is_overdue() then
+      return stop("incomplete", "the time ended before a slow case was judged; raise --time")
+    end
     try_and_investigate({ "fetch", client.ABSENT, "age " .. cases.USUAL_AGE_S })
   end
 end
@@ -503,6 +506,9 @@ function server.run()
   if not is_node_lost and not options.replay then search() end
   background.cancel()
   if not is_node_lost and #run.findings == 0 then report_leak(leaks.finish()) end
+  if not is_node_lost and #run.findings == 0 and run.is_overdue(run.LONG_OVERTIME_S) then
+    stop("incomplete", "the time ended before a suspected leak was judged; raise --time")
+  end
   -- The last case may have killed the node.
   local control = not is_node_lost and #run.findings == 0 and try_control_twice()
   if control and control.is_wrong then investigate_outage(control) end
