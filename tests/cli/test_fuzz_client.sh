@@ -27,7 +27,6 @@ finds()
 
 "$program" fuzz --client --time 5 --cases 6 --fetch-timeout 4 --out total -- "$python" -S "$client" restarts-timeout >total.txt 2>&1 &
 "$program" fuzz --client --cases 1 --json -- "$python" -S "$client" >few.json 2>few.txt &
-"$program" fuzz --client --cases 1 --out once --json -- "$python" -S "$client" fails-once >once.json 2>once.txt &
 
 # ---- Each fault. Those that take time run in the background. ----
 finds sliding-timeout time-limit/no-hang-up '"answer stall", "piece_count 99", "piece_bytes 1", "pause_ms 500"' &
@@ -70,6 +69,14 @@ run fuzz --client --replay fuzz-client-1-*.json --baseline baseline.json -- "$py
 expect 0 '' "a baseline"
 grep -q 'known  *client/unverified-file' out.txt || fail "a baseline: $(cat out.txt)"
 
+# ---- A fault counts without recurring, unless the host has delayed the process ----
+for _ in 1 2 3 4 5; do
+    rm -rf failed
+    run fuzz --client --cases 1 --out once --json -- "$python" -S "$client" fails-once
+    if grep -q '"verdict": "fail"' out.txt; then break; fi
+done
+holds out.txt "a fault that does not recur" '[f["reproduced"] for f in r["findings"]] == [False]'
+
 # ---- Usage errors ----
 run fuzz --client
 expect 2 'needs a command' "no command"
@@ -89,7 +96,6 @@ wait
 [ ! -e missed.txt ] || fail "$(cat missed.txt)"
 holds late.json "the end of the time" 'r["verdict"] == "incomplete"' 'r["seconds"] < 55'
 holds few.json "too few cases" 'r["verdict"] == "incomplete"'
-holds once.json "a fault that does not recur" 'r["unconfirmed"] or not r["findings"][0]["reproduced"]' # Load may delay it.
 grep -q client/time-limit total.txt || fail "a timeout that restarts after the ack: $(cat total.txt)"
 run fuzz --client --replay total/*.json -- true
 expect 2 'found with --fetch-timeout 4' "a replay with another timeout"
