@@ -29,6 +29,7 @@ local SIZE, ROWS_DEFAULT = "ARC_INGEST_MAX_BUFFER_SIZE", 50000
 local QUEUE_SIZE_DEFAULT, HIGH_WATER_SHARE, WALK_FILES_MAX = 1024, 0.8, 90000000
 -- A short buffer gets two writes, and the next comes just after its flush.
 local SHORT_AGE_S, WRITES_PER_SHORT_AGE = 1, 1.92
+local CONTINUOUS_EVERY_S = 5.25 -- A rate of bytes has a period of 5 s, rounded up to a whole byte.
 local DENSE_FILES_PER_S, DENSE_FACTOR = 2, 3
 
 local function number_of(workload, variable, default)
@@ -74,13 +75,18 @@ local function plan_writes(model, load, writes)
   local writers, every_s = list_writers(model), load.ingest_every_s
   local own_s = flushes.age_s(writers[1])
   local shortest_s = math.max(own_s, writes.age_min_s)
-  local busy_every_s = load.writes_per_s and math.min(every_s, flushes.AGE_DEFAULT_S) or every_s
+  local is_busy = load.writes_per_s or load.measurements and every_s < CONTINUOUS_EVERY_S
+  local busy_every_s = is_busy and math.min(every_s, flushes.AGE_DEFAULT_S) or every_s
   local pieces = steps.pieces(model.workloads, busy_every_s, writes.age_min_s)
   local enough_per_s = pieces / busy_every_s
   if shortest_s < SHORT_AGE_S and own_s == 0 then
     enough_per_s = load.writes_per_s or enough_per_s
   elseif shortest_s < SHORT_AGE_S and pieces > 1 then
     enough_per_s = #writers * WRITES_PER_SHORT_AGE / shortest_s
+  end
+  if is_busy and own_s > 0 then -- No write may have more rows than a file.
+    enough_per_s = math.max(enough_per_s,
+      writes.rows / every_s / writes.measurements / number_of(writers[1], SIZE, ROWS_DEFAULT))
   end
   writes.writes_per_s = math.min(load.writes_per_s or enough_per_s, enough_per_s)
   writes.writer_count, writes.files_per_s = #writers, 0

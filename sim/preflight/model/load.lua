@@ -132,7 +132,8 @@ local function parse_writes(text)
   local period_s = period and parse_period(period)
   local rate = period_s and (tonumber(count) or 0) / period_s or 0
   if rate * INGEST_EVERY_MAX_S < 1 or rate > 1e9 then
-    refuse("--writes %s: expected at least one request in 5 min, such as 200/s or 6/min", text)
+    refuse("--writes %s: expected a rate of requests such as 200/s or 6/min, and at least 1/5min; \z
+      omit the option for continuous writes", text)
   end
   return rate
 end
@@ -289,8 +290,12 @@ function load.list_warnings(chosen)
     :format(actual.merges.obstacle, words.count(actual.unmerged_count))
   texts[#texts + 1] = not chosen.measurements and model.is_arc and ("The load of the baseline was \z
     simulated, which is not the pods' true load: they make %s files a minute, and their catch-up \z
-    also walks the unmerged ones. Make a new baseline to check that.")
+    also walks the unmerged ones. A shorter buffer age can pass unnoticed. Make a new baseline.")
     :format(words.count((60 * actual.files_per_s + 0.5) // 1)) or nil
+  texts[#texts + 1] = model.is_arc and not chosen.writes_per_s and chosen.measurements
+    and actual.writes_per_s * flushes.AGE_DEFAULT_S < 1 and ("This --ingest is taken as one \z
+    write request every %s. Give --writes if there are more, since each can make a file.")
+    :format(format.rough_seconds(chosen.ingest_every_s)) or nil
   return texts
 end
 
