@@ -1,5 +1,6 @@
 -- Follows a container's command through the part of the POSIX shell that start scripts use: variables, `case`, `if`,
--- comparisons, && and ||. It runs nothing. It gives up at any branch that the input does not decide.
+-- comparisons, && and ||. It runs nothing. It gives up at any branch that the input does not decide, and wherever
+-- dash or bash might do something else. Do not add grammar: a script that is not followed is reported as not judged.
 local Setup = require "sim.import.workload.setup"
 local list = require "sim.base.lua.list"
 local native = require "sim.import.native"
@@ -20,25 +21,32 @@ local shell = {}
 ---@field exported table<string, string> the variables that the script passes to the last program
 ---@field tokens? table[] those of the script
 ---@field is_complete boolean nothing else runs
+---@field may_stop? boolean a `cd` may fail
 ---@field is_endless? boolean the script certainly never ends
 ---@field has_failed? boolean it certainly ends with an error
 ---@field may_set_variables? boolean it reads variables from a file or from a program
 
 local SCRIPT_BYTES_MAX, WORD_BYTES_MAX = 16384, 4096
 local SHELLS, INIT_PROGRAMS = value.set_of "sh ash dash bash", value.set_of "tini dumb-init"
-local HARMLESS = value.set_of "echo printf date id hostname uname pwd sync env printenv"
+-- These programs change nothing, and succeed without arguments or with those that match the pattern.
+local HARMLESS = { echo = "", printf = "^[^-%%][^%%]*$", date = "^%+%S*$", id = "^%-[ug]$",
+  uname = "^%-a$", hostname = "^$", pwd = "^$", sync = "^$", env = "^$", printenv = "^$" }
+local RESERVED = value.set_of "then elif else fi do done esac in { } ]] function select time coproc"
+-- The shell gives these variables a meaning, or refuses to assign them.
+local SPECIAL = value.set_of [[PATH CDPATH IFS PWD OPTIND UID EUID PPID GROUPS RANDOM SECONDS LINENO
+  SHELLOPTS BASHOPTS BASHPID _]]
 -- These programs end by themselves, and normally succeed.
 local FINITE = value.set_of "mkdir chown chmod touch cp mv rm ln ls df du sleep sysctl ulimit umask"
 -- These programs end by themselves, but a script may branch on their result.
 local FALLIBLE = value.set_of "find curl wget nslookup tar"
 local BLOCK_ENDS = value.set_of "then elif else fi do done esac ;;"
-local TESTS = value.set_of "[ [[ test false"
 local LOOP_EXITS = value.set_of "break exit exec"
 local UNKNOWN = Setup.UNKNOWN
 
 local function basename(path) return path:match("[^/]*$") end
 local function is_known(text) return not text:find("[" .. Setup.POD .. UNKNOWN .. "]") end
 local function plain(text) return (text:gsub(Setup.SECRET, "")) end
+local function is_decimal(text) return text == "0" or #text < 10 and text:find("^[1-9]%d*$") end
 
 -- Tokens
 
@@ -53,6 +61,12 @@ local function read_word(text, position)
       or text:match(is_quoted and '^\\[$`"\\\n]' or "^\\.", position))
     local piece = source or literal or text:sub(position, position)
     if piece == "`" or piece == "'" and not is_quoted then return nil, position end
+    -- The shell may expand these characters, or reject a substitution even in a branch that does not run.
+    if source and not (source:find("^%$[%w_]+$") or source:find("^%${[%a_][%w_#*:./-]*}$")
+      or source:find("^%$?[(`]hostname.$") or source:find("^%$?[(`]cat [%w_./-]+.$"))
+      or piece == "$" or not is_quoted and (piece == "~" or piece == "{") then
+      parts.is_doubtful = true
+    end
     if piece == '"' then is_quoted = not is_quoted end
     table.insert(parts, source and { source = source, is_quoted = is_quoted } or { text =
       literal and (literal:match("^'(.*)'$") or literal:match("^\\([^\n]?)"))
@@ -119,18 +133,18 @@ end
 function Shell:take_word()
   local token = self.tokens[self.index]
   if not (token and token.parts) then return nil end
-  self.index = self.index + 1
+  self.index, self.is_complete = self.index + 1, self.is_complete and not token.parts.is_doubtful
   return token
 end
 
 --- Returns the value of $NAME, ${...} or $(...), or nil if it cannot be followed.
 function Shell:substitute(source)
   local command = source:match("^%$%((.*)%)$") or source:match("^`(.*)`$")
-  if command == "hostname" then return self.variables.HOSTNAME end
+  if command == "hostname" then return self.environment.HOSTNAME end
   if command then
     local path = command:match("^cat%s+(/[%w_./-]+)$")
     local text = path and self.read_file(path)
-    return text and (text:gsub("\n$", ""))
+    return text and (text:gsub("\n+$", ""))
   end
   local name, operator = source:match("^%${?([%w_]+)([^}]*)")
   local text = self.variables[name]
@@ -145,7 +159,7 @@ function Shell:expand(token, may_split)
   for index, part in ipairs(token.parts) do
     local text = part.text or self:substitute(part.source)
     local is_split = may_split and text and part.source and not part.is_quoted
-      and (text:find("%s") or text == "" and #token.parts == 1)
+      and (text:find("[%s*?[]") or text == "" and token.parts[1].source)
     if not text or is_split or bytes + #text > WORD_BYTES_MAX then
       text, self.is_complete = UNKNOWN, false
     end
@@ -157,6 +171,12 @@ end
 function Shell:assign(word, is_exported)
   local name, text = word:match("^([%a_][%w_]*)=(.*)")
   name = name or word
+  -- An assignment after the node has run would be taken for one of its settings.
+  local last = self.commands[#self.commands]
+  if SPECIAL[name] or not name:find("^[%a_][%w_]*$")
+    or last and not (HARMLESS[last.name] or FINITE[last.name] or FALLIBLE[last.name]) then
+    self.is_complete = false
+  end
   self.variables[name] = text or self.variables[name]
   -- `export NAME` also applies to a later assignment.
   if is_exported or self.exported[name] or self.environment[name] then
@@ -167,7 +187,9 @@ end
 -- A status is "true", "false", "unknown", or "likely" for a program that normally succeeds.
 
 function Shell:compare(words)
-  if words[1] ~= "test" then table.remove(words) end
+  if words[1] ~= "test" and ("]"):rep(#words[1]) ~= table.remove(words) then
+    return "unknown"
+  end
   local left, operator, right = words[2], words[3], words[4]
   if #words == 3 and (left == "-z" or left == "-n") then
     left, operator, right = operator, left == "-z" and "=" or "!=", ""
@@ -175,15 +197,16 @@ function Shell:compare(words)
     return "unknown"
   end
   -- Only bash knows [[ and ==, and it matches patterns there.
-  if not is_known(left .. right) or right:find("[*?[]")
+  if not is_known(left .. right) or (left .. right):find("[*?[!(]")
     or (words[1] == "[[" or operator == "==") and not self.is_bash then
     return "unknown"
   end
   local is_equal = plain(left) == plain(right)
-  if operator == "=" or operator == "==" or operator == "-eq" and tonumber(left) then
+  local are_numbers = is_decimal(left) and is_decimal(right)
+  if operator == "=" or operator == "==" or operator == "-eq" and are_numbers then
     return tostring(is_equal)
   end
-  return (operator == "!=" or operator == "-ne" and tonumber(left)) and tostring(not is_equal)
+  return (operator == "!=" or operator == "-ne" and are_numbers) and tostring(not is_equal)
     or "unknown"
 end
 
@@ -205,19 +228,25 @@ function Shell:execute(words, is_redirected)
     self.is_over = name == "exit" or nil
     return (name == "false" or (tonumber(words[2] or "") or 0) ~= 0) and "false" or "true"
   elseif name == "[" or name == "[[" or name == "test" then
-    return self:compare(words)
+    local status = self:compare(words)
+    if status == "unknown" then self.is_complete = false end
+    return status
   elseif name == "export" then
     for index = 2, #words do self:assign(words[index], true) end
   elseif name == "cd" and words[2] then
     local is_absolute = words[2]:find("^/") or self.directory ~= ""
     self.directory = is_absolute and Setup.clean_path(words[2], self.directory) or ""
+    -- Any other directory may not exist.
+    self.may_stop = self.may_stop or words[3] ~= nil or words[2]:find("..", 1, true) ~= nil
+      or self.directory ~= self.first_directory and self.directory ~= Setup.ARC_DIRECTORY
   elseif name == "exec" and words[2] then
     return self:start_program(table.move(words, 2, #words, 1, {}), true, is_redirected)
   elseif name == "unset" or name == "." or name == "source" or name == "eval" then
     self:give_up()
-  elseif name == "set" and (words[2] or ""):find("^%-[euxo]+$") then
+  elseif name == "set" and (words[2] or ""):find("^%-[eux]*o?$") then
     self.stops_at_errors = true
-    if words[3] and not (self.is_bash and words[3] == "pipefail") then self:give_up() end
+    local rest = words[2]:match("o?$") .. table.concat(words, " ", 3)
+    if rest ~= "" and not (self.is_bash and rest == "opipefail") then self:give_up() end
   else
     return self:start_program(words, false, is_redirected)
   end
@@ -232,28 +261,38 @@ function Shell:simple_command(is_active)
       table.insert(not tokens[1] and token.text:find("^[%a_][%w_]*=") and assignments or tokens,
         token)
     elseif self:peek():find("^%d?[<>][>&]?$") then
+      local operator = self:peek()
       self.index = self.index + 1
-      local target = (self:take_word() or {}).text
-      is_redirected = is_redirected or not (target == "/dev/null" or target == "1" or target == "2")
+      local target = self:take_word()
+      if not target then self:abort() end
+      local text = operator .. (target or { text = "" }).text
+      is_redirected = is_redirected
+        or not (text:find("^[12]?>>?/dev/null$") or text:find("^[12]?>&[12]$"))
     else
       break
     end
   end
-  if #assignments + #tokens == 0 then self:abort() end
   local name = tokens[1] and tokens[1].text
+  if #assignments + #tokens == 0 or RESERVED[name] then self:abort() end
+  -- bash parses [[ even in a branch that does not run.
+  if name == "[[" and (not is_active or self.is_over) then self.is_complete = false end
   self.may_set_variables = self.may_set_variables or name == "." or name == "source"
     or name == "eval"
     or name == "export" and tokens[2] and tokens[2].text:find('^"?[$`]') ~= nil
   if not is_active or self.is_over then return "unknown" end
-  local words = list.map(tokens, function(token) return self:expand(token, name ~= "export") end)
+  local words, command_count = list.map(tokens, function(token)
+    return self:expand(token, not (name == "export" and token.text:find("^[%a_][%w_]*=")))
+  end), #self.commands
   -- An assignment before a command applies only to that command, so it is followed only for the last one.
   if assignments[1] and name and name ~= "exec" and self:peek() then self.is_complete = false end
   for _, token in ipairs(assignments) do self:assign(self:expand(token), name ~= nil) end
-  return name and self:execute(words, is_redirected) or "true"
+  local status = name and self:execute(words, is_redirected) or "true"
+  if is_redirected and #self.commands == command_count then self.is_complete = false end
+  return status
 end
 
 function Shell:if_command(is_active)
-  local status = self:block(is_active, true)
+  local status = self:block(is_active, "condition")
   if is_active and not self.is_over and status ~= "true" and status ~= "false" then
     self:give_up()
   end
@@ -282,14 +321,16 @@ function Shell:case_command(is_active)
     self:take("(")
     repeat
       token = self:take_word()
-      -- A quoted pattern is literal.
-      if not token or token.text:find("[\"'\\].*[*?[]") then self:abort() end
+      -- A quoted pattern is literal, and shells differ in [^...].
+      if not token or token.text:find("[\"'].*[*?[]") or token.text:find("[$`\\^]") then
+        self:abort()
+      end
       if token and subject and native.matches(self:expand(token), subject) then is_match = true end
     until not self:take("|")
     self:expect(")")
-    local own = self:block(is_match)
+    local own = self:block(is_match, "case")
     if is_match then subject, status = nil, own end
-    self:take(";;")
+    if self:peek() ~= "esac" then self:expect(";;") end
     self:skip_lines()
   end
   self:expect("esac")
@@ -300,6 +341,7 @@ end
 function Shell:loop(is_active, keyword)
   local first = self.index
   local is_forever = keyword == "while" and (self:peek() == "true" or self:peek() == ":")
+  self.is_complete = self.is_complete and is_forever
   self:block(false)
   if is_active and not self.is_over and not (is_forever and self.index == first + 2) then
     self:give_up()
@@ -339,12 +381,7 @@ function Shell:command(is_active)
 end
 
 function Shell:and_or(is_active, is_condition)
-  local keyword, status = self:peek(), self:command(is_active)
-  local is_tested = is_condition or self:peek() == "&&" or self:peek() == "||"
-  if self.stops_at_errors and TESTS[keyword] and is_active and not self.is_over and not is_tested
-    and status ~= "true" then
-    self:give_up()
-  end
+  local status, has_run = self:command(is_active), true
   while self:peek() == "&&" or self:peek() == "||" do
     local is_and = self:take("&&") or not self:take("||")
     self:skip_lines()
@@ -356,18 +393,25 @@ function Shell:and_or(is_active, is_condition)
     end
     local runs = (status ~= "false") == is_and and not self.is_over
     local own = self:command(is_active and runs)
-    status = runs and own or status
+    status, has_run = runs and own or status, runs
+  end
+  if self.stops_at_errors and is_active and has_run and status == "false"
+    and not (is_condition or self.is_over) then
+    self:give_up()
   end
   return status
 end
 
 --- Runs commands up to a word that ends a block. Returns the status of the last one that ran.
-function Shell:block(is_active, is_condition)
+---@param is_active boolean
+---@param kind? "condition"|"case" only a branch of `case` may be empty
+function Shell:block(is_active, kind)
   local status = "true"
   self:skip_lines()
+  if kind ~= "case" and BLOCK_ENDS[self:peek()] then self:abort() end
   while self:peek() and not BLOCK_ENDS[self:peek()] do
     local was_over = self.is_over
-    local own = self:and_or(is_active, is_condition)
+    local own = self:and_or(is_active, kind == "condition")
     if not was_over then status = own end
     if not (self:take(";") or self:take("\n") or not self:peek() or BLOCK_ENDS[self:peek()]) then
       self:abort()
@@ -387,6 +431,17 @@ local function find_script(words, read_file)
   return text and is_known(text) and plain(text) or nil
 end
 
+--- Returns true if the shell's options do no more than print commands and stop at errors.
+local function has_plain_options(words, is_bash)
+  local line = table.concat(words, " ", 2):gsub(is_bash and "o pipefail " or "^$", " ", 1)
+  for word in line:gmatch("%S+") do
+    if not word:find("^%-[eux]*$") then
+      return (word:find("^%-[ceux]+$") or word:find("^/")) ~= nil
+    end
+  end
+  return false
+end
+
 ---@param words string[] the command line
 ---@param environment table<string, string>
 ---@param directory string the working directory; "" if it is unknown
@@ -399,10 +454,12 @@ function shell.run(words, environment, directory, read_file)
   local script = find_script(words, read_file)
   local self = setmetatable({ commands = {}, exported = value.new_map(), is_complete = true,
     environment = environment, variables = setmetatable({}, { __index = environment }),
-    directory = directory, read_file = read_file, is_bash = basename(words[1] or "") == "bash",
-    stops_at_errors = (words[2] or ""):find("^%-%a*e") ~= nil,
+    directory = directory, first_directory = directory,
+    read_file = read_file, is_bash = basename(words[1] or "") == "bash",
+    stops_at_errors = words[2] ~= "-c" and (words[2] or ""):find("^%-") ~= nil,
     tokens = script and #script <= SCRIPT_BYTES_MAX and tokenize(script) or nil, index = 1 }, Shell)
   if self.tokens then
+    self.is_complete = has_plain_options(words, self.is_bash)
     local status = self:block(true)
     if self:peek() then self:abort() end
     self.has_failed = self.is_complete and not self.is_endless and status == "false"
@@ -420,8 +477,11 @@ end
 ---@param command import.Command
 ---@return boolean
 function shell.is_harmless(command)
-  return HARMLESS[command.name] and not command.is_redirected
-    and not (command.name == "env" and command.words[2]) or false
+  local name, words = command.name, command.words
+  local directory, arguments = words[1]:sub(1, -#name - 1), table.concat(words, " ", 2)
+  return HARMLESS[name] ~= nil and not command.is_redirected
+    and (directory == "" or directory == "/bin/")
+    and (#words == 1 and name ~= "printf" or arguments:gsub("%%s", "s"):find(HARMLESS[name]) ~= nil)
 end
 
 --- Returns true for `sleep`, and for a `tail` that follows files even if they do not exist.
@@ -440,8 +500,8 @@ function shell.exits(trace)
   for _, command in ipairs(trace.commands) do
     local seconds = command.name == "sleep" and (tonumber(command.words[2] or "") or math.huge) or 0
     if seconds >= 3600
-      or not (shell.is_harmless(command) or FINITE[command.name] or FALLIBLE[command.name]
-        or command.is_redirected and HARMLESS[command.name]) then
+      or not (HARMLESS[command.name] or FINITE[command.name] or FALLIBLE[command.name])
+      or command.name == "env" and command.words[2] then
       return false
     end
   end

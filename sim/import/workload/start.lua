@@ -59,8 +59,9 @@ local function starts_node(setup, command, settings)
   if setup.program ~= "arc" then
     return command.name == setup.program and read_options(command.words, settings)
   end
-  -- Arc has no options, and ignores its arguments.
+  -- Arc has no options, and ignores its arguments. Its directory is not on the PATH.
   return #command.words == 1 and command.directory == setup:absolute_path(".")
+    and command.words[1]:find("/") ~= nil
     and Setup.clean_path(command.words[1], command.directory) == ARC_PROGRAM
 end
 
@@ -101,7 +102,7 @@ local function follow_pod(setup, variables, name)
     if not shell.is_harmless(commands[number]) then return trace end
   end
   if not (trace.is_complete and commands[1] and starts_node(setup, commands[#commands], settings))
-  then
+    or trace.may_stop then
     return trace
   end
   -- A seed address names the same pod for all, and any other mention of the name stands for the pod itself.
