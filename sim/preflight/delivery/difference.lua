@@ -122,6 +122,8 @@ function merge_patch(found, old, new, path)
   if new == nil then return patch.NULL end
   if key == "selector" and old then -- kubectl replaces the selector of a budget, but kustomize merges it.
     add_operation(found, "add", path, new)
+  elseif type(old) == "string" and type(new) ~= "string" then -- kustomize would keep the quotes.
+    add_operation(found, "add", path, new)
   elseif are_maps(old, new) then
     local changes = {}
     for _, side in ipairs { old, new } do
@@ -145,7 +147,7 @@ end
 ---@param value table
 ---@return string
 function difference.key(value)
-  local metadata = value.metadata or {}
+  local metadata = patch.is_map(value.metadata) and value.metadata or {}
   return ("%s\n%s\n%s"):format(value.kind, metadata.namespace or "", metadata.name)
 end
 

@@ -11,6 +11,29 @@ local kustomize = {}
 
 kustomize.NAME = "try-fixes.sh"
 
+--- Defines a function that reads manifests. It writes each document that a patch may concern into a file of its own,
+--- and prints the names of these files. kustomize never sees the others, which it might reformat or refuse.
+local SPLIT = [=[
+: >"$work/others"
+split_documents() {
+    (cd "$work" && awk -v stem="$1" -v targets=@TARGETS@ '
+        function has(key, value) {
+            return text ~ (key "[\"\047]? *: *(&[^ ]+ +)?([*]|[\"\047]?" value "[^A-Za-z0-9.-])")
+        }
+        function flush(    count, words, at, file) {
+            count = split(targets, words, " ")
+            for (at = 1; at < count; at += 2)
+                if (has("kind", words[at]) && has("name", words[at + 1])) file = stem "-" NR ".yaml"
+            if (file) { printf "%s", text >file; close(file); printf "%s, ", file }
+            else if (text ~ /kind/) printf "%s%s", (text ~ /^---/ ? "" : "---\n"), text >>"others"
+            text = ""
+        }
+        /^---([ \t\r]|$)/ { flush() }
+        { text = text $0 "\n" }
+        END { NR++; flush() }')
+}
+]=]
+
 local TRY_FIXES = [[
 #!/bin/sh
 # Prints the manifests with all patches of `replisim check` applied. It changes no file.
@@ -20,16 +43,17 @@ work=$(mktemp -d)
 trap 'rm -r "$work"' EXIT
 cp -- "$(dirname -- "$0")"/fix-*.yaml "$work"
 [ $# -gt 0 ] || set -- -
-inputs='' count=0
+@SPLIT@inputs='' count=0
 for file in "$@"; do
     count=$((count + 1))
-    cat -- "$file" >"$work/$count.yaml"
-    inputs="$inputs${inputs:+, }$count.yaml"
+    cat -- "$file" >"$work/input"
+    inputs=$inputs$(split_documents "$count" <"$work/input")
 done
-echo "resources: [$inputs@RESOURCES@]" >"$work/kustomization.yaml"
+echo "resources: [${inputs}@RESOURCES@]" >"$work/kustomization.yaml"
 cat >>"$work/kustomization.yaml" <<'END'
 @PATCHES@END
 kubectl kustomize "$work"
+cat "$work/others"
 ]]
 
 local POST_RENDERER = [[
@@ -61,10 +85,12 @@ for name in "$@"; do
     grep -Eq "name: .?$name([^a-z0-9.-]|\$)" chart.yaml ||
         { echo "$0: the chart has no $name" >&2; exit 1; }
 done
-@FILES@cat >kustomization.yaml <<'END'
-resources: [chart.yaml@RESOURCES@]
+@FILES@@SPLIT@inputs=$(split_documents chart <chart.yaml)
+echo "resources: [${inputs}@RESOURCES@]" >kustomization.yaml
+cat >>kustomization.yaml <<'END'
 @PATCHES@END
 kubectl kustomize .
+cat others
 ]]
 
 local HOLD = [[
@@ -86,7 +112,11 @@ local function fill(template, files, values)
       namespace = not is_for_helm and metadata.namespace or nil } or nil }
   end) }
   values.RESOURCES =
-    table.concat(list.map(files, function(file) return file.is_resource and ", " .. file.name end))
+    table.concat(list.map(files, function(file) return file.is_resource and file.name end), ", ")
+  local targets = table.concat(list.map(patches, function(file)
+    return file.target.kind .. " " .. tostring(file.target.metadata.name):gsub("[^%w-]", ".")
+  end), " ")
+  values.SPLIT = SPLIT:gsub("@TARGETS@", format.shell_word(targets))
   return (template:gsub("@(%u+)@", values))
 end
 
