@@ -1,6 +1,7 @@
 -- The errors and notes of the import. Each import has a Lua state of its own, so modules may keep its state.
 --
 -- A place is a table with a `file` and a `line`. Texts from the input must have passed native.printable.
+local json = require "sim.base.lua.json"
 local list = require "sim.base.lua.list"
 local native = require "sim.import.native"
 
@@ -116,23 +117,60 @@ end
 ---@field text string one or two sentences that say what it is, and what it could do
 ---@field file? string
 ---@field line? integer
+---@field content? integer a hash of the input that it is about; an acceptance holds only while that stays the same
+---@field losses? string[] what it could cost, if that is known; an acceptance holds while no loss is added
+---@field failure? import.Failure
 ---@field is_accepted? boolean verdict.lua of `replisim check` sets this
+
+--- What an item is certain to cause. A check that includes the operation reports a finding instead of the item.
+---@class import.Failure
+---@field operation string
+---@field kind preflight.SymptomKind
+---@field workload string
+---@field advice string
 
 ---@type import.Unjudged[]
 job.unjudged = {}
-local is_unjudged = {}
+local unjudged_by_name = {}
 
---- Adds an item to `job.unjudged`, unless one has its name.
+-- These keys change with each release of a chart, or with the state of a cluster.
+local VOLATILE = { status = true, ["helm.sh/chart"] = true, ["app.kubernetes.io/version"] = true,
+  resourceVersion = true, generation = true, managedFields = true, uid = true,
+  creationTimestamp = true }
+
+--- The order of a mapping's keys does not change the hash.
+local function hash(member)
+  if type(member) ~= "table" then return native.hash(tostring(member)) end
+  local sum = 0
+  for key, child in json.pairs(member) do
+    sum = sum ~ (VOLATILE[key] and 0 or native.hash(key .. "=" .. hash(child)))
+  end
+  return sum
+end
+
+--- Adds a part of the input to the `content` of an item.
+---@param item import.Unjudged
+---@param content any
+---@return import.Unjudged
+function job.tie(item, content)
+  item.content = hash { item.content or 0, content }
+  return item
+end
+
+--- Returns the item of `job.unjudged` that has this name, and adds it if there is none.
 ---@param words string[] the kind of the item, and the names that locate it. The name is safe in a shell.
----@param place? table
+---@param place? table if it is a document other than a workload, the item is tied to its spec
 ---@param template string
 ---@param ... any
+---@return import.Unjudged
 function job.leave_unjudged(words, place, template, ...)
   local name = table.concat(words, "/"):gsub("[^%w/._-]", "_")
-  if is_unjudged[name] then return end
-  is_unjudged[name] = true
-  table.insert(job.unjudged, { name = name, text = template:format(...),
-    file = place and place.file, line = place and place.line })
+  if unjudged_by_name[name] then return unjudged_by_name[name] end
+  place = place or {}
+  local item = { name = name, text = template:format(...), file = place.file, line = place.line }
+  job.unjudged[#job.unjudged + 1], unjudged_by_name[name] = item, item
+  local is_workload = place.kind == "StatefulSet" or place.kind == "Deployment"
+  return place.value and not is_workload and job.tie(item, place.value.spec) or item
 end
 
 --- Warns that the simulation may be wrong about the input, and leaves that not judged.
@@ -140,9 +178,10 @@ end
 ---@param place? table
 ---@param template string
 ---@param ... any
+---@return import.Unjudged
 function job.doubt(words, place, template, ...)
   job.note("warning", template, ...)
-  job.leave_unjudged(words, place, template, ...)
+  return job.leave_unjudged(words, place, template, ...)
 end
 
 ---@param note table

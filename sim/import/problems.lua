@@ -32,6 +32,7 @@ problems.ANYWAY = " The simulation assumes that this is fixed."
 
 --- The parts of messages that vary with the fields of a problem.
 local PHRASES = {
+  kubernetes = function() return "Kubernetes 1.34" end,
   assumption = function(problem)
     return problem.source and (" The simulation assumes that %s corrects this by setting %s.")
       :format(problem.source, problem.depends_on) or problems.ANYWAY
@@ -282,7 +283,7 @@ local KINDS = {
     remedy = "Set $variable=:9300. If the command has --listen, add --config control_addr=:9300 "
       .. "after it instead." },
   probe_quoted_port = { id = "the-port-of-the-$probe-is-a-number-in-quotes--so-kubernetes",
-    message = "the port of the $probe is a number in quotes, so Kubernetes refuses the pods."
+    message = "the port of the $probe is a number in quotes, so $kubernetes refuses the pods."
       .. "$assumption", remedy = USE_HTTP_PORT },
   probe_unknown_port = { id = "the-$probe-never-succeeds--because-the-container-declares",
     message = "the $probe never succeeds, because the container declares no port named $name."
@@ -346,7 +347,7 @@ local KINDS = {
     message = "the data volume is mounted read-only, so the node cannot store files.$assumption",
     remedy = "Remove readOnly from the volumeMount." },
   unknown_volume = { id = "the-volumemount-$name-names-no-volume--so-kubernetes-refuses-the-pods",
-    message = "the volumeMount $name names no volume, so Kubernetes refuses the pods.",
+    message = "the volumeMount $name names no volume, so $kubernetes refuses the pods.",
     remedy = "Give the volumeMount the name of an entry of volumes or volumeClaimTemplates." },
   unused_claim = { id = "volume-claim--$name--holds-none-of-the-files--because-it-is-mounted",
     message = 'volume claim "$name" holds none of the files, because it is mounted at $path and '
@@ -368,33 +369,33 @@ local KINDS = {
 
   -- The rules of sim/import/admission
   invalid = { id = "invalid-$kind-$name-$short_path", remedy = "$correction",
-    message = "Kubernetes refuses $kind $name: $path $mistake." },
+    message = "$kubernetes refuses $kind $name: $path $mistake." },
   forbidden = { id = "forbidden-$short_path", remedy = "$correction",
-    message = "the policy of $policy refuses the pods: $path $mistake." },
+    message = "the policy of $policy refuses the pods in $kubernetes: $path $mistake." },
   unstartable = { id = "unstartable-$short_path", remedy = "$correction",
     message = "the kubelet cannot start the pods: $path $mistake." },
 
   -- Other fields and objects
   unknown_field = { id = "unknown-field-$key-$name-$path",
-    message = "Kubernetes has no field $path, so it refuses $kind $name, or drops the field.$hint",
+    message = "$kubernetes has no field $path, so it refuses $kind $name, or drops the field.$hint",
     remedy = "Correct the spelling or the indentation of $key." },
   wrong_type = { id = "wrong-type-$key-$name-$path", remedy = "Write $key as $expected.",
-    message = "$path is not $expected, so Kubernetes refuses $kind $name." },
+    message = "$path is not $expected, so $kubernetes refuses $kind $name." },
   wrong_selector = { id = "the-selector-does-not-match-the-labels-of-the-pod-template-",
-    message = "the selector does not match the labels of the pod template, so Kubernetes refuses "
+    message = "the selector does not match the labels of the pod template, so $kubernetes refuses "
       .. "the $kind.", remedy = "Give the pod template the labels of the selector." },
   wrong_service_selector = {
     id = "service-$name-does-not-select-these-pods--so-nothing-reaches-them-through",
     message = "Service $name does not select these pods, so nothing reaches them through it."
       .. "$assumption", remedy = "Give the Service's selector the labels of the pod template." },
   unquoted_variable = { id = "the-value-of-the-variable-$name-is-not-a-string--so-kubernetes-refu",
-    message = "the value of the variable $name is not a string, so Kubernetes refuses the $kind."
+    message = "the value of the variable $name is not a string, so $kubernetes refuses the $kind."
       .. "$assumption", remedy = USE_QUOTES },
   unquoted_key = { id = "the-value-of-$key-in-$name-is-not-a-string--so-kubernetes-refuses",
-    message = "the value of $key in $name is not a string, so Kubernetes refuses that object."
+    message = "the value of $key in $name is not a string, so $kubernetes refuses that object."
       .. "$assumption", remedy = USE_QUOTES },
   not_base64 = { remedy = "Put plain text into stringData.",
-    message = "the value of $key in $name is not valid base64, so Kubernetes refuses that object."
+    message = "the value of $key in $name is not valid base64, so $kubernetes refuses that object."
       .. "$assumption" },
   missing_key = { id = "the-pods-would-not-start--because-$name-has-no-key-$key-",
     message = "the pods would not start, because $name has no key $key.",
@@ -416,6 +417,7 @@ local is_reported = {}
 ---@param code string
 ---@param problem import.Problem
 ---@param place? table where a doubtful problem is shown, unless it has a `file`
+---@return import.Unjudged? item that of a doubtful problem
 function problems.report(code, problem, place)
   local kind, key = KINDS[code], code
   for name, member in pairs(problem) do
@@ -429,10 +431,12 @@ function problems.report(code, problem, place)
   job.note_about(problem.is_doubtful and "warning" or "severe", problem.workload, problem.text)
   if not (problem.is_doubtful or is_reported[key]) then table.insert(problems.certain, problem) end
   is_reported[key] = true
-  if not problem.is_doubtful then return end
+  if not problem.is_doubtful then return nil end
   local words = { (code:gsub("_", "-")), problem.workload }
   words[#words + 1] = problem.probe or problem.variable or problem.short_path or problem.name
-  job.leave_unjudged(words, problem.file and problem or place, "%s", problem.text)
+  place = problem.file and { file = problem.file, line = problem.line } or place
+  return job.tie(job.leave_unjudged(words, place, "%s", problem.text),
+    { problem.full_id, problem.port, problem.other })
 end
 
 return problems

@@ -35,12 +35,36 @@ local function keep_only_keys(root)
   return { document = root.document, violations = root.violations, keys = keys }
 end
 
+--- The keys of the Secrets that operators create, with the keys of `roots`.
+local generated = {}
+
+--- Records the keys of an ExternalSecret or SealedSecret, unless other sources or a template can add more.
+local function add_generated(document, object)
+  local keys, name = {}, value.shown(object, "spec.target.name")
+  for _, path in ipairs { "dataFrom", "target.template", "template.data" } do
+    if value.has(object.spec, path) then return end
+  end
+  if (value.at(object, "spec.target.creationPolicy") or "Owner") ~= "Owner"
+    or value.has(object, "spec.template.metadata.annotations") then
+    return
+  end
+  for _, entry in ipairs(value.list(object, "spec.data")) do
+    keys[value.text(entry, "secretKey")] = true
+  end
+  for key in pairs(value.map(object, "spec.encryptedData")) do keys[key] = true end
+  generated[key_of("Secret", document.namespace, name == "" and document.name or name)] =
+    next(keys) and { keys = keys }
+end
+
 --- Validates an object of the input. Ends the import if its name could split a printed command.
 ---@param document table
 ---@param object table
 function admission.add(document, object)
   local kind, root = kind_by_lower_case[document.kind:lower()], rule.root(document, object)
   local group = value.text(object, "apiVersion"):match("^([%l%d.-]+)/v%d") or ""
+  if document.kind == "ExternalSecret" or document.kind == "SealedSecret" then
+    add_generated(document, object)
+  end
   -- A custom resource may have the name of a built-in kind.
   local is_custom = group:find("%.") and not group:find("%.k8s%.io$")
   for _, at in ipairs(kind and rule.find(root, "metadata.name|namespace") or {}) do
@@ -93,7 +117,8 @@ end
 
 local function check_keys(controller, pod)
   for _, reference in ipairs(kubelet.list_keys(pod)) do
-    local source = roots[key_of(reference.kind, controller.namespace, reference.name)]
+    local id = key_of(reference.kind, controller.namespace, reference.name)
+    local source = generated[id] or roots[id]
     local key = value.string(reference.key.value)
     if source and key ~= "" and not source.keys[key] then
       controller.setup:problem("missing_key", { name = reference.kind .. " " .. reference.name,

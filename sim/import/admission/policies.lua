@@ -61,6 +61,8 @@ end
 -- Resources
 
 local RESOURCES = { "cpu", "memory", "ephemeral-storage" }
+-- This field replaces the sums of the containers. The policies on sums are then not judged.
+local POD_RESOURCES = "template.spec.resources"
 local ITEMS_MAX, QUOTA_KEYS_MAX = 5, 50 -- bound the time that matching them with containers takes
 
 local function items_of(range)
@@ -128,7 +130,7 @@ function policies.check_range(range, workload, ranges)
           check_bounds(item, resource, at, amounts)
         end
       end
-      if item:get("type") == "Pod" then
+      if item:get("type") == "Pod" and not workload:get(POD_RESOURCES) then
         check_bounds(item, resource, workload:child("template", "spec", "containers"),
           { requests = pod_total(workload, "requests", resource, ranges),
             limits = pod_total(workload, "limits", resource, ranges) })
@@ -167,7 +169,9 @@ end
 ---@param ranges import.Cursor[]
 ---@param used table<any, number> by key of `hard`
 function policies.check_quota(quota, workload, ranges, used)
-  if rule.find(quota, "spec.scopes|scopeSelector.*")[1] then return end
+  if rule.find(quota, "spec.scopes|scopeSelector.*")[1] or workload:get(POD_RESOURCES) then
+    return
+  end
   local replicas = math.tointeger(workload:get("replicas")) or 1
   for _, hard in ipairs((list.head(rule.find(quota, "spec.hard.*"), QUOTA_KEYS_MAX))) do
     local usage = replicas * pod_usage(workload, tostring(hard.key), ranges)

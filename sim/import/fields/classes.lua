@@ -200,8 +200,7 @@ local TYPES = {
   Mount = {
     conditional("mountPath", rules.mount_path),
     harmless("name readOnly:bool recursiveReadOnly subPath", "The data volume must be writable."),
-    unjudged("subPathExpr",
-      "A new pod may get another directory, without the files of the old one."),
+    conditional("subPathExpr", rules.sub_path),
     unjudged("mountPropagation=None|HostToContainer", "It changes the mounts of the Node."),
   },
   Volume = {

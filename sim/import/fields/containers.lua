@@ -131,8 +131,8 @@ local function judge_command(field, controller)
   if setup.start.is_followed then
     for variable, texts in pairs(setup.start.by_pod) do
       if not is_simulated_by_pod(setup, variable, texts) then
-        setup:doubt("script", nil, "the command gives the pods different values of %s, which is \z
-          not simulated.", native.printable(variable))
+        job.tie(setup:doubt("script", nil, "the command gives the pods different values of %s, \z
+          which is not simulated.", native.printable(variable)), setup.command)
       end
     end
   elseif deletes_data(controller, setup, trace) then
@@ -144,7 +144,13 @@ local function judge_command(field, controller)
     local text = "replisim cannot follow the command and arguments of the node's container. They \z
       can change its settings or files, or keep it from starting."
     setup:note("ignored", text)
-    job.leave_unjudged({ "script", controller.name }, field:place(), text)
+    local item = job.leave_unjudged({ "script", controller.name }, field:place(), text)
+    job.tie(item,
+      { setup.command, list.map(trace.tokens or {}, function(token) return token.text end) })
+    local last = trace.commands[#trace.commands]
+    item.failure = trace.is_complete and last and last.words[1] == "arc" and not setup.variables.PATH
+      and value.contains(value.text(setup.container, "image"), "basekick")
+      and setup:failure("Write /app/arc, because /app is not on the image's PATH.") or nil
   end
 end
 

@@ -21,7 +21,7 @@ local UNLISTED = value.set_of "apiVersion kind name namespace"
 ---@field controller? table
 ---@field detail table[] the harmless fields, each with its `field` and `reason`
 
-local function leave_unjudged(walk, field, effect, words)
+local function leave_unjudged(walk, field, effect, words, failure)
   local document = field.document
   local path = field.path:gsub("^spec%.template%.spec%.", ""):gsub("^spec%.", "")
   local name = path:gsub("%[", "."):gsub("%]", "")
@@ -29,7 +29,8 @@ local function leave_unjudged(walk, field, effect, words)
   local text =
     ("%s %s has %s. %s"):format(document.kind, document.name, path, effect or UNKNOWN_EFFECT)
   job.note("ignored", "%s", text)
-  job.leave_unjudged(words or { "field", owner, name }, field:place(), "%s", text)
+  local item = job.leave_unjudged(words or { "field", owner, name }, field:place(), "%s", text)
+  job.tie(item, field.value).failure = failure
 end
 
 local function has_type(field, class)
@@ -74,9 +75,9 @@ function visit(walk, field, class, shape, is_used)
   elseif not has_type(field, class) or class.harmless_values[value.scalar(field.value)] then
     return false
   elseif class.class == "conditional" then
-    local outcome, text, words = class.rule(field, walk.controller)
+    local outcome, text, words, failure = class.rule(field, walk.controller)
     if outcome == rules.PARTS then descend(walk, field, class, false, is_used) end
-    if outcome == rules.UNJUDGED then leave_unjudged(walk, field, text, words) end
+    if outcome == rules.UNJUDGED then leave_unjudged(walk, field, text, words, failure) end
     if outcome == rules.HARMLESS then
       table.insert(walk.detail, { field = field, reason = text })
     end
@@ -136,7 +137,8 @@ function coverage.report(controllers, documents, root_of)
       if effect then
         local text = ("%s %s is not simulated. %s"):format(kind, document.name, effect)
         job.note("ignored", "%s", text)
-        job.leave_unjudged({ "object", kind, document.name }, document, "%s", text)
+        job.tie(job.leave_unjudged({ "object", kind, document.name }, document, "%s", text),
+          objects.content(document))
       else
         table.insert(harmless, kind .. "/" .. document.name)
       end

@@ -14,6 +14,9 @@ local HARMLESS_KINDS = value.set_of [[
   ExternalSecret SealedSecret SecretStore ClusterSecretStore SecretProviderClass VolumeSnapshot
   VolumeSnapshotClass CustomResourceDefinition Event Node ControllerRevision Lease]]
 
+-- These harmless kinds provide something that pods refer to.
+local PROVIDING_KINDS = value.set_of "ServiceAccount ExternalSecret SealedSecret Certificate"
+
 -- The API groups of the kinds in classes.lua. A custom resource can have the same kind.
 local GROUPS = {
   StatefulSet = "apps", Deployment = "apps", PodDisruptionBudget = "policy", Service = "",
@@ -169,11 +172,22 @@ function objects.is_built_in(document)
   return GROUPS[document.kind] ~= nil and (not group or group == GROUPS[document.kind])
 end
 
---- Returns true if find_effect needs the value of an object that the importer does not read.
+--- Returns the part of an object that decides what it does. Only a Namespace acts through its metadata.
+---@param document table
+---@return table
+function objects.content(document)
+  local content = {}
+  for key, member in pairs(document.value or document.unread_value) do content[key] = member end
+  if document.kind ~= "Namespace" then content.metadata = nil end
+  return content
+end
+
+--- Returns true if the result depends on an object that the importer does not read.
 ---@param object table
 ---@return boolean
 function objects.needs_value(object)
-  return not HARMLESS_KINDS[value.text(object, "kind")]
+  local kind = value.text(object, "kind")
+  return (not HARMLESS_KINDS[kind] or PROVIDING_KINDS[kind] == true)
     and not value.has(value.list(object, "metadata.ownerReferences")[1], "controller")
 end
 

@@ -6,9 +6,9 @@ local value = require "sim.import.value"
 
 local rules = {}
 
---- A rule returns an outcome, then the reason or the effect, and optionally the words of a name for --accept. It gets
---- no controller for a field outside a workload.
----@alias import.Rule fun(field: import.Field, controller: any): string, string?, string[]?
+--- A rule returns an outcome, then the reason or the effect, and optionally the words of a name for --accept and
+--- a certain failure. It gets no controller for a field outside a workload.
+---@alias import.Rule fun(field: import.Field, controller: any): string, string?, string[]?, import.Failure?
 
 rules.JUDGED = "judged" -- the field is simulated, or a problem reports it
 rules.HARMLESS, rules.UNJUDGED = "harmless", "unjudged"
@@ -285,6 +285,23 @@ function rules.mount_path(field, controller)
   return HARMLESS, "It holds no data files."
 end
 
+---@type import.Rule
+function rules.sub_path(field, controller)
+  local setup = controller.setup
+  if field.value == "" then return JUDGED end
+  for name in value.string(field.value):gmatch("%$%((.-)%)") do
+    local entry = value.find(value.list(setup.container, "env"), "name", name)
+    local source = value.at(entry, "valueFrom.fieldRef.fieldPath")
+    if field.parent:usage() and controller.volume.kind:find("Claim") and (source == "metadata.uid"
+      or source == "status.podIP" or source == "metadata.name" and controller.kind == "Deployment")
+    then
+      return UNJUDGED, "Each new pod gets another directory, and starts empty.", nil,
+        setup:failure("Remove subPathExpr, or use a value that outlives the pod.")
+    end
+  end
+  return UNJUDGED, "A new pod may get another directory, without the files of the old one."
+end
+
 --- The API server creates no pod that names a ServiceAccount or PriorityClass that does not exist.
 ---@type import.Rule
 function rules.required_object(field, controller)
@@ -314,7 +331,8 @@ end
 ---@type import.Rule
 function rules.volume_name(field, controller)
   if not controller or field.value == "" then return JUDGED end
-  return UNJUDGED, "Only one pod's claim can be bound to that volume."
+  return UNJUDGED, "Only one pod's claim can be bound to that volume.", nil,
+    controller.replicas > 1 and controller.setup:failure("Remove volumeName.") or nil
 end
 
 ---@type import.Rule

@@ -1,6 +1,8 @@
 -- Finds unknown fields and values of a wrong type. The API server refuses both under strict validation, which is the
--- default of kubectl. Helm 3 drops an unknown field instead, so that it has no effect.
+-- default of kubectl. Helm 3 drops an unknown field instead, so that it has no effect. A field that resembles no
+-- known one may belong to a later version of Kubernetes, so it is not judged.
 local classes = require "sim.import.fields.classes"
+local job = require "sim.import.job"
 local json = require "sim.base.lua.json"
 local native = require "sim.import.native"
 local problems = require "sim.import.problems"
@@ -41,7 +43,8 @@ local function report(code, field, place, controller, problem)
   problem.name, problem.key = problem.name or field.document.name, field.key or field.parent.key
   problem.workload, problem.file, problem.line = controller and controller.name, place.file,
     place.line
-  problems.report(code, problem)
+  local item = problems.report(code, problem)
+  if item and field.document.kind ~= "Secret" then job.tie(item, field.value) end
 end
 
 --- Returns a sentence that names the field which was probably meant. `outer` holds the fields of the enclosing mapping.
@@ -53,6 +56,13 @@ local function suggest(key, fields, outer)
     if (classes[class.type] or {})[key] then return (" It may belong in %s."):format(name) end
   end
   return ""
+end
+
+local function is_field_of_any_type(key)
+  for _, fields in next, classes do
+    if fields[key] then return true end
+  end
+  return false
 end
 
 --- container.lua reports the entries of a ConfigMap or Secret that the node reads.
@@ -87,8 +97,10 @@ local function check_fields(field, fields, outer, controller)
     local child = field:child(key)
     if not fields[key] then
       local line = (getmetatable(field.value).lines or {})[key] or field:place().line
+      local hint = report_count < REPORTS_MAX and suggest(native.printable(key), fields, outer)
       report("unknown_field", child, { file = field.document.file, line = line }, controller,
-        { hint = report_count < REPORTS_MAX and suggest(native.printable(key), fields, outer) })
+        { hint = hint, short_path = field.document.name .. "/" .. child.key,
+          is_doubtful = hint == "" and key:find("^%l%w*$") and not is_field_of_any_type(key) })
     elseif child.value ~= nil then
       check_value(child, fields[key].type, fields[key].shape, fields, controller)
     end

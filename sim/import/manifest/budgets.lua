@@ -10,22 +10,39 @@ local value = require "sim.import.value"
 local budgets = {}
 
 local OTHER_PODS_MAX = 100000 -- the limit of the option `other_pods`
+local WITHOUT_SCALE = value.set_of "Job CronJob DaemonSet"
 
---- Returns the controllers of the cluster that a budget selects, and the number of all selected pods in the input.
+--- Returns the controllers of the cluster that a budget selects, the number of the selected pods of all StatefulSets
+--- and Deployments, and the selected documents of other kinds.
 local function find_selected(document, controllers, by_document)
-  local selector, selected, pod_count = value.at(document.value, "spec.selector"), {}, 0
+  local selector, selected, pod_count, others = value.at(document.value, "spec.selector"), {}, 0, {}
   related.any_selected(controllers[1], selector, function(other)
-    if value.has(other.value, "spec.template") and not other.is_replaced
-      and selection.may_share_namespace(document, other)
-      and related.selects(selector, { document = other }) then
-      local controller = by_document[other]
-      local replicas = controller and controller.replicas or value.at(other.value, "spec.replicas")
-      selected[#selected + 1] = controller
-      replicas = math.type(replicas) == "integer" and math.max(replicas, 0) or 1
-      pod_count = pod_count + math.min(replicas, OTHER_PODS_MAX - pod_count)
+    if not related.template(other) or other.is_replaced
+      or not selection.may_share_namespace(document, other)
+      or not related.selects(selector, { document = other }) then
+      return
+    elseif not other.value then
+      return table.insert(others, other)
     end
+    local controller = by_document[other]
+    local replicas = controller and controller.replicas or value.at(other.value, "spec.replicas")
+    selected[#selected + 1] = controller
+    replicas = math.type(replicas) == "integer" and math.max(replicas, 0) or 1
+    pod_count = pod_count + math.min(replicas, OTHER_PODS_MAX - pod_count)
   end)
-  return selected, pod_count
+  return selected, pod_count, others
+end
+
+--- Any limit but a number in minAvailable needs the scale of each pod's owner (getExpectedScale in the disruption
+--- controller). The pod of a single Job may be gone before the next drain.
+local function report_other_pods(document, other, controller)
+  local blocks = WITHOUT_SCALE[other.kind]
+    and math.type(value.at(document.value, "spec.minAvailable")) ~= "integer"
+  local item = job.doubt({ "budget-selector", document.name, other.name }, document,
+    "PodDisruptionBudget %s also selects the pods of %s %s. While one exists, %s.", document.name,
+    other.kind, other.name, blocks and "it allows no eviction" or "it can allow too many evictions")
+  item.failure = blocks and other.kind ~= "Job" and controller.setup:failure(
+    ("Give the pods of %s labels of their own."):format(other.name), "node-drain", "stuck") or nil
 end
 
 --- Reads the limit into `arguments`, and returns the budget's status while all its pods are ready.
@@ -76,10 +93,11 @@ function budgets.read(controllers)
   for _, controller in ipairs(controllers) do by_document[controller.document] = controller end
   local all = list.map(controllers[1].documents, function(document)
     if document.kind ~= "PodDisruptionBudget" or document.is_replaced then return nil end
-    local selected, pod_count = find_selected(document, controllers, by_document)
+    local selected, pod_count, others = find_selected(document, controllers, by_document)
     if #selected == 0 then
       return pod_count == 0 and { name = document.name, object = document.number, workloads = {} }
     end
+    for _, other in ipairs(others) do report_other_pods(document, other, selected[1]) end
     local spec, arguments = Field.root(document):at("spec"), {}
     local status = read_limit(spec, pod_count, arguments)
     found[#found + 1] = { document = document, controllers = selected, pod_count = pod_count,
@@ -98,8 +116,12 @@ function budgets.read(controllers)
   for _, controller in ipairs(controllers) do
     local own = tables[controller] or {}
     if #own > 1 then
-      job.note_about("warning", controller.name, ("%d PodDisruptionBudgets select the pods, so \z
-        Kubernetes refuses every eviction."):format(#own))
+      local item = controller.setup:doubt("several-budgets", nil, "%d PodDisruptionBudgets select \z
+        the pods, so Kubernetes refuses every eviction.", #own)
+      item.file, item.line = controller.budgets[2].file, controller.budgets[2].line
+      item.failure = controller.replicas > 0 and controller.setup:failure(("Keep only one of %s.")
+        :format(job.join(list.map(controller.budgets, function(each) return each.name end))),
+        "node-drain", "stuck") or nil
     end
     scenario.add(controller.arguments, "podDisruptionBudget",
       #own == 1 and own[1] or scenario.table(own))

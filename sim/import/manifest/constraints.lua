@@ -24,6 +24,7 @@ local constraints = {}
 ---@field path string from the pod's spec, such as "affinity.podAntiAffinity"
 ---@field level? import.Level
 ---@field targets? table<table, true> the controllers whose pods it selects
+---@field has_others? boolean it also selects pods of other applications
 ---@field is_per_revision? boolean it selects only pods of the same revision
 ---@field max_skew? integer
 ---@field min_domains? integer
@@ -39,6 +40,7 @@ local constraints = {}
 ---@field host_ports table<string, true>
 ---@field skips_scheduler boolean nodeName is set
 ---@field mentions_zones? boolean
+---@field unmatched table<import.Level, string?> describes a rule that would separate pods, but selects none
 
 local REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
 local PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution"
@@ -146,10 +148,10 @@ local function read_node_selection(controller, rules)
   end
 end
 
-local function are_compatible(left, right)
+local function are_compatible(left, right, level)
   for key, rule in pairs(left) do
     local other = right[key] or {}
-    if rule.only and other.only
+    if rule.only and other.only and (level == "node" or key == level)
       and #list.filter(rule.only, function(each) return other.allowed[each] end) == 0 then
       return false
     end
@@ -157,17 +159,31 @@ local function are_compatible(left, right)
   return true
 end
 
---- Returns false if the pods require different values of a Node's label.
+--- Returns false if the pods require different Nodes, or different zones.
 ---@param left import.Constraints
 ---@param right import.Constraints
+---@param level import.Level
 ---@return boolean
-function constraints.may_select_same_node(left, right)
+function constraints.may_select_same(left, right, level)
   for _, choice in ipairs(left.choices) do
     for _, other in ipairs(right.choices) do
-      if are_compatible(choice, other) then return true end
+      if are_compatible(choice, other, level) then return true end
     end
   end
   return false
+end
+
+--- Returns true if, within a zone, the first pods certainly may run on every Node that the second may.
+---@param left import.Constraints
+---@param right import.Constraints
+---@return boolean
+function constraints.selects_all_nodes_of(left, right)
+  for _, choice in ipairs(left == right and {} or left.choices) do
+    for key in next, choice do
+      if key ~= "zone" then return native.encode(left.choices) == native.encode(right.choices) end
+    end
+  end
+  return true
 end
 
 -- ---- Other pods ---------------------------------------------------------------------------------
@@ -208,7 +224,7 @@ local function find_targets(controller, term, by_document)
     local selector, found = value.at(term, "labelSelector"), { targets = {} }
     related.any_selected(controller, selector, function(document)
       if related.selects(selector, { document = document }) and not document.is_replaced
-        and value.has(document.value, "spec.template")
+        and related.template(document)
         and covers_namespace(controller, term, document)
         and matches_label_keys(controller, term, document) then
         if by_document[document] then found.targets[by_document[document]] = true end
@@ -223,12 +239,25 @@ end
 --- Reads an affinity term or a spread constraint. Also returns whether it selects pods of other applications.
 local function read_term(controller, field, path, by_document)
   local targets, has_others = find_targets(controller, field.value, by_document)
-  local rule = { owner = controller, path = path, targets = targets,
+  local rule = { owner = controller, path = path, targets = targets, has_others = has_others,
     level = LEVELS[value.string(field:at("topologyKey").value)] }
   for _, key in ipairs(value.list(field.value, "matchLabelKeys")) do
     rule.is_per_revision = rule.is_per_revision or REVISION_LABELS[key]
   end
   return rule, has_others
+end
+
+local function note_unmatched(rules, rule, field)
+  if not rule.level or next(rule.targets) or rule.has_others then return end
+  local labels = list.map(value.list(field.value, "labelSelector.matchExpressions"), function(each)
+    return ("%s %s (%s)"):format(value.text(each, "key"), value.text(each, "operator"),
+      table.concat(list.map(value.list(each, "values"), value.scalar), ","))
+  end)
+  for key, label in pairs(value.map(field.value, "labelSelector.matchLabels")) do
+    labels[#labels + 1] = key .. "=" .. value.scalar(label)
+  end
+  rules.unmatched[rule.level] = ("%s (%s)"):format(rule.path:match("%a+$"),
+    labels[1] and native.printable(job.join(labels)) or "no labels")
 end
 
 local function use_term(controller, field)
@@ -242,11 +271,13 @@ local function read_anti_affinity(controller, rules, by_document)
   local field = controller.pod_spec:at(path)
   for _, term in ipairs(elements(field:at(REQUIRED))) do
     local rule = read_term(controller, term, path, by_document)
-    if rule.level or not next(rule.targets) then use_term(controller, term) end
-    if rule.level and next(rule.targets) then
-      table.insert(rules.repels, rule)
-      rules.mentions_zones = rules.mentions_zones or rule.level == "zone"
+    -- A pod of another application can occupy a zone that the cluster needs.
+    if (rule.level or not next(rule.targets)) and not (rule.level == "zone" and rule.has_others) then
+      use_term(controller, term)
     end
+    note_unmatched(rules, rule, term)
+    if rule.level and next(rule.targets) then table.insert(rules.repels, rule) end
+    rules.mentions_zones = rules.mentions_zones or rule.level == "zone"
   end
   for _, term in ipairs(elements(field:at(PREFERRED))) do
     rules.mentions_zones = rules.mentions_zones
@@ -284,6 +315,7 @@ local function read_spreads(controller, rules, by_document)
       and not value.list(field.value, "matchLabelKeys")[1] then
       rule.targets = {}
     end
+    note_unmatched(rules, rule, field)
     local function count(key)
       local number = field:at(key):use()
       return math.type(number) == "integer" and math.min(math.max(number, 1), job.NODES_MAX) or 1
@@ -317,7 +349,7 @@ end
 ---@param by_document table<table, table> the controllers of the cluster
 ---@return import.Constraints
 function constraints.read(controller, by_document)
-  local rules = { repels = {}, attracts = {}, spreads = {}, host_ports = {} }
+  local rules = { repels = {}, attracts = {}, spreads = {}, host_ports = {}, unmatched = {} }
   read_node_selection(controller, rules)
   read_anti_affinity(controller, rules, by_document)
   read_affinity(controller, rules, by_document)

@@ -217,12 +217,6 @@ end
 
 -- Other endpoints
 
-local function pod_template(document)
-  local object = document.value or document.unread_value
-  return value.at(object, "spec.template") or value.at(object, "spec.jobTemplate.spec.template")
-    or document.kind == "Pod" and object or nil
-end
-
 --- A pod is not an endpoint of a named targetPort that it does not declare.
 local function check_other_pods(selected, others)
   local service, setup = selected.service, selected.controller.setup
@@ -230,7 +224,7 @@ local function check_other_pods(selected, others)
     function(each) return classify_port(setup, each) == "http" end)[1]
   local target = address.target_port(entry)
   for _, other in ipairs(others) do
-    local pod = pod_template(other)
+    local pod = related.template(other)
     if related.is_behind(service, value.map(pod, "metadata.labels"))
       and selection.may_share_namespace(service, other)
       and (type(target) ~= "string" or declared_port(pod, target)) then
@@ -384,7 +378,7 @@ function endpoints.check(controllers, backends)
   end
   local others = list.filter(first.documents, function(document)
     return not (is_own[document] or document.is_replaced)
-      and value.at(document.value, "spec.replicas") ~= 0 and pod_template(document)
+      and value.at(document.value, "spec.replicas") ~= 0 and related.template(document)
   end)
   for _, selected in ipairs(all) do check_selected(selected, controllers, is_served, others) end
 end

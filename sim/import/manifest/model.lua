@@ -40,12 +40,13 @@ local function list_objects(documents)
   local objects = {}
   for _, document in ipairs(documents) do
     local is_source = document.kind == "ConfigMap" or document.kind == "Secret"
-    if document.value and not document.is_replaced
+    local object = document.value or document.unread_value
+    if object and not document.is_replaced
       and (not is_source or container.is_source_used(document.kind, document.name)) then
       document.number = #objects + 1
-      objects[document.number] = { value = document.value, file = document.file,
+      objects[document.number] = { value = object, file = document.file,
         template = document.template,
-        line = document.line, lines = add_lines(document, document.value, "", value.new_map()) }
+        line = document.line, lines = add_lines(document, object, "", value.new_map()) }
     end
   end
   return objects

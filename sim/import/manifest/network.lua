@@ -167,8 +167,9 @@ end
 
 local function leave_unjudged(controller, policies, direction, subject, text)
   local policy = policies[direction][1]
-  job.leave_unjudged({ "network-policy", controller.name, subject }, policy,
+  local item = job.leave_unjudged({ "network-policy", controller.name, subject }, policy,
     "NetworkPolicy %s restricts the %s of %s. %s", policy.name, direction, controller.name, text)
+  for _, each in ipairs(policies[direction]) do job.tie(item, each.value.spec) end
 end
 
 local function has_writer(controller)

@@ -1,6 +1,7 @@
 -- Decides on which Nodes and in which zones the pods are simulated. It reports pods that would stay Pending, and lists
--- as not judged what it would cost if pods that may share a Node did so.
+-- as not judged what it would cost if pods that may share a Node or a zone did so.
 local constraints = require "sim.import.manifest.constraints"
+local crowding = require "sim.import.manifest.crowding"
 local job = require "sim.import.job"
 local list = require "sim.base.lua.list"
 local native = require "sim.import.native"
@@ -11,8 +12,11 @@ local scheduler = require "sim.import.manifest.scheduler"
 local placement = {}
 
 local VOTERS_MAX = 5 -- the default of the key `voters`
-local PARTNERS_MAX = 20 -- the workloads that are tried as neighbours of each other one
 local LOSSES = { "every copy of the files", "the Raft majority", "all readers", "all writers" }
+local SHARING = {
+  node = { "on one Node", "a required podAntiAffinity by kubernetes.io/hostname" },
+  zone = { "in one zone", "a DoNotSchedule spread constraint by zone" },
+}
 
 -- ---- Scheduling ---------------------------------------------------------------------------------
 
@@ -96,83 +100,43 @@ local function list_losses(cluster, members)
   return list.map(LOSSES, function(text, index) return is_lost[index] and text end)
 end
 
---- Returns the most pods of the controller that the scheduler may put on one Node.
-local function count_per_node_max(cluster, controller)
-  local rules, count = controller.rules, controller.replicas
-  if scheduler.find_conflict(controller, controller, "node") then return math.min(count, 1) end
-  for _, rule in ipairs(controller.is_unconstrained and {} or rules.spreads) do
-    local names = rules.names.node or rule.level == "zone" and (rules.names.zone or cluster.zones)
-    local domain_count = math.min(names and #names or math.huge,
-      rule.level == "zone" and #cluster.zones or math.huge)
-    local most, total = rule.max_skew, 0
-    for target in next, rule.targets do total = total + target.replicas end
-    if names and domain_count >= rule.min_domains and not rule.counts_all_nodes then
-      most = (total + (domain_count - 1) * rule.max_skew) // domain_count
-    end
-    if rule.targets[controller] then count = math.min(count, most) end
+local function describe_crowd(cluster, crowd, level)
+  local names = list.map(cluster.controllers, function(controller, index)
+    return crowd[index] and ("%s of %s"):format(job.count(crowd[index], "pod"), controller.name)
+  end)
+  local advice = ("To keep them apart, add %s that selects %s."):format(SHARING[level][2],
+    names[2] and "all of them" or level == "zone" and "only these pods" or "them")
+  for index in pairs(crowd) do
+    local unmatched = cluster.controllers[index].rules.unmatched[level]
+    if unmatched then advice = ("The selector of their %s matches no pod."):format(unmatched) end
   end
-  return count
+  return names[3] and job.join(names) or table.concat(names, " and "), advice
 end
 
-local function spreads_from(controller, other)
-  for _, rule in ipairs(controller.rules.spreads) do
-    if rule.level == "node" and rule.max_skew == 1 and rule.targets[controller]
-      and rule.targets[other] then
-      return true
+--- Lists each loss that a Node or zone can have, unless it is `is_covered`. A loss that needs several controllers joins
+--- the item of one of them, if there is one.
+local function list_sharing(cluster, level, crowds, is_covered)
+  local items = {}
+  for _, crowd in ipairs(crowds) do
+    local members, owner = {}, nil
+    for index, count in pairs(crowd) do
+      local controller = cluster.controllers[index]
+      if not controller.is_unconstrained then
+        table.move(controller.setup.nodes, 1, count, #members + 1, members)
+        owner = (not owner or items[controller] and not items[owner]) and controller or owner
+      end
     end
-  end
-  return false
-end
-
-local function may_share_node(left, right)
-  return not scheduler.find_conflict(left, right, "node")
-    and not (spreads_from(left, right) and spreads_from(right, left))
-    and constraints.may_select_same_node(left.rules, right.rules)
-end
-
---- Returns the first loss that a Node with the most pods of these controllers has, but no simulated Node.
-local function find_new_loss(cluster, group, first)
-  local members = {}
-  for index = first, #group do
-    table.move(group[index].setup.nodes, 1, group[index].pods_per_node_max, #members + 1, members)
-  end
-  return list.filter(list_losses(cluster, members),
-    function(text) return not cluster.is_simulated[text] end)[1]
-end
-
---- Returns the controllers, beginning with this one, whose pods on one Node would cost more than was simulated.
-local function find_costly_group(cluster, controller)
-  local group = { controller }
-  local loss = find_new_loss(cluster, group, 1)
-  for _, other in ipairs(loss and {} or list.head(cluster.controllers, PARTNERS_MAX)) do
-    local fitting = list.filter(group,
-      function(each) return each ~= other and may_share_node(each, other) end)
-    if #fitting == #group and other.replicas > 0 and not find_new_loss(cluster, { other }, 1) then
-      group[#group + 1] = other
-      loss = find_new_loss(cluster, group, 1)
-      if loss then break end
-    end
-  end
-  if loss and loss ~= find_new_loss(cluster, group, 2) then return group, loss end
-end
-
-local function list_sharing(cluster)
-  local is_listed = {}
-  for _, controller in ipairs(cluster.controllers) do
-    local group, loss
-    if controller.replicas > 0 and not (controller.is_unconstrained or is_listed[controller]) then
-      group, loss = find_costly_group(cluster, controller)
-    end
-    local parts = list.map(group or {}, function(each)
-      is_listed[each] = true
-      return ("%s of %s"):format(job.count(each.pods_per_node_max, "pod"), each.name)
-    end)
-    if group then
-      job.leave_unjudged({ "shared-node", controller.name },
-        controller.pod_spec:at("affinity"):place(), "%s may run on one Node, whose loss would \z
-        cost %s. They are simulated apart. To keep them apart, add a required podAntiAffinity by \z
-        kubernetes.io/hostname%s.", table.concat(parts, " and "), loss,
-        group[2] and " that selects all of them" or "")
+    for _, loss in ipairs(list_losses(cluster, members)) do
+      if not is_covered[loss] and not items[owner] then
+        local pods, advice = describe_crowd(cluster, crowd, level)
+        items[owner] = job.leave_unjudged({ "shared-" .. level, owner.name },
+          owner.pod_spec:at("affinity"):place(), "%s may run %s, whose loss would cost %s. They \z
+          are simulated apart. %s", pods, SHARING[level][1], loss, advice)
+        items[owner].losses = { loss }
+      elseif not is_covered[loss] then
+        table.insert(items[owner].losses, loss)
+      end
+      is_covered[loss] = true
     end
   end
 end
@@ -182,12 +146,14 @@ local function list_missing_budget(cluster, controller)
   local budget = controller.budgets[1]
   local evicted = list.head(controller.setup.nodes,
     controller.budgets[2] and 0 or budget and budget.disruptions_allowed or controller.replicas)
-  local loss = evicted[2] and list_losses(cluster, evicted)[1]
-  if not loss then return end
-  job.leave_unjudged({ "parallel-drain", controller.name }, controller.spec:at("replicas"):place(),
+  local losses = evicted[2] and list_losses(cluster, evicted) or {}
+  if not losses[1] then return end
+  local item = job.leave_unjudged({ "parallel-drain", controller.name },
+    controller.spec:at("replicas"):place(),
     "%s of %s, so draining several Nodes at once could cost %s. The simulation drains one Node at \z
     a time.", budget and ("PodDisruptionBudget %s allows evicting %d pods"):format(budget.name,
-      #evicted) or "No PodDisruptionBudget selects the pods", controller.name, loss)
+      #evicted) or "No PodDisruptionBudget selects the pods", controller.name, losses[1])
+  item.losses = losses
 end
 
 -- ---- The result ---------------------------------------------------------------------------------
@@ -242,7 +208,6 @@ local function describe_workload(cluster, controller)
   local rules, only_nodes = controller.rules, list_only_nodes(cluster, controller)
   local is_apart = scheduler.find_conflict(controller, controller, "node") ~= nil
   scenario.add(controller.arguments, "podAntiAffinity", is_apart or nil)
-  controller.pods_per_node_max = count_per_node_max(cluster, controller)
   if only_nodes and rules.names.node
     and (#only_nodes == 1 or is_apart and #only_nodes <= controller.replicas) then
     job.leave_unjudged({ "named-nodes", controller.name },
@@ -261,7 +226,7 @@ end
 local function describe_nodes(cluster, nodes)
   return list.map(nodes, function(node)
     local losses = list_losses(cluster, node.members)
-    for _, text in ipairs(losses) do cluster.is_simulated[text] = true end
+    for _, text in ipairs(losses) do cluster.is_covered.node[text] = true end
     if node.name then cluster.by_name[node.name] = node end
     return { name = node.label, zone = native.printable(node.zone.name), loss = losses[1],
       pods = list.map(node.members, function(member) return member.name end) }
@@ -271,8 +236,9 @@ end
 local function describe_zones(cluster)
   return list.map(cluster.zones, function(zone)
     local members = list.map(zone.pods, function(pod) return pod.member end)
-    return members[1]
-      and { name = native.printable(zone.name), loss = list_losses(cluster, members)[1] }
+    local losses = list_losses(cluster, members)
+    for _, text in ipairs(losses) do cluster.is_covered.zone[text] = true end
+    return members[1] and { name = native.printable(zone.name), loss = losses[1] }
   end)
 end
 
@@ -291,19 +257,24 @@ function placement.read(controllers)
   local schedule = schedule_all(controllers)
   local cluster = { controllers = controllers, schedule = schedule, zones = schedule.zones,
     counts = tally(members), facts = releases.by_name[controllers[1].setup.release],
-    is_simulated = {}, by_name = {} }
+    is_covered = { node = {}, zone = {} }, by_name = {} }
   local nodes = describe_nodes(cluster, name_nodes(controllers, schedule))
-  for _, controller in ipairs(controllers) do
+  local zones = mentions_zones and describe_zones(cluster) or nil
+  local crowds, most = crowding.list(controllers, schedule.zones, "node")
+  for index, controller in ipairs(controllers) do
+    controller.pods_per_node_max = most[index] or 0
     check_surge(controllers, controller)
     describe_workload(cluster, controller)
     list_missing_budget(cluster, controller)
   end
-  list_sharing(cluster)
+  list_sharing(cluster, "node", crowds, cluster.is_covered.node)
   if mentions_zones then
+    list_sharing(cluster, "zone", (crowding.list(controllers, schedule.zones, "zone")),
+      cluster.is_covered.zone)
     job.note("assumed", "the cluster has Nodes in %d zones, and the pods are spread as evenly as \z
       their required rules allow", #schedule.zones)
   end
-  return { nodes = nodes, zones = mentions_zones and describe_zones(cluster) or nil }
+  return { nodes = nodes, zones = zones }
 end
 
 return placement

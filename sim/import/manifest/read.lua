@@ -37,6 +37,7 @@ local native = require "sim.import.native"
 local network = require "sim.import.manifest.network"
 local objects = require "sim.import.fields.objects"
 local placement = require "sim.import.manifest.placement"
+local redact = require "sim.import.redact"
 local references = require "sim.import.manifest.references"
 local related = require "sim.import.manifest.related"
 local roles = require "sim.import.workload.roles"
@@ -68,15 +69,27 @@ local options = native.options
 
 local documents, by_name = {}, {}
 
+local function is_compose_file(object)
+  for _, service in pairs(value.map(object, "services")) do
+    if value.text(service, "image") ~= "" or value.has(service, "build") then return true end
+  end
+  return false
+end
+
 local function add_document(object, file, line, keeps_sources)
   local kind = value.shown(object, "kind")
   local document = { kind = kind, name = value.shown(object, "metadata.name"),
     namespace = value.shown(object, "metadata.namespace"), file = file, line = line }
+  -- For a chart in a registry, some versions of Helm print these two lines before the manifests.
+  if kind == "" and value.has(object, "Pulled") and value.has(object, "Digest") then return {} end
   table.insert(documents, document)
-  if kind == "" then
+  if kind == "" and is_compose_file(object) then
+    job.fail(document, "this is a Docker Compose file; replisim reads only Kubernetes manifests")
+  elseif kind == "" then
     job.fail(document, "not a manifest: it has no `kind`. If this is a chart or its values, render "
       .. "it with `helm template`")
   end
+  redact.object(object)
   admission.add(document, object)
   local _, is_kept_source = container.keep_source(object)
   if IMPORTED_KINDS[kind] or keeps_sources and is_kept_source then

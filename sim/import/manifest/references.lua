@@ -70,17 +70,18 @@ local function check_service_links(controller)
   if service and value.at(service.value, "spec.clusterIP") ~= "None" and setup.program == "arc"
     and value.at(setup.pod, "spec.enableServiceLinks") ~= false
     and not setup.variables.ARC_SERVER_PORT then
-    setup:doubt("service-links", nil,
+    local item = setup:doubt("service-links", nil,
       "Kubernetes sets ARC_SERVER_PORT to a URL because of Service arc-server, "
       .. "and Arc reads that as its HTTP port. Set enableServiceLinks: false.")
+    item.failure = not (setup:may_differ() or setup.start.settings.ARC_SERVER_PORT)
+      and setup:failure("Set enableServiceLinks: false, or rename the Service.") or nil
   end
 end
 
 local function check_budget(controller, budget)
   local selector = value.at(budget.value, "spec.selector")
   local function is_selected(document)
-    return value.has(document.value, "spec.template")
-      and related.selects(selector, { document = document })
+    return related.template(document) and related.selects(selector, { document = document })
   end
   if not has_similar_name(controller, budget)
     or json.is_object(selector) and related.any_selected(controller, selector, is_selected) then

@@ -21,11 +21,21 @@ function related.find(controller, kind, name)
   end)
 end
 
+--- Returns the pod template of a document of any kind, such as a CronJob, or nil if it creates no pods.
+---@param document table
+---@return table?
+function related.template(document)
+  local object = document.value or document.unread_value
+  local pod = value.at(object, "spec.template") or value.at(object, "spec.jobTemplate.spec.template")
+    or document.kind == "Pod" and object
+  return (document.value or value.has(pod, "spec")) and pod or nil
+end
+
 --- Returns the labels of a document's pod template.
 ---@param document table
 ---@return table
 function related.labels(document)
-  return value.map(document.value, "spec.template.metadata.labels")
+  return value.map(related.template(document), "metadata.labels")
 end
 
 --- The documents whose pods have a label, by its key. `by_value` holds them by its value.

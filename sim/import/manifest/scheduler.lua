@@ -55,6 +55,8 @@ local function is_selected(rules, node, zone)
   return false
 end
 
+scheduler.is_selected = is_selected
+
 --- Returns the rule that keeps a pod of `controller` out of a Node or zone that has a pod of `other`, or nil.
 ---@param controller table
 ---@param other table

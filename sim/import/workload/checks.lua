@@ -71,9 +71,10 @@ local function check_arc_would_start(setup)
       setup:problem(code, { variable = needed, other_variable = flag })
     elseif is_on and needed:find("_FILE$") and setup:value(needed)
       and not container.find_mount(setup, setup:absolute_path(setup:value(needed))) then
-      setup:doubt("absent-file", needed,
+      local item = setup:doubt("absent-file", needed,
         "no volume holds the file of %s. The simulation assumes that the image "
         .. "contains it.", needed)
+      item.failure = setup:is_stock_arc() and setup:failure("Mount the file from a Secret.") or nil
     end
   end
   check_arc_values(setup)
@@ -101,6 +102,15 @@ local function check_node_would_start(setup)
   end
 end
 
+--- Returns true if the directory is certainly deleted with the pod.
+local function is_ephemeral(setup, path)
+  local mount = container.find_mount(setup, path)
+  local volume = mount and container.find_volume(setup, mount)
+  local claims = value.list((setup.workload.spec or {}).value, "volumeClaimTemplates")
+  return not mount or not container.mounts_claim(setup, claims, mount)
+    and (value.has_key(volume, "emptyDir") or value.has(volume, "ephemeral"))
+end
+
 local function check_volumes(setup)
   local mount, index = container.find_mount(setup, setup:data_directory())
   local volume_name, path = value.text(mount, "name"), setup.settings.ARC_STORAGE_LOCAL_PATH
@@ -116,10 +126,24 @@ local function check_volumes(setup)
   end
   if not setup.is_standalone
     and value.text(container.find_mount(setup, raft_path), "name") ~= volume_name then
-    setup:doubt("raft-directory", nil,
+    local item = setup:doubt("raft-directory", nil,
       "cluster.raft_data_dir is not on the same volume as storage.local_path. "
       .. "The simulation puts both on one volume.")
+    local variable = "ARC_CLUSTER_RAFT_DATA_DIR"
+    setup:tie(variable, item).failure = setup.role == "writer" and is_ephemeral(setup, raft_path)
+      and (setup:value(variable) or setup:is_unset(variable)) and not setup:may_differ(variable)
+      and setup:failure(("Set %s to a directory on the data volume. Now the Raft log, which lists \z
+        all files, is deleted with each pod."):format(variable), "delete-all", "lost") or nil
   end
+end
+
+--- Returns true if a variable begins with the pod's IP address, and each new pod gets another one.
+local function has_pod_ip(setup, variable)
+  local entries = value.list(setup.container, "env")
+  local name = value.text(value.find(entries, "name", variable), "value"):match("^%[?%$%((.-)%)")
+    or setup.command:match(variable .. '="?%$[({]?([%w_]+)')
+  return value.at(value.find(entries, "name", name), "valueFrom.fieldRef.fieldPath")
+    == "status.podIP" and value.at(setup.pod, "spec.hostNetwork") ~= true
 end
 
 --- Arc's raft.Node.Start resolves the advertised address once, or without one the address on which it listens. If that
@@ -138,9 +162,12 @@ local function check_raft_address(setup)
   elseif is_advertised and text:find("^%[?" .. Setup.UNKNOWN .. "%]?:") then
     if not setup.absent_sources[advertised]
       and (setup.role == "writer" or releases.by_name[setup.release].all_nodes_vote) then
-      setup:doubt("raft-ip-address", nil,
+      local item = setup:doubt("raft-ip-address", nil,
         "the Raft address is an IP address. If a majority of the voters get \z
         new addresses at once, Arc does not recover, but the simulation does. Advertise DNS names.")
+      item.failure = setup.role == "writer" and setup.workload.replicas ~= 1
+        and has_pod_ip(setup, advertised) and setup:failure(("Set %s to the DNS name of a \z
+          StatefulSet's pod."):format(advertised), "delete-all", "stuck") or nil
     end
   elseif text:find("^" .. Setup.POD .. "%.") and not text:find("%.svc%.[^:]") then
     -- The kubelet writes only the pod's host name and its full name into /etc/hosts.
@@ -172,10 +199,11 @@ local function check_membership(setup)
   end
   check_raft_address(setup)
   if not setup:nonempty("ARC_LICENSE_FILE_PATH") and setup:lacks("ARC_LICENSE_KEY") then
-    setup:doubt("license", nil,
+    local item = setup:doubt("license", nil,
       "neither ARC_LICENSE_KEY nor ARC_LICENSE_FILE_PATH is set. Without a "
       .. "license Arc forms no cluster, and each pod runs standalone. The simulation assumes a "
       .. "license.")
+    item.failure = setup:is_stock_arc() and setup:failure("Set ARC_LICENSE_KEY from a Secret.") or nil
   end
 end
 

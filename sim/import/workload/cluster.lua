@@ -11,6 +11,7 @@ local value = require "sim.import.value"
 local cluster = {}
 
 local IDS_SHOWN_MAX = 6
+local MODES = value.set_of "fsync fdatasync async auto queued durable"
 
 local add = scenario.add
 
@@ -42,6 +43,11 @@ end
 function cluster.setting_as_lua(setting)
   local key, flag = setting.key, native.parse_flag(setting.text)
   if not key or setting.text == "" then return nil end
+  -- A key that accepts any text could carry a password into the scenario.
+  if not MODES[setting.text] and (setting.is_secret or not setting.text:find("^[%w_.-]+$"))
+    and native.is_config_value(key, "any text") then
+    return nil
+  end
   local lua = setting.is_bool and flag ~= nil and tostring(flag)
     or scenario.quote(native.printable(setting.text))
   return (key:find("%.") and '["%s"] = %s' or "%s = %s"):format(key, lua)

@@ -5,6 +5,7 @@ local image = require "sim.import.workload.image"
 local json = require "sim.base.lua.json"
 local list = require "sim.base.lua.list"
 local native = require "sim.import.native"
+local redact = require "sim.import.redact"
 local value = require "sim.import.value"
 
 local container = {}
@@ -239,6 +240,7 @@ end
 ---@return table<string, string>
 function container.resolve_variables(setup)
   local variables = value.new_map()
+  redact.container(setup.container)
   local function set(name, text, source)
     if not text then return end
     value.put(variables, name, text)

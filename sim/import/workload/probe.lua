@@ -1,7 +1,6 @@
 -- Maps the probes and the preStop hook of a container to those of a simulated pod.
 local Setup = require "sim.import.workload.setup"
 local address = require "sim.import.workload.address"
-local job = require "sim.import.job"
 local native = require "sim.import.native"
 local releases = require "sim.base.lua.releases"
 local value = require "sim.import.value"
@@ -155,7 +154,7 @@ local function check_timing(setup, name, spec)
       and ("needs %d s to start"):format(start_s + 1)
     or name == "livenessProbe" and stall_s < STALL_S and ("stalls for %d s"):format(stall_s)
   if effect and name ~= "readinessProbe" then
-    job.leave_unjudged({ "probe-timing", setup.workload.name, name }, setup.place,
+    setup:leave_unjudged("probe-timing", name,
       "The %s of %s can kill a process that %s. A simulated process starts at once and never \z
       stalls. Raise failureThreshold.", name, setup.workload.name, effect)
   end

@@ -87,13 +87,24 @@ function Setup:place_of(variable)
   return line and { file = self.place.file, line = line } or self.place
 end
 
+--- Ties an item to the value of a setting, unless that is secret, or to a field of the container, such as a probe.
+---@param about? string
+---@param item import.Unjudged
+---@return import.Unjudged
+function Setup:tie(about, item)
+  local setting = self.settings[about] or {}
+  return job.tie(item, not setting.is_secret and setting.text or (self.container or {})[about])
+end
+
 --- Leaves something not judged, under the name CODE/WORKLOAD or CODE/WORKLOAD/ABOUT.
 ---@param code string
 ---@param about? string such as a variable
 ---@param template string
 ---@param ... any
+---@return import.Unjudged
 function Setup:leave_unjudged(code, about, template, ...)
-  job.leave_unjudged({ code, self.workload.name, about }, self:place_of(about), template, ...)
+  return self:tie(about,
+    job.leave_unjudged({ code, self.workload.name, about }, self:place_of(about), template, ...))
 end
 
 --- Warns that the simulation may be wrong about the workload, and leaves that not judged.
@@ -101,9 +112,27 @@ end
 ---@param about? string
 ---@param template string
 ---@param ... any
+---@return import.Unjudged
 function Setup:doubt(code, about, template, ...)
   self:note("warning", template, ...)
-  self:leave_unjudged(code, about, template, ...)
+  return self:leave_unjudged(code, about, template, ...)
+end
+
+--- Returns a failure of the workload. By default, its pods do not work at all.
+---@param advice string
+---@param operation? string
+---@param kind? preflight.SymptomKind
+---@return import.Failure
+function Setup:failure(advice, operation, kind)
+  return { operation = operation or "start", kind = kind or "cannot_start", advice = advice,
+    workload = self.workload.name }
+end
+
+--- Returns true if the pods run Arc's own image with a known command, so they have no files but those of the input.
+---@return boolean
+function Setup:is_stock_arc()
+  return self.start.is_followed == true and not self:may_differ()
+    and value.contains(value.text(self.container, "image"), "basekick")
 end
 
 --- Reports a problem of the workload.
@@ -113,7 +142,8 @@ function Setup:problem(code, problem)
   local source = problem.depends_on and self:hidden_source(problem.depends_on)
   if source then problem.source, problem.is_doubtful = source, true end
   problem.workload = self.workload.name
-  problems.report(code, problem, self:place_of(problem.variable))
+  local item = problems.report(code, problem, self:place_of(problem.variable))
+  if item then self:tie(problem.probe or problem.variable, item) end
 end
 
 --- Ends the import with an error that begins with the name of the workload.

@@ -1,5 +1,6 @@
 -- Classes the settings that no simulation or check reads, as harmless or as not judged. The keys are those of Arc's
 -- internal/config/config.go, written as variables without ARC_.
+local job = require "sim.import.job"
 local native = require "sim.import.native"
 local spelling = require "sim.import.spelling"
 local value = require "sim.import.value"
@@ -9,13 +10,15 @@ local unsimulated = {}
 local OFF, ON = { "^[fF0]" }, { "^[tT1]" }
 local SIZE = { "^%d+$", "^[%d.]+ ?[KMGkmg]?[Bb]$" }
 local MINUTES = "^[1-9]%d*[mh]$"
+local NEEDS_SIZE = "Arc does not start unless this is a size such as 1GB."
 local REFUSES_AT_LIMIT = "A writer refuses writes when it reaches this limit."
 
 -- The first row that has a matching glob applies. A row with an `effect` is harmless only if the value matches one of
--- the patterns in `unless`. Any other row is harmless.
+-- the patterns in `unless`. Any other row is harmless. The effect is certain if the value matches `invalid`.
 local ROWS = {
-  { "SERVER_MAX_PAYLOAD_SIZE QUERY_S3_CACHE_SIZE COMPACTION_MEMORY_LIMIT", unless = SIZE,
-    effect = "Arc does not start unless this is a size such as 1GB." },
+  { "SERVER_MAX_PAYLOAD_SIZE QUERY_S3_CACHE_SIZE", unless = SIZE, effect = NEEDS_SIZE,
+    invalid = { "^[%d.]+%aiB?$", "^[%d.]+[KMGT]$" } },
+  { "COMPACTION_MEMORY_LIMIT", unless = SIZE, effect = NEEDS_SIZE },
   { "COMPACTION_CYCLE_TIMEOUT BACKUP_OPERATION_TIMEOUT TIERED_STORAGE_SCAN_TIMEOUT",
     unless = { "^[1-9]%d*[smh]$" },
       effect = "Arc does not start unless this is a duration such as 30m." },
@@ -122,9 +125,12 @@ local function judge(setup, setting, known, is_referenced)
     end
     effect = is_prefixed and not row and "Arc has no such setting, so it is probably misspelled."
   end
-  if effect then
-    setup:leave_unjudged("setting", variable, "%s is not simulated. %s", name, effect)
-  end
+  if not effect then return end
+  local item = setup:leave_unjudged("setting", variable, "%s is not simulated. %s", name, effect)
+  job.tie(item, not setting.is_secret and setting.text)
+  item.failure = row and setup.program == "arc" and matches_any(setting.text, row.invalid or {})
+    and (setting.is_variable or not setup.variables[variable]) and not setup:may_differ(variable)
+    and setup:failure("Correct the value.") or nil
 end
 
 --- Judges the variables and keys of arc.toml in `setup.ignored`.
