@@ -1,4 +1,5 @@
 -- The answer of a check in its three parts: the manifests, the release, and what was not judged. All views share it.
+local change = require "reports.check.change"
 local format = require "sim.base.lua.format"
 local list = require "sim.base.lua.list"
 local upgrade = require "reports.check.upgrade"
@@ -16,7 +17,8 @@ local PARTS = {
   { name = "manifests", title = "What to change in your manifests" },
   { name = "undecided", title = "Undecided: your manifests or the release may be the cause" },
   { name = "release", title = "What %s does wrong, whatever you set" },
-  { name = "accepted", title = "What the baseline accepts" },
+  { name = "accepted", title = "What the baseline accepts",
+    change_title = "What the old manifests have too" },
 }
 
 ---@class answer.Part
@@ -26,7 +28,7 @@ local PARTS = {
 ---@field rollout html.Row[] how to apply the fixes, if they are in this part
 
 local function name_release(check)
-  local other = check.target and check.target.release_title or check.release_title
+  local other = (check.target or check.change or check).release_title
   return check.is_arc and other == check.release_title and other or "the release"
 end
 
@@ -36,7 +38,7 @@ end
 function answer.parts(check)
   local parts, by_name = {}, {}
   for index, part in ipairs(PARTS) do
-    local title = part.title:format(name_release(check))
+    local title = (check.change and part.change_title or part.title):format(name_release(check))
     parts[index] = { name = part.name, title = title, numbers = {},
       rollout = part.name == "manifests" and wording.rollout(check) or {} }
     by_name[part.name] = parts[index]
@@ -64,7 +66,8 @@ function answer.counts(check)
   local texts = { counted(#parts.manifests.numbers, "finding") .. " in your manifests" }
   texts[#texts + 1] = undecided > 0 and undecided .. " undecided" or nil
   texts[#texts + 1] = #parts.release.numbers .. " in " .. name_release(check)
-  texts[#texts + 1] = accepted > 0 and accepted .. " in the baseline" or nil
+  texts[#texts + 1] = accepted > 0
+    and accepted .. (check.change and " not new" or " in the baseline") or nil
   texts[#texts + 1] = counted(#check.not_judged, "item") .. " not judged"
   return table.concat(texts, ", ") .. (upgrade.one_way(check) and "; the upgrade is one-way" or "")
 end
@@ -123,7 +126,7 @@ function answer.brief_finding(finding, number)
   local text = finding.part == "release" and names[1] and table.concat(names, ", ")
     or finding.fix and not finding.is_accepted and finding.fix.text
     or finding.kind == "cannot_start" and finding.cause
-    and (finding.operation == "upgrade" and "With --to, " or "")
+    and (finding.operation == "upgrade" and not finding.undo and "With --to, " or "")
       .. (finding.workload and finding.workload .. ": " or "") .. first_sentence(finding.cause.text)
     or first_sentence(finding.sentence)
   return ("%d. %s"):format(number, text)
@@ -136,6 +139,7 @@ end
 function answer.brief(check)
   local rows = { { "one-way", { (upgrade.one_way(check)) } }, wording.previews(check),
     { "upgrade", { (upgrade.summary(check)) } }, wording.rollout_caution(check) }
+  for index, row in ipairs(change.rows(check)) do table.insert(rows, index, row) end
   for _, part in ipairs((answer.parts(check))) do
     rows[#rows + 1] = { part.name, list.map(part.name ~= "accepted" and part.numbers or {},
       function(number) return answer.brief_finding(check.findings[number], number) end),
@@ -197,6 +201,12 @@ local function advise(check)
   if check.try_fixes then
     return (check.is_piped and "Pipe your input into" or "Run") .. " this command to print the \z
       manifests with all fixes applied, and check those. It changes no cluster.", check.try_fixes
+  end
+  if check.change and check.verdict == "pass" then
+    return check.change.is_simulated and #check.seeds < DEFAULT_SEEDS and advise_after_pass(check)
+      or "To judge the manifests as a whole, check them without --from."
+  elseif check.change and (fails.manifests or fails.undecided and not check.no_fixes) then
+    return "Undo the edits that cause the findings, or follow their advice, and check again."
   end
   if check.verdict == "pass" then return advise_after_pass(check) end
   if fails.manifests then return "Change the manifests as the findings say, and check again." end

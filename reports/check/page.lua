@@ -1,5 +1,6 @@
 -- Writes index.html of a check.
 local answer = require "reports.check.answer"
+local change = require "reports.check.change"
 local grid = require "reports.lag.grid"
 local html = require "reports.run.html"
 local lanes = require "reports.check.lanes"
@@ -100,6 +101,7 @@ function check_page.write(check, output)
   page:put("}\n</style>\n")
   page:header({ verdict = check.verdict, title = answer.counts(check),
     reason = answer.reason(check) }, { conditions[1], wording.previews(check) })
+  if check.change then page:rows(change.rows(check)) end
   local one_way = upgrade.one_way(check)
   if one_way then
     page:put('<section class="one-way"><h2>This upgrade is one-way</h2>\n<p>%s \z

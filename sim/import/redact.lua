@@ -31,7 +31,8 @@ local function hide_in_entry(entry)
   hide_keys(entry, function(key) return spelling.nearest(key, ENTRY_FIELDS) end)
   for key, member in pairs(entry) do
     if (key == "name" or key == "key") and type(member) == "string" and not is_name(member) then
-      entry[key] = (member:match("^ARC_") or "") .. HIDDEN .. (member:find("[^ -<>-~]") and "=" or "")
+      entry[key] = (member:match("^ARC_") or "") .. HIDDEN
+        .. (member:find("[^ -<>-~]") and "=" or "")
     end
     hide_in_entry(member)
   end
@@ -57,7 +58,8 @@ end
 --- Changes a Kubernetes object in place.
 ---@param object table
 function redact.object(object)
-  if object.kind ~= "Secret" then return hide_in_containers(object.spec, false) end
+  hide_in_containers(object.spec, false)
+  if object.kind ~= "Secret" then return end
   hide_keys(object, function(key) return spelling.nearest(key, SECRET_FIELDS) end)
   hide_keys(object.data, is_name)
   hide_keys(object.stringData, is_name)

@@ -4,6 +4,7 @@
 -- its operation, kind and workload. A symptom that the baseline lacks, or has with a smaller size, may be luck, so
 -- runs/compare.lua decides it with the scenario that the baseline has stored.
 local compare = require "sim.preflight.runs.compare"
+local list = require "sim.base.lua.list"
 local operations = require "sim.preflight.runs.operations"
 local safeguards = require "sim.preflight.safeguards"
 local stored = require "sim.preflight.model.stored"
@@ -85,6 +86,9 @@ end
 ---@return preflight.BaselineStatus?, preflight.Comparison?
 local function classify(context, known, outcome, symptom)
   local entry, old = known.listed[symptom.id], known.operations[outcome.name]
+  -- The versions that wrote no digests listed a certain failure as not judged.
+  local item = symptom.item and known.unjudged[symptom.item.name]
+  if item and not (item.digest or entry) then return "shared" end
   local is_listed = entry
     and (entry.full_ids[stored.ANY] or entry.full_ids[symptom.full_id or symptom.id]) or false
   if not (is_listed or known.is_complete) and is_newer_kind(context, symptom) then
@@ -93,11 +97,16 @@ local function classify(context, known, outcome, symptom)
   if not old and known.has_plain_upgrade and operations.IS_UPGRADE[outcome.name] then
     return "unknown"
   end
-  local has_conflict = context.baseline.conflicts ~= nil
+  local has_conflict = (context.baseline or {}).conflicts ~= nil
   if has_conflict and not known.is_complete then return is_listed and "listed" or "new" end
   if has_conflict and symptom.kind == "no_room" and not is_listed then return nil end
   if not (symptom.seed and old and old.has_run) then return is_listed and "listed" or "new" end
   local size = old.symptoms[symptom.id]
+  -- Whether orphans are deleted follows from the manifests, so a run of the old scenario cannot show it.
+  if symptom.is_orphan and not is_listed
+    and old.symptoms[("%s/unregistered/%s"):format(outcome.name, symptom.workload)] then
+    return "new"
+  end
   -- A failure that only the list of findings lacks was deleted there by the user.
   if not is_listed and size and size.is_failure then return "new" end
   if old.scenario == outcome.operation.text then
@@ -155,6 +164,17 @@ local function set_status(context, known, symptom, status)
   end
 end
 
+--- Returns true if a defect could make a symptom grow: the release is another, or more pods give it more occasions.
+local function may_be_defect(context, known)
+  local count = 0
+  for _, each in pairs(known.counts) do count = count + each end
+  for index, model in ipairs { context.model, context.target } do
+    local title = known.release_titles[index] or known.release_titles[1] or model.release_title
+    if model.pod_count > count or model.release_title ~= title then return true end
+  end
+  return false
+end
+
 local function record_comparison(context, known, comparison)
   local symptom, result = comparison.symptom, {}
   if comparison.has_error then
@@ -165,7 +185,8 @@ local function record_comparison(context, known, comparison)
       grown_by = comparison.grown_by }
     result.before.failures = math.floor(result.before.failures + 0.5)
     if not (comparison.old_text or comparison.is_listed) then result = {} end
-    symptom.is_regression = comparison.old_text and comparison.grown_by and true
+    symptom.is_regression = comparison.old_text and comparison.grown_by
+      and not may_be_defect(context, known)
   end
   symptom.baseline = result
   set_status(context, known, symptom, conclude(known, comparison))
@@ -177,7 +198,7 @@ local function would_show(context, known, outcome, id)
   -- A lost safeguard is a finding only against a baseline that still had it.
   if id:find(safeguards.ID_PART, 1, true) then return false end
   if not old or outcome.name == "start" and kind ~= "no_room" then return true end
-  if context.baseline.conflicts then return false end
+  if (context.baseline or {}).conflicts then return false end
   local limits, size = outcome.operation.limits, old.symptoms[id]
   for measure, limit_s in pairs(old.limits_s) do
     if measure:match("^[^.]*") == kind and (limits[measure] or math.huge) > limit_s then
@@ -232,7 +253,7 @@ function baseline.accept(context, known, outcomes)
     if outcome.verdict == "pass" or outcome.verdict == "fail" then
       outcome.resolved = list_resolved(context, known, outcome)
     end
-    if known.is_complete and outcome.verdict == "fail" and outcome.seeds[1]
+    if context.baseline and known.is_complete and outcome.verdict == "fail" and outcome.seeds[1]
       and not (known.has_plain_upgrade and operations.IS_UPGRADE[outcome.name])
       and not (known.operations[outcome.name] or {}).has_run then
       table.insert(context.warnings,
@@ -242,6 +263,49 @@ function baseline.accept(context, known, outcomes)
   compare.run(context, comparisons)
   for _, comparison in ipairs(comparisons) do record_comparison(context, known, comparison) end
   return nil
+end
+
+--- Decides for some failures of an operation whether they are clearly worse than in another operation.
+---@param context preflight.Context
+---@param reference preflight.Outcome
+---@param outcome preflight.Outcome
+---@param symptoms preflight.Symptom[]
+function baseline.compare_with(context, reference, outcome, symptoms)
+  local comparisons = list.map(symptoms, function(symptom)
+    local is_small = symptom.is_small_only and reference.exploration
+    return { symptom = symptom, operation = outcome.operation, is_listed = false,
+      new_text = (symptom.is_small_only and outcome.exploration or outcome.operation).text,
+      old_text = (is_small or reference.operation).text }
+  end)
+  compare.run(context, comparisons)
+  for _, each in ipairs(comparisons) do record_comparison(context, context.known, each) end
+end
+
+--- Gives the baseline's workloads their present names, if as many have gone as have come. They are paired in order.
+---@param known preflight.Baseline
+---@param model preflight.Model
+function baseline.follow_renames(known, model)
+  local function subtract(names, others)
+    local is_other = set_of(table.concat(others, " "))
+    return list.filter(names, function(name) return not is_other[name] end)
+  end
+  local names = list.map(model.workloads, function(workload) return workload.name end)
+  local gone, added = subtract(known.workloads, names), subtract(names, known.workloads)
+  known.renamed = {}
+  for index, name in ipairs(#gone == #added and gone or {}) do
+    known.renamed[name] = added[index]
+  end
+  local function rename(by_id)
+    local renamed = {}
+    for id, entry in pairs(by_id) do
+      renamed[type(id) == "string" and id:gsub("[^/]+", known.renamed) or id] = entry
+    end
+    return renamed
+  end
+  known.listed, known.unjudged = rename(known.listed), rename(known.unjudged)
+  known.missing_safeguards = rename(known.missing_safeguards)
+  for _, entry in pairs(known.listed) do entry.full_ids = rename(entry.full_ids) end
+  for _, operation in pairs(known.operations) do operation.symptoms = rename(operation.symptoms) end
 end
 
 return baseline

@@ -54,6 +54,8 @@ function conditions.choose(context, request, known)
   if cause or not known then return cause end
 
   local conflicts, inherited = {}, {}
+  context.known, context.baseline_counts = known, known.counts
+  if not request.baseline then return nil end -- The manifests of --from have the same options.
   if known.load then conflicts, inherited = load.compare(request.load, context.load, known.load) end
   if known.seeds and not request.first_seed then
     context.seeds, inherited[#inherited + 1] = known.seeds, "--seeds"
@@ -64,8 +66,6 @@ function conditions.choose(context, request, known)
     context.is_exact = true
   end
   context.baseline = { path = request.baseline.path, inherited = inherited }
-  context.baseline_counts = known.counts
-  for _, name in ipairs(known.unjudged) do context.accepted[name] = true end
   if not conflicts[1] then return nil end
   context.baseline.conflicts = conflicts
   table.insert(context.warnings, ("The baseline was not made with %s, so the sizes of its \z

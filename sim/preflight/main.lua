@@ -4,6 +4,7 @@ local conditions = require "sim.preflight.conditions"
 local delivery = require "sim.preflight.delivery.delivery"
 local explore = require "sim.preflight.runs.explore"
 local load = require "sim.preflight.model.load"
+local gate = require "sim.preflight.gate"
 local native = require "sim.preflight.model.native"
 local operations = require "sim.preflight.runs.operations"
 local report = require "sim.preflight.report"
@@ -28,7 +29,8 @@ local verdict = require "sim.preflight.verdict"
 ---@field is_exact boolean --exact was given
 ---@field fail_on "all"|"manifests"
 ---@field is_strict boolean --strict was given
----@field accepted table<string, true> the names of --accept, and those that the baseline did not judge
+---@field accepted table<string, true> the names of --accept
+---@field known? preflight.Baseline that of --baseline, or of the manifests of --from
 ---@field warnings string[] sentences about the check itself
 ---@field baseline? {path: string, inherited: string[], conflicts: string[]?} the options that it supplied, and those
 --- with which it was not made
@@ -39,6 +41,7 @@ local verdict = require "sim.preflight.verdict"
 ---@class preflight.Request the command line, from cmd_check.c
 ---@field model table the importer's document
 ---@field target? table
+---@field is_change boolean `model` has the manifests of --from, and `target` the checked ones
 ---@field load table<string, string>
 ---@field limits table<string, preflight.Limit>
 ---@field first_seed? integer absent without --seeds
@@ -78,6 +81,7 @@ local function parse_only(request)
     has_upgrade = has_upgrade or operations.IS_UPGRADE[names[#names]]
   end
   -- The other operations of --to begin with the upgrade, whose findings they would otherwise report as their own.
+  has_upgrade = has_upgrade or request.is_change
   names[#names + 1] = has_upgrade and "upgrade" or nil
   if request.target and not has_upgrade then
     return false, "--to: only the operation upgrade checks the new manifests; add it to --only"
@@ -87,6 +91,7 @@ end
 
 local function each_accepted(request) return table.concat(request.accept, ","):gmatch("[^,%s]+") end
 
+--- With --from, returns the context of the old manifests, or of the new ones once the old are `known`.
 ---@param request preflight.Request
 ---@param known? preflight.Baseline
 ---@return preflight.Context?, string?
@@ -94,17 +99,22 @@ local function make_context(request, known)
   local only, cause = parse_only(request)
   if only == false then return nil, cause end
   local context = {
-    model = native.complete_model(request.model),
-    target = request.target and native.complete_model(request.target),
+    model = native.complete_model(request.is_change and known and request.target or request.model),
+    target = not request.is_change and request.target and native.complete_model(request.target)
+      or nil,
     limits = request.limits, seeds = {}, only = only, no_fixes = request.no_fixes,
     is_exact = request.is_exact, fail_on = request.fail_on or "all",
     is_strict = request.is_strict, accepted = {}, unjudged = {}, warnings = {},
     out = request.out and request.out:match("^(.+[^/])/*$") or request.out,
   }
   for name in each_accepted(request) do context.accepted[name] = true end
+  if known then baseline.follow_renames(known, context.model) end
   cause = conditions.choose(context, request, known)
+  if cause then return nil, cause end
   context.list_lost_safeguards = known and safeguards.inspector(known.missing_safeguards)
-  return not cause and context or nil, cause
+  context.unjudged = operations.list_single_pods(context)
+  safeguards.note_short_grace(context)
+  return context
 end
 
 local function warn_of_unused_names(context, request)
@@ -155,30 +165,34 @@ end
 ---@param request preflight.Request
 ---@return preflight.Response
 function main.check(request)
-  local known, cause, context, plan
+  local known, cause, old, context, plan
   if request.baseline then
     known, cause = stored.read(request.baseline.document)
     if not known then
       return { refusal = ("--baseline %s: %s"):format(request.baseline.path, cause) }
     end
+  elseif request.is_change then
+    old, cause = make_context(request)
+    if not old then return { refusal = cause } end
+    known = gate.as_baseline(old, {})
   end
   context, cause = make_context(request, known)
   if context then plan, cause = operations.plan(context) end
   if not (context and plan) then return { refusal = cause } end
 
-  context.unjudged = operations.list_single_pods(context)
-  safeguards.note_short_grace(context)
-  for _, text in ipairs(load.list_warnings(context.load)) do table.insert(context.warnings, text) end
-  local outcomes = explore.run(context, plan)
-  local undecided = known and baseline.accept(context, known, outcomes)
+  for _, text in ipairs(load.list_warnings(context.load)) do
+    table.insert(context.warnings, text)
+  end
+  local outcomes = old and gate.run(context, old, plan) or explore.run(context, plan)
+  local undecided = known and not old and baseline.accept(context, known, outcomes)
   cause = undecided and conditions.explain_conflict(context, request, undecided)
-    or explain_empty_check(context, outcomes)
+    or not old and explain_empty_check(context, outcomes) or nil
   if cause then return { refusal = cause } end
   -- The commands that reproduce and fix a finding need files, even without --out.
   if not context.out and (request.is_verbose or has_failure_or_error(outcomes)) then
     context.out = native.make_folder()
   end
-  local findings = upgrade.list_findings(context, outcomes)
+  local findings = (old and gate or upgrade).list_findings(context, outcomes)
   local files = add_scenarios(delivery.prepare(context, findings), outcomes)
   warn_of_unused_names(context, request)
   ---@type preflight.Report

@@ -3,6 +3,7 @@ local native = ...
 local filter = require("sim.base.lua.list").filter
 local flushes = require "sim.preflight.model.flushes"
 local format = require "sim.base.lua.format"
+local items = require "sim.preflight.model.items"
 local kustomize = require "sim.preflight.delivery.kustomize"
 local map = require("sim.base.lua.list").map
 local words = require "reports.lag.words"
@@ -77,7 +78,19 @@ local function describe_exploration(source, outcome)
   })
 end
 
+local function describe_edits(edits)
+  return edits and map(edits,
+    function(edit) return pick(edit, "kind name path action before after file line") end)
+end
+
+local function describe_change(change)
+  return pick(change, "other_edit_count is_simulated restarted defects_gone defects_added",
+    pick(change.rollout.model, "release release_title counts",
+      { edits = describe_edits(change.edits) }))
+end
+
 local function describe_operation(source, outcome)
+  local before = outcome.before
   local lockouts = filter(outcome.milestones, function(run) return run.locked_out_s end)
   return pick(outcome, "name title reason seeds failed_seeds lost_files lost_buffers \z
     unregistered_files incomplete_s incomplete_pod no_reader_s no_writer_s no_leader_s takes_s \z
@@ -85,6 +98,14 @@ local function describe_operation(source, outcome)
     visible_s = next(outcome.visible_s) and outcome.visible_s or nil,
     verdict = verdict.of_operation(source.context, outcome),
     about = outcome.operation.about,
+    depends_on = map(verdict.list_unjudged(source.context),
+      function(item) return items.can_overturn(item, outcome.name) and item.name end),
+    before = before and before.seeds[1] and before.verdict ~= "error"
+      and pick(before, "lost_files lost_buffers unregistered_files incomplete_s no_reader_s \z
+        no_writer_s no_leader_s takes_s",
+        { visible_s = next(before.visible_s) and before.visible_s or nil,
+          is_stuck = #filter(before.symptoms, function(each) return each.kind == "stuck" end) > 0 })
+      or nil,
     runs = #outcome.seeds, is_trial = outcome.operation.is_trial,
     locked_out_runs = #lockouts,
     refused_runs = #filter(lockouts, function(run) return run.refused_s end),
@@ -130,6 +151,7 @@ local function describe_finding(source, finding)
     end),
     symptoms = map(finding.symptoms, function(symptom) return symptom.id end),
     full_ids = map(finding.symptoms, function(symptom) return symptom.full_id or symptom.id end),
+    undo = describe_edits(worst.undo),
     cause = finding.cause and pick(finding.cause, "text file line"),
     advice = not finding.fix and worst.advice and { text = worst.advice, command = worst.command }
       or nil,
@@ -188,6 +210,7 @@ end
 
 local function describe_placement(model)
   return {
+    mentions_zones = model.placement.zones ~= nil,
     nodes = map(model.placement.nodes, function(node) return pick(node, "name zone pods") end),
     workloads = map(model.workloads, function(workload)
       return pick(workload.placement, "name nodes zones pods_per_node_max is_schedulable")
@@ -228,7 +251,8 @@ local function describe(source)
     folder = source.folder,
     target = context.target and pick(context.target, "release release_title counts"),
     previews = releases.previews(context.model.workloads, (context.target or {}).workloads or {}),
-    upgrade = upgrade.summarize(context, source.outcomes),
+    change = context.change and describe_change(context.change),
+    upgrade = upgrade.summarize((context.change or {}).rollout or context, source.outcomes),
     load = describe_load(context),
     seeds = context.seeds, is_exact = context.is_exact, fail_on = context.fail_on,
     is_strict = context.is_strict, baseline = context.baseline, at_most = list_limits(context),
@@ -239,8 +263,9 @@ local function describe(source)
     findings = map(source.findings, function(finding)
       return describe_finding(source, finding)
     end),
-    not_judged = map(verdict.list_unjudged(context),
-      function(item) return pick(item, "name text file line is_accepted") end),
+    not_judged = map(verdict.list_unjudged(context), function(item)
+      return pick(item, "name text file line is_accepted losses", { digest = items.digest(item) })
+    end),
     try_fixes = try_command(source),
     rollout = (context.delivery or {}).rollout,
     post_renderer = (context.delivery or {}).post_renderer,

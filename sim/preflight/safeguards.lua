@@ -62,7 +62,7 @@ function safeguards.inspector(was_missing)
         id = ("start/cannot_start/%s%s%s"):format(name, safeguards.ID_PART, change.name),
         operation = "start", kind = "cannot_start", workload = name, is_failure = true,
         failed_seeds = {}, change = change, file = proposal.file, line = proposal.line,
-        sentence = ("The pods of %s lack a safeguard that they had in the baseline."):format(name),
+        sentence = ("The pods of %s lack a safeguard that they had before."):format(name),
         cause = about(proposal.cause), advice = about(proposal.text),
       }
     end)

@@ -1,4 +1,5 @@
 -- Decides what fails a check, from the baseline, --fail-on, --strict and --accept.
+local items = require "sim.preflight.model.items"
 local list = require "sim.base.lua.list"
 
 local verdict = {}
@@ -29,21 +30,29 @@ function verdict.of_operation(context, outcome)
   return result or "fail"
 end
 
---- Returns what the check did not judge, each name once, with `is_accepted` set.
+--- Returns what the check did not judge, each name once, with `is_accepted` set. An item that is reported as a finding
+--- is omitted. Of two with one name, that of the new manifests counts.
 ---@param context preflight.Context
 ---@return import.Unjudged[]
 function verdict.list_unjudged(context)
-  local items, is_listed = {}, {}
+  local found, position_of, is_checked = {}, {}, {}
+  for _, name in ipairs(context.only or {}) do is_checked[name] = true end
   for _, source in ipairs { context, context.model, context.target } do
     for _, item in ipairs(source.unjudged) do
-      item.is_accepted = context.accepted[item.name] or false
-      items[#items + 1], is_listed[item.name] = not is_listed[item.name] and item or nil, true
+      local operation = (item.failure or {}).operation
+      item.is_accepted = context.accepted[item.name] or items.is_known(context.known, item)
+      if not (operation == "start"
+        or operation and source == context.model and (is_checked[operation] or not context.only))
+      then
+        position_of[item.name] = position_of[item.name] or #found + 1
+        found[position_of[item.name]] = item
+      end
     end
   end
-  return items
+  return found
 end
 
---- Returns the verdict of a check. One that ran no operation does not pass.
+--- Returns the verdict of a check. One that ran no operation passes only with --from.
 ---@param context preflight.Context
 ---@param outcomes preflight.Outcome[]
 ---@return "pass"|"fail"|"error"
@@ -54,7 +63,7 @@ function verdict.of_check(context, outcomes)
     function(item) return not item.is_accepted end)
   if has.error then return "error" end
   if has.fail or open[1] then return "fail" end
-  return (has.pass or has.accepted or has.release) and "pass" or "error"
+  return (has.pass or has.accepted or has.release or context.change) and "pass" or "error"
 end
 
 return verdict

@@ -142,7 +142,7 @@ lacks out/check.json 'Reconciliation deletes'
 
 title="reconciliation deletes unregistered files"
 check 0 partition --no-fixes --config reconciliation.enabled=true --config reconciliation.manifest_only_dry_run=false
-has out/check.json 'gets the rows. Reconciliation deletes such a file'
+has out/check.json 'will be lost. Reconciliation deletes such a file'
 
 # ---- The write buffer ----
 

@@ -123,7 +123,7 @@ field/db/metadata.annotations.helm.sh/hook@metadata@annotations: {helm.sh/hook: 
 @env@- {name: ARC_LOG_LEVEL, value: debug}
 @env@- {name: TZ, value: UTC}
 @env@- {name: ARC_SERVER_MAX_PAYLOAD_SIZE, value: 2GB}
-setting/db/ARC_SERVER_MAX_PAYLOAD_SIZE@env@- {name: ARC_SERVER_MAX_PAYLOAD_SIZE, value: 2Gi}
+setting/db/ARC_SERVER_MAX_PAYLOAD_SIZE@env@- {name: ARC_SERVER_MAX_PAYLOAD_SIZE, value: 2e3MB}
 setting/db/ARC_TIERED_STORAGE_ENABLED@env@- {name: ARC_TIERED_STORAGE_ENABLED, value: "true"}
 setting/db/ARC_SOMETHING@env@- {name: ARC_SOMETHING, value: hunter2}
 setting/db/ARC_CLUSTER_MAX_STALENESS@env@- {name: ARC_CLUSTER_MAX_STALENESS, value: 5m}

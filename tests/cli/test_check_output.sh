@@ -53,8 +53,8 @@ cp out/check.json baseline.json
 check db.yaml --baseline baseline.json
 expect 0 '' "$title: the baseline"
 has out.txt '1. Accepted: '
-has kustomized/kustomization.yaml 'resources: [1.yaml]' '- path: fix-1-statefulset-db.yaml'
-cmp db.yaml kustomized/1.yaml || fail "$title: try-fixes.sh does not read the manifests"
+has kustomized/kustomization.yaml 'resources: [1-' '- path: fix-1-statefulset-db.yaml'
+grep -q StatefulSet kustomized/1-*.yaml || fail "$title: try-fixes.sh does not read the manifests"
 
 title='standard input, long names, no --out'
 long=a-release-with-a-very-long-name-of-a-chart-enterprise-reader
@@ -152,7 +152,7 @@ file=$(printf '%s\033[2J\n::error::\377.yaml' "$odd")
 sed 's/^      terminationGracePeriodSeconds.*/&\n      "<i>@you ##[error]": 1/' db.yaml >"$file"
 GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary.md check "$file" --out "$odd" --junit junit.xml
 expect 1 '^::error file=<b>@me .* 100%25%2C a%3Ab.*,line=[0-9]+,title=replisim check%3A delete-all/stuck/db::' "$title"
-has err.txt 'Kubernetes has no field spec.template.spec.<i>@you \x23#[error]' 'not judged%3A shared-node/db::'
+has err.txt 'Kubernetes 1.34 has no field spec.template.spec.<i>@you \x23#[error]' 'not judged%3A shared-node/db::'
 [ "$(cut -d ' ' -f 1 err.txt | xargs)" = '::error ::error ::warning' ] || fail "$title: $(cat err.txt)"
 ! grep '^ *::' out.txt || fail "$title: a line is a command of GitHub"
 for output in out.txt junit.xml summary.md "$odd/index.html" "$odd/check.json"; do

@@ -475,7 +475,7 @@ no|Secret c is in another namespace|s/name: metrics}$/name: metrics, namespace: 
 no|cannot form a new cluster|/args:/d; s/env: \[/&{name: ARC_CLUSTER_RAFT_BOOTSTRAP, value: "false"}, /
 no|is not cluster.local|s/.peers:/.peers.default.svc.cluster.locl:/
 no|Raft address is an IP address|s/$(POD).peers:92/$(IP):92/; s/env: \[/&{name: IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}, /
-no|because of Service arc-server|1i {kind: Service, metadata: {name: arc-server}, spec: {selector: {app: metrics}}}
+yes|because of Service arc-server|1i {kind: Service, metadata: {name: arc-server}, spec: {selector: {app: metrics}}}
 no|cannot form a new cluster|/args:/d
 no|names a namespace, and the pods do not|s/env: \[/&{name: X, valueFrom: {secretKeyRef: {name: c, key: k}}}, /; 1i {kind: Secret, metadata: {name: c, namespace: other}, stringData: {k: v}}
 no|shell without exec|s/^ *args:.*/          command: [sh, -c, ".\/arc | tee log"]/

@@ -304,19 +304,26 @@ load: `{data_bytes, file_bytes, file_count, ingest_every_s, ingest_bytes, disk_b
   unmerged_files, walk_s}` from those and the manifests
 limits_s: the limits by measure. Those of an operation add its unavoidable downtime
 is_exact, is_strict, fail_on: `--exact` and `--strict` were given; `all` or `manifests`
-not_judged: `{name, text, file, line, is_accepted}`; `name` is the value for `--accept`
+not_judged: `{name, text, file, line, is_accepted, digest, losses}`; `name` is the value for
+  `--accept`. A baseline accepts an item while its `digest` stays and its `losses` do not grow
+change: with `--from`: `{edits, other_edit_count, is_simulated, restarted, defects_gone,
+  defects_added}`, and `release`, `release_title` and `counts` of the old manifests
+edits, undo: `{kind, name, path, action, before, after, file, line}`: the edits that matter; those
+  that cause a finding. `action` is `added`, `removed` or `changed`. Most values are withheld
+depends_on, before: of an operation: the items of `not_judged` that could overturn its verdict; its
+  metrics with the manifests of `--from`
 placement: `nodes` are `{name, zone, pods}`, with several pods only if they are forced together.
   `workloads` are `{name, nodes, zones, pods_per_node_max, is_schedulable}`; `nodes` and `zones` are
   the only allowed ones, or absent. `budgets` are `{name, workloads, expected_pods, desired_healthy,
-  disruptions_allowed}` while all pods are ready
+  disruptions_allowed}` while all pods are ready. `mentions_zones` says whether zones were judged
 warnings, assumed, ignored: notes from reading the manifests; a warning for each `small.error`
 try_fixes: the command that prints the manifests with all patches
 rollout: if the fixes restart pods: `{verdict, text, evidence, reproduce, steps}`. `verdict` is
   `safe`, `needs_order`, `unsafe` or `unknown`, as always with `--to`; each step is
   `{text, commands}`
-upgrade: with `--to`: `{release_change, rollout_s, rolled_out_runs, whole_s}` and the next four
-  rows, from the runs at full size. `release_change` is `none`, `reversible`, `one_way`, or
-  `locked_out` for a downgrade that the cluster refuses. Kubernetes completes the slowest rollout
+upgrade: with `--to` or `--from`: `{release_change, rollout_s, rolled_out_runs, whole_s}` and the
+  next four rows, from the runs at full size. `release_change` is `none`, `reversible`, `one_way`,
+  or `locked_out` for a downgrade that the cluster refuses. Kubernetes completes the slowest rollout
   after `rollout_s`, and all pods have caught up after `whole_s`
 last_stop, switch, late_switch: the run of `upgrade` that stopped its last old pod first; that
   turned staged compaction on first; the run of `rollback-late` that did so when pods restarted.

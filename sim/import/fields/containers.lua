@@ -148,7 +148,8 @@ local function judge_command(field, controller)
     job.tie(item,
       { setup.command, list.map(trace.tokens or {}, function(token) return token.text end) })
     local last = trace.commands[#trace.commands]
-    item.failure = trace.is_complete and last and last.words[1] == "arc" and not setup.variables.PATH
+    item.failure = trace.is_complete and last and last.words[1] == "arc"
+      and not setup.variables.PATH
       and value.contains(value.text(setup.container, "image"), "basekick")
       and setup:failure("Write /app/arc, because /app is not on the image's PATH.") or nil
   end

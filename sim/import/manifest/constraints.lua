@@ -272,7 +272,8 @@ local function read_anti_affinity(controller, rules, by_document)
   for _, term in ipairs(elements(field:at(REQUIRED))) do
     local rule = read_term(controller, term, path, by_document)
     -- A pod of another application can occupy a zone that the cluster needs.
-    if (rule.level or not next(rule.targets)) and not (rule.level == "zone" and rule.has_others) then
+    if (rule.level or not next(rule.targets)) and not (rule.level == "zone" and rule.has_others)
+    then
       use_term(controller, term)
     end
     note_unmatched(rules, rule, term)

@@ -24,7 +24,8 @@ end
 --- the crowd are spread evenly over the other domains.
 local function is_within_skew(search, crowd, rule)
   local owner, domain_count = rule.owner, count_domains(rule, search.zones)
-  local inside, total = rule.targets[owner] and 1 or 0, rule.has_others and math.maxinteger // 2 or 0
+  local inside = rule.targets[owner] and 1 or 0
+  local total = rule.has_others and math.maxinteger // 2 or 0 -- Their number is unknown.
   for target in next, rule.targets do total = total + target.replicas end
   for index, count in next, crowd do
     local other = search.controllers[index]

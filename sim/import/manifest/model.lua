@@ -1,4 +1,5 @@
 -- Converts the manifests to the preflight.Model of sim/preflight/model/native.lua.
+local Setup = require "sim.import.workload.setup"
 local cluster = require "sim.import.workload.cluster"
 local container = require "sim.import.workload.container"
 local job = require "sim.import.job"
@@ -59,12 +60,38 @@ local function describe_settings(setup)
     local is_public = not setting.is_secret and (lua or PUBLIC_SETTINGS[variable])
     value.put(settings, variable, {
       [is_public and "value" or "private_value"] = setup:value(variable),
-      pair = lua, is_from_image = setting.is_from_image,
+      pair = lua, private_text = setting.text, is_from_image = setting.is_from_image,
       is_variable = setting.is_variable or false,
       is_in_command = setting.is_in_command or setting.is_option or false,
     })
   end
   return settings
+end
+
+--- Returns what identifies a directory whatever its mount path is: the volume, and the path within that.
+local function locate(setup, variable, default)
+  local path = setup:absolute_path((setup:nonempty(variable) or { text = default }).text)
+  local mount = container.find_mount(setup, path)
+  local volume = container.find_volume(setup, mount)
+  local source = value.text(volume, "persistentVolumeClaim.claimName")
+    .. value.text(volume, "hostPath.path")
+  return mount and (source ~= "" and source or value.text(mount, "name"))
+    .. Setup.clean_path(path:sub(#Setup.clean_path(value.text(mount, "mountPath")) + 2),
+      value.text(mount, "subPath") .. value.text(mount, "subPathExpr")) or ""
+end
+
+--- Returns the set of "KIND/NAME" of all objects, and of the Secrets that operators create from them.
+local function list_provided(documents)
+  local provided = {}
+  for _, document in ipairs(documents) do
+    local spec = value.at(document.unread_value, "spec")
+    local name = value.text(spec, "target.name") .. value.text(spec, "secretName")
+    provided[document.kind .. "/" .. document.name] = true
+    if document.kind:find("Secret$") or document.kind == "Certificate" then
+      provided["Secret/" .. (name ~= "" and name or document.name)] = true
+    end
+  end
+  return provided
 end
 
 --- Call this after read.cluster.
@@ -76,6 +103,9 @@ function model.describe_workload(controller)
   if setup:knows_data_directory() and not (path and path.is_secret) then
     controller.volume.directory = setup:data_directory()
   end
+  controller.volume.places = { files = locate(setup, "ARC_STORAGE_LOCAL_PATH", "./data/arc"),
+    raft = locate(setup, "ARC_CLUSTER_RAFT_DATA_DIR", "./data/raft"),
+    wal = locate(setup, "ARC_WAL_DIRECTORY", "./data/wal") }
   return {
     kind = controller.kind, name = controller.name, namespace = controller.namespace,
     object = controller.document.number,
@@ -108,6 +138,7 @@ local function describe(controllers, objects)
   end
   return {
     objects = objects, files = native.options.files,
+    provided = list_provided(controllers[1].documents),
     application = roles.application_name(controllers[1].name),
     counts = { writers = counts.writer, readers = counts.reader, compactors = counts.compactor },
     declared_counts = declared,

@@ -118,7 +118,7 @@ end
 local function list_sharing(cluster, level, crowds, is_covered)
   local items = {}
   for _, crowd in ipairs(crowds) do
-    local members, owner = {}, nil
+    local members, owner = {}, nil ---@type table[], any
     for index, count in pairs(crowd) do
       local controller = cluster.controllers[index]
       if not controller.is_unconstrained then

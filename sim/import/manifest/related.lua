@@ -26,7 +26,8 @@ end
 ---@return table?
 function related.template(document)
   local object = document.value or document.unread_value
-  local pod = value.at(object, "spec.template") or value.at(object, "spec.jobTemplate.spec.template")
+  local pod = value.at(object, "spec.template")
+    or value.at(object, "spec.jobTemplate.spec.template")
     or document.kind == "Pod" and object
   return (document.value or value.has(pod, "spec")) and pod or nil
 end

@@ -203,7 +203,8 @@ local function check_membership(setup)
       "neither ARC_LICENSE_KEY nor ARC_LICENSE_FILE_PATH is set. Without a "
       .. "license Arc forms no cluster, and each pod runs standalone. The simulation assumes a "
       .. "license.")
-    item.failure = setup:is_stock_arc() and setup:failure("Set ARC_LICENSE_KEY from a Secret.") or nil
+    item.failure = setup:is_stock_arc() and setup:failure("Set ARC_LICENSE_KEY from a Secret.")
+      or nil
   end
 end
 

@@ -405,6 +405,7 @@ end
 --- Runs commands up to a word that ends a block. Returns the status of the last one that ran.
 ---@param is_active boolean
 ---@param kind? "condition"|"case" only a branch of `case` may be empty
+---@return string
 function Shell:block(is_active, kind)
   local status = "true"
   self:skip_lines()

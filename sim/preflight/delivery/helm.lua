@@ -11,7 +11,7 @@ local ARC_CHART = "^arc%-enterprise%-%d"
 ---@field namespace? string
 
 local function metadata_text(object, section, key)
-  local map = patch.is_map(object.value.metadata) and object.value.metadata[section]
+  local map = (patch.is_map(object.value.metadata) and object.value.metadata or {})[section]
   return patch.is_map(map) and type(map[key]) == "string" and map[key] or nil
 end
 

@@ -200,17 +200,8 @@ local function suspect_cause(remedies, symptom)
   return cause
 end
 
---- Returns true if there are more pods than in the baseline. Each of them gives a defect more occasions.
-local function has_more_pods(context)
-  local count = 0
-  for _, each in pairs(context.baseline_counts or {}) do count = count + each end
-  return context.model.pod_count > count
-end
-
 local function part_of(context, symptom)
-  if not symptom.seed or symptom.is_regression and not has_more_pods(context) then
-    return "manifests"
-  end
+  if not symptom.seed or symptom.is_regression then return "manifests" end
   if symptom.is_accepted then return symptom.part or "undecided" end
   local experiment = symptom.experiment or {}
   -- An operation that --only omits could make the rejected remedy worth its harm.
@@ -224,7 +215,7 @@ local function list_unfixed(context, symptoms, remedies_of)
   local groups = list.group(symptoms, function(symptom)
     local part = part_of(context, symptom)
     symptom.defects = symptom.experiment and symptom.experiment.defects or symptom.defects
-    causes[symptom] = symptom.seed and part ~= "release" and not symptom.is_accepted
+    causes[symptom] = symptom.seed and part ~= "release" and remedies_of[symptom]
       and suspect_cause(remedies_of[symptom], symptom) or nil
     local names = list.map(symptom.defects or {}, function(defect) return defect.name end)
     local subject = names[1] and table.concat(names, " ") or ("%s %s %s"):format(
@@ -293,7 +284,7 @@ function findings.list(context, outcomes)
   local function is_old(symptom)
     return context.target and not operations.IS_UPGRADE[symptom.operation]
   end
-  local open = filter(failures, function(symptom) return not symptom.is_accepted end)
+  local open = filter(failures, function(each) return not (each.is_accepted or each.undo) end)
   local old = filter(open, is_old)
   local new = filter(open, function(symptom) return not is_old(symptom) end)
   local all = new[1] and diagnose(work, context, new, by_name, remedies_of) or {}

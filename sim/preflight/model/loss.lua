@@ -6,6 +6,8 @@ local words = require "reports.lag.words"
 
 local loss = {}
 
+loss.DRY_RUN = "ARC_RECONCILIATION_MANIFEST_ONLY_DRY_RUN"
+
 --- By the `cause` of a lost buffer: the end of its sentence, and what to do if the search finds no patch.
 local BUFFER_CAUSES = {
   buffer = { "the write-ahead log is off" },
@@ -168,18 +170,13 @@ function loss.describe_closed_gate(result, pod)
   end
 end
 
---- Returns what follows the sentence about unregistered files: Arc's sweepOrphanStorage takes them for orphans.
+--- Returns true if Arc's sweepOrphanStorage deletes the unregistered files of these pods.
 ---@param workload? preflight.Workload
----@return string
-function loss.describe_orphans(workload)
-  if not (workload and releases.by_name[workload.release].is_arc
+---@return boolean
+function loss.deletes_orphans(workload)
+  return workload ~= nil and releases.by_name[workload.release].is_arc
     and steps.is_on(workload, "ARC_RECONCILIATION_ENABLED")
-    and steps.setting(workload, "ARC_RECONCILIATION_MANIFEST_ONLY_DRY_RUN")
-    and not steps.is_on(workload, "ARC_RECONCILIATION_MANIFEST_ONLY_DRY_RUN")) then
-    return ""
-  end
-  return ". Reconciliation deletes such a file, the only copy, after its grace window (24 h by \z
-    default), unless reconciliation.manifest_only_dry_run is on"
+    and steps.setting(workload, loss.DRY_RUN) ~= nil and not steps.is_on(workload, loss.DRY_RUN)
 end
 
 return loss

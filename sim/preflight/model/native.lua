@@ -25,6 +25,7 @@ local releases = require "sim.base.lua.releases"
 ---@class preflight.Setting
 ---@field value? string nil if it is unknown, comes from a Secret, or may be a credential
 ---@field private_value? string a known value that `value` withholds; it may be compared, but never printed
+---@field private_text string with marks for its unknown parts; it is never printed either
 ---@field pair? string the Lua fragment "key = value", if the setting is simulated
 ---@field is_from_image? boolean nothing overrides the arc.toml of Arc's image
 ---@field is_variable boolean an environment variable sets it, which overrides any file
@@ -35,6 +36,7 @@ local releases = require "sim.base.lua.releases"
 ---@field name? string its name in `volumes` or `volumeClaimTemplates`
 ---@field bytes? integer nil if the manifests give no size
 ---@field is_pinned boolean it ties its pod to one Node
+---@field places {files: string, raft: string, wal: string} identify these directories; they are never printed
 ---@field directory? string where the node stores its files, if the input shows that
 
 ---@class preflight.Pod
@@ -106,7 +108,8 @@ local releases = require "sim.base.lua.releases"
 ---@field settings table<string, preflight.Setting> by variable, such as ARC_CLUSTER_SEEDS, even if a file sets it
 
 ---@class preflight.Model
----@field objects preflight.Object[] the controllers, Services, budgets, claims, ConfigMaps and Secrets of the input
+---@field objects preflight.Object[] those of the input that can affect the verdict
+---@field provided table<string, true> "KIND/NAME" of all objects, and of the Secrets that operators create
 ---@field files string[] all files of the input; empty in a model of native.import
 ---@field application string such as "arc" for the workloads arc-writer and arc-reader
 ---@field release string such as "arc-26.09"

@@ -37,7 +37,11 @@ stored.VERSION = 1
 ---@field missing_safeguards table<string, string> see safeguards.list_missing
 ---@field is_exact boolean
 ---@field has_plain_upgrade boolean it had --to, in a version that had only the operation upgrade for that
----@field unjudged string[] the names of what was not judged
+---@field unjudged table<string, preflight.KnownItem> by name
+---@field mentions_zones? boolean
+---@field release_titles string[] of its manifests, and of those of --to
+---@field workloads string[] their names
+---@field renamed? table<string, string> the present names of workloads; see baseline.follow_renames
 
 stored.ANY = {}
 
@@ -161,6 +165,7 @@ local function read(document)
   end
   if document.version ~= stored.VERSION then refuse("`version` is not %d", stored.VERSION) end
   local seeds = get_list(document, "seeds", "count")
+  local placement = get(document, "placement", "object") or {}
   local baseline = {
     is_complete = document.at_most ~= nil, listed = read_findings(document), operations = {},
     load = document.load ~= nil and read_load(need(document, "load", "object")) or nil,
@@ -168,9 +173,16 @@ local function read(document)
     is_exact = document.is_exact == true,
     has_plain_upgrade = document.target ~= nil and document.upgrade == nil,
     missing_safeguards = get_map(document, "missing_safeguards", "text"),
-    unjudged = list.map(get_list(document, "not_judged", "object"),
-      function(item) return need(item, "name", "text") end),
+    unjudged = {}, mentions_zones = placement.mentions_zones,
+    release_titles = { get(document, "release_title", "text"),
+      get(get(document, "target", "object") or {}, "release_title", "text") },
+    workloads = list.map(get_list(placement, "workloads", "object"),
+      function(workload) return need(workload, "name", "text") end),
   }
+  for _, item in ipairs(get_list(document, "not_judged", "object")) do
+    baseline.unjudged[need(item, "name", "text")] = { digest = get(item, "digest", "text"),
+      losses = item.losses and get_list(item, "losses", "text") }
+  end
   for index, seed in ipairs(seeds) do
     if index > SEED_COUNT_MAX or seed ~= seeds[1] + index - 1 then
       refuse("`seeds` is not a range of at most %d seeds", SEED_COUNT_MAX)

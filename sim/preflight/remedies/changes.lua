@@ -68,6 +68,7 @@ row(1, "update-strategy", ANY, controllers.update_strategy, { operations = ROLLO
 
 row(1, "reader-without-log", "cannot_start", settings.reader_without_log)
 row(1, "shutdown-timeout", "lost unregistered no_leader", settings.shutdown_timeout)
+row(1, "reconciliation-dry-run", "lost", settings.reconciliation_dry_run)
 row(2, "write-ahead-log", "lost", settings.write_ahead_log)
 
 row(2, "single-budget", "stuck", placement.single_budget, { operations = "node-drain" })

@@ -101,6 +101,12 @@ function settings.write_ahead_log(site)
   end
 end
 
+function settings.reconciliation_dry_run(site)
+  return site.workload.role == "writer" and loss.deletes_orphans(site.workload)
+    and edit.set_variable(site, loss.DRY_RUN, true,
+      "Reconciliation in @ deletes the files that the cluster has not registered.") or nil
+end
+
 function settings.reader_without_log(site)
   for _, problem in ipairs(site.model.problems) do
     if problem.workload == site.workload.name and problem.code == "wal_on_reader" then

@@ -1,8 +1,9 @@
 -- Decides whether a change to the manifests made a symptom worse, by running the scenarios from before and after it.
 --
 -- Any change to a scenario redraws its timing, so rare and borderline symptoms come and go. Both scenarios therefore
--- run with further seeds, until a sign test rules out luck or no difference is left to test. The seeds cover all pods,
+-- run with further seeds, until effect.test rules out luck or no difference is left to test. The seeds cover all pods,
 -- because a seed may hit another pod after the change.
+local effect = require "sim.preflight.runs.effect"
 local judge = require "sim.preflight.runs.judge"
 local list = require "sim.base.lua.list"
 local native = require "sim.preflight.model.native"
@@ -29,12 +30,10 @@ local compare = {}
 ---@field is_open? boolean more seeds might have shown that it is worse
 ---@field has_error? boolean a run from before the change could not be judged, so nothing was decided
 
-local ROUNDS = { 12, 24, 48, 96 } -- The seeds so far. They hit 2, 3, 4 or 6 pods equally often.
+local ROUNDS = { 12, 24, 48, 96, 192 } -- The seeds so far. They hit 2, 3, 4 or 6 pods equally often.
 local SEEDS_PER_LEAD = 24 -- A further round needs one more worse seed than better ones in this many.
 local MEASURES = { "seconds", "files", "failures" }
 local SUSPECT_FACTOR, CLEAR_FACTOR = 1.5, 2
---- The squared standard score of a clear difference: nine worse seeds and no better one, or six in the last round.
-local SCORE_MIN, LAST_SCORE_MIN = 9, 6
 local MISSING_FILES_MIN = 20 -- The number of files that queries miss varies by this many with the timing alone.
 local NONE = { failures = 0, seconds = 0, files = 0 }
 
@@ -42,7 +41,7 @@ local NONE = { failures = 0, seconds = 0, files = 0 }
 local function exceeds(symptom, measure, new, old)
   local margin = measure == "seconds" and (symptom.limit_s or 0) / 2
     or measure == "files" and symptom.kind == "incomplete" and MISSING_FILES_MIN / 2 or 0
-  return new[measure] > SUSPECT_FACTOR * old[measure] and new[measure] > old[measure] + margin
+  return new > SUSPECT_FACTOR * old and new > old + margin
 end
 
 --- Returns true if the means of two checks differ by enough to be worth a comparison.
@@ -53,7 +52,8 @@ function compare.is_suspect(symptom, old_mean)
   local mean = assert(symptom.mean)
   return #list.filter(MEASURES, function(measure)
     return mean[measure] > SUSPECT_FACTOR * old_mean[measure]
-      and (measure == "failures" or exceeds(symptom, measure, symptom.largest, old_mean))
+      and (measure == "failures"
+        or exceeds(symptom, measure, symptom.largest[measure], old_mean[measure]))
   end) > 0
 end
 
@@ -63,7 +63,9 @@ local function measure_run(context, operation, result)
   local is_judged, outcome = pcall(judge.judge, context, operation, { result })
   if not is_judged or outcome.verdict == "error" then return false end
   local amounts = {}
-  for _, symptom in ipairs(outcome.symptoms) do amounts[symptom.id] = symptom.mean end
+  for _, symptom in ipairs(outcome.symptoms) do
+    amounts[symptom.id:gsub("[^/]+", context.known.renamed)] = symptom.mean
+  end
   return amounts
 end
 
@@ -76,11 +78,12 @@ local function run_round(context, comparisons, count, runs)
       for index = #runs[text] + 1, count do
         runs[text][index] = false
         tasks[#tasks + 1] = { name = comparison.operation.name, text = text, index = index,
-          seed = context.seeds[#context.seeds] + index, operation = comparison.operation }
+          seed = context.seeds[#context.seeds] + index, operation = comparison.operation,
+          skips_guarantees = context.model.is_arc and not context.is_exact }
       end
     end
   end
-  for position, result in ipairs(native.run(tasks, "comparing with the baseline")) do
+  for position, result in ipairs(native.run(tasks, "comparing with the old manifests")) do
     local task = tasks[position]
     result.seed = task.seed
     runs[task.text][task.index] = measure_run(context, task.operation, result)
@@ -99,17 +102,14 @@ end
 
 --- Returns whether the measure has clearly grown, and whether more seeds could show that.
 local function test(symptom, measure, before, after)
-  local worse, better, old_sum, new_sum = 0, 0, 0, 0
-  for index, old in ipairs(before) do
-    local new = after[index]
-    worse = worse + (exceeds(symptom, measure, new, old) and 1 or 0)
-    better = better + (exceeds(symptom, measure, old, new) and 1 or 0)
-    old_sum, new_sum = old_sum + old[measure], new_sum + new[measure]
-  end
-  local lead, score_min = worse - better, #before < ROUNDS[#ROUNDS] and SCORE_MIN or LAST_SCORE_MIN
-  return lead > 0 and lead * lead >= score_min * (worse + better)
-    and new_sum >= CLEAR_FACTOR * old_sum,
-    lead * SEEDS_PER_LEAD >= #before and new_sum > SUSPECT_FACTOR * old_sum
+  local function amount_of(amounts) return amounts[measure] end
+  local found = effect.test(list.map(after, amount_of), list.map(before, amount_of), CLEAR_FACTOR,
+    function(new, old) return exceeds(symptom, measure, new, old) end)
+  local lead = found.wins - found.losses
+  local factor = #before < ROUNDS[3] and SUSPECT_FACTOR or CLEAR_FACTOR
+  -- The first round is too short to clear a symptom, unless more seeds got better than worse.
+  return found.is_clear, #before == ROUNDS[1] and found.wins > 0 and lead >= 0
+    or lead * SEEDS_PER_LEAD >= #before and found.first_sum >= factor * found.second_sum
 end
 
 --- Sets the results of a comparison. Returns true if it needs another round.

@@ -2,6 +2,8 @@
 --
 -- Any change to a scenario redraws its timing, so a seed that stops failing proves nothing. A difference is clear if a
 -- sign test over the seeds rules out luck, and if it is large enough to matter.
+local list = require "sim.base.lua.list"
+
 local effect = {}
 
 --- The size of a symptom in one run. It is false if the run does not fail by that symptom.
@@ -26,19 +28,41 @@ local function tail_probability(wins, losses)
   return sum
 end
 
-local function compare_amounts(before, after, key, factor, saving_min)
-  local wins, losses, old_sum, new_sum = 0, 0, 0, 0
-  for index, size in ipairs(before) do
-    local old, new = size and (size[key] or 1) or 0, after[index] and (after[index][key] or 1) or 0
-    wins, losses = wins + (old > 2 * new and 1 or 0), losses + (new > 2 * old and 1 or 0)
-    old_sum, new_sum = old_sum + old, new_sum + new
+--- How one series of amounts compares with another.
+---@class preflight.Effect
+---@field wins integer the seeds in which the first is larger by enough to count
+---@field losses integer likewise for the second
+---@field first_sum number
+---@field second_sum number
+---@field is_clear boolean the first is larger by the factor, and luck is ruled out
+
+--- The one test behind remedies, baselines and --from.
+---@param first number[]
+---@param second number[] for the same seeds
+---@param factor number
+---@param exceeds fun(amount: number, other: number): boolean whether a seed counts
+---@return preflight.Effect
+function effect.test(first, second, factor, exceeds)
+  local wins, losses, first_sum, second_sum = 0, 0, 0, 0
+  for index, amount in ipairs(first) do
+    wins = wins + (exceeds(amount, second[index]) and 1 or 0)
+    losses = losses + (exceeds(second[index], amount) and 1 or 0)
+    first_sum, second_sum = first_sum + amount, second_sum + second[index]
   end
-  if wins <= losses or old_sum - new_sum < saving_min * #before then return "no" end
+  return { wins = wins, losses = losses, first_sum = first_sum, second_sum = second_sum,
+    is_clear = first_sum >= factor * second_sum
+      and (wins == #first and wins >= ALL_WINS_MIN or tail_probability(wins, losses) <= LUCK) }
+end
+
+local function compare_amounts(before, after, key, factor, saving_min)
+  local function amount_of(size) return size and (size[key] or 1) or 0 end
+  local found = effect.test(list.map(before, amount_of), list.map(after, amount_of), factor,
+    function(amount, other) return amount > 2 * other end)
+  local old_sum, new_sum = found.first_sum, found.second_sum
+  if found.wins <= found.losses or old_sum - new_sum < saving_min * #before then return "no" end
   -- A series that is short of the factor may reach it with more seeds, unless some seed contradicts it.
-  if old_sum < factor * new_sum and (old_sum < 2 * new_sum or losses > 0) then return "no" end
-  local is_certain = wins == #before and wins >= ALL_WINS_MIN
-    or tail_probability(wins, losses) <= LUCK
-  return old_sum >= factor * new_sum and is_certain and "yes" or "maybe"
+  if old_sum < factor * new_sum and (old_sum < 2 * new_sum or found.losses > 0) then return "no" end
+  return found.is_clear and "yes" or "maybe"
 end
 
 --- Returns true if the symptom is gone in some seed, or less than half as large.

@@ -46,6 +46,8 @@ local judge = {}
 ---@field advice? string what to do if the finding has no patch
 ---@field command? string the shell command that `advice` describes
 ---@field change? table the row of changes.lua that restores a safeguard that the manifests have lost
+---@field is_orphan? boolean the "lost" files still exist at the end of the run
+---@field item? import.Unjudged the item whose certain failure it is
 ---@field is_small_only? boolean only runs with less data fail by it; `seed` and the metrics are those of one of them
 ---@field mean? preflight.Amounts over all runs, also those within the limit; absent if the manifests alone show it
 ---@field largest? preflight.Amounts likewise, the largest of each
@@ -186,11 +188,16 @@ local function find_unregistered(run, add)
     has_others = has_others or file.pod ~= files.pod
   end
   add("unregistered", run.exceeds.unregistered, { pod = files.pod, files = files.count },
-    ("%s %s that the cluster never registers, so no other pod gets the rows%s")
+    ("%s %s that the cluster never registers, so no other pod gets the rows")
       :format(has_others and "the writers acknowledge"
         or (subject_of_pod(run, files.pod) or "a writer") .. " acknowledges",
-        words.counted(files.count, "file"),
-        loss.describe_orphans(find_workload(run, files.pod))))
+        words.counted(files.count, "file")))
+  if run.result.lost.count > 0 or not loss.deletes_orphans(find_workload(run, files.pod)) then
+    return
+  end
+  add("lost", run.exceeds.unregistered, { pod = files.pod, files = files.count, is_orphan = true },
+    ("%s will be lost. Reconciliation deletes such a file, the only copy, after its grace window \z
+      (24 h by default)"):format(words.counted(files.count, "unregistered file")))
 end
 
 local function find_stuck(run, add)

@@ -1,6 +1,7 @@
 -- Plans the operations of `replisim check`: their steps, their limits, and what the manifests alone show.
 local flushes = require "sim.preflight.model.flushes"
 local format = require "sim.base.lua.format"
+local items = require "sim.preflight.model.items"
 local list = require "sim.base.lua.list"
 local loss = require "sim.preflight.model.loss"
 local native = require "sim.preflight.model.native"
@@ -312,16 +313,16 @@ end
 ---@param context preflight.Context
 ---@return import.Unjudged[]
 function operations.list_single_pods(context)
-  local counts, limits, items = judged_counts(context), operations.base_limits(context), {}
+  local counts, limits, found = judged_counts(context), operations.base_limits(context), {}
   for role, kind in pairs { reader = "no_reader", writer = "no_writer" } do
     local default_s = DEFAULT_LIMITS_S[kind] or OPTIONAL_LIMITS_S[kind]
     if counts[role .. "s"] == 1 and (limits[kind] or default_s) >= default_s then
-      items[#items + 1] = { name = "single-" .. role, text = ("There is only one %s, so each \z
+      found[#found + 1] = { name = "single-" .. role, text = ("There is only one %s, so each \z
         restart or failure of it is an outage, which is tolerated. Add a replica, or judge that \z
         with --at-most %s=0s."):format(role, kind) }
     end
   end
-  return items
+  return found
 end
 
 --- Returns the limits on outages. They also allow for the absence of a pod that has no substitute, unless the user asks
@@ -372,7 +373,7 @@ end
 
 --- Returns the symptoms that need no run: pods that would not start, and volumes that are too small.
 local function inspect_manifests(model, load, operation_name)
-  local symptoms = {}
+  local symptoms = items.list_failures(model, "start", operation_name)
   local function add(kind, id_suffix, symptom)
     symptom.id = ("%s/%s/%s%s"):format(operation_name, kind, symptom.workload, id_suffix)
     symptom.operation, symptom.kind = operation_name, kind
@@ -452,7 +453,8 @@ function operations.plan(context)
     if is_selected[row.name] then
       local is_upgrade = row.name == "upgrade"
       local operation = new_operation(row,
-        is_upgrade and inspect_manifests(context.target, context.load, row.name) or {})
+        is_upgrade and inspect_manifests(context.target, context.load, row.name)
+          or items.list_failures(context.model, row.name))
       local draft, why = row.draft(context)
       if is_upgrade and not draft then return nil, "--to: " .. why end
       for _, symptom in ipairs(draft and draft.symptoms or {}) do

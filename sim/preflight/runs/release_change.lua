@@ -8,6 +8,7 @@ local patch = require "sim.preflight.model.patch"
 local releases = require "sim.base.lua.releases"
 local rollout = require "sim.preflight.runs.rollout"
 local steps = require "sim.import.manifest.steps"
+local transition = require "sim.preflight.runs.transition"
 
 local release_change = {}
 
@@ -67,7 +68,11 @@ function release_change.draft_upgrade(context)
   local watch = ({ one_way = "op:watch_staging()\n",
     locked_out = "op:watch_old_pods(true)\n" })[release_change.classify(context)]
   if draft and watch then draft.steps = watch .. draft.steps end
-  return draft, why
+  if not draft then return nil, why end
+  for _, symptom in ipairs(transition.list_mismatches(context)) do
+    table.insert(draft.symptoms, symptom)
+  end
+  return draft
 end
 
 --- Returns a draft that ends when the rollout has come to rest, or nil and why the operation does not apply. If

@@ -7,6 +7,8 @@ local steps = require "sim.import.manifest.steps"
 
 local rollout = {}
 
+local are_equal = patch.are_equal
+
 --- The fields of the pod template, with the values that remove them.
 local TEMPLATE_DEFAULTS = {
   startupProbe = "false", readinessProbe = "false", livenessProbe = "false", preStop = "0",
@@ -16,7 +18,8 @@ local IMMUTABLE_DEFAULTS = {
   serviceName = "", selector = {}, podManagementPolicy = "OrderedReady", volumeClaimTemplates = {},
 }
 --- Pods that differ in these settings reject each other, which the simulated pods would not do.
-local SHARED = { "ARC_CLUSTER_CLUSTER_NAME", "ARC_CLUSTER_TLS_ENABLED", "ARC_CLUSTER_ENABLED" }
+local SHARED_DEFAULTS = { ARC_CLUSTER_CLUSTER_NAME = "arc-cluster",
+  ARC_CLUSTER_TLS_ENABLED = "false", ARC_CLUSTER_ENABLED = "" }
 local SECRET = "ARC_CLUSTER_SHARED_SECRET"
 local SECRET_PROBLEMS = { no_shared_secret = true, no_node_secret = true }
 local SCALE = "%s:scale(%d, { wait = false })"
@@ -27,17 +30,6 @@ local HOLD =
 ---@return preflight.Draft
 function rollout.draft_restart(context)
   return { steps = 'c:step("roll out")\n' .. steps.rollout(context.model.workloads) }
-end
-
-local function are_equal(left, right)
-  if type(left) ~= "table" or type(right) ~= "table" then return left == right end
-  for key, value in next, left do
-    if not are_equal(value, right[key]) then return false end
-  end
-  for key in next, right do
-    if left[key] == nil then return false end
-  end
-  return true
 end
 
 --- Returns all simulated settings of a workload, so that those of the cluster cannot outlast its old pods.
@@ -160,25 +152,52 @@ local function is_secret_changed(context, old, new)
   return not are_equal(secret_source(context.model, old), secret_source(context.target, new))
 end
 
---- Returns the name of what differs between two revisions of a workload, if that cannot be simulated, and
---- sometimes the rest of the sentence that says so.
-local function find_unsupported_change(context, old, new, is_refused)
-  if old.kind ~= new.kind then return "kind" end
-  if old.namespace ~= new.namespace and old.namespace ~= "" and new.namespace ~= "" then
-    return "namespace"
+--- A change of a workload that no rolling update can make, and that is not simulated.
+---@class preflight.Obstacle
+---@field what string
+---@field kind preflight.SymptomKind
+---@field effect string
+---@field advice? string
+
+---@param context preflight.Context
+---@param old preflight.Workload
+---@param new preflight.Workload
+---@return preflight.Obstacle?
+function rollout.find_obstacle(context, old, new)
+  local function loses(what)
+    return { what = what, kind = "lost",
+      effect = "new pods start without the data of the old ones" }
   end
-  for _, variable in ipairs(SHARED) do
-    if value_of(old, variable) ~= value_of(new, variable) then return variable end
+  local function splits(what, advice)
+    return { what = what, kind = "stuck", effect = "old and new pods may reject each other",
+      advice = advice }
+  end
+  if old.kind ~= new.kind then return loses("kind") end
+  if old.namespace ~= new.namespace and old.namespace ~= "" and new.namespace ~= "" then
+    return loses("namespace")
+  end
+  for variable, default in pairs(SHARED_DEFAULTS) do
+    if (value_of(old, variable) or default) ~= (value_of(new, variable) or default) then
+      return splits(variable)
+    end
   end
   if is_secret_changed(context, old, new) then
-    return "shared secret", ", and old and new pods may reject each other. If only its Secret has \z
-      another name or key, add both Secrets to the input"
+    return splits("shared secret",
+      "If only its Secret has another name or key, add both Secrets to the input.")
   end
-  if is_refused then return nil end
-  if old.role ~= new.role then return "role" end
-  if old.volume.kind ~= new.volume.kind or old.volume.directory ~= new.volume.directory then
-    return "volume"
+  if find_refused_field(context.model.objects[old.object].value.spec,
+    context.target.objects[new.object].value.spec) then
+    return nil
+  elseif old.role ~= new.role then
+    return { what = "role", kind = "stuck", effect = "the cluster can lose its writers or voters" }
   end
+  local before, after = old.volume, new.volume
+  local lasts = before.kind:find("Claim") or before.kind == "hostPath"
+  if before.kind ~= after.kind or lasts and before.places.files ~= after.places.files then
+    return loses("volume")
+  end
+  return lasts and before.places.raft ~= "" and before.places.raft ~= after.places.raft
+    and loses("Raft directory") or nil
 end
 
 --- Returns the fields with which the controller begins, and those that change. What is not part of the pod template
@@ -212,12 +231,12 @@ function rollout.draft_upgrade(context, held)
     local old_spec = model.objects[old.object].value.spec
     local new_spec = new and target.objects[new.object].value.spec
     local refused = new and old.kind == new.kind and find_refused_field(old_spec, new_spec)
-    local unsupported, rest
-    if new then unsupported, rest = find_unsupported_change(context, old, new, refused) end
-    if new and unsupported then
+    local obstacle = new and rollout.find_obstacle(context, old, new)
+    if new and obstacle then
       local object = target.objects[new.object]
-      return nil, ("%s:%d: a change of the %s of %s cannot be simulated%s"):format(object.file,
-        object.line, unsupported, old.name, rest or "")
+      return nil, ("%s:%d: a change of the %s of %s cannot be simulated, and %s%s"):format(
+        object.file, object.line, obstacle.what, old.name, obstacle.effect,
+        obstacle.advice and ". " .. obstacle.advice:sub(1, -2) or "")
     end
     configs[#configs + 1] = ("configs[%q] = %s"):format(old.name, whole_config(old))
     fields[old], changes[new or old] = split_fields(old, not refused and new or old)

@@ -9,12 +9,20 @@ static void run_file(lua_State *lua, void *path)
     if (luaL_loadfile(lua, path) != LUA_OK) {
         (void)lua_error(lua);
     }
-    lua_call(lua, 0, 0);
+    lua_call(lua, 0, 1);
+    (void)fputs(luaL_optstring(lua, -1, ""), stdout);
 }
 
 TEST(small_runs_choose_the_runs_at_full_size)
 {
     char path[] = REPLISIM_SOURCE_DIR "/tests/sim/preflight/explore.lua";
+    struct sim_builder error = {0};
+    ck_assert_msg(sim_lua_run(run_file, path, &error) == 0, "%s", error.bytes);
+}
+
+TEST(a_comparison_finds_regressions_and_ignores_luck, .timeout_s = 120)
+{
+    char path[] = REPLISIM_SOURCE_DIR "/tests/sim/preflight/power.lua";
     struct sim_builder error = {0};
     ck_assert_msg(sim_lua_run(run_file, path, &error) == 0, "%s", error.bytes);
 }

@@ -1,0 +1,57 @@
+-- What all views of a check say about the change since the manifests of --from: the member `change` of the document.
+local list = require "sim.base.lua.list"
+local words = require "reports.lag.words"
+
+local change = {}
+
+local EDITS_MAX, UNDONE_MAX = 8, 3
+local UNAFFECTED = "The change affects nothing that is simulated."
+local WAYS_BACK = { one_way = "There is no way back.",
+  locked_out = "The cluster refuses the older release.",
+  reversible = "Nothing known prevents a roll-back; --only rollback simulates one." }
+
+local function describe_edit(edit)
+  local path = edit.path:gsub("^spec%.template%.spec%.", ""):gsub("^spec%.", "")
+  local action = edit.after and ("%s to %s"):format(edit.before and "from " .. edit.before or "set",
+    edit.after) or edit.action
+  return ("%s %s%s %s (%s:%d)"):format(edit.kind, edit.name, path == "" and "" or ": " .. path,
+    action, edit.file, edit.line)
+end
+
+local function describe_edits(edits, limit)
+  local texts, more = list.head(list.map(edits, describe_edit), limit)
+  texts[#texts + 1] = more > 0 and ("and %d more"):format(more) or nil
+  return texts
+end
+
+local function list_defects(verb, names)
+  return names[1] and (" Defects that %s: %s."):format(verb, table.concat(names, ", ")) or ""
+end
+
+--- Returns the rows with which the answer opens. There are none without --from.
+---@param check table
+---@return html.Row[]
+function change.rows(check)
+  local summary = check.change
+  if not summary then return {} end
+  local texts, count = describe_edits(summary.edits, EDITS_MAX), summary.other_edit_count
+  texts[#texts + 1] = count > 0 and words.counted(count, "edit") .. " without effect on the verdict"
+    or nil
+  local way_back = WAYS_BACK[check.upgrade.release_change]
+  local restart = summary.restarted[1] and (" It restarts the pods of %s, which costs what any \z
+    rolling restart does."):format(table.concat(summary.restarted, ", "))
+  return { { "changed", texts },
+    { "not run", { not summary.is_simulated
+      and (check.verdict == "pass" and UNAFFECTED .. (restart or "")
+        or "The verdict follows from the manifests alone.") or nil } },
+    { "version", { way_back and ("%s replaces %s. %s%s%s"):format(check.release_title,
+      summary.release_title, way_back, list_defects("go", summary.defects_gone),
+      list_defects("come", summary.defects_added)) } } }
+end
+
+--- Returns the row with the edits that cause a finding.
+---@param finding table
+---@return html.Row
+function change.undo(finding) return { "undo", describe_edits(finding.undo or {}, UNDONE_MAX) } end
+
+return change

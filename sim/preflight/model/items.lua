@@ -1,0 +1,78 @@
+-- What a check does with the items that the importer has not judged: which are findings, which operations they could
+-- overturn, and which of them older manifests had too.
+local list = require "sim.base.lua.list"
+
+local items = {}
+
+--- An item of a baseline, or of the manifests of --from.
+---@class preflight.KnownItem
+---@field digest? string
+---@field content? integer only --from has the whole hash
+---@field losses? string[]
+
+--- The only operations that some kinds of item can overturn. Any other kind can overturn all.
+local SCOPES = {
+  ["shared-node"] = "node-drain node-loss", ["named-nodes"] = "node-drain node-loss",
+  ["shared-zone"] = "zone-loss", ["parallel-drain"] = "node-drain",
+  ["budget-selector"] = "node-drain", ["several-budgets"] = "node-drain",
+  ["autoscaled-voters"] = "scale", ["autoscaled-from-one"] = "scale", autoscalers = "scale",
+  ["held-rollout"] = "rolling-restart upgrade", ["on-delete"] = "rolling-restart upgrade",
+  change = "upgrade", cause = "",
+}
+
+local function kind_of(item) return item.name:match("^[^/]*") end
+
+---@param item import.Unjudged
+---@param operation string
+---@return boolean
+function items.can_overturn(item, operation)
+  local scope = " " .. (SCOPES[kind_of(item)] or operation) .. " "
+  return scope:find(" " .. operation .. " ", 1, true) ~= nil
+end
+
+--- Returns the symptoms of the items that are certain to fail an operation.
+---@param model preflight.Model
+---@param operation string
+---@param name? string the operation that reports them, if it is another
+---@return preflight.Symptom[]
+function items.list_failures(model, operation, name)
+  return list.map(model.unjudged, function(item)
+    local failure = item.failure
+    return failure and failure.operation == operation and {
+      id = ("%s/%s/%s/%s"):format(name or operation, failure.kind, failure.workload,
+        (item.name:gsub("/", "-"))),
+      operation = name or operation, kind = failure.kind, workload = failure.workload, item = item,
+      is_failure = true, failed_seeds = {}, file = item.file, line = item.line,
+      cause = item.text:gsub("^%l+ ", function(word) return (word:gsub("^.", string.upper)) end),
+      advice = failure.advice,
+      sentence = operation == "start"
+        and ("The pods of %s would not work as configured."):format(failure.workload)
+        or ("The manifests of %s make %s %s."):format(failure.workload, operation,
+          failure.kind == "lost" and "lose data" or "get stuck"),
+    }
+  end)
+end
+
+--- Returns what check.json records of an item's content. That may include a password, such as one in a sidecar's
+--- `env`, so the digest is too short to identify it.
+---@param item import.Unjudged
+---@return string?
+function items.digest(item) return item.content and ("%04x"):format(item.content % 65521) end
+
+--- Returns true if the older manifests had the item, with the same content and no fewer losses.
+---@param known? preflight.Baseline
+---@param item import.Unjudged
+---@return boolean
+function items.is_known(known, item)
+  if not known then return false end
+  local old = known.unjudged[item.name]
+  -- Manifests that mention no zones allow all pods in one.
+  if not old then return kind_of(item) == "shared-zone" and known.mentions_zones == false end
+  for _, loss in ipairs(old.losses and item.losses or {}) do
+    if not list.filter(old.losses, function(each) return each == loss end)[1] then return false end
+  end
+  return (not old.digest or old.digest == items.digest(item))
+    and (not old.content or old.content == item.content)
+end
+
+return items

@@ -1,0 +1,145 @@
+#!/bin/sh
+# replisim check --from judges a change. No check takes the best case, or calls a certain failure "not judged".
+# usage: test_check_change.sh PROGRAM SOURCES
+set -eu
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+
+cat >old.yaml <<'END'
+--- {apiVersion: v1, kind: Secret, metadata: {name: db}, stringData: {secret: hunter2}}
+--- {apiVersion: v1, kind: Service, metadata: {name: peers}, spec: {clusterIP: None, publishNotReadyAddresses: true, selector: {app: db}}}
+--- {apiVersion: v1, kind: Service, metadata: {name: api}, spec: {selector: {app: db, chart: v1}, ports: [{port: 80, targetPort: http}]}}
+--- {apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: one}, spec: {maxUnavailable: 1, selector: {matchLabels: {app: db}}}}
+--- {apiVersion: example.com/v1, kind: Backup, metadata: {name: b}, spec: {selector: {app: db}, mode: copy}}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: main}
+spec:
+  serviceName: peers
+  replicas: 3
+  podManagementPolicy: Parallel
+  selector: {matchLabels: {app: db}}
+  volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]
+  template:
+    metadata:
+      labels: {app: db, chart: v1}
+    spec:
+      containers:
+      - name: arc
+        image: basekick/arc:26.09.4
+        command: [sh, -c, "case $POD in *-0) export ARC_CLUSTER_RAFT_BOOTSTRAP=true ;; esac; exec ./arc"]
+        ports: [{containerPort: 8000, name: http}]
+        readinessProbe: {httpGet: {path: /ready, port: 8000}}
+        volumeMounts: [{name: data, mountPath: /app/data}]
+        env:
+        - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+        - {name: IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+        - {name: ARC_CLUSTER_SHARED_SECRET, valueFrom: {secretKeyRef: {name: db, key: secret}}}
+        - {name: ARC_LICENSE_KEY, value: hunter2}
+        - {name: ARC_CLUSTER_ENABLED, value: "true"}
+        - {name: ARC_CLUSTER_REPLICATION_ENABLED, value: "true"}
+        - {name: ARC_CLUSTER_ROLE, value: writer}
+        - {name: ARC_INGEST_MAX_BUFFER_AGE_MS, value: "5000"}
+        - {name: ARC_CLUSTER_ADVERTISE_ADDR, value: "$(POD).peers:9100"}
+        - {name: ARC_CLUSTER_RAFT_ADVERTISE_ADDR, value: "$(POD).peers:9200"}
+        - {name: ARC_CLUSTER_SEEDS, value: "peers:9100"}
+END
+
+edit() { sed -i "$1" new.yaml; }
+entry() { echo "        - {name: $1}" >>new.yaml; }
+variable() { entry "ARC_$1, value: '$2'"; }
+pod() { edit "s|^      containers:|      $1\n&|"; }
+object() { echo "--- {apiVersion: $1, kind: $2, metadata: {name: $3}, spec: {$4}}" >>new.yaml; }
+spread() { pod "topologySpreadConstraints: [{maxSkew: $1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: DoNotSchedule, labelSelector: {matchLabels: {app: $2}}}]"; }
+job() { object batch/v1 CronJob j 'jobTemplate: {spec: {template: {metadata: {labels: {app: db}}, spec: {containers: [{name: c, image: c}]}}}}'; }
+
+# try OPTION...: reads rows with an exit code, a pattern for the output, and the change to old.yaml.
+try()
+{
+    while IFS='@' read -r wanted pattern change; do
+        cp old.yaml new.yaml
+        eval "$change"
+        run check new.yaml --data 64KiB --writes 1/s --seeds 1 --no-fixes --jobs 1 --out out "$@"
+        expect "$wanted" '' "$change"
+        cat out.txt err.txt | tr -s ' \n' ' ' | grep -Eq -- "$pattern" || fail "$change: no '$pattern' in $(cat out.txt)"
+        ! grep -rq hunter out.txt err.txt out || fail "$change: a secret is shown"
+    done
+}
+
+try --from old.yaml --strict --only node-drain,delete-all <<'END'
+0@affects nothing that is simulated\. not judged@:
+0@1 edit without effect.*restarts the pods of main@variable LOG_LEVEL debug
+0@affects nothing@variable CLUSTER_RAFT_DATA_DIR /app/data/raft; variable SERVER_PORT 8000
+0@affects nothing@edit 's/peers:9200/peers.default.svc.cluster.local:9200/'
+0@Seconds set to 50.*upgrade.*node drain.*\(before\)@pod 'terminationGracePeriodSeconds: 50'
+1@undo StatefulSet main: [^ ]*storage from 1Gi to 2Gi \(new.yaml:15\) advice@edit 's/1Gi/2Gi/; s/mode: copy/mode: move/'
+1@shared secret of main changes.*undo Secret db: stringData.secret changed@edit '1s/hunter2/hunter3/'
+1@reject each other@variable CLUSTER_CLUSTER_NAME other
+1@new, empty volume claims@edit 's/name: main/name: next/'
+1@volume of main changes@edit 's|mountPath: /app/data|&, subPath: new|'
+1@Raft directory of main changes@variable CLUSTER_RAFT_DATA_DIR /app/data/new
+1@Service api has no endpoint@edit 's/chart: v1/chart: v2/'
+1@new Service does not fit the old pods@edit 's/: http}/: web}/'
+1@lack a safeguard.*undo PodDisruptionBudget one removed@edit '/PodDisruptionBudget/d'
+1@accept object/Backup/b @edit 's/mode: copy/mode: move/'
+1@accept change/Service/api @edit 's/port: 80,/port: 81,/'
+1@accept change/Secret/db/secret @edit 1d
+1@accept change/main/ARC_CLUSTER_NODE_ID @variable CLUSTER_NODE_ID 'new-$(POD)'
+1@accept change/main/wal.directory @variable WAL_DIRECTORY /app/data/new
+1@make delete-all get stuck@edit 's/(POD).peers:9200/(IP):9200/'
+1@make delete-all lose data@variable CLUSTER_RAFT_DATA_DIR /tmp/raft
+1@make node-drain get stuck.*CronJob j@job
+1@1 finding in your.*Set ARC_LICENSE_KEY@edit /LICENSE/d
+1@1 finding in your.*not on the image@edit 's|\./arc|arc|'
+1@1 finding in your.*such as 1GB@variable SERVER_MAX_PAYLOAD_SIZE 2Gi
+1@starts empty@edit 's|status.podIP|metadata.uid|; s|mountPath: /app/data|&, subPathExpr: $(IP)|'
+1@has no key secret@edit 1d; object external-secrets.io/v1 ExternalSecret db 'data: [{secretKey: other}]'
+1@0 findings in your.*accept unknown-field/main/@pod 'fieldOfNextYear: 1'
+1@0 findings in your.*accept object/LimitRange@pod 'resources: {requests: {cpu: 1}}'; object v1 LimitRange l 'limits: [{type: Pod, min: {cpu: 100m}}]'
+1@Kubernetes 1.34 refuses@entry 'TOKEN=hunter2'
+1@\(hidden\)@entry 'TOKEN, value: a,hunter2'
+1@\(hidden\)@edit '1s/hunter2/&, "a=hunter2": b/'
+0@affects nothing@entry 'ARC_LOG_LEVEL, value: a'; edit '1iPulled: example.com/arc:1\nDigest: sha256:0'
+2@Docker Compose@echo 'services: {arc: {image: arc}}' >new.yaml
+END
+try --from old.yaml --to old.yaml <<'END'
+2@cannot be combined@:
+END
+try --from old.yaml --only upgrade --at-most no_writer=1h --at-most incomplete=1h --at-most no_leader=1h <<'END'
+0@one-way.*no way back\. Defects that go: @edit 's/26.09.4/27.01.1/'
+END
+try --from old.yaml --only pod-crash <<'END'
+1@in your manifests.*with the old manifests.*undo [^(]*ELECTION@variable CLUSTER_RAFT_ELECTION_TIMEOUT 30000; variable CLUSTER_RAFT_HEARTBEAT_TIMEOUT 30000
+END
+
+try --only zone-loss --at-most lost=9 --at-most unregistered=9 --at-most incomplete=1h <<'END'
+0@zone loss ok@edit /Backup/d; spread 1 db
+0@zone loss open.*shared-zone/main could overturn.*2 pods of main may run in one zone@edit /Backup/d; spread 2 db
+0@shared-zone/main@spread 1 db; job
+0@\(app=bd\) matches no pod@spread 1 bd
+0@zone loss@spread 1 db; entry 'ARC_WAL_SYNC_MODE, valueFrom: {secretKeyRef: {name: db, key: secret}}'
+END
+try --only node-drain <<'END'
+1@cause 2 PodDisruptionBudgets select@object policy/v1 PodDisruptionBudget two 'minAvailable: 1, selector: {}'
+END
+
+run check old.yaml --data 64KiB --writes 1/s --seeds 1 --no-fixes --only rolling-restart --out known
+try --baseline known/check.json --strict --only rolling-restart <<'END'
+0@in the baseline@edit 's/name: main/name: next/'
+1@accept object/Backup/b @edit 's/mode: copy/mode: move/'
+1@lost/main is new@variable RECONCILIATION_ENABLED true; variable RECONCILIATION_MANIFEST_ONLY_DRY_RUN false
+END
+
+# The scripts pass through what kustomize would refuse, and remove the quotes of a port.
+command -v kubectl >/dev/null || { finish; exit; }
+sed 's/port: 8000}}/port: "8000"}}/; s/^apiVersion/# Source: db.yaml\n&/' old.yaml >new.yaml
+object v1 ServiceAccount twice ''
+object v1 ServiceAccount twice ''
+echo '--- {apiVersion: v1, kind: Service, metadata: 1}' >>new.yaml
+run check new.yaml --data 64KiB --ingest 1/min --seeds 1 --only partition --at-most unregistered=9 --jobs 1 --out out
+for script in try-fixes post-renderer; do
+    KUBECONFIG=/dev/null sh "out/$script.sh" <new.yaml >fixed.yaml || fail "$script.sh fails"
+    [ "$(grep -c 'name: twice\| port: 8000$' fixed.yaml)" -eq 3 ] || fail "$script.sh: $(cat fixed.yaml)"
+done
+finish
