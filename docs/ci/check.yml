@@ -20,12 +20,18 @@ jobs:
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
-      # The file appears only if helm succeeds. Otherwise the comment reports that it is missing.
-      - run: helm template arc ./chart --values prod.yaml >rendering.yaml && mv rendering.yaml rendered.yaml
+        with:
+          fetch-depth: 2
+      # The checkout is the merge of the pull request, so its first parent is the base branch.
+      - run: git worktree add --detach "$RUNNER_TEMP/base" HEAD^1
+      # Each file appears only if helm succeeds. Otherwise the comment reports that it is missing.
+      - run: |
+          render() { helm template arc "$1/chart" --values "$1/prod.yaml" >rendering.yaml && mv rendering.yaml "$2"; }
+          render "$RUNNER_TEMP/base" base.yaml
+          render . rendered.yaml
       - uses: OWNER/replisim/.github/actions/check@COMMIT
         if: ${{ !cancelled() }}
         with:
           manifests: rendered.yaml
+          from: base.yaml
           options: --data 500GiB --ingest 12/min --fail-on manifests --strict
-          # The baseline is check.json from the artifact of an earlier run.
-          baseline: replisim-baseline.json

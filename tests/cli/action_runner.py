@@ -110,7 +110,13 @@ def main() -> None:
     assert run_action(manifests=odd, options=options, baseline="known.json")["check"] == 0
     assert len(comments) == 4 and "replisim check: PASS" in comments[3]["body"], comments
 
+    assert run_action(("build",), manifests=odd, options=options, **{"from": odd})["check"] == 0
+    assert "affects nothing that is simulated" in comments[3]["body"], comments
+
+    os.environ["GITHUB_STEP_SUMMARY"] = "summary.md"
     assert run_action(manifests="absent.yaml", name="check-2")["check"] == 2
+    with open("summary.md", encoding="utf-8") as file:
+        assert "absent.yaml" in file.read()
     assert len(comments) == 5 and re.search(r"ERROR.*\n    [^\n]*absent.yaml", comments[4]["body"], re.S), comments
     assert "replisim check: PASS" in comments[3]["body"]
 

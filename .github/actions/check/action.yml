@@ -5,11 +5,14 @@ inputs:
   manifests:
     description: Rendered manifests, as files or directories, one on each line.
     required: true
+  from:
+    description: The rendered manifests of the base branch, in the same form. Only what the pull request makes worse then fails.
+    default: ""
   options:
     description: Options of `replisim check`, such as `--data 500GiB`. They are split at white space, and cannot be quoted.
     default: ""
   baseline:
-    description: The check.json of an earlier run. While this file does not exist, every finding counts as new.
+    description: The check.json of an earlier run, instead of `from`. While this file does not exist, every finding counts as new.
     default: ""
   name:
     description: Tells several checks of one pull request apart. The comment, the artifact and its directory are replisim-NAME.
@@ -56,6 +59,7 @@ runs:
       env:
         INPUT_NAME: ${{ inputs.name }}
         INPUT_MANIFESTS: ${{ inputs.manifests }}
+        INPUT_FROM: ${{ inputs.from }}
         INPUT_OPTIONS: ${{ inputs.options }}
         INPUT_BASELINE: ${{ inputs.baseline }}
       run: bash "$GITHUB_ACTION_PATH/steps.sh" check

@@ -15,6 +15,7 @@ if ! [[ $name =~ ^[A-Za-z0-9_.-]{1,80}$ ]]; then
 fi
 result=$RUNNER_TEMP/$name.md
 errors=$RUNNER_TEMP/$name.errors
+summary=${GITHUB_STEP_SUMMARY:-/dev/null}
 
 # The checkout of an action has no .git, and a branch or a tag can move, so the contents of the sources name the cache.
 prepare()
@@ -51,11 +52,15 @@ check()
     # A directory of the repository would be uploaded with the results.
     if [ -e "$name" ] || [ -L "$name" ]; then
         echo "$name already exists; give the action another name" | tee "$errors" >&2
+        describe >>"$summary"
         exit 2
     fi
     while IFS= read -r line; do
         [ -z "$line" ] || arguments+=("${line/#-/./-}")
     done <<<"$INPUT_MANIFESTS"
+    while IFS= read -r line; do
+        [ -z "$line" ] || arguments+=("--from=${line/#-/./-}")
+    done <<<"${INPUT_FROM:-}"
     if [ -e "$INPUT_BASELINE" ]; then
         arguments+=("--baseline=$INPUT_BASELINE")
     elif [ -n "$INPUT_BASELINE" ]; then
@@ -66,6 +71,8 @@ check()
     "$program/replisim" check "${arguments[@]}" --out "$name" --junit "$name/junit.xml" --markdown "${options[@]}" \
         </dev/null >"$result" 2>"$errors" || code=$?
     cat "$errors" >&2
+    # replisim adds only a result to the summary, and a pull request from a fork gets no comment.
+    [ -s "$result" ] || describe >>"$summary"
     printf 'exit-code=%s\ndirectory=%s\n' "$code" "$name" >>"$GITHUB_OUTPUT"
     return "$code"
 }
@@ -81,6 +88,10 @@ describe()
     else
         printf '### replisim check: ERROR\n\nThe manifests were not checked, because replisim could not be built.\n'
     fi
+}
+
+link_to_run()
+{
     # shellcheck disable=SC2016 # Markdown
     printf '\n`%s` of commit %s: [log and artifact](%s)\n' "$name" "$PULL_COMMIT" \
         "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID"
@@ -90,7 +101,7 @@ describe()
 post()
 {
     local marker="<!-- $name -->" issues=repos/$GITHUB_REPOSITORY/issues body=$RUNNER_TEMP/$name.comment ids
-    { echo "$marker" && describe; } >"$body"
+    { echo "$marker" && describe && link_to_run; } >"$body"
     export GH_HOST=${GITHUB_SERVER_URL#*://} MARKER=$marker AUTHOR
     AUTHOR=$(gh api graphql -f 'query={ viewer { login } }' --jq .data.viewer.login) || return
     # The two APIs may differ in whether an app's name ends in [bot].
