@@ -61,7 +61,7 @@ class Check:
 def run_check(program: str, objects: list[Object], folder: Path) -> Check:
     done = subprocess.run(
         [program, "check", "-", "--json", "--only", "pod-crash", "--seeds", "1", "--data", "1MB", "--no-fixes",
-         "--jobs", "1", "--out", str(folder / "out")],
+         "--ingest", "1/min", "--jobs", "1", "--out", str(folder / "out")],
         input=json.dumps(objects), capture_output=True, text=True, check=False)
     return Check(done.returncode, done.stderr.strip(), json.loads(done.stdout or "{}"))
 
@@ -70,6 +70,8 @@ def compare_refusals(refusal: str | None, check: Check) -> list[str]:
     """A refused case must fail by its manifests alone, since a simulation could fail for another reason."""
     if check.code not in (0, 1, 2):
         return [f"check exits with {check.code}: {check.error}"]
+    if refusal and any(each["name"].startswith("unknown-field/") for each in check.report.get("not_judged", [])):
+        return []
     if refusal and check.code != 2 and not (check.code == 1 and check.start_findings()):
         return [f"check misses that the server refuses: {refusal}"]
     if not refusal and check.refusal():
@@ -110,11 +112,12 @@ class Comparison:
         finally:
             deployment.remove()
         # Affinity to pods outside the input is not simulated, and some sharing depends on the order of pods.
-        if any(each["name"].endswith(("/affinity", "start-order/sharing")) for each in check.report["not_judged"]):
+        if any(each["name"].endswith(("/affinity", "/affinity.podAffinity", "start-order/sharing"))
+               for each in check.report["not_judged"]):
             self.counts["placements not judged"] += 1
             return []
         workloads = [item for item in objects if item["kind"] in mutations.WORKLOADS]
-        disagreements, kind = placements.compare(self.scheduler, workloads, check.report["placement"], draw)
+        disagreements, kind = placements.compare(self.scheduler, workloads, check.report, draw)
         self.counts[f"placements {kind}"] += 1
         return disagreements
 

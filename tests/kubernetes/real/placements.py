@@ -95,6 +95,47 @@ class Scheduler:
                     self.add(pod, NODES)
         return {pod: node for pod, (_, node) in self.bound.items()}
 
+    def crowd(self, pods: list[Pod], level: str, draw: random.Random) -> list[Object]:
+        """Offers each pod one Node or zone first, unless `level` is "free". Returns the place of each pod."""
+        zones = SPARE_NODES | {name: draw.choice(ZONES) for name in NAMED_NODES}
+        self.reset(zones)
+        favourites = NODES
+        for pod in pods:
+            if (self.add(pod, favourites) or self.add(pod, NODES)) and len(self.bound) == 1 and level != "free":
+                first = self.bound[pod][1]
+                favourites = [node for node in NODES
+                              if node == first or level == "zone" and zones[node] == zones[first]]
+        return [{"name": node, "zone": zones[node], "pods": [f"{pod[0]}-{pod[1]}"]}
+                for pod, (_, node) in self.bound.items()]
+
+
+def list_losses(nodes: list[Object], key: str, report: Object) -> set[str]:
+    """Returns what the loss of any one Node or zone costs. In replisim's node, readers fill up the five votes."""
+    writers, readers, losses = report["counts"]["writers"], report["counts"]["readers"], set()
+    voting_writers = writers if report["is_arc"] else min(writers, 5)
+    voting_readers = 0 if report["is_arc"] else min(readers, 5 - voting_writers)
+    for domain in {node[key] for node in nodes}:
+        lost = Counter("reader" in pod for node in nodes if node[key] == domain for pod in node["pods"])
+        votes = min(lost[False], voting_writers) + min(lost[True], voting_readers)
+        losses |= {name for name, is_lost in [("the Raft majority", 2 * votes >= voting_writers + voting_readers),
+                                              ("all readers", 0 < readers == lost[True]),
+                                              ("all writers", writers == lost[False])] if is_lost}
+    return losses
+
+
+def check_worst(scheduler: Scheduler, pods: list[Pod], report: Object, draw: random.Random) -> list[str]:
+    """No Node or zone may cost more than check has simulated or named."""
+    disagreements = []
+    for preference in ("free", "node", "zone", "zone"):
+        nodes = scheduler.crowd(draw.sample(pods, len(pods)), preference, draw)
+        for level, key in [("node", "name"), ("zone", "zone")][:1 + report["placement"]["mentions_zones"]]:
+            named = {loss for item in report["not_judged"] if item["name"].startswith(f"shared-{level}/")
+                     for loss in item["losses"]}
+            missed = list_losses(nodes, key, report) - list_losses(report["placement"]["nodes"], key, report) - named
+            if missed:
+                disagreements.append(f"check does not say that a {level} can cost {missed}: {nodes}")
+    return disagreements
+
 
 def without_volumes(template: Object) -> Object:
     """There is no storage, so a claim would keep the pod pending."""
@@ -130,11 +171,12 @@ def check_simulated(scheduler: Scheduler, nodes: list[Object]) -> list[str]:
     return [f"the scheduler never places the pods as check does: {nodes}"]
 
 
-def compare(scheduler: Scheduler, workloads: list[Object], placement: Object,
+def compare(scheduler: Scheduler, workloads: list[Object], report: Object,
             draw: random.Random) -> tuple[list[str], str]:
     """Returns the disagreements, and the kind of the placement."""
     scheduler.templates = {item["metadata"]["name"]: without_volumes(item["spec"]["template"]) for item in workloads}
     pods = [(item["metadata"]["name"], index) for item in workloads for index in range(item["spec"]["replicas"])]
+    placement = report["placement"]
     try:
         if not all(each["is_schedulable"] for each in placement["workloads"]):
             trials = (scheduler.fill(pods, index % 2 == 0, draw) for index in range(TRIALS))
@@ -151,6 +193,7 @@ def compare(scheduler: Scheduler, workloads: list[Object], placement: Object,
             if count > limits[name]:
                 disagreements.append(f"check allows {limits[name]} pods of {name} on a Node, "
                                      f"but the scheduler found {found}")
+        disagreements += check_worst(scheduler, pods, report, draw)
         return disagreements, "forced together" if node_count < len(pods) else "apart"
     finally:
         scheduler.clear()
