@@ -28,6 +28,7 @@ local function new_check(findings, changes)
   return merge({ verdict = operation.verdict, release = "arc-26.09", release_title = "Arc 26.09.4",
     is_arc = true, counts = { writers = 3, readers = 0, compactors = 0 }, seeds = { 1 },
     load = { data_bytes = 1, file_bytes = 1, file_count = 1, ingest_every_s = 5, defaults = {},
+      new_files_per_s = 0.2, new_file_bytes = 1, unmerged_files = 0,
       texts = { disk = "1MB/s", network = "1Gbps", iops = "0", cache = "0", window = "4MiB" } },
     limits_s = { no_reader = 5 }, operations = { operation }, findings = findings, not_judged = {},
     warnings = {}, assumed = {}, ignored = {}, workloads = {}, folder = "out", command = "check",

@@ -57,8 +57,8 @@ local function list_steps(plan, actions)
     so that no pod of a StatefulSet restarts yet." or "Apply the fixes.", actions.apply)
   add(actions.has_manual, "Make the changes that have no patch.")
   add(plan.held[1], ("Delete one pod at a time, from ordinal 0 upwards, in this order: %s. After \z
-    each, wait until the new pod is ready and has all files. Being ready does not show that, so \z
-    compare its data directory with that of another pod."):format(names(plan.held)))
+    each, wait until the new pod answers queries and has all files. Being ready does not show \z
+    that, so compare its data directory with that of another pod."):format(names(plan.held)))
   add(actions.resume[1], "Restore the update strategy.", actions.resume)
   add(plan.pauses_writes, "Resume the writes.")
   return steps

@@ -349,6 +349,8 @@ local function limit_outages(context, row)
 end
 
 local function limit_files(context, row)
+  local model = row.is_upgrade and context.target or context.model
+  local is_alone = model.pod_count == 1 and not model.workloads[1].is_replicating
   local function given(measure)
     return context.limits[measure] and math.floor(context.limits[measure].amount)
   end
@@ -357,7 +359,8 @@ local function limit_files(context, row)
       or loss.is_preventable(context.model, row.cuts_power) and (given("avoidable_loss") or 0)
       or nil,
     avoidable_loss = given("avoidable_loss") or given("lost") or 0,
-    unregistered = given("unregistered") or 0,
+    -- A pod without replication or peers reads its own volume, so it needs no registration.
+    unregistered = given("unregistered") or not is_alone and 0 or nil,
   }
 end
 

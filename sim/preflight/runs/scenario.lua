@@ -12,9 +12,8 @@ scenario.MERGE_INPUTS = 4
 
 local TEMPLATE = [[
 -- Written by `replisim check`. docs/scenario-api.md describes the operations and parameters.
--- Change the parameters with --set, or with `replisim sweep --vary every=10s,5s,1s`. Clients write
--- `bytes` in `every` seconds, as `pieces` writes. Pods begin with `data` in files of `file_size`. A
--- wait fails after `patience` without progress. That and `expect` do not follow other values.
+-- Change the parameters with --set, or with `replisim sweep --vary every=10s,5s,1s`. The values
+-- of `patience` and `expect` do not follow the others.
 $PREAMBLE
 
 return {
@@ -25,9 +24,7 @@ return {
     iops = $IOPS, cache = $CACHE, window = $WINDOW, $WRITES },
   cluster = {
     $CLUSTER
-    files = function(p)
-      return { count = math.floor(p.data / p.file_size + 0.5), bytes = p.file_size }
-    end,
+    files = function(p) return { count = operations.count_files(p), bytes = p.file_size } end,
   },
   -- Volumes are unlimited, since `replisim check` compares their sizes with the data itself.
   storage = function(p) return { read = p.disk, write = p.disk, iops = p.iops, cache = p.cache,

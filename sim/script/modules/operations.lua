@@ -474,6 +474,11 @@ function Operation:finish(tail_s)
   end
 end
 
+--- Returns the number of files with which the pods begin.
+---@param params { data: number, file_size: number }
+---@return integer
+function operations.count_files(params) return math.floor(params.data / params.file_size + 0.5) end
+
 --- Removes the initial files from a controller's pods, except from the first writer, which wrote them.
 ---@param set table
 function operations.remove_copies(set)

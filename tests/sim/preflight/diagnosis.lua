@@ -2,6 +2,7 @@
 local candidate = require "sim.preflight.remedies.candidate"
 local changes = require "sim.preflight.remedies.changes"
 local findings = require "sim.preflight.diagnosis.findings"
+local flushes = require "sim.preflight.model.flushes"
 local judge = require "sim.preflight.runs.judge"
 local list = require "sim.base.lua.list"
 local native = require "sim.preflight.model.native"
@@ -59,6 +60,11 @@ local CASES = {
     run = function(has, run) return { lost = run.seed == 1 and not has.a and { files = 1 } } end },
   { name = "a symptom that needs all the data gets it", expected = "manifests one/stuck [b]",
     run = function(has, run) return { stuck = run.file_count > 4000 and not has.b and {} } end },
+  { name = "a symptom that needs the true rate gets it", expected = "manifests one/stuck [b]",
+    sparse = {},
+    run = function(has, run) return { stuck = not (run.is_sparse or has.b) and {} } end },
+  { name = "a remedy must hold at the true rate", expected = "manifests one/stuck [c]", sparse = {},
+    run = function(has, run) return { stuck = not (has.c or has.a and run.is_sparse) and {} } end },
   { name = "a remedy that loses data in an omitted operation is rejected",
     expected = "release one/no_reader <x>", has_two = true,
     run = function(has, run)
@@ -133,7 +139,7 @@ end
 local function simulate(case, operation, text, seed)
   local has, symptoms = {}, {}
   for name in text:gmatch("%f[%w]%l%f[%W]") do has[name] = true end
-  local run = { operation = operation, text = text, seed = seed,
+  local run = { operation = operation, text = text, seed = seed, is_sparse = text:find("sparse"),
     file_count = tonumber(text:match("^%d+")) }
   for kind, size in pairs((operation == "one" or case.has_two) and case.run(has, run) or {}) do
     symptoms[#symptoms + 1] = size and { id = operation .. "/" .. kind, operation = operation,
@@ -162,9 +168,11 @@ local function install(case)
       return { name = name, text = name, explains = name == "w" and "visible" or ANY }
     end)
   end)
-  rawset(scenario, "write", function(_, operation, draft, file_count)
-    return ("%d %s %s"):format(file_count, operation.name, table.concat(draft.cluster_keys, " "))
+  rawset(scenario, "write", function(_, operation, draft, file_count, is_sparse)
+    return ("%d %s %s%s"):format(file_count, operation.name, table.concat(draft.cluster_keys, " "),
+      is_sparse and case.sparse and " sparse" or "")
   end)
+  rawset(flushes, "during", function() return { sparse = case.sparse } end)
   rawset(judge, "judge", function(_, _, results) return results[1] end)
   rawset(native, "run", function(tasks)
     return list.map(tasks, function(task) return simulate(case, task.name, task.text, task.seed) end)

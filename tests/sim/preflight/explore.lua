@@ -2,11 +2,16 @@
 local candidate = require "sim.preflight.remedies.candidate"
 local explore = require "sim.preflight.runs.explore"
 local findings = require "sim.preflight.diagnosis.findings"
+local flushes = require "sim.preflight.model.flushes"
 local native = require "sim.preflight.model.native"
 local report = require "sim.preflight.report"
 local scenario = require "sim.preflight.runs.scenario"
 local verdict = require "sim.preflight.verdict"
 local wording = require "reports.check.wording"
+
+rawset(flushes, "during", function()
+  return { files_per_s = 0.2, file_bytes = 1, unmerged_count = 0, merges = {} }
+end)
 
 local LIMIT_S, ALL = 20, "1 2 3 4 5 6 7 8 9 10"
 
