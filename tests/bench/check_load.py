@@ -31,8 +31,8 @@ def check(program: str, scratch: Path, arguments: list[str]) -> Cost:
 def measure_cost(options: argparse.Namespace, scratch: Path) -> None:
     arguments = options.arguments or [write_sample(scratch, "arc-no-query-gate.yaml"), "--only", "node-loss",
                                       "--seeds", "2", "--no-fixes"]
-    slow, fast, tenfold = (check(options.program, scratch, arguments + more)
-                           for more in (["--config", f"{AGE}=5000"], [], ["--measurements", "10"]))
+    slow, fast, tenfold = (check(options.program, scratch, arguments + more.split())
+                           for more in (f"--config {AGE}=5000", "", "--measurements 10"))
     print(f"at 5 s: {slow}; at 100 ms: {fast}; with ten measurements: {tenfold}")
     if options.against:
         other = check(options.against, scratch, arguments)
@@ -56,11 +56,13 @@ def compare_with_exact(options: argparse.Namespace, scratch: Path) -> None:
                      "--release", rng.choice(["26.06.3", "26.09.4", "26.09.4", "27.01.1"]),
                      "--config", f"{AGE}={rng.choice([100, 200, 400])}", "--data", rng.choice(["200MiB", "2GiB"]),
                      "--config", f"{RESCAN}={rng.choice([10, 60, 300])}", "--seeds", str(SEED_COUNT), "--no-fixes"]
-        usual, exact = (count_failures(check(options.program, scratch, arguments + more)) for more in ([], ["--exact"]))
+        usual, exact = (count_failures(check(options.program, scratch, each))
+                        for each in (arguments, [*arguments, "--exact"]))
         frequent = {name for counts in (usual, exact) for name, count in counts.items() if 3 * count >= SEED_COUNT}
         others = frequent - (usual.keys() & exact.keys())
         frequent_count, other_count = frequent_count + len(frequent), other_count + len(others)
-        print(f"{seed}: {sample} {' '.join(arguments[1:])}: {usual}; --exact: {exact}", "DIFFERENT" * bool(others), flush=True)
+        print(f"{seed}: {sample} {' '.join(arguments[1:])}: {usual}; --exact: {exact}",
+              "DIFFERENT" * bool(others), flush=True)
     print(f"{frequent_count} findings occurred in a third of the seeds")
     print_metric("other_findings", other_count)
 

@@ -291,7 +291,9 @@ function Experiment:is_smaller(before, after, rule)
     self.compared_count = count
     if answer == "yes" or answer == "no" and count >= self.seed_count then return answer end
     local failure_count = #Experiment.summarize(old)
-    if is_too_rare(failure_count, count) or self.is_dense and failure_count >= WINS_MIN then break end
+    if is_too_rare(failure_count, count) or self.is_dense and failure_count >= WINS_MIN then
+      break
+    end
   end
   return "maybe"
 end

@@ -55,6 +55,8 @@ local function is_routed_to(workload, pod)
 end
 
 --- Returns the workload of each pod that takes writes, beginning with the shortest buffer.
+---@param model preflight.Model
+---@return preflight.Workload[]
 local function list_writers(model)
   local all, routed = {}, {}
   for _, workload in ipairs(model.workloads) do
@@ -64,7 +66,7 @@ local function list_writers(model)
     end
   end
   local writers = list.sort_by(routed[1] and routed or all, flushes.age_s)
-  local first = writers[1] or model.workloads[1]
+  local first = writers[1] or model.workloads[1] ---@type preflight.Workload
   local is_fenced = releases.ingest(first.exact_release).fences_writes
     and steps.setting(first, "ARC_CLUSTER_ROLE") ~= "standalone"
   return (is_fenced or not writers[1]) and { first } or writers

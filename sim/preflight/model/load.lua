@@ -283,8 +283,8 @@ end
 ---@return string[]
 function load.list_warnings(chosen)
   local model, texts = chosen.fixed_model, {}
-  local actual =
-    flushes.of(model, setmetatable({ measurements = chosen.measurements or 1 }, { __index = chosen }))
+  local actual = flushes.of(model,
+    setmetatable({ measurements = chosen.measurements or 1 }, { __index = chosen }))
   texts[1] = actual.merges.obstacle and ("No pod merges files, because %s. Each day adds %s files \z
     to every volume and to the file manifest; one day's are assumed.")
     :format(actual.merges.obstacle, words.count(actual.unmerged_count))

@@ -37,8 +37,9 @@ function many_files.burst_queue(site)
   local own = flushes.of(site.load.fixed_model, site.load)
   local size = QUEUE_SIZE_DEFAULT * math.ceil(own.files_per_s * ABSENCE_S / QUEUE_SIZE_DEFAULT)
   local proposal = site.model.is_arc and own.sparse and size > QUEUE_SIZE_DEFAULT
-    and settings.tune("REPLICATION_QUEUE_SIZE", QUEUE_SIZE_DEFAULT, size, "A pod of @ that returns \z
-      learns of many files at once, and drops those that overflow its pull queue of %d.")(site)
+    and settings.tune("REPLICATION_QUEUE_SIZE", QUEUE_SIZE_DEFAULT, size, "A pod of @ that \z
+      returns learns of many files at once, and drops those that overflow its pull queue \z
+      of %d.")(site)
   if not proposal then return nil end
   proposal.caution = "The queue then holds the files of five minutes. While a pod catches up, new \z
     files wait behind more old ones."

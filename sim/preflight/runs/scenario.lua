@@ -147,7 +147,8 @@ local function writes_text(context, plan, writes, omitted_count)
   return ('measurements = %d, merger = "%s",\n   file_rows = %d, buffer_age = %d, combine = %d, \z
     unmerged = %d, registrations = %s'):format(writes.measurements, plan.merges.role or "compactor",
     writes.rows, writes.age_min_s, count_combined(context, writes),
-    plan.unmerged_count + omitted_count, context.load.measurements and decimal(plan.files_per_s) or 0)
+    plan.unmerged_count + omitted_count,
+    context.load.measurements and decimal(plan.files_per_s) or 0)
 end
 
 --- The parts that an operation adds to the common scenario.

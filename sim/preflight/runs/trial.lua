@@ -46,7 +46,8 @@ end
 ---@param is_sparse? boolean
 ---@return string?
 function trial.text(candidate, name, file_count, is_sparse)
-  local operation, key = candidate.operations[name], ("%s %d %s"):format(name, file_count, is_sparse)
+  local operation = candidate.operations[name]
+  local key = ("%s %d %s"):format(name, file_count, is_sparse)
   if not (operation and operation.draft) then return nil end
   if not candidate.texts[key] then
     local keys = operation.draft.cluster_keys or candidate.context.model.cluster_keys

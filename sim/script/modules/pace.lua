@@ -1,6 +1,6 @@
 -- The module "replisim.pace", with which replisim.operations makes a load of many small files affordable. Clients write
--- at their true rate from shortly before a step for as long as the cluster changes. While it only waits, for example for
--- a rescan, they send the same bytes in fewer writes.
+-- at their true rate from shortly before a step for as long as the cluster changes. While it only waits, for example
+-- for a rescan, they send the same bytes in fewer writes.
 local pace = {}
 
 local LEAD_S = 3 -- at the true rate before a step
