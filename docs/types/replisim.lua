@@ -503,7 +503,7 @@
 ---@field flush fun(self: replisim.Cluster, options?: replisim.Cluster.flush): string[], string
 --- Starts clients that write and query until the scenario ends.
 ---@field clients fun(self: replisim.Cluster, options?: replisim.Cluster.clients): replisim.Clients
---- Makes catch-up and rescans of Arc's releases take as long as with many more files.
+--- Makes Arc's catch-up and rescans take as long as with more files.
 ---@field assume_files fun(self: replisim.Cluster, options?: replisim.Cluster.assume_files)
 --- Deletes a file through consensus.
 ---@field delete fun(self: replisim.Cluster, path: string): { status: string, code: string, error: string }
@@ -1082,7 +1082,7 @@
 ---@field queries? replisim.Controller|string|(replisim.Controller|string)[]|(replisim.Controller|string)[][]
 
 ---@class (exact) replisim.Clients
---- Sends the same bytes in fewer writes to one measurement, which makes fewer files.
+--- Sends the same bytes in fewer writes to one measurement.
 ---@field combine fun(self: replisim.Clients, options?: replisim.Clients.combine)
 --- Sends one additional write, and returns at once.
 ---@field write fun(self: replisim.Clients)

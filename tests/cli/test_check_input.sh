@@ -239,6 +239,8 @@ mkdir split
 sed -n '1,9p' arc.yaml >split/a.yml
 sed -n '11,$p' arc.yaml >split/b.yaml
 same_scenario split
+mkdir split/more
+refused 'split: its subdirectories are not read' split --data 0
 refused 'is part of the input' split --out split/
 
 # ---- Outputs ----

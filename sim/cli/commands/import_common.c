@@ -48,6 +48,7 @@ static const char *list_directory(const char *directory, struct path_list *paths
 {
     struct path_list entries;
     const size_t count_before = paths->count;
+    bool has_subdirectory = false;
     const char *error = path_list_folder(directory, &entries) ? NULL : strerror(errno);
     for (size_t index = 0; index < entries.count && error == NULL; index += 1) {
         const char *path = entries.items[index], *name = path_name(path);
@@ -62,7 +63,12 @@ static const char *list_directory(const char *directory, struct path_list *paths
         } else if (is_manifest &&
                    (stat(path, &about) != 0 || (!S_ISDIR(about.st_mode) && about.st_size > 0))) {
             path_list_add(paths, path);
+        } else if (name[0] != '.' && path_is_folder(path)) {
+            has_subdirectory = true;
         }
+    }
+    if (has_subdirectory && error == NULL && paths->count > count_before) {
+        (void)cli_error("warning: %s: its subdirectories are not read; name them too", directory);
     }
     path_list_clear(&entries);
     return error != NULL || paths->count > count_before

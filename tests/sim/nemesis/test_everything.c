@@ -37,6 +37,8 @@ static const struct {
     {"c.net:heal", "Each network fault ends at its own time."},
     {"c:fault_at", "It equals c:wait_event followed by a fault."},
     {"clients:move", INGEST},
+    {"clients:combine", INGEST},
+    {"c:assume_files", "It only slows the walks of Arc's models, and has no effect on `current`."},
     {"ingest.max_buffer_age_ms", INGEST},
     {"ingest.max_buffer_size", INGEST},
     {"wal.enabled", INGEST},

@@ -172,6 +172,19 @@ local function files(row)
     clients:write()
     return clients:status().refused
   end)
+  row("clients:combine", 2, 5, function(c, with)
+    local clients = c:clients{ rate = "1/s" }
+    if with then clients:combine{ writes = 2 } end
+    c:sleep(5)
+    return clients:status().writes
+  end)
+  row("c:assume_files", true, false, function(c, with)
+    local reader = c:node("reader-1")
+    if with then c:assume_files{ count = 500000 } end
+    reader:restart{ config = { query_gate_on_catchup = true } }
+    c:sleep(60)
+    return reader:query().gated
+  end, { cluster = { writers = 1, readers = 1, release = "arc-26.09" } })
   row("clients:stop", 0, 5, function(c, with)
     local clients = c:clients{ rate = "1/s" }
     if with then clients:stop() end

@@ -124,6 +124,8 @@ return {
     clients:write()
     c:check(clients:status().writes > 0, "the clients wrote nothing")
     clients:move{}
+    clients:combine{ writes = 2 }
+    c:assume_files{ count = 1000 }
     clients:stop()
     local a = c:attacker{ on_path = { w, r } }
     a:tamper{ type = "FetchFile", fields = { byte_offset = 7 }, p = 0.5, for_ = "1s" }
