@@ -171,6 +171,6 @@ measure()
 }
 grows() { echo "$1" | awk '{ exit !($2 > 1.5 * $1) }' || fail "$2 has no effect: $1"; }
 grows "$(measure '"bytes_replicated"' --vary data=2MiB,200MiB)" data
-grows "$(measure '"lag_seconds": ?\{[^}]*"max"' --vary disk=125MB/s,2MB/s --set data=20MiB --set every=60s)" disk
+grows "$(measure '"lag_seconds": ?\{[^}]*"max"' --vary disk=125MB/s,1MB/s --set data=20MiB --set every=60s)" disk
 grows "$(measure '"lag_seconds": ?\{[^}]*"max"' --vary network=1Gbit/s,8Mbit/s --set data=20MiB --set every=60s)" network
 finish

@@ -88,6 +88,18 @@ effect network=8Mbit/s "$lag > 2" --set bytes=2MB --set every=20 --set merge=0 -
 effect iops=4 "$lag > 2" --set bytes=2MB --set every=20 --set merge=0 --set data=0
 effect cache=1GiB 'r["load"][0]["machine"]["cache"] == 2**30' --set every=1
 effect window=16KiB 'r["load"][0]["machine"]["window"] == 2**14' --set every=1
+effect measurements=2 "$copy_bytes == 512" --set data=0 --set merge=0
+effect combine=4 "$copy_bytes > 1024" --set data=0 --set merge=0
+
+# The others concern Arc's buffers and walks.
+run check "$sources/tests/data/check/arc-reader-empty-dir.yaml" --data 16KiB --file-size 1KiB --seeds 1 --only scale \
+    --no-fixes --out arc
+scenario=arc/scale.lua
+effect buffer_age=20s "r['files'] - 16 < $writes / 20"
+effect file_rows=120000000 "r['files'] - 16 > $writes / 2"
+effect merger=writer "r['files'] < 16" --set merge=6 --set every=10m --set pieces=1
+effect unmerged=2000000 "$seconds > 300"
+effect registrations=0 "$seconds < 200" --set unmerged=2000000
 expect_all_tested
 
 # ---- The files that a released version wrote ----
