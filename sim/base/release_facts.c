@@ -72,7 +72,8 @@ static json_t *facts_of(enum rp_release release)
         {"renews_idle_connections", traits->forward_idle == RP_FORWARD_IDLE_RENEWED},
     };
     json_t *facts = json_pack(
-        "{ss ss* ss* so* si}", "name", described->name, "version",
+        "{ss ss* ss* ss* so* si}", "name", described->name, "first_version",
+        described->versions.first, "version",
         described->versions.approximation == NULL ? described->versions.last : NULL,
         "preview_commit", described->versions.preview_commit, "preview", preview_of(release),
         "stop_delay_s", (int)(rp_stop_budget_of(traits, 0).delay_ns / RP_NS_PER_S));

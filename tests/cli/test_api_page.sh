@@ -11,7 +11,7 @@ check_generated()
 {
     "$program" list "$1" "$2" | cmp -s - "$sources/$3" || fail "$3 is out of date: replisim list $1 $2 >$3"
 }
-for topic in calls properties faults config fields; do
+for topic in calls properties faults config defects fields; do
     check_generated $topic --markdown docs/$topic.md
 done
 check_generated calls --lua docs/types/replisim.lua
@@ -19,6 +19,19 @@ run list calls --markdown --lua
 expect 2 'either --markdown or --lua' "two forms of the calls"
 run list faults --lua
 expect 2 'is for calls' "definitions of another topic"
+
+# Each defect has a complete card.
+"$program" list defects >defects.txt
+while read -r defect harm; do
+    [ ${#harm} -le 90 ] || fail "the harm of $defect has more than 90 characters"
+    run describe "$defect"
+    expect 0 '' "the card of $defect"
+    [ "$(grep -Ec '^  [A-Za-z].{13} [^ ]' out.txt)" = 9 ] || fail "the card of $defect lacks a row"
+done <defects.txt
+run describe last-flush-not-registered
+grep -q 'Since 26.05.1; fixed in 26.09.3' out.txt || fail "a fix within the versions of one model"
+run describe no-prevote
+expect 2 'did you mean no-pre-vote' "a misspelt defect"
 
 "$program" list calls | cut -d ' ' -f 1 | sort >calls.txt
 [ "$(wc -l <calls.txt)" -ge 80 ] || fail "only $(wc -l <calls.txt) calls found in the program"

@@ -10,6 +10,7 @@ local releases = {}
 
 ---@class releases.Facts
 ---@field name string
+---@field first_version? string the oldest version of Arc that selects the release
 ---@field version? string the version of Arc that the release models exactly, such as "26.09.4"
 ---@field preview_commit? string the commit that the model follows, if Arc has not released that version
 ---@field preview? releases.Preview set if `preview_commit` is

@@ -284,10 +284,11 @@ static const struct cli_option option_rows[] = {
 
 const struct cli_command cli_describe_command = {
     .name = "describe",
-    .summary = "explains a property, fault, configuration key, release, call or scenario",
+    .summary = "explains a defect, property, fault, configuration key, call or scenario",
     .usage = "NAME\n"
              "converges FILE.lua [--set KEY=VALUE]...",
-    .prose = "Explains a property, fault, configuration key, release or version of Arc, ack code, "
+    .prose = "Explains a defect of Arc, or a property, fault, configuration key, release or "
+             "version of Arc, ack code, "
              "protocol event, observation in a trace, "
              "scenario,\n"
              "command, call (c:settle), option (grace), metric (lag.p99) or result field (lost). "
@@ -302,6 +303,7 @@ const struct cli_command cli_describe_command = {
     .epilogue =
         "exit codes: 0 explained; 2 there is no such name, or the scenario file is wrong\n\n"
         "examples:\n"
+        "  replisim describe registration-not-retried\n"
         "  replisim describe query-complete\n"
         "  replisim describe replication_pull_workers\n"
         "  replisim describe converges scenarios/rotation/pod_rotation.lua\n",

@@ -112,6 +112,7 @@ static const struct {
     {"properties", "reference.properties"},
     {"config", "reference.config"},
     {"releases", NULL},
+    {"defects", "reference.defects"},
     {"codes", NULL},
     {"events", NULL},
     {"observations", NULL},
@@ -193,6 +194,7 @@ static const struct cli_option option_rows[] = {
     {"properties", .help = "the rules that every run checks"},
     {"config", .help = "the configuration keys of a node, with their defaults"},
     {"releases", .help = "the releases that a node can run as"},
+    {"defects", .help = "the defects of Arc that `replisim check` names"},
     {"codes", .help = "the error codes of a refused fetch"},
     {"events", .help = "the protocol events that a scenario can wait for"},
     {"observations", .help = "the kinds of events that nodes report in traces"},
@@ -203,7 +205,7 @@ static const struct cli_option option_rows[] = {
               "options:\n"},
     {"--markdown", .flag = &is_markdown,
      .help = "prints a page of the manual: for the scenarios of one folder, or for faults, "
-             "properties, config, fields or calls"},
+             "properties, config, defects, fields or calls"},
     {"--lua", .flag = &is_lua,
      .help = "prints the calls as definitions for the Lua language server"},
     {0},
@@ -215,7 +217,7 @@ const struct cli_command cli_list_command = {
     .summary = "lists scenarios, faults, properties, configuration keys, releases and calls",
     .usage = "[TOPIC]\n"
              "scenarios [FOLDER|FILE.lua|WORD...] [--markdown]\n"
-             "faults|properties|config|fields [--markdown]\n"
+             "faults|properties|config|defects|fields [--markdown]\n"
              "calls [--markdown|--lua]",
     .prose = "Lists the items of a topic. `replisim describe NAME` explains one of them.\n",
     .options = option_rows,

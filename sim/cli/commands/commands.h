@@ -17,7 +17,8 @@ int cli_run_without_page(int argc, char **argv);
 json_t *cli_tables_json(void);
 /* The tables whose names `describe` suggests and the shell completes. */
 #define CLI_DESCRIBED_TABLES                                                                       \
-    "properties", "releases", "config", "measures", "faults", "codes", "groups", "observations"
+    "properties", "releases", "config", "measures", "faults", "codes", "groups", "observations",   \
+        "defects"
 
 void cli_print_overview(FILE *file);
 void cli_print_help(const struct cli_command *command);

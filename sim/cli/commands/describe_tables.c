@@ -3,6 +3,7 @@
 
 #include "fault/catalog.h"
 #include "protocol/config_file.h"
+#include "protocol/release_defects.h"
 #include "protocol/release_description.h"
 #include "protocol/replication/fetch_client.h"
 #include "sim/base/limit.h"
@@ -186,6 +187,10 @@ json_t *cli_tables_json(void)
     }
     RP_FOR_EACH_RELEASE (release) {
         add_row(tables, "releases", rp_release_name(release), rp_release_describe(release)->about,
+                json_object());
+    }
+    for (size_t index = 0; rp_defect_at(index) != NULL; index++) {
+        add_row(tables, "defects", rp_defect_at(index)->name, rp_defect_at(index)->text,
                 json_object());
     }
     for (size_t index = 0; index < CODE_COUNT; index++) {

@@ -1,6 +1,7 @@
 -- Renders the program's tables (sim/cli/commands/describe_tables.c) for `replisim describe`, and as the generated
--- pages docs/properties.md, faults.md, config.md and fields.md.
+-- pages docs/properties.md, faults.md, config.md, defects.md and fields.md.
 local calls = require("sim.cli.views.calls")
+local defect_cards = require("sim.base.lua.defect_cards")
 local FIELDS = require("sim.cli.views.fields")
 local releases = require("sim.base.lua.releases")
 local terminal = require("sim.cli.views.terminal")
@@ -11,6 +12,7 @@ local reference = {}
 ---@field name string
 ---@field kind string
 ---@field text string paragraphs in Markdown, one on each line
+---@field rows? { label: string, text: string }[] labelled paragraphs
 ---@field facts? string[][] rows of a label and a value
 
 local function sentence(text) return text:sub(1, 1):upper() .. text:sub(2) .. "." end
@@ -82,6 +84,12 @@ local function measure_entry(row)
   return { name = row.name, kind = "metric", text = row.about, facts = facts }
 end
 
+local function defect_entry(row)
+  local card = defect_cards.get(row.name)
+  return { name = row.name, kind = "defect of Arc", text = "", rows = defect_cards.rows(row.name),
+    facts = { { "in the model", "replisim describe " .. card.scenario } } }
+end
+
 --- Returns the random faults, followed by the actions.
 local function nemesis_kinds(tables)
   local kinds = map(tables.nemesis, function(row)
@@ -116,7 +124,7 @@ end
 
 -- Each function returns the entry of a row of the table with its name.
 local ENTRIES = {
-  config = config_entry, releases = release_entry, measures = measure_entry,
+  config = config_entry, releases = release_entry, measures = measure_entry, defects = defect_entry,
   properties = function(row)
     local entry = property_entry(row)
     entry.text = entry.text .. "\n" .. (row.judged or "")
@@ -161,7 +169,10 @@ local function print_entry(out, entry)
     local item = paragraph:match("^%- (.*)")
     out.raw("%s", terminal.wrap(item and "  -" or "", item or paragraph, item and 4 or 2))
   end
-  local width = 10
+  local width = entry.rows and 14 or 10
+  for _, row in ipairs(entry.rows or {}) do
+    out.raw("%s", terminal.wrap("  " .. row.label, row.text, width + 3))
+  end
   for _, fact in ipairs(entry.facts or {}) do width = math.max(width, #fact[1] + 1) end
   for _, fact in ipairs(entry.facts or {}) do
     out.raw("  %-" .. width .. "s %s", fact[1], fact[2])
@@ -208,7 +219,7 @@ end
 ---@param tables table
 function reference.describe(out, tables)
   local entries = find_entries(tables,
-    { "properties", "releases", "faults", "groups", "config", "codes" })
+    { "properties", "releases", "faults", "groups", "config", "codes", "defects" })
   local name = tables.name:lower()
   local function add(more) table.move(more, 1, #more, #entries + 1, entries) end
   if #entries == 0 and tables.calls then
@@ -255,6 +266,10 @@ function reference.list(out, tables)
       local names = map(field_rows(section), function(row) return row.names:gsub("`", "") end)
       out.raw("%s", terminal.wrap(section[1], table.concat(names, ", "), 25))
     end
+  elseif tables.topic == "defects" then
+    for _, row in ipairs(tables.defects) do
+      out.raw("%-28s %s", row.name, defect_cards.get(row.name).harm)
+    end
   elseif tables.topic == "config" then
     for _, row in ipairs(tables.config) do
       local value = (row.default == "" and '""' or row.default) .. row.unit:gsub(".+", " %0")
@@ -298,6 +313,33 @@ on by default. A key applies to all releases unless a list under it says otherwi
 ## Keys
 ]])
   for _, row in ipairs(tables.config) do write_section(out, config_entry(row)) end
+end
+
+--- Prints docs/defects.md.
+---@param out terminal.Output
+---@param tables table
+function reference.defects(out, tables)
+  calls.begin_page(out, "defects", "Defects of Arc", [[
+[`replisim check`](check.md) names these defects of clusters on local storage.
+`replisim describe NAME` prints one of them.
+
+Language models wrote this page from Arc's source, release notes and manual. The releases are those
+of [replisim's models](reference.md); peer replication began with 26.05.1. Arc's server program never
+ran, so the workarounds and the signs in production are untested. Source files are under
+`internal/cluster/` unless their path begins with `internal/` or `cmd/`.
+]])
+  out.raw("\n| defect | harm | releases |\n| --- | --- | --- |")
+  for _, row in ipairs(tables.defects) do
+    local card = defect_cards.get(row.name)
+    out.raw("| [%s](#%s) | %s | %s |", row.name, row.name, card.harm, defect_cards.releases(card))
+  end
+  for _, row in ipairs(tables.defects) do
+    out.raw("\n## %s\n", row.name)
+    for _, part in ipairs(defect_cards.rows(row.name)) do
+      out.raw("- **%s** %s", sentence(part.label), part.text)
+    end
+    out.raw("- **Scenario.** `%s`", defect_cards.get(row.name).scenario)
+  end
 end
 
 --- Prints docs/faults.md.
