@@ -6,7 +6,8 @@ return {
   cluster = { writers = 1, readers = 1 },
   closing = "short",
   breaks = { ["arc-27.01.."] = "transfer-budget" },
-  source = "In 27.01: filereplication/puller.go, markStaleKept; only takeStaleKept and a deletion remove the mark.",
+  source = "In 27.01: filereplication/puller.go, markStaleKept; only takeStaleKept and a deletion remove the mark. "
+    .. "26.09.3 has the same mark, and very probably this defect, which its model lacks.",
 
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")

@@ -1,6 +1,7 @@
 -- A writer is killed after the leader has committed its registration, and before it has noted that in its journal. The
 -- file is deleted while the writer is down. The next process finds the file in its journal and on its disk, but not in
--- the manifest, and registers it again. A file that was merged returns in the same way, and its rows then count twice.
+-- the manifest, and registers it again. The input of a finished merge returns in the same way, and its rows then count
+-- twice. Arc skips the input of an unfinished merge; the model does not.
 return {
   name = "reference-registered-again",
   about = "In Arc 27.01, a writer that missed the answer to a registration registers the file again after its "
