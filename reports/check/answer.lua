@@ -1,5 +1,4 @@
 -- The answer of a check in its three parts: the manifests, the release, and what was not judged. All views share it.
-local change = require "reports.check.change"
 local format = require "sim.base.lua.format"
 local list = require "sim.base.lua.list"
 local upgrade = require "reports.check.upgrade"
@@ -10,13 +9,13 @@ local counted, filter = words.counted, list.filter
 local answer = {}
 
 answer.NOT_JUDGED = "What was not judged"
-local NAMES_MAX, DEFAULT_SEEDS = 6, 10
+local DEFAULT_SEEDS = 10
 
 --- A title may name the release as %s. Findings that a baseline accepts are a part of their own.
 local PARTS = {
   { name = "manifests", title = "What to change in your manifests" },
   { name = "undecided", title = "Undecided: your manifests or the release may be the cause" },
-  { name = "release", title = "What %s does wrong, whatever you set" },
+  { name = "release", title = "What %s does wrong" },
   { name = "accepted", title = "What the baseline accepts",
     change_title = "What the old manifests have too" },
 }
@@ -107,50 +106,18 @@ function answer.reason(check)
   return "The check fails only because of --strict."
 end
 
-local function join_names(names)
-  local shown, rest = list.head(names, #names > NAMES_MAX and NAMES_MAX - 1 or NAMES_MAX)
-  return table.concat(shown, ", ") .. (rest > 0 and (", and %d more"):format(rest) or "")
-end
-
-local function first_sentence(text) return (text .. " "):match("^(.-%.) ") or text end
-
---- Returns a finding in brief: the names of its defects, or its fix, or the mistake, or what happens.
----@param finding table
----@param number integer
----@return string
-function answer.brief_finding(finding, number)
-  local names = list.map(finding.defects or {}, function(defect)
-    local titles = list.map(defect.releases or {}, function(release) return release.title end)
-    return defect.name .. (titles[1] and (" (%s)"):format(table.concat(titles, " and ")) or "")
-  end)
-  local text = finding.part == "release" and names[1] and table.concat(names, ", ")
-    or finding.fix and not finding.is_accepted and finding.fix.text
-    or finding.kind == "cannot_start" and finding.cause
-    and (finding.operation == "upgrade" and not finding.undo and "With --to, " or "")
-      .. (finding.workload and finding.workload .. ": " or "") .. first_sentence(finding.cause.text)
-    or first_sentence(finding.sentence)
-  return ("%d. %s"):format(number, text)
-end
-
---- Returns the rows about --to and previews, a caution if applying the fixes can do harm, and a row for each
---- part that has something.
+--- Returns the names of the defects of all findings, each once.
 ---@param check table
----@return html.Row[]
-function answer.brief(check)
-  local rows = { { "one-way", { (upgrade.one_way(check)) } }, wording.previews(check),
-    { "upgrade", { (upgrade.summary(check)) } }, wording.rollout_caution(check) }
-  for index, row in ipairs(change.rows(check)) do table.insert(rows, index, row) end
-  for _, part in ipairs((answer.parts(check))) do
-    rows[#rows + 1] = { part.name, list.map(part.name ~= "accepted" and part.numbers or {},
-      function(number) return answer.brief_finding(check.findings[number], number) end),
-      is_list = true }
+---@return string[]
+function answer.defect_names(check)
+  local names, is_listed = {}, {}
+  for _, finding in ipairs(check.findings) do
+    for _, defect in ipairs(finding.defects or {}) do
+      names[#names + 1] = not is_listed[defect.name] and defect.name or nil
+      is_listed[defect.name] = true
+    end
   end
-  local names = list.map(answer.open_items(check), function(item) return item.name end)
-  local accepted = #check.not_judged - #names
-  local texts = { names[1] and join_names(names) }
-  texts[#texts + 1] = accepted > 0 and accepted .. " accepted" or nil
-  rows[#rows + 1] = { "not judged", { texts[1] and table.concat(texts, "; ") } }
-  return rows
+  return names
 end
 
 --- Returns what an item that was not judged is, with its place.
@@ -159,6 +126,7 @@ end
 function answer.item_text(item)
   local text = item.text:gsub("%.?$", ".", 1)
   return (item.is_accepted and "Accepted: " or "") .. wording.with_place(text, item)
+    .. (item.advice and " " .. item.advice or "")
 end
 
 --- Returns the row with the option that accepts these items.
@@ -200,7 +168,7 @@ local function advise(check)
   end
   if check.try_fixes then
     return (check.is_piped and "Pipe your input into" or "Run") .. " this command to print the \z
-      manifests with all fixes applied, and check those. It changes no cluster.", check.try_fixes
+      fixed manifests. It changes no cluster.", check.try_fixes
   end
   if check.change and check.verdict == "pass" then
     return check.change.is_simulated and #check.seeds < DEFAULT_SEEDS and advise_after_pass(check)

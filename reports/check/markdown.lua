@@ -1,13 +1,17 @@
 -- A check as a comment on a pull request, or as the summary of a CI job.
 local answer = require "reports.check.answer"
+local comparison = require "reports.check.comparison"
 local grid = require "reports.lag.grid"
 local list = require "sim.base.lua.list"
+local markup = require "sim.base.lua.markup"
+local summary = require "reports.check.summary"
 local upgrade = require "reports.check.upgrade"
 local wording = require "reports.check.wording"
 
 local markdown = {}
 
 local BYTES_MAX = 60000 -- GitHub accepts a comment of 65,536 characters.
+local LINES_MAX = 40 -- that are not blank or folded
 
 --- Puts every word that could be markup, a link or an @mention into a code span.
 local function prose(text)
@@ -29,8 +33,6 @@ local function add_rows(blocks, rows)
     local label = row[1] == "" and "" or ("**%s:**"):format(row[1]:gsub("^.", string.upper))
     if row.is_command and row[2][1] then
       blocks[#blocks + 1] = label .. "\n" .. code_block(row.language or "sh", row[2])
-    elseif row.is_list and row[2][1] then
-      blocks[#blocks + 1] = label .. "\n\n" .. table.concat(list.map(row[2], prose), "\n")
     elseif not row.is_command then
       for _, text in ipairs(row[2]) do
         blocks[#blocks + 1] = label .. " " .. (text:find("^%-%-") and grid.code or prose)(text)
@@ -40,8 +42,8 @@ local function add_rows(blocks, rows)
   return blocks
 end
 
-local function folded(summary, blocks)
-  return blocks[1] and ("<details><summary>%s</summary>\n\n%s\n\n</details>"):format(summary,
+local function folded(title, blocks)
+  return blocks[1] and ("<details><summary>%s</summary>\n\n%s\n\n</details>"):format(title,
     table.concat(blocks, "\n\n"))
 end
 
@@ -51,62 +53,74 @@ local function render_finding(check, finding, number)
   if finding.is_accepted then
     return table.concat(add_rows(blocks, wording.extent(check, finding)), "\n\n")
   end
-  local patches = {}
-  for index, patch in ipairs(finding.fix and finding.fix.patches or {}) do
-    patches[index] = grid.code(patch.file) .. "\n" .. code_block("yaml", patch.lines)
+  add_rows(blocks, wording.details(check, finding))
+  for _, patch in ipairs(finding.fix and finding.fix.patches or {}) do
+    blocks[#blocks + 1] = grid.code(patch.file) .. "\n" .. code_block("yaml", patch.lines)
   end
-  local details = add_rows({}, wording.details(check, finding))
-  blocks[2] = finding.is_failing and details[1] and table.concat(details, "\n\n")
-    or folded("Details", details)
-  blocks[#blocks + 1] = folded("The patch", patches)
   return table.concat(blocks, "\n\n")
 end
 
-local function add_not_judged(blocks, check)
-  blocks[#blocks + 1] = check.not_judged[1] and "#### " .. answer.NOT_JUDGED
-  for _, item in ipairs(check.not_judged) do
-    blocks[#blocks + 1] = ("- %s: %s"):format(grid.code(item.name), prose(answer.item_text(item)))
+local function render_table(operations)
+  return grid.markdown(operations, #operations.rows):sub(1, -2)
+end
+
+--- Returns the folded sections. None contains another.
+local function list_sections(check)
+  local sections = { (folded(upgrade.TITLE, add_rows({}, upgrade.details(check)))) }
+  for _, part in ipairs((answer.parts(check))) do
+    sections[#sections + 1] = folded(markup.escape(part.title), list.map(part.numbers,
+      function(number) return render_finding(check, check.findings[number], number) end))
+    sections[#sections + 1] = folded(wording.ROLLOUT, add_rows({}, part.rollout))
   end
-  add_rows(blocks, { answer.accept(answer.open_items(check)) })
+  sections[#sections + 1] = folded(answer.NOT_JUDGED, add_rows(list.map(check.not_judged,
+    function(item) return ("- %s: %s"):format(grid.code(item.name), prose(answer.item_text(item))) end),
+    { answer.accept(answer.open_items(check)) }))
+  local blocks = { comparison.table(check) and render_table((wording.table(check))) }
+  for _, rows in ipairs { wording.conditions(check), wording.footnotes(check),
+    wording.warnings(check), { { "assumed", check.assumed },
+      { "ignored", wording.notes(check, "ignored") }, { "internal", { (wording.internal(check)) } } },
+  } do
+    add_rows(blocks, rows)
+  end
+  sections[#sections + 1] = folded("What was simulated, assumed and ignored", blocks)
+  return sections
+end
+
+local function render_summary(check, short)
+  local reason, operations, legend = answer.reason(check), comparison.table(check)
+  local title = ("### replisim check: %s, %s"):format(check.verdict:upper(), answer.counts(check))
+  local blocks = add_rows({ title, reason and prose(reason) }, short.head)
+  blocks[#blocks + 1] = short.entries[1] and table.concat(list.map(short.entries, function(entry)
+    return ("- %s **%s:** %s"):format(prose(entry.harm), (entry.label:gsub("^.", string.upper)),
+      prose(entry.remedy))
+  end), "\n")
+  add_rows(blocks, short.cautions)
+  blocks[#blocks + 1] = render_table(operations or wording.table(check))
+  blocks[#blocks + 1] = legend
+  add_rows(blocks, short.notes)
+  local advice, command = table.unpack(answer.next(check))
+  blocks[#blocks + 1] = check.verdict == "fail" and "**Next:** " .. prose(advice[2][1])
+    .. (command[2][1] and " " .. grid.code(command[2][1]) or "") or nil
+  return table.concat(blocks, "\n\n")
 end
 
 ---@param check table the result of report.document
 ---@return string
 function markdown.render(check)
-  local operations, reason = wording.table(check), answer.reason(check)
-  local title = ("### replisim check: %s, %s"):format(check.verdict:upper(), answer.counts(check))
-  local blocks = { title, reason and prose(reason) }
-  add_rows(blocks, answer.brief(check))
-  blocks[#blocks + 1] = grid.markdown(operations, #operations.rows):sub(1, -2)
-  add_rows(blocks, wording.conditions(check, true))
-  add_rows(blocks, wording.footnotes(check, true))
-  local way_back = upgrade.details(check)
-  blocks[#blocks + 1] = way_back[1] and "#### " .. upgrade.TITLE
-  add_rows(blocks, way_back)
-  for _, part in ipairs((answer.parts(check))) do
-    blocks[#blocks + 1] = part.numbers[1] and "#### " .. prose(part.title)
-    for _, number in ipairs(part.numbers) do
-      blocks[#blocks + 1] = render_finding(check, check.findings[number], number)
+  local sections, is_cut = list_sections(check), false
+  local text = summary.fit(check, function(short)
+    local shown = render_summary(check, short)
+    return shown, select(2, shown:gsub("[^\n]+", "")) + #sections <= LINES_MAX and #shown < BYTES_MAX
+  end)
+  if #text > BYTES_MAX then text, is_cut = text:sub(1, BYTES_MAX):match("^(.*)\n\n"), true end
+  for _, section in ipairs(sections) do
+    is_cut = is_cut or #text + #section > BYTES_MAX
+    if is_cut then
+      return text .. "\n\nThe rest does not fit into a comment. The page of `--out` has all of it.\n"
     end
-    blocks[#blocks + 1] = part.rollout[1] and "#### " .. wording.ROLLOUT
-    add_rows(blocks, part.rollout)
+    text = text .. "\n\n" .. section
   end
-  add_not_judged(blocks, check)
-  add_rows(blocks, wording.warnings(check))
-  if check.verdict == "fail" then add_rows(blocks, answer.next(check)) end
-  blocks[#blocks + 1] = folded("What was assumed and ignored", add_rows({}, {
-    { "assumed", check.assumed }, { "ignored", wording.notes(check, "ignored") },
-    { "internal", { (wording.internal(check)) } },
-  }))
-  local bytes = 0
-  for index, block in ipairs(blocks) do
-    bytes = bytes + #block + 2
-    if bytes > BYTES_MAX then
-      return table.concat(blocks, "\n\n", 1, index - 1)
-        .. "\n\nThe rest does not fit into a comment. The page of `--out` has all of it.\n"
-    end
-  end
-  return table.concat(blocks, "\n\n") .. "\n"
+  return text .. "\n"
 end
 
 return markdown

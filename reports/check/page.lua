@@ -1,11 +1,14 @@
 -- Writes index.html of a check.
 local answer = require "reports.check.answer"
-local change = require "reports.check.change"
+local comparison = require "reports.check.comparison"
+local defect_cards = require "sim.base.lua.defect_cards"
+local defect_texts = require "sim.base.lua.defect_texts"
 local grid = require "reports.lag.grid"
 local html = require "reports.run.html"
 local lanes = require "reports.check.lanes"
 local list = require "sim.base.lua.list"
 local markup = require "sim.base.lua.markup"
+local summary = require "reports.check.summary"
 local upgrade = require "reports.check.upgrade"
 local wording = require "reports.check.wording"
 
@@ -14,13 +17,9 @@ local check_page = {}
 local STYLE = [[
 section h2, h3.finding { margin: 0 0 .75rem; font-size: 1.05rem; overflow-wrap: anywhere; }
 h4 { margin: 1.25rem 0 0; } h4 .soft { font-weight: 400; font-size: .85rem; }
-.parts { display: flex; flex-wrap: wrap; gap: 0 1rem; } .parts section { flex: 1 1 17rem; }
-.parts .failing:first-child { flex-basis: 100%; }
-.parts section { border-top: 4px solid var(--axis); } .parts p { margin: .3rem 0; }
-.parts .failing { border-top-color: var(--bad); } .parts .clear { border-top-color: var(--good); }
-.parts a { color: inherit; text-decoration-color: var(--axis); }
-.parts h2 { font-size: 1rem; margin-bottom: .4rem; } ul { margin: 0; padding-left: 1.2rem; }
-section.one-way { border-left: 6px solid var(--bad); } .one-way p { margin: 0; }
+ul { margin: 0; padding-left: 1.2rem; }
+.brief a { color: inherit; font-weight: 600; text-decoration-color: var(--axis); }
+.brief li + li { margin-top: .6rem; }
 li { overflow-wrap: anywhere; margin: .2rem 0; }
 summary { cursor: pointer; color: var(--soft); margin: .5rem 0; overflow-wrap: anywhere; }
 td { min-width: 5rem; } td:nth-child(3) { white-space: nowrap; }
@@ -29,9 +28,8 @@ td { min-width: 5rem; } td:nth-child(3) { white-space: nowrap; }
   h4 .soft { display: block; } h3.finding { font-size: 1rem; }
   /* Each operation becomes a block, so that no failing cell is scrolled out of sight. */
   thead { display: none; } tbody th, tbody td { border: 0; padding: 0; }
-  tbody tr { display: grid; grid-template-columns: 9rem 1fr 1fr; gap: 0 .5rem; padding: .5rem 0; }
+  tbody tr { display: grid; grid-template-columns: repeat(3, 1fr); gap: 0 .5rem; padding: .5rem 0; }
   tr + tr { border-top: 1px solid var(--grid); } tbody th { grid-column: span 2; font-weight: 600; }
-  td:nth-child(4) { grid-column: span 2; }
   td::before { display: block; color: var(--soft); font-size: .8rem; }
 }
 ]]
@@ -41,6 +39,9 @@ local function put_finding(page, check, finding, number)
     finding.is_accepted and html.fragment('<span class="warn">Accepted:</span> ') or "",
     wording.sentence(check, finding))
   page:rows(wording.details(check, finding))
+  for _, defect in ipairs(finding.defects or {}) do
+    page:put('<p><a href="#defect-%s">More about %s</a></p>\n', defect.name, defect.name)
+  end
   for _, patch in ipairs(finding.fix and finding.fix.patches or {}) do
     page:put("<details><summary>%s</summary><pre>%s</pre></details>\n", patch.file:match("[^/]*$"),
       table.concat(patch.lines, "\n"))
@@ -49,38 +50,46 @@ local function put_finding(page, check, finding, number)
   page:put("</section>\n")
 end
 
---- Adds a box with a link for each of `lines`, which are pairs of an anchor and a text.
-local function put_box(page, title, lines, is_failing, is_certain)
-  page:put('<section class="%s"><h2>%s</h2>\n', is_failing and "failing"
-    or not lines[1] and is_certain and "clear" or "other", title)
-  for _, line in ipairs(lines) do page:put('<p><a href="#%s">%s</a></p>\n', line[1], line[2]) end
-  page:paragraph("soft",
-    not lines[1] and (is_certain and "Nothing was found." or "Not known.") or nil)
-  page:put("</section>\n")
+--- On a phone each cell repeats the title of its column.
+local function put_table(page, id, operations)
+  page:put("<style>@media screen and (max-width: 640px) {\n")
+  for index = 3, #operations.columns do
+    page:put('#%s td:nth-child(%d)::before { content: "%s"; }\n', id, index,
+      operations.columns[index].text)
+  end
+  page:put('}</style>\n<div id="%s">\n', id)
+  grid.put(page, operations)
+  page:put("</div>\n")
 end
 
---- Adds the three parts in brief. The others appear only if they have findings.
-local function put_answer(page, check)
-  local parts, by_name = answer.parts(check)
-  local is_certain = check.verdict ~= "error"
-    and not (by_name.undecided.numbers[1] or by_name.accepted.numbers[1])
-  page:put('<div class="parts">\n')
-  for _, part in ipairs(parts) do
-    local lines, is_failing = {}, false
-    for index, number in ipairs(part.numbers) do
-      local finding = check.findings[number]
-      lines[index] = { "finding-" .. number, answer.brief_finding(finding, number) }
-      is_failing = is_failing or finding.is_failing
+local function put_summary(page, check, short)
+  if short.entries[1] then
+    page:put('<h2>Findings, the worst first</h2>\n<section class="brief"><ul>\n')
+    for _, entry in ipairs(short.entries) do
+      page:put('<li><a href="#finding-%d">%s</a><br><span class="soft">%s:</span> %s</li>\n',
+        entry.number, entry.harm, entry.label, entry.remedy)
     end
-    if lines[1] or part.name == "manifests" or part.name == "release" then
-      put_box(page, part.title, lines, is_failing, is_certain)
-    end
+    page:put("</ul></section>\n")
   end
-  put_box(page, answer.NOT_JUDGED, list.map(check.not_judged, function(item)
-    return { "not-judged", item.name .. (item.is_accepted and " (accepted)" or "") }
-  end), check.is_strict and answer.open_items(check)[1], true)
-  page:put("</div>\n")
-  page:rows { wording.rollout_caution(check), table.unpack(answer.next(check)) }
+  page:rows(short.cautions)
+  local operations, legend = comparison.table(check)
+  if operations then
+    page:put("<h2>What the %s</h2>\n", check.change and "change does" or "fixes do")
+    page:paragraph("soft", legend)
+    put_table(page, "comparison", operations)
+  end
+  page:rows(answer.next(check))
+end
+
+--- A baseline may name a defect that has no card.
+local function put_cards(page, check)
+  local names = list.filter(answer.defect_names(check), function(name) return defect_texts[name] end)
+  for index, name in ipairs(names) do
+    if index == 1 then page:put("<h2>The defects</h2>\n") end
+    page:put('<section id="defect-%s"><h3 class="finding">%s</h3>\n', name, name)
+    page:rows(list.map(defect_cards.rows(name), function(row) return { row.label, { row.text } } end))
+    page:put("</section>\n")
+  end
 end
 
 local function put_list(page, anchor, title, items)
@@ -93,27 +102,16 @@ end
 ---@param check table the result of report.document
 ---@param output report.Output
 function check_page.write(check, output)
-  local page, conditions, operations = html.page(), wording.conditions(check), wording.table(check)
-  page:put("<style>\n%s@media screen and (max-width: 640px) {\n", markup.raw(STYLE .. lanes.STYLE))
-  for index = 3, #operations.columns do
-    page:put('td:nth-child(%d)::before { content: "%s"; }\n', index, operations.columns[index].text)
-  end
-  page:put("}\n</style>\n")
+  local page, short = html.page(), summary.build(check, 0)
+  page:put("<style>\n%s</style>\n", markup.raw(STYLE .. lanes.STYLE))
   page:header({ verdict = check.verdict, title = answer.counts(check),
-    reason = answer.reason(check) }, { conditions[1], wording.previews(check) })
-  if check.change then page:rows(change.rows(check)) end
-  local one_way = upgrade.one_way(check)
-  if one_way then
-    page:put('<section class="one-way"><h2>This upgrade is one-way</h2>\n<p>%s \z
-      <a href="#upgrade">Details</a></p></section>\n', one_way)
-  end
-  page:paragraph("answer", upgrade.summary(check))
-  put_answer(page, check)
+    reason = answer.reason(check) }, short.head)
+  put_summary(page, check, short)
   put_list(page, "holds", "What holds in the simulated runs",
     check.verdict == "pass" and answer.claims(check) or {})
   page:put("<h2>The worst run of each operation</h2>\n")
-  grid.put(page, operations)
-  page:rows { table.unpack(conditions, 2) }
+  put_table(page, "operations", (wording.table(check)))
+  page:rows(wording.conditions(check))
   page:rows(wording.warnings(check))
   page:rows(wording.footnotes(check))
   local way_back = upgrade.details(check)
@@ -132,6 +130,7 @@ function check_page.write(check, output)
       page:rows(part.rollout)
     end
   end
+  put_cards(page, check)
   put_list(page, "not-judged", answer.NOT_JUDGED, list.map(check.not_judged, function(item)
     return html.fragment("<code>%s</code><br>%s", item.name, answer.item_text(item))
   end))

@@ -159,8 +159,15 @@ function upgrade.details(check)
     { "roll-back", list.map(ROLLBACKS,
       function(row) return describe_rollback(check, table.unpack(row)) end) },
     { "pause", { describe_pause(check) } },
-    { "caution", list.map(summary.cautions, function(code) return CAUTIONS[code] end) },
   }
+end
+
+--- Returns what Arc's release notes add to the runs of a one-way upgrade.
+---@param check table
+---@return string[]
+function upgrade.cautions(check)
+  return list.map(upgrade.details(check)[1] and check.upgrade.cautions or {},
+    function(code) return CAUTIONS[code] end)
 end
 
 return upgrade

@@ -63,7 +63,6 @@ end
 ---@field [1] string the label
 ---@field [2] string[] paragraphs or commands; a row without any is not shown
 ---@field is_command? boolean
----@field is_list? boolean the texts belong together, so the label is not repeated
 ---@field language? string that of code which is not for a shell
 
 ---@param rows html.Row[]
@@ -72,7 +71,7 @@ function Page:rows(rows)
   for _, row in ipairs(rows) do
     if row[2][1] then
       local is_warning = row[1] == "warning" or row[1] == "caution" or row[1] == "overloaded"
-        or row[1] == "behind"
+        or row[1] == "behind" or row[1] == "one-way"
       self:put(is_warning and '<dt class="warn">%s</dt>' or "<dt>%s</dt>", row[1])
       for _, text in ipairs(row.is_command and { table.concat(row[2], "\n") } or row[2]) do
         self:put(row.is_command and "<dd><pre>%s</pre></dd>\n" or "<dd>%s</dd>\n",

@@ -107,6 +107,13 @@ local function classify(context, known, outcome, symptom)
     and old.symptoms[("%s/unregistered/%s"):format(outcome.name, symptom.workload)] then
     return "new"
   end
+  -- Some versions tolerated the loss that a defect causes.
+  if symptom.defect_name and size and not (size.is_failure or is_listed or has_conflict)
+    and known.release_titles[1] == context.model.release_title
+    and not (context.limits.lost or context.limits.avoidable_loss)
+    and symptom.mean.files <= 2 * size.mean.files then
+    return "unknown"
+  end
   -- A failure that only the list of findings lacks was deleted there by the user.
   if not is_listed and size and size.is_failure then return "new" end
   if old.scenario == outcome.operation.text then

@@ -7,6 +7,7 @@ local load = require "sim.preflight.model.load"
 local gate = require "sim.preflight.gate"
 local native = require "sim.preflight.model.native"
 local operations = require "sim.preflight.runs.operations"
+local outlook = require "sim.preflight.diagnosis.outlook"
 local report = require "sim.preflight.report"
 local safeguards = require "sim.preflight.safeguards"
 local stored = require "sim.preflight.model.stored"
@@ -153,11 +154,15 @@ local function has_failure_or_error(outcomes)
 end
 
 local function add_scenarios(files, outcomes)
-  for _, outcome in ipairs(outcomes) do
+  local function add(stem, outcome)
     local text, exploration = outcome.operation.text, outcome.exploration
-    files[#files + 1] = text and { name = outcome.name .. ".lua", text = text }
+    files[#files + 1] = text and { name = stem .. ".lua", text = text }
     files[#files + 1] = exploration and exploration.is_reported
-      and { name = outcome.name .. report.SMALL_SUFFIX .. ".lua", text = exploration.text }
+      and { name = stem .. report.SMALL_SUFFIX .. ".lua", text = exploration.text }
+  end
+  for _, outcome in ipairs(outcomes) do
+    add(outcome.name, outcome)
+    if outcome.with_fixes then add(outcome.name .. report.FIXED_SUFFIX, outcome.with_fixes) end
   end
   return files
 end
@@ -193,6 +198,7 @@ function main.check(request)
     context.out = native.make_folder()
   end
   local findings = (old and gate or upgrade).list_findings(context, outcomes)
+  outlook.add(context, outcomes, findings)
   local files = add_scenarios(delivery.prepare(context, findings), outcomes)
   warn_of_unused_names(context, request)
   ---@type preflight.Report

@@ -1,5 +1,6 @@
 -- Turns the report of a check into the document that --json prints and that every view reads (docs/results.md).
 local native = ...
+local candidate = require "sim.preflight.remedies.candidate"
 local filter = require("sim.base.lua.list").filter
 local flushes = require "sim.preflight.model.flushes"
 local format = require "sim.base.lua.format"
@@ -17,7 +18,10 @@ local verdict = require "sim.preflight.verdict"
 local report = {}
 
 report.SMALL_SUFFIX = "-small" -- ends the name of a scenario with less data
+report.FIXED_SUFFIX = "-fixed" -- follows the operation in the name of a scenario with all fixes
 local STANDARD_INPUT = "standard input" -- the name of the file "-"
+local METRICS = "lost_files lost_buffers lost_bytes unregistered_files unregistered_bytes \z
+  incomplete_s no_reader_s no_writer_s no_leader_s takes_s"
 
 ---@class preflight.Report
 ---@field verdict "pass"|"fail"|"error"
@@ -89,20 +93,29 @@ local function describe_change(change)
       { edits = describe_edits(change.edits) }))
 end
 
+local function describe_symptom(source, symptom)
+  return pick(symptom, "id kind operation is_failure workload scaled pod seconds files bytes \z
+    failed_seeds small_failed_seeds is_small_only has_doubled_rows is_closed_gate is_orphan \z
+    is_from_buffer sentence part mean baseline", { is_accepted = symptom.is_accepted or false,
+    is_failing = verdict.is_failing(source.context, symptom) })
+end
+
+local function reproduce(source, symptom, suffix)
+  return run_command(source, symptom.operation .. suffix
+    .. (symptom.is_small_only and report.SMALL_SUFFIX or ""), symptom.seed)
+end
+
 local function describe_operation(source, outcome)
   local before = outcome.before
   local lockouts = filter(outcome.milestones, function(run) return run.locked_out_s end)
-  return pick(outcome, "name title reason seeds failed_seeds lost_files lost_buffers \z
-    unregistered_files incomplete_s incomplete_pod no_reader_s no_writer_s no_leader_s takes_s \z
-    resolved", {
+  return pick(outcome, "name title reason seeds failed_seeds incomplete_pod resolved " .. METRICS, {
     visible_s = next(outcome.visible_s) and outcome.visible_s or nil,
     verdict = verdict.of_operation(source.context, outcome),
     about = outcome.operation.about,
     depends_on = map(verdict.list_unjudged(source.context),
       function(item) return items.can_overturn(item, outcome.name) and item.name end),
     before = before and before.seeds[1] and before.verdict ~= "error"
-      and pick(before, "lost_files lost_buffers unregistered_files incomplete_s no_reader_s \z
-        no_writer_s no_leader_s takes_s",
+      and pick(before, METRICS,
         { visible_s = next(before.visible_s) and before.visible_s or nil,
           is_stuck = #filter(before.symptoms, function(each) return each.kind == "stuck" end) > 0 })
       or nil,
@@ -112,12 +125,7 @@ local function describe_operation(source, outcome)
     small = outcome.exploration and describe_exploration(source, outcome),
     limits_s = next(outcome.operation.limits) and outcome.operation.limits or nil,
     reproduce = run_command(source, outcome.name, outcome.error_seed or (lockouts[1] or {}).seed),
-    symptoms = map(outcome.symptoms, function(symptom)
-      return pick(symptom, "id kind is_failure workload pod seconds files failed_seeds \z
-        small_failed_seeds is_small_only sentence part mean baseline",
-        { is_accepted = symptom.is_accepted or false,
-          is_failing = verdict.is_failing(source.context, symptom) })
-    end),
+    symptoms = map(outcome.symptoms, function(each) return describe_symptom(source, each) end),
     violations = map(outcome.violations, function(violation)
       return pick(violation, "property runs detail rank",
         { reproduce = run_command(source, outcome.name, violation.seed) })
@@ -125,9 +133,17 @@ local function describe_operation(source, outcome)
   })
 end
 
+local function describe_with_fixes(source, outcome)
+  local fixed = setmetatable({ context = source.context.fixed }, { __index = source })
+  return pick(describe_operation(fixed, outcome),
+    "verdict reason depends_on runs small locked_out_runs visible_s symptoms " .. METRICS)
+end
+
 local function describe_fix(source, fix)
   return pick(fix, "text changes caution evidence seeds failed_seeds apply manual templates \z
-    values", {
+    values short_caution", {
+    short_text = table.concat(candidate.sentences(fix, "text",
+      candidate.short_names(source.context.target or source.context.model)), " "),
     patches = map(fix.patches, function(patch)
       local file = path_in_folder(source, patch.name) or patch.name
       return { file = file, lines = split_lines(patch.text) }
@@ -140,8 +156,13 @@ local function describe_finding(source, finding)
   -- The operations that use only the old manifests do not record a release.
   local old_release = (source.context.target or model).release_title ~= model.release_title
     and { { name = model.workloads[1].exact_release, title = model.release_title } } or nil
-  return pick(worst, "id sentence operation kind workload seed failed_seeds small_failed_seeds \z
-    baseline", {
+  local left = (finding.with_fixes or {}).symptom
+  return pick(worst, "id operation kind workload seed failed_seeds small_failed_seeds baseline", {
+    sentence = left and finding.part == "release" and left.sentence .. " This is with the fixes."
+      or worst.sentence,
+    with_fixes = finding.with_fixes and { is_gone = not (left and left.is_failure),
+      symptom = left and describe_symptom(source, left),
+      reproduce = left and reproduce(source, left, report.FIXED_SUFFIX) },
     is_accepted = are_accepted(finding.symptoms), part = finding.part,
     is_failing = #filter(finding.symptoms,
       function(symptom) return verdict.is_failing(source.context, symptom) end) > 0,
@@ -157,8 +178,7 @@ local function describe_finding(source, finding)
       or nil,
     fix = finding.fix and describe_fix(source, finding.fix),
     no_fix = finding.no_fix and pick(finding.no_fix, "text defect is_cut_short"),
-    reproduce = run_command(source,
-      worst.operation .. (worst.is_small_only and report.SMALL_SUFFIX or ""), worst.seed),
+    reproduce = reproduce(source, worst, ""),
   })
 end
 
@@ -258,13 +278,19 @@ local function describe(source)
     is_strict = context.is_strict, baseline = context.baseline, at_most = list_limits(context),
     limits_s = operations.base_limits(context), placement = describe_placement(context.model),
     operations = map(source.outcomes, function(outcome)
-      return describe_operation(source, outcome)
+      local operation = describe_operation(source, outcome)
+      operation.with_fixes = outcome.with_fixes and describe_with_fixes(source, outcome.with_fixes)
+      return operation
+    end),
+    side_effects = map(context.side_effects or {}, function(effect)
+      return pick(effect, "finding is_new", { symptom = describe_symptom(source, effect.symptom) })
     end),
     findings = map(source.findings, function(finding)
       return describe_finding(source, finding)
     end),
     not_judged = map(verdict.list_unjudged(context), function(item)
-      return pick(item, "name text file line is_accepted losses", { digest = items.digest(item) })
+      return pick(item, "name text advice file line is_accepted losses",
+        { digest = items.digest(item) })
     end),
     try_fixes = try_command(source),
     rollout = (context.delivery or {}).rollout,
@@ -289,15 +315,17 @@ function report.json(source)
   return document
 end
 
---- Returns what the views read: `describe` with two options, the `exact_release`, the titles of the `workloads`,
---- whether the input of `try_fixes` `is_piped`, and for each finding the member `service` of its run `before` and
---- `after` the fix. That run shows the first symptom that has one, whose kind and operation are in `drawn`.
+--- Returns what the views read: `describe` with two options, the `exact_release`, the titles of the `workloads`
+--- and their `short_names`, whether the input of `try_fixes` `is_piped`, and for each finding the member `service` of
+--- its run `before` and `after` the fix. That run shows the first symptom that has one, whose kind and operation are in
+--- `drawn`.
 ---@param source preflight.Report
 ---@return table
 function report.document(source)
   local document = describe(source)
   document.is_verbose, document.no_fixes = source.is_verbose, source.context.no_fixes
   document.exact_release = source.context.model.workloads[1].exact_release
+  document.short_names = candidate.short_names(source.context.model)
   document.workloads, document.is_piped = {}, select(2, try_command(source))
   for _, model in ipairs({ source.context.model, source.context.target }) do
     for _, workload in ipairs(model.workloads) do

@@ -13,6 +13,9 @@ safeguards.ID_PART = "/lacks-"
 ---@class preflight.Proposal
 ---@field is_minor? boolean the workload has the safeguard, although less of it than the proposal
 
+---@class import.Unjudged
+---@field advice? string how to remove it
+
 local function each_weakness(context, visit)
   for _, workload in ipairs(context.model.workloads) do
     for _, change in ipairs(workload.replicas > 0 and changes or {}) do
@@ -40,10 +43,12 @@ end
 ---@param context preflight.Context
 function safeguards.note_short_grace(context)
   each_weakness(context, function(workload, change, proposal)
+    local advice = proposal.text:gsub("@", { ["@"] = workload.name })
     context.unjudged[#context.unjudged + 1] = change.name == "grace-period" and {
       name = "short-grace/" .. workload.name, file = proposal.file, line = proposal.line,
       text = proposal.cause:gsub("@", { ["@"] = workload.name })
         .. " Every planned restart is then a crash, which can cost more than in the simulation.",
+      advice = advice,
     } or nil
   end)
 end

@@ -153,7 +153,7 @@ static bool had_time_to_be_copied(const struct lost_file *lost)
 
 /* A number of files, and the first of them. */
 struct file_tally {
-    uint64_t count;
+    uint64_t count, bytes;
     const struct sim_pod *pod;
     struct rp_view path;
     uint64_t buffer_count, write_count; /* the buffers among them, and their writes */
@@ -169,7 +169,8 @@ static json_t *tally_json(const struct file_tally *tally)
 {
     char *path = tally->count == 0 ? NULL : sim_copy_view(tally->path);
     json_t *object =
-        json_pack("{so so so}", "count", sim_json_count(tally->count), "pod",
+        json_pack("{so so so so}", "count", sim_json_count(tally->count), "bytes",
+                  sim_json_count(tally->bytes), "pod",
                   sim_json_text(sim_service_pod_name(tally->pod)), "path", sim_json_text(path));
     if (tally->buffer_count != 0) {
         json_object_set_new(object, "buffers", sim_json_count(tally->buffer_count));
@@ -208,6 +209,7 @@ static void add_files_to_service(struct sim_run *run, const struct lost_file_lis
         }
         if (lost->world == world && had_time_to_be_copied(lost)) {
             count_file(&avoidable, lost->copies->pod, lost->path);
+            avoidable.bytes += lost->size_bytes;
             avoidable.buffer_count += lost->buffer != NULL;
             avoidable.write_count += lost->buffer != NULL ? lost->buffer->write_count : 0;
         }
@@ -217,6 +219,7 @@ static void add_files_to_service(struct sim_run *run, const struct lost_file_lis
         if (is_unregistered(version) && is_version_on_any_disk(world, version) &&
             !is_flushed_again(run, version)) {
             count_file(&unregistered, run->pods[version->origin_pod], version->path);
+            unregistered.bytes += version->length_bytes;
             list_file(unregistered_times, run->pods[version->origin_pod],
                       sim_world_seconds(world, version->parts[0]->promised_ns));
         }

@@ -9,7 +9,7 @@ endforeach()
 # The sanitizers skip the slow tests. The tests of sim/ and reports/ cover the commands that these run.
 set_tests_properties(cli.check_clients cli.check_delivery cli.check_fields cli.check_fixes cli.check_operations
     cli.check_output cli.check_placement cli.check_problems cli.check_services cli.check_sizes cli.check_upgrade
-    cli.check_change cli.shrink cli.sweep cli.explore cli.explain cli.loss cli.report
+    cli.check_answer cli.check_change cli.shrink cli.sweep cli.explore cli.explain cli.loss cli.report
     cli.each_step cli.explain_necessary cli.explain_story cli.shrink_cluster cli.import_setup
     cli.action cli.install cli.recipes cli.ci cli.deploy cli.api_page cli.docs_commands cli.complete cli.describe cli.config cli.lag cli.matrix
     cli.capacity cli.capacity_advice cli.capacity_limits cli.capacity_machine cli.check_load cli.reworded

@@ -81,10 +81,8 @@ helm get manifest db --namespace "$NAMESPACE" >release.yaml
 follow release "$@"
 ! grep -E 'kubectl (patch|replace|apply)' release/check.json || fail "a command takes an object away from Helm"
 
-# The script works from the chart's folder without the other files, and the values snippet changes nothing beside it.
-json release/check.json \
-    '"\n".join(line for each in report["findings"] for line in each.get("fix", {}).get("values", {}).get("lines", []))' \
-    >values.yaml
+# The script works from the chart's folder without the other files, and the values file changes nothing beside it.
+mv release/fix-values.yaml values.yaml
 grep -q RAFT_ADVERTISE_ADDR values.yaml || fail "the snippet lacks the variable"
 mv release/post-renderer.sh chart
 rm -r release
@@ -94,4 +92,7 @@ sh chart/post-renderer.sh helm upgrade db chart --namespace "$NAMESPACE" -f valu
 [ "$(get statefulsets -o 'jsonpath={.items[*].spec}')" = "$before" ] || fail "the snippet changes the StatefulSets"
 sed 's/arc-reader/other/g' release.yaml | sh chart/post-renderer.sh >/dev/null 2>&1 &&
     fail "the script ignores a renamed object"
+sed -i 's/arc-reader/other/g' chart/templates/db.yaml
+sh chart/post-renderer.sh helm template db chart 2>&1 | grep -q 'the chart has no arc-reader' ||
+    fail "Helm hides the script's error"
 finish

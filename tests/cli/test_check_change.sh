@@ -60,7 +60,7 @@ try()
     while IFS='@' read -r wanted pattern change; do
         cp old.yaml new.yaml
         eval "$change"
-        run check new.yaml --data 64KiB --writes 1/s --seeds 1 --no-fixes --jobs 1 --out out "$@"
+        run check new.yaml --data 64KiB --writes 1/s --seeds 1 --no-fixes --jobs 1 --out out --verbose "$@"
         expect "$wanted" '' "$change"
         cat out.txt err.txt | tr -s ' \n' ' ' | grep -Eq -- "$pattern" || fail "$change: no '$pattern' in $(cat out.txt)"
         ! grep -rq hunter out.txt err.txt out || fail "$change: a secret is shown"
@@ -68,7 +68,7 @@ try()
 }
 
 try --from old.yaml --strict --only node-drain,delete-all <<'END'
-0@affects nothing that is simulated\. not judged@:
+0@affects nothing that is simulated\. operation@:
 0@1 edit without effect.*restarts the pods of main@variable LOG_LEVEL debug
 0@affects nothing@variable CLUSTER_RAFT_DATA_DIR /app/data/raft; variable SERVER_PORT 8000
 0@affects nothing@edit 's/peers:9200/peers.default.svc.cluster.local:9200/'

@@ -62,7 +62,7 @@ check()
     wanted=$1 operation=$2
     shift 2
     rm -rf out
-    run check in.yaml --only "$operation" --seeds "$seed..$seed" --data "$size" --file-size "$size" \
+    run check in.yaml --verbose --only "$operation" --seeds "$seed..$seed" --data "$size" --file-size "$size" \
         --at-most unregistered=99 --out out "$@"
     expect "$wanted" '' "$title: $(cat out.txt)"
 }
@@ -239,16 +239,16 @@ has out.txt 'ARC_WAL_SYNC_MODE is not fsync' 'ARC_WAL_SYNC_MODE=fdatasync'
 title="the log of 26.06.3 would not help"
 version=26.06.3
 workload in writer 1 >in.yaml
-check 0 pod-crash
-has out/check.json 'are lost from the write buffer of in-0'
-lacks out/check.json ARC_WAL_ENABLED
+check 1 pod-crash
+has out/check.json 'are lost from the write buffer of in-0' wal-deleted-at-start 'Upgrade to Arc'
+lacks out/check.json '"fix"'
 
-title="the table shows the loss that fails, rather than one that is tolerated"
+title="the table shows destroyed and unregistered files apart"
 { workload in writer 3 && workload out reader 1; } >in.yaml
-check 1 pod-crash --no-fixes --at-most unregistered=0
+check 1 pod-crash --no-fixes --at-most unregistered=0 --at-most lost=9
 failures unregistered/in
 has out/check.json '"pod-crash/lost/in"'
-grep -q '^pod crash  *FAIL  *[0-9]* unregistered' out.txt || fail "$title: $(cat out.txt)"
+grep -q '^pod crash  *FAIL  *[0-9]* buffers*\*  *[0-9]* file' out.txt || fail "$title: $(cat out.txt)"
 
 title="the log of 26.09.2 doubles rows"
 version=26.09.2

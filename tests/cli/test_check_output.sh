@@ -41,16 +41,16 @@ paste_command()
 mock kubectl 'if [ "$1" = kustomize ]; then cp -R "$2/." kustomized; cat sound.yaml; else printf "[%s]" "$@" >>kubectl.txt; fi'
 
 title='from a finding to its fix'
-run check db.yaml --data 100MiB --only delete-all --seeds 3 --out out
+run check db.yaml --data 100MiB --only delete-all --seeds 3 --out out --verbose
 expect 1 '' "$title"
-has out.txt 'FAIL  1 finding in your manifests, 0 in the release, ' '  manifests  1. Set podManagementPolicy: Parallel' \
+has out.txt 'FAIL  1 finding in your manifests, 0 in the release, ' 'fix 1: Set podManagementPolicy: Parallel' \
     'simulated  replisim: 3 writers, 100 MiB in 10 files; 3 seeds' '(db.yaml:23)' 'Set podManagementPolicy: Parallel in db.' \
     '--patch-file out/fix-1-statefulset-db.yaml' 'replisim run out/delete-all.lua --seed 1' 'sh out/try-fixes.sh db.yaml'
 sh out/try-fixes.sh db.yaml >fixed.yaml
 check fixed.yaml
 expect 0 '' "$title: the fixed manifests"
 cp out/check.json baseline.json
-check db.yaml --baseline baseline.json
+check db.yaml --baseline baseline.json --verbose
 expect 0 '' "$title: the baseline"
 has out.txt '1. Accepted: '
 has kustomized/kustomization.yaml 'resources: [1-' '- path: fix-1-statefulset-db.yaml'
@@ -59,7 +59,7 @@ grep -q StatefulSet kustomized/1-*.yaml || fail "$title: try-fixes.sh does not r
 title='standard input, long names, no --out'
 long=a-release-with-a-very-long-name-of-a-chart-enterprise-reader
 sed "s/\\bdb\\b/$long/g" db.yaml >long.yaml
-check - <long.yaml
+check - --verbose <long.yaml
 expect 1 '' "$title"
 has out.txt '(standard input:' 'defaults   --ingest 12/min' "$long-0"
 lacks out.txt "$escape"
@@ -83,7 +83,7 @@ has out.txt '"verdict": "pass"' '"release": "current"' '"name": "delete-all"' '"
 title='--strict'
 check sound.yaml --strict --junit junit.xml
 expect 1 '' "$title"
-has out.txt 'fails only because of --strict' '  not judged ' '(sound.yaml:'
+has out.txt 'fails only because of --strict' 'not judged ' '(sound.yaml:'
 has junit.xml 'type="not_judged"'
 # shellcheck disable=SC2046 # the option and its value
 check sound.yaml --strict --junit junit.xml $(sed -n 's/^accept  *//p' out.txt)
@@ -107,10 +107,10 @@ lacks out.txt '"pass"'
 title='a defect of the release'
 cp "$sources/tests/data/check/arc-reader-empty-dir.yaml" arc.yaml
 GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=release.md run check arc.yaml --data 10MiB --seeds 1 --only partition \
-    --out release --junit junit.xml
+    --out release --junit junit.xml --verbose
 expect 1 '^::error .*partition/unregistered' "$title"
 has out.txt 'FAIL  0 findings in your manifests, 1 in Arc 26.09.4, ' 'fails only because of the release' \
-    '== What Arc 26.09.4 does wrong' '           --fail-on manifests' '  release    1. registration-not-retried'
+    '== What Arc 26.09.4 does wrong' '           --fail-on manifests' 'defect: registration-not-retried'
 paste_command example
 has pasted.txt 'FAIL  reference-registered-once'
 has junit.xml 'failures="1"'
@@ -150,7 +150,7 @@ title='hostile names'
 odd='<b>@me "it'\''s" `x` $(touch hacked) | 100%, a:b'
 file=$(printf '%s\033[2J\n::error::\377.yaml' "$odd")
 sed 's/^      terminationGracePeriodSeconds.*/&\n      "<i>@you ##[error]": 1/' db.yaml >"$file"
-GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary.md check "$file" --out "$odd" --junit junit.xml
+GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary.md check "$file" --out "$odd" --junit junit.xml --verbose
 expect 1 '^::error file=<b>@me .* 100%25%2C a%3Ab.*,line=[0-9]+,title=replisim check%3A delete-all/stuck/db::' "$title"
 has err.txt 'Kubernetes 1.34 has no field spec.template.spec.<i>@you \x23#[error]' 'not judged%3A shared-node/db::'
 [ "$(cut -d ' ' -f 1 err.txt | xargs)" = '::error ::error ::warning' ] || fail "$title: $(cat err.txt)"
@@ -166,7 +166,7 @@ has "$odd/index.html" '&lt;b&gt;@me' '&lt;i&gt;@you' 'Before the fix' 'After the
 lacks "$odd/index.html" '<b>' '<i>' '<script'
 has summary.md '### replisim check: FAIL' '| delete all pods | **FAIL** |' '  podManagementPolicy: Parallel'
 # shellcheck disable=SC2016 # backticks of Markdown
-sed -e '/^```/,/^```$/d' -e 's/`` [^`]*`[^`]*`[^`]* ``//g' -e 's/`[^`]*`//g' summary.md >prose.md
+sed -e '/^```/,/^```$/d' -e 's/`` \([^`]\|`[^`]\)* ``//g' -e 's/`[^`]*`//g' summary.md >prose.md
 lacks prose.md '<b>' '<i>' '@'
 paste_command apply
 has kubectl.txt "[$odd/fix-1-statefulset-db.yaml]"
@@ -205,7 +205,7 @@ several='sound.yaml --data 256KiB --file-size 64KiB --seeds 1 --only node-loss,p
 run check $several --out several
 expect 1 '' "$title"
 # shellcheck disable=SC2086 # several options
-GITHUB_STEP_SUMMARY=several.md GITHUB_ACTIONS=true run check $several --baseline several/check.json
+GITHUB_STEP_SUMMARY=several.md GITHUB_ACTIONS=true run check $several --baseline several/check.json --verbose
 expect 0 '^::notice ' "$title"
 has out.txt '1. Accepted: ' 'The cluster also has no leader in the operation '
 has several.md '**1. Accepted:**' 'The cluster also has no leader in the operation '

@@ -17,10 +17,11 @@ local function new_check(findings, changes)
   local operation = { name = "op", title = "op", verdict = "pass", runs = 1, symptoms = {},
     locked_out_runs = 0,
     violations = {}, lost_files = 0, lost_buffers = 0, unregistered_files = 0, incomplete_s = 0,
-    no_reader_s = 30, no_writer_s = 0, no_leader_s = 0 }
+    no_reader_s = 30, no_writer_s = 0, no_leader_s = 0, lost_bytes = 0, unregistered_bytes = 0 }
   for index, finding in ipairs(findings) do
     local id = "op/no_reader/db" .. index
-    merge(finding, { id = id, kind = "no_reader", symptoms = { id }, failed_seeds = { 1 },
+    merge(finding, { id = id, kind = finding.kind or "no_reader", symptoms = { id },
+      failed_seeds = { 1 }, operation = "op",
       sentence = "No reader answers.", is_failure = true, seconds = 30 })
     operation.symptoms[index] = finding
     operation.verdict = finding.is_failing and "fail" or operation.verdict
@@ -32,7 +33,7 @@ local function new_check(findings, changes)
       texts = { disk = "1MB/s", network = "1Gbps", iops = "0", cache = "0", window = "4MiB" } },
     limits_s = { no_reader = 5 }, operations = { operation }, findings = findings, not_judged = {},
     warnings = {}, assumed = {}, ignored = {}, workloads = {}, folder = "out", command = "check",
-    previews = {},
+    previews = {}, is_verbose = true,
   }, changes)
 end
 
@@ -79,7 +80,7 @@ function tests.items_that_were_not_judged_fail_only_with_strict()
     { name = "init/db", text = "it starts first", is_accepted = true } } }
   local views = render_all(new_check({}, changes))
   has(views.terminal, "PASS 0 findings in your manifests, 0 in Arc 26.09.4, 3 items not judged",
-    "sidecar/db/a, script/db; 1 accepted")
+    "sidecar/db/a", "script/db", "Accepted: it starts first")
   for _, name in ipairs { "terminal", "markdown", "page" } do
     has(views[name], "a sidecar runs (", "db.yaml:7", "--accept sidecar/db/a,script/db")
     has(views[name], "another doubt")
@@ -101,21 +102,23 @@ function tests.findings_keep_their_numbers_in_their_parts()
     { part = "manifests", is_failing = true }, { part = "undecided", is_accepted = true },
     { part = "undecided", is_failing = true }, { part = "release", defects = { defect } } })
   has(views.terminal, "1 finding in your manifests, 1 undecided, 1 in Arc 26.09.4,",
-    "1 in the baseline", "release 4. slow-start")
+    "1 in the baseline", "defect: slow-start: fixed in Arc 27.01.1.")
   for _, name in ipairs { "terminal", "markdown" } do
     has(views[name], "What to change", "1.", "Undecided", "3.", "does wrong", "4.", "fixed in",
       "27.01.1", "replisim run reference-slow", "baseline accepts", "2.")
   end
   has(views.github, "::error", "::notice", "::error", "::notice")
   views = render_all(new_check { { part = "undecided", is_failing = true } })
-  has(views.page, "What to change in your manifests</h2> <p class=\"soft\">Not known.")
+  has(views.page, "undecided: The cause is not known.")
 end
 
 function tests.cautions_precede_all_commands()
   local fix = { text = "Add a claim.", evidence = "It helped.", caution = "Mind the step.",
     apply = { "kubectl patch" }, templates = { "db.yaml" }, patches = {},
-    values = { text = "Add these.", lines = { "extraEnv:", "  - name: A" } } }
+    short_text = "Add a claim." }
+  local values = { file = "v.yaml", text = "Add these.", lines = { "extraEnv:", "  - name: A" } }
   local check = new_check({ { part = "manifests", is_failing = true, fix = fix } }, {
+    post_renderer = { files = { "post.sh" }, values = { values } },
     try_fixes = "sh try.sh", rollout = { verdict = "needs_order", text = "This loses files.",
       steps = { { text = "Copy them.", commands = { "kubectl cp" } } } } })
   for _, text in pairs(render_all(check)) do
@@ -125,17 +128,62 @@ function tests.cautions_precede_all_commands()
     local first_command = math.min(text:find("kubectl"), text:find("sh try") or #text)
     assert(text:find("This loses files") < first_command)
   end
-  has(render(check_view.text, check), " extraEnv:\n" .. (" "):rep(16) .. "- name: A\n")
+  has(render(check_view.text, check), " extraEnv:\n" .. (" "):rep(13) .. "- name: A\n")
 end
 
 function tests.commands_that_apply_all_fixes_appear_once_after_all_cautions()
   local function finding(caution)
     return { part = "manifests", is_failing = true, fix = { text = "Fix.", evidence = "Tested.",
-      caution = caution, apply = { "kubectl delete", "helm upgrade" }, patches = {} } }
+      short_text = "Fix.", caution = caution, apply = { "kubectl delete", "helm upgrade" },
+      patches = {} } }
   end
   for _, text in pairs(render_all(new_check { finding(), finding("It deletes.") })) do
     assert(select(2, text:gsub("helm upgrade", "")) == 1, text)
     assert(text:find("It deletes") < text:find("kubectl delete"), text)
+  end
+end
+
+local function new_fixed(kind, caution)
+  return { kind = kind, part = "manifests", is_failing = true, fix = { text = "Fix.", evidence = "",
+    short_text = "Fix.", short_caution = caution, apply = {}, patches = {} } }
+end
+
+local function new_defective(kind, fixed_in, preview)
+  return { kind = kind, bytes = 1024, part = "release", is_failing = true, defects = {
+    { name = "pull-not-retried", scenario = "s", fixed_in = fixed_in, fixed_in_preview = preview } } }
+end
+
+function tests.the_worst_harm_and_the_best_step_come_first()
+  local views = render_all(new_check({ new_fixed "no_reader", new_fixed "incomplete",
+    new_defective("unregistered", "26.09.3"), new_defective("lost", "26.09.1"),
+    new_defective("stuck", "27.01.1", "commit") }, { is_verbose = false }))
+  for _, name in ipairs { "terminal", "markdown", "page" } do
+    has(views[name], "are destroyed", "Upgrade to Arc 26.09.3", "2 findings", "Fix 2 matters most",
+      "never compared", "are destroyed", "never reach", "Queries miss", "not released", "No reader")
+  end
+  has(views.page, 'id="defect-pull-not-retried"', "meanwhile", "in production")
+  has(render_all(new_check { new_fixed "incomplete", new_defective("stuck", "26.09.1") }).terminal,
+    "do first Apply fix 1", "then Upgrade")
+end
+
+function tests.a_long_answer_omits_the_least_harm_but_no_caution()
+  for count = 1, 40 do
+    local findings, warnings = {}, {}
+    for index = 1, count do
+      findings[index] = new_fixed("no_reader", index % 4 == 0 and "Mind " .. index .. "." or nil)
+      warnings[index] = "A doubt."
+    end
+    findings[count + 1] = new_defective "lost"
+    local check = new_check(findings, { is_verbose = false, warnings = warnings })
+    local text = render(check_view.text, check)
+    local comment = render(check_view.markdown, check):gsub("<details>.-</details>", "folded")
+    assert(select(2, text:gsub("\n", "")) <= 60, text)
+    assert(select(2, comment:gsub("[^\n]+", "")) <= 40, comment)
+    for _, shown in ipairs { text, comment } do
+      has(shown, "- 1.00 KiB of acknowledged rows are destroyed")
+      for index = 4, count, 4 do has(shown, "Mind " .. index .. ".") end
+      assert(select(2, shown:gsub("%- No reader", "")) + (shown:match("(%d+) lesser") or 0) == count)
+    end
   end
 end
 

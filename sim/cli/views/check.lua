@@ -1,14 +1,16 @@
 -- Prints the result of `replisim check`.
 local answer = require "reports.check.answer"
+local comparison = require "reports.check.comparison"
 local grid = require "reports.lag.grid"
 local markdown = require "reports.check.markdown"
+local summary = require "reports.check.summary"
 local terminal = require "sim.cli.views.terminal"
 local upgrade = require "reports.check.upgrade"
 local wording = require "reports.check.wording"
 
 local view = {}
 
-local WIDTH, LABEL_WIDTH = 100, 11
+local WIDTH, LABEL_WIDTH, LINES_MAX = 100, 11, 60
 -- These are the colours of verdicts, of the tones of cells, and of labels.
 local COLOURS = {
   pass = "green", fail = "red", error = "red", bad = "red", warn = "yellow", warning = "yellow",
@@ -69,23 +71,23 @@ local function print_rows(out, indent, rows)
     local lead = indent .. row[1] .. (" "):rep(math.max(LABEL_WIDTH - #row[1], 1))
     for _, text in ipairs(row[2]) do
       local width = (UNWRAPPED[row[1]] or row.language) and math.huge or WIDTH - #lead
-      local number = row.is_list and text:match("^%d+%. ") or ""
-      local lines =
-        (row.is_command and wrap_command or wrap_text)(text:sub(#number + 1), width - #number)
-      print_hanging(out, lead .. number, lines, COLOURS[row[1]])
-      if row.is_command or row.is_list then lead = (" "):rep(#lead) end
+      local lines = (row.is_command and wrap_command or wrap_text)(text, width)
+      print_hanging(out, lead, lines, COLOURS[row[1]])
+      if row.is_command then lead = (" "):rep(#lead) end
     end
   end
 end
 
---- Returns the table with names of pods that are as long as the width allows.
+--- Returns the table with names of pods that are as long as the width allows, and its legend.
 local function fit_table(check)
   for pod_width = WIDTH, 1, -1 do
     local widest, operations, has_tolerated = 0, wording.table(check, pod_width)
     for line in grid.terminal(operations, function(_, text) return text end):gmatch("[^\n]+") do
       widest = math.max(widest, grid.width(line))
     end
-    if widest <= WIDTH or pod_width == 1 then return operations, has_tolerated end
+    if widest <= WIDTH or pod_width == 1 then
+      return operations, has_tolerated and "* tolerated: it is unavoidable, or --at-most allows it"
+    end
   end
 end
 
@@ -93,22 +95,24 @@ local function print_paragraph(out, lead, text, colour)
   print_hanging(out, lead, wrap_text(text, WIDTH - #lead), colour)
 end
 
-local function print_answer(out, check)
+local function print_answer(out, check, short)
   local lead, reason = check.verdict:upper() .. "  ", answer.reason(check)
   print_paragraph(out, lead, answer.counts(check), COLOURS[check.verdict])
   if reason then print_paragraph(out, (" "):rep(#lead), reason) end
-  print_rows(out, "  ", answer.brief(check))
+  print_rows(out, "", short.head)
+  if short.entries[1] then out.raw("") end
+  for _, entry in ipairs(short.entries) do
+    print_paragraph(out, "- ", entry.harm)
+    print_paragraph(out, ("    %s: "):format(entry.label), entry.remedy, "bold")
+  end
+  print_rows(out, "", short.cautions)
 end
 
-local function print_table(out, check)
-  local operations, has_tolerated = fit_table(check)
+local function print_table(out, operations, legend)
   out.raw("\n%s", grid.terminal(operations, function(tone, text)
     return out.paint(COLOURS[tone], text)
   end))
-  if has_tolerated then out.raw("* tolerated: it is unavoidable, or --at-most allows it") end
-  out.raw("")
-  print_rows(out, "", wording.conditions(check, not check.is_verbose))
-  print_rows(out, "", wording.footnotes(check, not check.is_verbose))
+  if legend then out.raw("%s", legend) end
 end
 
 local function print_heading(out, title)
@@ -122,16 +126,14 @@ local function print_part(out, check, part)
     if index > 1 then out.raw("") end
     print_paragraph(out, lead,
       (finding.is_accepted and "Accepted: " or "") .. wording.sentence(check, finding), "bold")
-    print_rows(out, (" "):rep(#lead), finding.is_accepted and not check.is_verbose
-      and wording.extent(check, finding) or wording.details(check, finding, not check.is_verbose))
+    print_rows(out, (" "):rep(#lead), wording.details(check, finding))
   end
   if part.rollout[1] then print_heading(out, wording.ROLLOUT) end
   print_rows(out, "", part.rollout)
 end
 
 local function print_not_judged(out, check)
-  local open = answer.open_items(check)
-  local items = check.is_verbose and check.not_judged or open
+  local open, items = answer.open_items(check), check.not_judged
   if items[1] then print_heading(out, answer.NOT_JUDGED) end
   for _, item in ipairs(items) do
     out.line("%s", item.name)
@@ -140,25 +142,24 @@ local function print_not_judged(out, check)
   print_rows(out, "", { answer.accept(open) })
 end
 
-local function print_notes(out, check)
-  local ignored, internal, violations = wording.notes(check, "ignored"), wording.internal(check)
-  if check.is_verbose then
-    print_rows(out, "",
-      { { "assumed", check.assumed }, { "ignored", ignored }, { "internal", { internal } } })
-    return print_rows(out, "  ", violations)
-  end
-  local texts = { check.assumed[1] and terminal.count(#check.assumed, "assumption") }
-  texts[#texts + 1] = ignored[1] and terminal.count(#ignored, "ignored setting")
-  texts[#texts + 1] = internal and "violated properties of the protocol"
-  print_rows(out, "",
-    { { "more", { texts[1] and "--verbose adds " .. table.concat(texts, ", ") .. "." } } })
+local function print_summary(out, check, short)
+  print_answer(out, check, short)
+  print_table(out, (comparison.table(check) and comparison.table or fit_table)(check))
+  out.raw("")
+  print_rows(out, "", short.notes)
+  local page = check.has_page and check.folder .. "/index.html, or " or ""
+  print_rows(out, "", { { "details", { page .. "--verbose." .. (answer.defect_names(check)[1]
+    and " To look up a defect: replisim describe NAME" or "") } } })
+  print_rows(out, "", answer.next(check))
 end
 
----@param out terminal.Output
----@param check table the result of report.document, with `has_page`
-function view.text(out, check)
-  print_answer(out, check)
-  print_table(out, check)
+local function print_all(out, check)
+  print_answer(out, check, summary.build(check, 0))
+  if comparison.table(check) then print_table(out, comparison.table(check)) end
+  print_table(out, fit_table(check))
+  out.raw("")
+  print_rows(out, "", wording.conditions(check))
+  print_rows(out, "", wording.footnotes(check))
   local way_back = upgrade.details(check)
   if way_back[1] then print_heading(out, upgrade.TITLE) end
   print_rows(out, "", way_back)
@@ -168,9 +169,25 @@ function view.text(out, check)
   print_not_judged(out, check)
   out.raw("")
   print_rows(out, "", wording.warnings(check))
-  print_notes(out, check)
+  local internal, violations = wording.internal(check)
+  print_rows(out, "", { { "assumed", check.assumed },
+    { "ignored", wording.notes(check, "ignored") }, { "internal", { internal } } })
+  print_rows(out, "  ", violations)
   print_rows(out, "", { { "page", { check.has_page and check.folder .. "/index.html" or nil } } })
   print_rows(out, "", answer.next(check))
+end
+
+---@param out terminal.Output
+---@param check table the result of report.document, with `has_page`
+function view.text(out, check)
+  if check.is_verbose then return print_all(out, check) end
+  out.write(summary.fit(check, function(short)
+    local lines = {}
+    local function raw(template, ...) lines[#lines + 1] = template:format(...) .. "\n" end
+    print_summary({ raw = raw, paint = out.paint }, check, short)
+    local text = table.concat(lines)
+    return text, select(2, text:gsub("\n", "")) <= LINES_MAX
+  end))
 end
 
 ---@param out terminal.Output

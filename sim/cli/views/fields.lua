@@ -178,7 +178,8 @@ lane: up to 200 of `{from_s, to_s, state}`. The states are `answering`, `down`, 
   `refusing` (by the query gate), `doubled` and `missing`; merged entries get the later state
 leaders: up to 200 of `{from_s, to_s, pod}`; in `availability`, with `node` in place of `pod`
 steps: `{at_s, text, pod}` for each call of `c:step`, if there is any
-unregistered, avoidable_loss: `{count, pod, path}` of acknowledged files that were never registered;
+unregistered, avoidable_loss: `{count, bytes, pod, path}` of acknowledged files that were never
+  registered;
   of lost files that had time to be copied. If some are buffers, also `{buffers, writes}`
 lost_times, unregistered_times: up to 100 of `{at_s, pod}`: the loss of a file or buffer; the
   acknowledgement of a file that was never registered
@@ -304,7 +305,7 @@ load: `{data_bytes, file_bytes, file_count, ingest_every_s, ingest_bytes, disk_b
   unmerged_files, walk_s}` from those and the manifests
 limits_s: the limits by measure. Those of an operation add its unavoidable downtime
 is_exact, is_strict, fail_on: `--exact` and `--strict` were given; `all` or `manifests`
-not_judged: `{name, text, file, line, is_accepted, digest, losses}`; `name` is the value for
+not_judged: `{name, text, advice, file, line, is_accepted, digest, losses}`; `name` is the value for
   `--accept`. A baseline accepts an item while its `digest` stays and its `losses` do not grow
 change: with `--from`: `{edits, other_edit_count, is_simulated, restarted, defects_gone,
   defects_added}`, and `release`, `release_title` and `counts` of the old manifests
@@ -334,9 +335,15 @@ old_release_title, is_partial, hashing_s, held_back: the release that a one-way 
   workloads with a partition or OnDelete, whose pods were replaced nevertheless
 pause: `{workload, paused_runs}`: the runs in which one old pod kept staged compaction off
 cautions: what Arc's release notes add: `failed_flush`, `wal_stream`, `pre_vote`, `release_notes`
-post_renderer: if Helm manages a changed object: `{text, files}`
+post_renderer: if Helm manages a changed object: `{text, files, values}`. `values` has
+  `{file, text, lines}` with the variables of all fixes for each Helm release
+with_fixes: of an operation: its verdict, metrics and symptoms with all fixes. Of a finding:
+  `{is_gone, symptom, reproduce}`, with the worst that remains of it. The `sentence` of a finding in
+  the release describes that symptom
+side_effects: `{symptom, is_new, finding}`: harm that is new or four times as large with the fixes,
+  and the number of the finding whose fix causes it, if that is known
 operations: `{name, title, about, verdict, reason, reproduce, runs, seeds, failed_seeds, limits_s}`
-  and the next six rows. `verdict` may also be `accepted`, `release`, `skipped` or `one_way`. Seeds
+  and the next eight rows. `verdict` may also be `accepted`, `release`, `skipped` or `one_way`. Seeds
   and metrics are those of the runs at full size. `locked_out_runs` counts those that started an old
   pod after staged compaction was on, and `refused_runs` those in which its join was refused. With
   `is_trial`, nothing else was judged
@@ -344,11 +351,16 @@ small: `{file_count, runs, error}` if all seeds first ran with less data. `error
   `{reason, seed, reproduce}` if only those runs have one
 lost_files, lost_buffers, unregistered_files, incomplete_s, incomplete_pod, no_reader_s:
   each from its worst run
-no_writer_s, no_leader_s, visible_s, takes_s: likewise; `visible_s` is `{p50, p90, p99, max}`, with
-  false for never
+lost_bytes, unregistered_bytes, no_writer_s, no_leader_s, visible_s, takes_s: likewise;
+  `visible_s` is `{p50, p90, p99, max}`, with false for never
 symptoms: `{id, kind, is_failure, is_accepted, workload, pod, seconds, files, failed_seeds,
   small_failed_seeds, is_small_only, sentence}`; `id` is `OPERATION/KIND/WORKLOAD`, and is stable
   between checks. With `is_small_only`, only runs with less data fail by it
+operation, bytes, scaled: of a symptom: its operation; the size of its lost or unregistered files;
+  the workload that `scale` changed
+has_doubled_rows, is_closed_gate, is_orphan, is_from_buffer: of a symptom: queries return rows
+  twice; a lost file keeps the query gate closed; reconciliation will delete the files; only write
+  buffers or a writer's last flush are affected
 mean: of a symptom: `{failures, seconds, files}` over all runs, also those within the limit
 resolved: ids of the baseline that no longer fail, unless they were rare or their limit is looser
 scenario: of an operation, and of its `small`; a later check runs it if this file is its baseline
@@ -368,7 +380,8 @@ part, is_failing, defects: `manifests`, `release` or `undecided`; whether it mak
   `{name, text, scenario, fixed_in, fixed_in_preview, releases}`, the
   last as `{name, title}` if `--to` changes the release. Symptoms have the first two as well
 cause, advice, no_fix: `{text, file, line}`; `{text, command}`; `{text, defect, is_cut_short}`
-fix: `{text, changes, evidence, seeds, failed_seeds, caution, apply, patches}` and the next row
+fix: `{text, changes, evidence, seeds, failed_seeds, caution, apply, patches}`, the next row, and
+  `{short_text, short_caution}` for the summary
 manual, templates, values: an edit that has no patch; Helm's templates; `{text, lines}` for
   the chart's values
 ]] },

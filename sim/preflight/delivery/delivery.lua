@@ -30,6 +30,7 @@ local delivery = {}
 ---@field patches? preflight.PatchFile[] delivery.prepare sets this field and the following ones
 ---@field apply? string[] shell commands that apply the files in the directory of --out
 ---@field caution? string what to know before running them
+---@field short_caution? string the same for the summary, which warns of the rollout only once
 ---@field manual? string an edit that has no patch
 ---@field templates? string[] the Helm templates of the objects that it changes
 ---@field values? {text: string, lines: string[]} its variables, for the values of a chart
@@ -156,13 +157,20 @@ local function preparing_commands(fix)
   return commands
 end
 
---- Writes the post-renderer of each Helm release, and gives each of its differences the commands `apply` and `resume`.
-local function add_post_renderers(context, differences, is_held, files)
+--- Returns the variables of all fixes for the objects of one release, whose keys are in `has`.
+local function merge_values(context, fixed, has)
+  return helm.values(fixed, list.filter(difference.between(context.target or context.model, fixed),
+    function(found) return has[difference.key(found.object.value)] end))
+end
+
+--- Writes the post-renderer and the values file of each Helm release, and gives each of its differences the commands
+--- `apply` and `resume`.
+local function add_post_renderers(context, fixed, differences, is_held, files)
   helm.complete_releases(differences)
   local groups = list.group(differences, function(found)
     return found.release and has_command(found, is_held) and (found.release.name or "")
   end)
-  local paths = {}
+  local paths, all_values = {}, {}
   for index, group in ipairs(groups) do
     local release, patches, held, commands, has = group[1].release, {}, {}, {}, {}
     for _, found in ipairs(group) do
@@ -173,7 +181,13 @@ local function add_post_renderers(context, differences, is_held, files)
       add_unique(commands, found.must_recreate and ("kubectl delete %s --cascade=orphan")
         :format(object_words(value, found.release.namespace)) or nil)
     end
-    local name = ("post-renderer%s.sh"):format(groups[2] and "-" .. (release.name or index) or "")
+    local suffix = groups[2] and "-" .. (release.name or index) or ""
+    local name, values = ("post-renderer%s.sh"):format(suffix), merge_values(context, fixed, has)
+    if values then
+      files[#files + 1] = { name = ("fix-values%s.yaml"):format(suffix), text = helm.file(values) }
+      all_values[#all_values + 1] = { file = (context.out or ".") .. "/" .. files[#files].name,
+        text = values.text, lines = values.lines }
+    end
     local upgrade = ('sh %s helm upgrade %s "${CHART:?}"%s %s'):format(
       path_of(context, name), release.name or '"${RELEASE:?}"', namespace_option(release.namespace),
       context.target and '--values "${VALUES:?}"' or "--reuse-values")
@@ -182,8 +196,8 @@ local function add_post_renderers(context, differences, is_held, files)
     files[#files + 1] = { name = name, text = kustomize.post_renderer(patches, held) }
     paths[index] = (context.out or ".") .. "/" .. name
   end
-  return paths[1]
-    and { files = paths, text = wording.post_renderer(paths, context.target ~= nil) }
+  return paths[1] and { files = paths, values = all_values,
+    text = wording.post_renderer(paths, context.target ~= nil) }
 end
 
 --- Returns the commands that give the held StatefulSets their own update strategy again.
@@ -224,6 +238,10 @@ local function describe_commands(context, fix, differences, plan, is_held, prepa
       add_unique(commands, command)
     end
   end
+  local own = candidate.sentences(fix, "caution",
+    candidate.short_names(context.target or context.model))
+  add_unique(own, patch.find(differences, "must_recreate", true) and wording.RECREATE)
+  fix.short_caution = own[1] and table.concat(own, " ")
   add_unique(cautions, patch.find(differences, "must_recreate", true) and wording.RECREATE)
   append(cautions, candidate.sentences(fix, "caution"))
   fix.apply, fix.caution = commands, cautions[1] and table.concat(cautions, " ")
@@ -268,7 +286,7 @@ function delivery.prepare(context, findings)
   files[#files + 1] = patches[1] and { name = kustomize.NAME, text = kustomize.script(patches) }
   context.delivery = { has_patches = patches[1] ~= nil,
     rollout = context.target and wording.UPGRADE_ROLLOUT,
-    post_renderer = add_post_renderers(context, differences, is_held, files) }
+    post_renderer = add_post_renderers(context, fixed, differences, is_held, files) }
   local commands = {}
   for _, fix in ipairs(fixes) do
     describe_commands(context, fix, by_fix[fix], plan, is_held, preparing)

@@ -6,6 +6,11 @@ local helm = {}
 -- Arc's chart has the lists writer.extraEnv, reader.extraEnv and compactor.extraEnv.
 local ARC_CHART = "^arc%-enterprise%-%d"
 
+local FILE_HEADER = [[
+# The variables of all fixes of `replisim check`. The post-renderer sets them too, and makes the other changes.
+# Helm replaces a list as a whole, so pass this file with --values only if your own values have none of these lists.
+]]
+
 ---@class preflight.Release a Helm release
 ---@field name? string absent if the manifests do not show it
 ---@field namespace? string
@@ -55,7 +60,7 @@ local function variables_of(found, workload)
   return container and container.env or {}, old.env
 end
 
---- Returns the variables of a fix as a snippet for the chart's values, or nil if it sets none. A variable that the
+--- Returns the variables of fixes as a snippet for the chart's values, or nil if they set none. A variable that the
 --- template already has is only a comment, because a second entry of its name makes server-side apply fail.
 ---@param model preflight.Model with the fix
 ---@param differences preflight.Difference[] those of Helm's objects
@@ -87,6 +92,13 @@ function helm.values(model, differences)
   return { lines = lines, text = "Append these variables to the lists in your values."
     .. (is_guess and " The keys are a guess: look for extraEnv, extraEnvVars or env in the \z
       chart's values.yaml." or "") }
+end
+
+--- Returns the text of a values file.
+---@param values {text: string, lines: string[]} the result of helm.values
+---@return string
+function helm.file(values)
+  return ("%s# %s\n%s\n"):format(FILE_HEADER, values.text, table.concat(values.lines, "\n"))
 end
 
 return helm

@@ -74,16 +74,21 @@ if [ $# -gt 0 ]; then
         HELM_PLUGINS=$work:$("$1" env HELM_PLUGINS)
         export HELM_PLUGINS
     fi
-    "$@" --post-renderer sh --post-renderer-args "$0"
-    exit
+    # Helm 4 discards the error messages of a post-renderer.
+    status=0
+    POST_RENDERER_ERRORS=$work/errors "$@" --post-renderer sh --post-renderer-args "$0" || status=$?
+    [ ! -s "$work/errors" ] || cat "$work/errors" >&2
+    exit $status
 fi
+[ -z "${POST_RENDERER_ERRORS:-}" ] || exec 2>>"$POST_RENDERER_ERRORS"
 cd "$work"
 cat >chart.yaml
 # kustomize ignores a patch that matches nothing.
 set -- @NAMES@
 for name in "$@"; do
-    grep -Eq "name: .?$name([^a-z0-9.-]|\$)" chart.yaml ||
-        { echo "$0: the chart has no $name" >&2; exit 1; }
+    grep -Eq "name: .?$name([^a-z0-9.-]|\$)" chart.yaml && continue
+    echo "$0: the chart has no $name; use the release name and values that were checked" >&2
+    exit 1
 done
 @FILES@@SPLIT@inputs=$(split_documents chart <chart.yaml)
 echo "resources: [${inputs}@RESOURCES@]" >kustomization.yaml

@@ -99,12 +99,14 @@ end
 
 local function name_in(experiment, runs, rows)
   local failures, mean = Experiment.summarize(runs.sizes)
-  local smallest = failures[1] and find_smallest(experiment, runs, rows) or {}
+  local shown =
+    list.filter(rows, function(row) return row.name == experiment.symptoms[1].defect_name end)
+  local smallest = shown[1] and shown or failures[1] and find_smallest(experiment, runs, rows) or {}
   -- Beside a defect that can cause the symptom, one that cannot has only shifted the timing of the runs.
   local likely = filter_likely(experiment, smallest)
   experiment.defects = likely[1] and likely or smallest
   experiment.counts = { runs = #runs.sizes, failures = failures, is_table = runs.file_count ~= nil,
-    repeated = #Experiment.witnesses(runs.sizes) }
+    repeated = shown[1] and 0 or #Experiment.witnesses(runs.sizes) }
   experiment.is_unexplained = not experiment.defects[1] and #failures > 1
     and mean >= (experiment.limit_s or 0)
 end

@@ -58,9 +58,10 @@ function evidence.describe_fix(finding, base, choice, fix_count)
       describe_size(new), #old, describe_size(old),
       new[1] and " No known remedy removes the rest." or "", repeat_worst_run(fix, first, fixed))
   end
-  for _, remedy in ipairs(finding.remedies) do
-    local harm = choice.side_effects[remedy]
-    fix.evidence = fix.evidence .. (harm and " It has a side effect: " .. harm.sentence or "")
+  fix.side_effects =
+    list.map(finding.remedies, function(remedy) return choice.side_effects[remedy] end)
+  for _, harm in ipairs(fix.side_effects) do
+    fix.evidence = fix.evidence .. " It has a side effect: " .. harm.sentence
   end
 end
 
@@ -122,12 +123,12 @@ function evidence.describe_failure(context, finding)
   local result = counts.is_table and ""
     or (" It stayed in %d of %s with new random seeds%s."):format(#counts.failures,
       words.counted(counts.runs, "run"), describe_size(counts.failures))
-  if first then
+  if first and counts.repeated > 0 then
     result = result .. (" Removing %s from the model ended it in %s."):format(
       finding.defects[2] and "these defects" or "this defect",
       counts.repeated == 1 and "the only run that was repeated, which can be luck"
         or ("the %d runs that were repeated"):format(counts.repeated))
-  elseif context.model.is_arc then
+  elseif context.model.is_arc and not first then
     result = result .. " No known defect of the release explains it."
   end
   return { is_cut_short = false, text = describe_attempts(experiment) .. result,

@@ -10,6 +10,7 @@ local evidence = require "sim.preflight.diagnosis.evidence"
 local judge = require "sim.preflight.runs.judge"
 local list = require "sim.base.lua.list"
 local operations = require "sim.preflight.runs.operations"
+local patch = require "sim.preflight.model.patch"
 local search = require "sim.preflight.diagnosis.search"
 local trial = require "sim.preflight.runs.trial"
 
@@ -28,6 +29,8 @@ local findings = {}
 ---@field seeds integer the number of new seeds that were run for the first symptom, with all fixes
 ---@field failed_seeds integer how many of them still show it
 ---@field evidence string says what was run, and how often the finding remained
+---@field side_effects preflight.Symptom[] the harm that the experiments accepted for it
+---@field build_others fun(operation: string): preflight.Candidate returns the manifests with all other fixes
 ---@field service? table the member `service` of a run after all fixes: the operation and seed of the first symptom
 
 ---@class preflight.NoFix
@@ -172,6 +175,10 @@ local function list_fixed(work, remedies, choice, experiments)
     fix.context, step_count = built.context, #built.steps
     for _, steps in ipairs(list.group(fix.steps, function(step) return step.change.name end)) do
       fix.changes[#fix.changes + 1] = steps[1].change.name
+    end
+    function fix.build_others(operation)
+      return remedies:build(filter(applied,
+        function(remedy) return not patch.find(group.remedies, "key", remedy.key) end), operation)
     end
     fix.text = table.concat(candidate.sentences(fix, "text"), " ")
     finding.cause = group.symptoms[1].cause and finding.cause

@@ -31,8 +31,9 @@ function loss.is_wal_sound(workload)
   return facts.has_buffer and facts.wal_recovers and not facts.replays_flushed_rows
 end
 
---- Returns true if a setting can prevent any loss in an operation that kills writers. After a power loss that also
---- needs a volume that outlives the Node, and without `wal.ack_mode` a synced log may still lose its last moment.
+--- Returns true if a setting, or a release without a defect, can prevent any loss in an operation that kills writers.
+--- After a power loss that also needs a volume that outlives the Node, and without `wal.ack_mode` a synced log may
+--- still lose its last moment.
 ---@param model preflight.Model
 ---@param cuts_power? boolean
 ---@return boolean
@@ -42,8 +43,8 @@ function loss.is_preventable(model, cuts_power)
     if workload.role == "writer" and workload.replicas > 0 then
       local facts, volume = releases.ingest(workload.exact_release), workload.volume
       local keeps_volume = not cuts_power or volume.kind:find("Claim") and not volume.is_pinned
-      if not (facts.has_buffer and facts.wal_recovers and keeps_volume) then return false end
-      has_remedy = has_remedy or facts.has_ack_mode
+      if not (facts.has_buffer and keeps_volume) then return false end
+      has_remedy = has_remedy or facts.has_ack_mode or not facts.wal_recovers
         or not steps.is_on(workload, "ARC_WAL_ENABLED")
         or steps.setting(workload, "ARC_WAL_SYNC_MODE") == "async"
     end
@@ -58,6 +59,22 @@ function loss.split(result)
   local buffers = {}
   for _, entry in ipairs(result.lost.files) do buffers[#buffers + 1] = entry.writes and entry end
   return buffers, result.lost.count - #buffers
+end
+
+--- Returns the name of the defect that explains all that a run lost, if the causes show one. A log that is off counts
+--- too if turning it on would save nothing.
+---@param result table
+---@param workload? preflight.Workload
+---@return string?
+function loss.find_defect(result, workload)
+  local buffers, file_count = loss.split(result)
+  if file_count > 0 or not workload or releases.ingest(workload.exact_release).wal_recovers then
+    return nil
+  end
+  for _, buffer in ipairs(buffers) do
+    if buffer.cause ~= "wal-discarded" and buffer.cause ~= "buffer" then return nil end
+  end
+  return "wal-deleted-at-start"
 end
 
 --- Returns the clause that says why a log in this directory saves nothing.

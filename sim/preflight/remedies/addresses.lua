@@ -70,7 +70,7 @@ function addresses.advertise(site)
         or problem.variable == PEER.variable and site.workload.settings[kind.variable] ~= nil
     end
   end
-  local env, texts = {}, {}
+  local env, texts, variables = {}, {}, {}
   local host = first and pod_host(site, env)
   if not (first and host) then return nil end
   for _, entry in ipairs(env) do
@@ -83,10 +83,12 @@ function addresses.advertise(site)
       if not port or old.is_in_command then return nil end
       env[#env + 1] = edit.assignment(site, kind.variable, host .. ":" .. port).env[1]
       texts[#texts + 1] = ("%s=%s:%s"):format(kind.variable, host, port)
+      variables[#variables + 1] = kind.variable
     end
   end
   return { cause = first.text, spec = edit.container_patch(site, { env = env }),
     at = site.at .. ".env." .. (patch.find(site.container.env, "name", first.variable) or ""),
+    short_text = ("Set %s in @ to the pod's own address."):format(table.concat(variables, " and ")),
     text = ("In @, set %s."):format(table.concat(texts, ", and then ")) }
 end
 

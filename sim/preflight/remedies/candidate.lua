@@ -14,6 +14,7 @@ local candidate = {}
 ---@class preflight.Proposal
 ---@field replacement? table the whole new object, for a change that no patch can make
 ---@field companion? preflight.Proposal a second change that `spec` includes, for its texts
+---@field short_text? string replaces a long `text` in the summary
 
 ---@class preflight.Candidate
 ---@field context preflight.Context with the patched model, or with --to the patched target
@@ -21,6 +22,8 @@ local candidate = {}
 ---@field steps preflight.Step[]
 ---@field texts table<string, string> the scenarios that trial.lua has written for it
 ---@field without? string the key of a scenario's `cluster` that removes defects from the model
+
+local NAME_BYTES_MAX = 16
 
 local function append(list, element)
   local longer = { table.unpack(list) }
@@ -121,18 +124,33 @@ local function join(words)
   return (head == "" and "" or head .. " and ") .. words[#words]
 end
 
+--- Returns a phrase such as "the writers" for each workload with a long name that alone has its role.
+---@param model preflight.Model
+---@return table<string, string>
+function candidate.short_names(model)
+  local names = {}
+  for _, workload in ipairs(model.workloads) do
+    local count = model.counts[workload.role .. "s"]
+    names[workload.name] = #workload.name > NAME_BYTES_MAX and workload.replicas == count
+      and "the " .. workload.role .. (count == 1 and "" or "s") or nil
+  end
+  return names
+end
+
 --- Returns the distinct texts that the proposals have in `field`, with the names of their workloads.
 ---@param self {steps: preflight.Step[]}
 ---@param field "cause"|"text"|"caution"|"command"
+---@param short_names? table<string, string> for the summary: what to call some of the workloads
 ---@return string[]
-function candidate.sentences(self, field)
+function candidate.sentences(self, field, short_names)
   local texts, names = {}, {}
   for _, step in ipairs(self.steps) do
     for _, proposal in ipairs(step.proposals) do
       for _, part in ipairs { proposal, proposal.companion } do
-        local text = part[field]
+        local text = short_names and part["short_" .. field] or part[field]
+        local name = short_names and short_names[proposal.workload] or proposal.workload
         if text and not names[text] then texts[#texts + 1] = text end
-        if text then names[text] = append(names[text] or {}, proposal.workload) end
+        if text then names[text] = append(names[text] or {}, name) end
       end
     end
   end

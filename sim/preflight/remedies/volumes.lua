@@ -60,8 +60,9 @@ local function add_claim(site)
   return { cause = "The files of @ are not on a volume claim, so each new pod starts without them.",
     at = index and "spec.template.spec.volumes." .. index or site.at .. ".volumeMounts",
     text = ("Give @ a volume claim of %s."):format(size), spec = spec, must_recreate = true,
-    caution = "Then delete the pods of @ one at a time, and let each new one copy all files. \z
-      Begin with ordinal 0, because a pod without a claim can block those with higher ordinals." }
+    caution = "After the change, delete the pods of @ one at a time, and let each new one copy \z
+      all files. Begin with ordinal 0, because a pod without a claim can block those with higher \z
+      ordinals." }
 end
 
 function volumes.volume_claim(site)

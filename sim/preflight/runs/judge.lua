@@ -32,6 +32,9 @@ local judge = {}
 ---@field pod? string the pod of the worst run
 ---@field seconds? number the duration in the worst run
 ---@field files? integer the number of files in the worst run
+---@field bytes? integer their size, if they are lost or unregistered
+---@field defect_name? string the defect that the worst run shows to be the cause, without any experiment
+---@field scaled? string the workload that the operation "scale" changed in the worst run
 ---@field has_doubled_rows? boolean the pod of an "incomplete" symptom mostly doubles rows, instead of missing them
 ---@field is_closed_gate? boolean a "stuck" pod refuses queries because a registered file is lost
 ---@field limit_s? number the limit on `seconds`
@@ -91,6 +94,8 @@ local judge = {}
 ---@field lost_files integer this and the following metrics are those of the worst run
 ---@field lost_buffers integer
 ---@field unregistered_files integer
+---@field lost_bytes integer
+---@field unregistered_bytes integer
 ---@field incomplete_s number
 ---@field incomplete_pod? string
 ---@field no_reader_s number
@@ -169,14 +174,15 @@ local function duration_text(seconds, is_lasting)
   return (is_lasting and "at least " or "") .. format.rough_seconds(seconds)
 end
 
-local function find_lost(run, add)
+local function find_lost(run, add, is_planned)
   local lost, avoidable = run.result.lost, run.service.avoidable_loss
   if lost.count == 0 then return end
   local pod = avoidable.pod or lost.files[1].pod
   local clause, advice =
     loss.describe(run.result, subject_of_pod(run, pod), find_workload(run, pod))
   add("lost", run.exceeds.lost or run.exceeds.avoidable_loss,
-    { pod = pod, files = lost.count, advice = advice,
+    { pod = pod, files = lost.count, bytes = lost.bytes, advice = advice,
+      defect_name = not is_planned and loss.find_defect(run.result, find_workload(run, pod)) or nil,
       is_from_buffer = select(2, loss.split(run.result)) == 0 }, clause)
 end
 
@@ -187,7 +193,8 @@ local function find_unregistered(run, add)
   for _, file in ipairs(run.service.unregistered_times or {}) do
     has_others = has_others or file.pod ~= files.pod
   end
-  add("unregistered", run.exceeds.unregistered, { pod = files.pod, files = files.count },
+  add("unregistered", run.exceeds.unregistered,
+    { pod = files.pod, files = files.count, bytes = files.bytes },
     ("%s %s that the cluster never registers, so no other pod gets the rows")
       :format(has_others and "the writers acknowledge"
         or (subject_of_pod(run, files.pod) or "a writer") .. " acknowledges",
@@ -195,7 +202,8 @@ local function find_unregistered(run, add)
   if run.result.lost.count > 0 or not loss.deletes_orphans(find_workload(run, files.pod)) then
     return
   end
-  add("lost", run.exceeds.unregistered, { pod = files.pod, files = files.count, is_orphan = true },
+  add("lost", run.exceeds.unregistered,
+    { pod = files.pod, files = files.count, bytes = files.bytes, is_orphan = true },
     ("%s will be lost. Reconciliation deletes such a file, the only copy, after its grace window \z
       (24 h by default)"):format(words.counted(files.count, "unregistered file")))
 end
@@ -297,6 +305,7 @@ local function is_worse(symptom, known)
   local ratio = math.max(more, fewer) / math.max(math.min(more, fewer), 1)
   if symptom.seconds and ratio > MANY_FILES then return more > fewer end
   return (symptom.seconds or symptom.files or 0) > (known.seconds or known.files or 0)
+    or more == fewer and (symptom.bytes or 0) > (known.bytes or 0)
 end
 
 --- Gives a symptom the `mean` and `largest` of the earlier runs, and adds its own. The mean is still a total.
@@ -313,7 +322,7 @@ end
 --- Adds the symptoms of a run to `symptoms`, which keeps the worst occurrence of each id. Returns "fail" if one of them
 --- is a failure, and otherwise "pass".
 local function add_symptoms(operation, run, seed, symptoms)
-  local verdict = "pass"
+  local verdict, scaled = "pass", (operation.draft or {}).scaled
   local function add(kind, is_failure, symptom, clause)
     if is_failure then verdict = "fail" end
     symptom.workload = symptom.workload or workload_of_pod(run, symptom.pod)
@@ -322,7 +331,8 @@ local function add_symptoms(operation, run, seed, symptoms)
     symptom.is_failure = is_failure or false
     symptom.seed, symptom.service = seed, run.service
     symptom.limit_s = symptom.limit_s or operation.limits[kind]
-    symptom.sentence = ("%s, %s."):format(operation.opening, clause)
+    symptom.scaled = scaled and scaled[(seed - 1) % #scaled + 1]
+    symptom.sentence = ("%s, %s."):format(operation.opening:format(symptom.scaled), clause)
     local known = symptoms[symptom.id]
     local is_alike = known and known.is_failure == symptom.is_failure
     symptom.failed_seeds = is_alike and known.failed_seeds or {}
@@ -334,7 +344,7 @@ local function add_symptoms(operation, run, seed, symptoms)
     find_locked_out(run, add)
     return verdict
   end
-  find_lost(run, add)
+  find_lost(run, add, operation.is_planned)
   find_unregistered(run, add)
   find_stuck(run, add)
   find_incomplete(run, add, operation.limits.incomplete)
@@ -353,6 +363,8 @@ local function add_metrics(outcome, run)
   outcome.lost_files = math.max(outcome.lost_files, file_count)
   outcome.lost_buffers = math.max(outcome.lost_buffers, #buffers)
   outcome.unregistered_files = math.max(outcome.unregistered_files, service.unregistered.count)
+  outcome.lost_bytes = math.max(outcome.lost_bytes, run.result.lost.bytes)
+  outcome.unregistered_bytes = math.max(outcome.unregistered_bytes, service.unregistered.bytes)
   outcome.no_reader_s = math.max(outcome.no_reader_s, service.no_reader.seconds)
   outcome.no_writer_s = math.max(outcome.no_writer_s, service.no_writer.seconds)
   for _, row in ipairs(run.result.visible_seconds.count > 0 and PERCENTILES or {}) do
@@ -415,7 +427,7 @@ function judge.judge(context, operation, results)
     reason = operation.skipped, symptoms = { table.unpack(operation.symptoms) },
     seeds = {}, failed_seeds = {}, violations = {}, milestones = {},
     lost_files = 0, lost_buffers = 0, unregistered_files = 0, incomplete_s = 0, no_reader_s = 0,
-    no_writer_s = 0, no_leader_s = 0, visible_s = {},
+    no_writer_s = 0, no_leader_s = 0, visible_s = {}, lost_bytes = 0, unregistered_bytes = 0,
   }
   local symptoms, violations = {}, {}
   for index, result in ipairs(results) do

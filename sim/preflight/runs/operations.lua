@@ -194,11 +194,13 @@ local function draft_scale(context)
     local is_reader = workload.role == "reader"
     if (is_reader or workload.role == "writer" and workload.replicas > 1)
       and context.model.pod_count > 1 and workload.volume.kind ~= "persistentVolumeClaim" then
-      table.insert(targets, is_reader and 1 or #targets + 1, steps.set(workload))
+      table.insert(targets, is_reader and 1 or #targets + 1, workload)
     end
   end
   if #targets == 0 then return nil, "there are neither readers nor several writers to scale" end
-  return for_one_target(targets, SCALE)
+  local draft = for_one_target(list.map(targets, steps.set), SCALE)
+  draft.scaled = list.map(targets, function(workload) return workload.name end)
+  return draft
 end
 
 local DELETE_ALL = [[
@@ -232,7 +234,7 @@ local OPERATIONS = {
     about = "A pod cannot reach its peers for a minute, while clients and probes still reach it.",
     draft = draft_partition, forced = { incomplete = FAULT_S }, keeps_processes = true,
     fenced_s = FAULT_S + REJOIN_S },
-  { name = "scale", title = "scale out and in", opening = "When a pod is added and removed again",
+  { name = "scale", title = "scale out and in", opening = "When %s gains a pod and loses it again",
     about = "A workload gets one more replica, and loses it again.",
     draft = draft_scale, is_planned = true, adds_pods = true },
   { name = "delete-all", title = "delete all pods", opening = "After all pods are deleted",

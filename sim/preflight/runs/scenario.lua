@@ -162,6 +162,7 @@ end
 ---@field configs? string[] replaces that of the model
 ---@field keeps_pods? boolean containers may restart, but no pod is replaced
 ---@field variants? integer see preflight.Operation
+---@field scaled? string[] the workload that each variant scales, which replaces %s in the operation's `opening`
 ---@field symptoms? preflight.Symptom[] those that need no run
 ---@field rollback? string of an upgrade: the statements that apply the old manifests again
 ---@field may_lock_out? boolean the upgrade is one-way, so a run that locks an old pod out has no symptoms

@@ -1,0 +1,85 @@
+-- The table that compares each operation before and after a change: that of --from, or the fixes.
+local grid = require "reports.lag.grid"
+local list = require "sim.base.lua.list"
+local wording = require "reports.check.wording"
+
+local comparison = {}
+
+local MIB = 1 << 20
+--- Each has a title, a kind of symptom, and the metric of an operation with its unit.
+local MEASURES = {
+  { "destroyed", "lost", "lost_bytes", MIB },
+  { "unregistered", "unregistered", "unregistered_bytes", MIB },
+  { "incomplete", "incomplete", "incomplete_s", 1 }, { "no reader", "no_reader", "no_reader_s", 1 },
+  { "no writer", "no_writer", "no_writer_s", 1 }, { "no leader", "no_leader", "no_leader_s", 1 },
+}
+
+--- Returns the cell "OLD -> NEW", or one value if both are the same.
+local function compare(operation, cell_of)
+  local old = cell_of(operation.before or operation)
+  local new = cell_of(operation.with_fixes or operation)
+  local is_same = not old.text or old.text == new.text
+    or operation.before and old.text .. "*" == new.text
+  return { text = is_same and new.text or old.text .. " -> " .. new.text, tone = new.tone }
+end
+
+local function result_cell(side)
+  local result = side.verdict and wording.result(side) or {}
+  local is_stuck = side.is_stuck or side.verdict == "fail"
+    and list.filter(side.symptoms, function(symptom) return symptom.kind == "stuck" end)[1]
+  return { text = is_stuck and "stuck" or result.text, tone = result.tone }
+end
+
+local function amount_cell(check, side, kind, amount)
+  if side.verdict == "error" or side.runs and not wording.is_judged(side) then
+    return { text = "-" }
+  end
+  local text = not amount and "rows never arrive" or amount > 0 and amount < 0.95
+    and ("%.1f"):format(math.max(amount, 0.1)) or ("%.0f"):format(amount)
+  local mark = ""
+  for _, symptom in ipairs(side.symptoms or {}) do
+    if symptom.kind == kind and symptom.is_failure then
+      return { text = text, tone = symptom.is_failing and "bad" or "warn" }
+    end
+    mark = symptom.kind == kind and wording.is_tolerated(check, symptom) and "*" or mark
+  end
+  return { text = text .. mark }
+end
+
+--- Returns the table and its legend, or nil if there is nothing to compare. A measure has a column only if it is
+--- judged and occurs.
+---@param check table
+---@return grid.Grid?, string?
+function comparison.table(check)
+  local rows = list.filter(check.operations, function(each) return each.name ~= "start" end)
+  if not list.filter(rows, function(row) return row.before or row.with_fixes end)[1] then
+    return nil
+  end
+  local columns = { { text = "operation", cell_of = function(row) return row.title end },
+    { text = "result", cell_of = function(row) return compare(row, result_cell) end } }
+  local function add(title, kind, amount_of)
+    local occurs = list.filter(rows, function(row)
+      return amount_of(row) ~= 0 or amount_of(row.before or row.with_fixes or row) ~= 0
+    end)[1]
+    columns[#columns + 1] = occurs and { text = title, cell_of = function(row)
+      return compare(row, function(side) return amount_cell(check, side, kind, amount_of(side)) end)
+    end }
+  end
+  for _, measure in ipairs(MEASURES) do
+    local title, kind, metric, unit = table.unpack(measure)
+    if unit == MIB or check.limits_s[kind] then
+      add(title, kind, function(side) return side[metric] / unit end)
+    end
+  end
+  for _, key in ipairs { "p50", "p90", "p99", "max" } do
+    if check.limits_s["visible." .. key] then
+      add("visible." .. key, "visible",
+        function(side) return (side.visible_s or { [key] = 0 })[key] end)
+    end
+  end
+  local title = check.change and "Old -> new manifests" or "Now -> with the fixes"
+  return grid.new(title, rows, columns),
+    title .. ". Rows in MiB, times in seconds; * is unavoidable or allowed."
+end
+
+return comparison

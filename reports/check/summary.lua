@@ -1,0 +1,259 @@
+-- The short answer of a check: the worst harm, the best step, each finding with its fix, and the cautions.
+local answer = require "reports.check.answer"
+local change = require "reports.check.change"
+local harm = require "reports.check.harm"
+local list = require "sim.base.lua.list"
+local upgrade = require "reports.check.upgrade"
+local wording = require "reports.check.wording"
+local words = require "reports.lag.words"
+
+local counted, filter = words.counted, list.filter
+local summary = {}
+
+---@class summary.Entry a finding in brief
+---@field number integer its position in the check's `findings`
+---@field finding table
+---@field worst table its worst symptom with the manifests as they are
+---@field harm string
+---@field label string says whose it is
+---@field remedy string
+
+---@class summary.Summary
+---@field head html.Row[]
+---@field entries summary.Entry[] the worst first
+---@field cautions html.Row[]
+---@field notes html.Row[]
+
+local NAMES_MAX = 6
+--- A summary that is too long gives up these things in turn. Each further step omits the least harmful finding.
+local ITEM_TEXTS, ADVICE, CONDITIONS, WARNINGS = 1, 2, 3, 4
+
+local function capitalize(text) return (text:gsub("^%l", string.upper)) end
+
+local function first_sentence(text) return (text .. " "):match("^(.-%.) ") or text end
+
+local function append(target, more) return table.move(more, 1, #more, #target + 1, target) end
+
+-- ---- The findings -------------------------------------------------------------------------------
+
+--- Returns the operation of a symptom, and how often the symptom occurs in it.
+local function describe_occasion(check, symptom)
+  local name = symptom.operation
+  local operation = filter(check.operations, function(each) return each.name == name end)[1]
+  if not operation then return name end
+  return ("%s, %d of %s"):format(symptom.scaled
+    and "scaling " .. (check.short_names[symptom.scaled] or symptom.scaled) or operation.title,
+    math.max(#symptom.failed_seeds, #(symptom.small_failed_seeds or {})),
+    counted(#check.seeds, "run"))
+end
+
+local function describe_symptom(check, symptom)
+  local clause = harm.clause(symptom)
+  return clause and ("%s (%s)"):format(clause, describe_occasion(check, symptom))
+end
+
+--- A finding of the release has the amount that remains with the fixes. Any other has both amounts.
+local function describe_harm(check, finding, worst, level)
+  local text, cause = describe_symptom(check, worst), finding.cause
+  if not text then
+    local shorten = level >= ADVICE and first_sentence or tostring
+    return (finding.operation == "upgrade" and not finding.undo and "With --to: " or "")
+      .. worst.sentence .. (cause and " " .. wording.with_place(shorten(cause.text), cause) or "")
+  elseif not finding.with_fixes then
+    return capitalize(text) .. "."
+  end
+  local left = finding.with_fixes.symptom
+  if left and finding.part == "release" then
+    return left.is_failure and ("Even with the fixes, %s."):format(describe_symptom(check, left))
+      or ("With the fixes, %s, which is within the limit."):format(harm.clause(left))
+  end
+  local rest = left and (left.kind == worst.kind and harm.amount(left)
+    or left.is_failure and describe_symptom(check, left))
+  return ("%s; %s."):format(capitalize(text),
+    rest and "with the fixes, " .. rest or "not seen with the fixes")
+end
+
+local function describe_defects(defects)
+  return table.concat(list.map(list.group(defects, wording.fixed_in), function(group)
+    local names = list.map(group, function(defect)
+      local titles = list.map(defect.releases or {}, function(release) return release.title end)
+      return defect.name .. (titles[1] and (" (%s)"):format(table.concat(titles, " and ")) or "")
+    end)
+    return ("%s: %s."):format(table.concat(names, ", "), wording.fixed_in(group[1]))
+  end), " ")
+end
+
+--- Returns a label, and what to do about a finding.
+local function describe_remedy(finding, number, level)
+  local advice, undo = (finding.advice or {}).text, change.undo(finding)[2]
+  local more = level < ADVICE and advice and " " .. advice or ""
+  if finding.fix then
+    return "fix " .. number,
+      finding.fix.short_text .. (finding.fix.manual and " No patch can make this change." or "")
+  elseif undo[1] then
+    return "undo", table.concat(undo, "; ") .. "." .. more
+  elseif finding.part == "release" and (finding.defects or {})[1] then
+    return "defect", describe_defects(finding.defects) .. more
+  end
+  if not finding.failed_seeds[1] and finding.part == "manifests" then
+    return "advice", advice or "Correct this in the manifests."
+  end
+  local tried = (finding.no_fix or {}).text
+  return finding.part == "manifests" and "advice" or finding.part, advice
+    or tried and (level < ADVICE and tried or first_sentence(tried))
+    or finding.cause and wording.with_place(finding.cause.text, finding.cause)
+    or "The cause is not known."
+end
+
+--- Returns the findings that are not accepted. Those that fail the check come first.
+---@return summary.Entry[]
+local function list_entries(check, level)
+  return list.sort_by(list.map(check.findings, function(finding, number)
+    if finding.is_accepted then return nil end
+    local worst = harm.worst(wording.symptoms(check, finding))
+    local label, remedy = describe_remedy(finding, number, level)
+    return { number = number, finding = finding, worst = worst, label = label, remedy = remedy,
+      harm = describe_harm(check, finding, worst, level) }
+  end), function(entry) return entry.finding.is_failing and 0 or 1, harm.rank(entry.worst) end)
+end
+
+-- ---- The first lines ----------------------------------------------------------------------------
+
+local function describe_worst(check, entries)
+  local symptoms = list.map(entries, function(entry) return entry.worst end)
+  local worst, simulated = harm.worst(symptoms), harm.worst(filter(symptoms, harm.clause))
+  if not worst then return nil end
+  local text = simulated and describe_symptom(check, simulated) .. (simulated.kind == "unregistered"
+    and ". They stay unregistered on their writer's disk, and queries elsewhere miss them" or "")
+  if text and worst == simulated then return capitalize(text) .. "." end
+  return first_sentence(worst.sentence) .. (text and (" Apart from that, %s."):format(text) or "")
+end
+
+--- Returns the first released version that has none of the defects of a finding.
+local function find_fixed_version(finding)
+  local version
+  for _, defect in ipairs(finding.part == "release" and finding.defects or {}) do
+    if not defect.fixed_in or defect.fixed_in_preview then return nil end
+    version = version and version > defect.fixed_in and version or defect.fixed_in
+  end
+  return version
+end
+
+--- Returns the steps that the user can take. The one that removes the worst harm comes first.
+local function list_steps(check, entries)
+  return list.map(list.group(entries, function(entry)
+    return entry.finding.fix and "fix"
+      or not check.target and find_fixed_version(entry.finding) and "upgrade"
+  end), function(group)
+    if group[1].finding.fix then
+      return group[2] and ("Apply the %d fixes below, which were tested together. Fix %d matters \z
+        most."):format(#group, group[1].number) or ("Apply fix %d below."):format(group[1].number)
+    end
+    local versions = list.map(group, function(entry) return find_fixed_version(entry.finding) end)
+    table.sort(versions)
+    return ("Upgrade to Arc %s or later, which removes the defects behind %s. The table does not \z
+      include this step; check it with --to."):format(versions[#versions],
+      counted(#group, "finding"))
+  end)
+end
+
+local function describe_basis(check)
+  if not filter(check.operations, wording.is_judged)[1] then return nil end
+  local defaults = check.load.defaults
+  return ("%s Figures are from the worst run, under %s."):format(check.is_arc
+    and "A simulated model of Arc, written from its source and never compared with a running Arc \z
+      cluster." or "A simulation of the code of replisim's node.",
+    defaults.data and defaults.ingest and "an assumed load: set yours with --data and --ingest"
+      or "the load below")
+end
+
+local function list_head(check, entries)
+  local steps = list_steps(check, entries)
+  return append(append({ { "worst", { describe_worst(check, entries) } } }, change.rows(check)), {
+    { "one-way", { (upgrade.one_way(check)) } }, { "upgrade", { (upgrade.summary(check)) } },
+    { "do first", { steps[1] } }, { "then", { steps[2] } },
+    { "basis", { describe_basis(check) } }, wording.previews(check) })
+end
+
+-- ---- Cautions and notes -------------------------------------------------------------------------
+
+local function list_cautions(check)
+  local texts = wording.rollout_caution(check)[2]
+  if ((check.rollout or {}).steps or {})[1] then
+    texts[1] = texts[1] .. " The details have the rollout steps."
+  end
+  for _, effect in ipairs(check.side_effects or {}) do
+    texts[#texts + 1] = ("%s with %s: %s."):format(effect.is_new and "New" or "Worse",
+      effect.finding and "fix " .. effect.finding or "the fixes",
+      describe_symptom(check, effect.symptom) or effect.symptom.kind)
+  end
+  for number, finding in ipairs(check.findings) do
+    local text = (finding.fix or {}).short_caution
+    texts[#texts + 1] = text and ("Fix %d: %s"):format(number, text)
+  end
+  return { { "caution", append(texts, upgrade.cautions(check)) } }
+end
+
+--- Returns the items that were not judged. In the short form, those of one kind are counted, and only advice is kept.
+local function describe_items(check, level)
+  local items = answer.open_items(check)
+  local accepted = #check.not_judged - #items
+  local is_short = level >= ITEM_TEXTS
+  local texts = list.map(items, function(item)
+    local text = not is_short and answer.item_text(item) or item.advice
+    return text and item.name .. ": " .. text
+  end)
+  local names, more = list.head(list.map(list.group(items,
+    function(item) return is_short and not item.advice and item.name:match("^[^/]*") end),
+    function(group)
+      return group[2] and ("%s (%d)"):format(group[1].name:match("^[^/]*"), #group) or group[1].name
+    end), NAMES_MAX)
+  names[#names + 1] = more > 0 and ("%d more"):format(more) or nil
+  names[#names + 1] = accepted > 0 and accepted .. " accepted" or nil
+  texts[#texts + 1] = names[1] and table.concat(names, ", ")
+  return { "not judged", texts }
+end
+
+local function list_notes(check, level)
+  local conditions, warnings = wording.conditions(check, true), wording.notes(check, "warnings")
+  local rows = level < CONDITIONS and append(conditions, wording.footnotes(check, true))
+    or append({ conditions[1] }, wording.errors(check))
+  rows[#rows + 1] = describe_items(check, level)
+  rows[#rows + 1] = check.is_strict and answer.accept(answer.open_items(check)) or nil
+  rows[#rows + 1] = { "warning", level >= WARNINGS and warnings[2]
+    and { ("%s (%d more in the details)"):format(warnings[1], #warnings - 1) } or warnings }
+  local helm = check.post_renderer
+  rows[#rows + 1] = helm and { "helm", { ("%s applies all fixes%s."):format(
+    table.concat(helm.files, ", "), helm.values[1] and ("; %s has their variables")
+      :format(table.concat(list.map(helm.values, function(each) return each.file end), ", "))
+      or "") } }
+  return rows
+end
+
+--- Returns the summary. It is complete at level 0, and each further level shortens it, but never its cautions.
+---@param check table the result of report.document
+---@param level integer
+---@return summary.Summary
+function summary.build(check, level)
+  local entries, cautions = list_entries(check, level), list_cautions(check)
+  local shown, more = list.head(entries, math.max(#entries - math.max(level - WARNINGS, 0), 1))
+  table.insert(cautions, 1,
+    { "omitted", { more > 0 and counted(more, "lesser finding") .. "; see the details." or nil } })
+  return { head = list_head(check, entries), entries = shown, cautions = cautions,
+    notes = list_notes(check, level) }
+end
+
+--- Returns the text of the fullest summary that fits, or else of the shortest one.
+---@param check table
+---@param render fun(summary: summary.Summary): string, boolean returns the text, and whether it fits
+---@return string
+function summary.fit(check, render)
+  local text, fits
+  for level = 0, WARNINGS + #check.findings do
+    text, fits = render(summary.build(check, level))
+    if fits then break end
+  end
+  return text
+end
+
+return summary
