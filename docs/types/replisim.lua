@@ -133,7 +133,7 @@
 ---@field for_? replisim.Duration
 
 ---@class (exact) replisim.Cluster.warn
----@field first? boolean # makes it the first sentence of the verdict
+---@field first? boolean # shows it before other warnings
 
 ---@class (exact) replisim.Cluster.nodes
 ---@field role? "writer"|"reader"|"compactor"

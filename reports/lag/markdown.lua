@@ -52,12 +52,12 @@ local function render_summary(report)
   local function add(template, text)
     if text then table.insert(paragraphs, template:format(text)) end
   end
-  add_warnings(paragraphs, report, true)
   add("%s", words.unfinished(report))
   for _, failure in ipairs(words.failures(report.scenarios)) do
     add("**%s", failure.text .. "** " .. inline(failure.reason, " ") .. inline(failure.command, ""))
     add("Violated: %s.", failure.violated)
   end
+  add_warnings(paragraphs, report, true)
   add("**%s**", words.limits(report))
   if report.comparison then
     add("**Replication lag: %s**", words.verdicts(report))

@@ -128,6 +128,7 @@ local function print_failures_and_limits(screen, report)
     if failure.reason then screen.line("  %s", failure.reason) end
     if failure.command then screen.line("  %s", failure.command) end
   end
+  print_warnings(screen, report, true)
   if #report.exceeded > 0 then
     screen.line("%s\n", screen.paint("bad", limits))
     screen.grid(tables.exceeded_limits(report))
@@ -168,7 +169,6 @@ end
 function terminal.render(source)
   local report = document.load(source)
   local screen = new_screen(report.colours)
-  print_warnings(screen, report, true)
   print_failures_and_limits(screen, report)
   if report.comparison then print_changes(screen, report) end
   if report.sides then screen.line("%s.\n  %s", words.headline(report, tostring)) end

@@ -102,10 +102,10 @@ function Page:header(header, rows)
   local collected = header.remarks
   self:put('<h1><span class="verdict %s">%s</span> %s</h1>\n',
     VERDICT_CLASSES[header.verdict] or "open", header.verdict, header.title)
+  self:paragraph("answer", header.reason and with_whole_options(header.reason))
   for _, text in ipairs(collected and remarks.warnings(collected, true) or {}) do
     self:paragraph("answer warn", text)
   end
-  self:paragraph("answer", header.reason and with_whole_options(header.reason))
   if collected then
     table.insert(rows, 1, { "release", { remarks.release(collected) } })
     table.insert(rows, { "warning", remarks.warnings(collected, false) })

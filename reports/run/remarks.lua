@@ -22,22 +22,32 @@ function remarks.release(collected)
   return #names > 0 and table.concat(names, ", ") or "not recorded"
 end
 
---- Returns the warnings that precede a verdict, or the others. A warning that only some runs have says how many.
+remarks.DROPPED = "Further warnings are only in the results of the runs."
+
+--- Returns the text of a warning. If only some runs have it, the text says how many.
+---@param collected remarks.Remarks
+---@param warning { text: string, runs: integer, scenario: string? }
+---@return string
+function remarks.warning(collected, warning)
+  local text = warning.text:sub(1, 4200)
+  if warning.runs < collected.runs then
+    local scenario = warning.scenario and warning.scenario:sub(1, 200) .. "; " or ""
+    text = ("%s (%s%d of %d runs)"):format(text, scenario, warning.runs, collected.runs)
+  end
+  return text
+end
+
+--- Returns the warnings that qualify a verdict, or the others.
 ---@param collected remarks.Remarks
 ---@param is_first boolean
 ---@return string[]
 function remarks.warnings(collected, is_first)
   local lines = {}
   for _, warning in ipairs(collected.warnings) do
-    local text = warning.text:sub(1, 4200)
-    if warning.runs < collected.runs then
-      local scenario = warning.scenario and warning.scenario:sub(1, 200) .. "; " or ""
-      text = ("%s (%s%d of %d runs)"):format(text, scenario, warning.runs, collected.runs)
-    end
-    if warning.first == is_first then lines[#lines + 1] = text end
+    if warning.first == is_first then lines[#lines + 1] = remarks.warning(collected, warning) end
   end
   if collected.has_dropped_warnings and not is_first then
-    lines[#lines + 1] = "Further warnings are only in the results of the runs."
+    lines[#lines + 1] = remarks.DROPPED
   end
   return lines
 end

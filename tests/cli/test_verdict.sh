@@ -46,6 +46,21 @@ line out.txt 2 'warning +last$' "a first warning in a full list"
 line out.txt 34 'Further warnings were dropped' "a full list"
 lacks out.txt '\\x|.{1100}' "long warnings"
 
+scenario noisy 'for i = 1, 7 do c:warn("w" .. i, { first = i == 7 }) end c:check(false, "no")'
+# order: prints the labels of the reason and the violations, and the warnings.
+order() { sed -En 's/^  (reason|violated) .*/\1/p; s/^  warning +//p' out.txt | xargs; }
+run sweep noisy.lua --seeds 1 --db noisy.db
+[ "$(order)" = 'reason violated w7 w1 w2 w3 w4' ] || fail "the order of a sweep: $(order)"
+has out.txt 'and 2 more; --verbose' "omitted warnings"
+run sweep noisy.lua --seeds 1 --verbose
+has out.txt 'warning +w6' "sweep --verbose"
+run run noisy.lua
+[ "$(order)" = 'reason violated w7 w1 w2 w3 w4 w5 w6' ] || fail "the order of a run: $(order)"
+for form in '' --markdown; do
+    run report noisy.db ${form:+"$form"}
+    line out.txt 1 'failed' "failures precede warnings in report $form"
+done
+
 scenario wrong 'c:warn("x", { frist = true })'
 run run wrong.lua
 expect 2 "wrong.lua:3: .*frist" "a misspelt option of c:warn"

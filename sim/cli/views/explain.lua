@@ -44,6 +44,7 @@ local function print_failure(out, failure, first)
     out.line("  at %.3f s%s: %s", first.time_s, node_suffix(first), first.detail)
   end
   verdict.remarks(out, first)
+  verdict.late_warnings(out, first)
   if first.lost_count > 0 and not failure.is_loss then
     out.line("the run also lost %s, the first at %.3f s: %s",
       terminal.count(first.lost_count, "file"), first.lost_s, first.lost)
@@ -204,6 +205,7 @@ function explain.shrunk(out, small)
     out.raw("%s at %s", small.failure.property, small.failure.place)
   end
   verdict.remarks(out, small.first)
+  verdict.late_warnings(out, small.first)
   print_other_properties(out, small.first)
   out.raw("faults left: %d of %d, after %s and %d runs%s", small.kept_count, small.fault_count,
     format.seconds(small.wall_s), small.run_count,

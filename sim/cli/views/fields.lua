@@ -29,7 +29,7 @@ reason: why the run failed, or why it passed although something went wrong; else
 previews: `{release, version, commit, text}` for each release whose model follows a commit of Arc's
   development branch. `text` is also a warning. The JSON of `sweep`, `report`, `matrix`, `shrink`,
   `explain` and `check` has this member too
-warnings, warnings_first: sentences; how many of them precede `reason` in a verdict
+warnings, warnings_first: sentences; how many of them qualify the verdict, and so come first
 warning_parts: `[before, name, after]` by the text of each warning that contains a name. Summaries
   fold the warnings that differ only in the name
 repeat, arguments: the command that reproduces the run; its `{command, path, options, text}`

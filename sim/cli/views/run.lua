@@ -196,6 +196,7 @@ function run.summary(out, result)
   if result.live and result.live.compared then print_comparison(out, result.live.compared) end
   for _, causes in ipairs(violations.fold(result.violations)) do print_property(out, causes) end
   if result.verdict ~= "pass" or result.violations[1] then out.raw("") end
+  verdict.late_warnings(out, result)
   if result.is_repeated then out.raw("  determinism: a second run had the same events") end
   if result.hashes_compared then
     out.raw("  hashes       %d verified against the file contents, %d wrong",
@@ -214,7 +215,6 @@ end
 ---@param result run.Result
 function run.quiet(out, result)
   local lost, is_loss_shown = result.lost, false
-  if #result.remarks.warnings > 0 then verdict.remarks(out, { remarks = result.remarks }) end
   for _, causes in ipairs(violations.fold(result.violations)) do
     for _, cause in ipairs(causes[1][1].tolerated and {} or causes) do
       out.line("%s at %.3f s: %s (%s)", violations.title(cause[1]), cause[1].time_s,
@@ -226,6 +226,7 @@ function run.quiet(out, result)
     out.line("lost %d %s%s: %s: %s", lost.count, clients.lost_noun(lost.count, lost_writes(result)),
       lost.count == 1 and "" or ", the first", lost.files[1].path, lost.files[1].reason)
   end
+  if #result.remarks.warnings > 0 then verdict.remarks(out, { remarks = result.remarks }) end
   if result.verdict == "fail" or lost.count > 0 then
     out.line("reproduce: replisim run %s", result.arguments.text)
   end

@@ -14,7 +14,7 @@ local view = {}
 --- A seed is an integer, or a string if it exceeds 2^63-1.
 ---@alias sweep.Summary table the `document` of a summary.Result, and what cmd_sweep.c adds
 
-local GROUPS_SHOWN, ROWS_SHOWN, NAMES_SHOWN = 20, 12, 6
+local GROUPS_SHOWN, ROWS_SHOWN, NAMES_SHOWN, WARNINGS_SHOWN = 20, 12, 6, 5
 local EXIT_PASS, EXIT_FAIL, EXIT_WRONG = 0, 1, 2
 local ENDS = {
   pass = "passed", fail = "failed", error = "had an error in the scenario",
@@ -202,10 +202,11 @@ function view.summary(out, sweep, group_limit)
   if sweep.exit_code == EXIT_FAIL and sweep.ends.fail == 0 then
     sweep.reason = "The runs reached some checks, faults or states too rarely (--reach)."
   end
+  local warning_limit = not sweep.is_verbose and WARNINGS_SHOWN or nil
   if not sweep.is_quiet then print_sweep_header(out, sweep) end
   if not sweep.is_quiet or sweep.reason or #sweep.warnings > 0 then
     verdict.remarks(out, sweep, guarantees.of_runs(sweep.is_quiet and {} or sweep.guarantees,
-      sweep.scenarios * sweep.combinations > 1))
+      sweep.scenarios * sweep.combinations > 1), warning_limit)
   end
   times.overload(out, sweep)
   if not sweep.is_quiet then
@@ -219,6 +220,8 @@ function view.summary(out, sweep, group_limit)
   local groups, rest = head(view.groups_by_rank(sweep), group_limit or GROUPS_SHOWN)
   for _, group in ipairs(groups) do print_failure_group(out, group) end
   if rest > 0 then out.raw("\n  and %d more causes; --json, --junit and --db list all", rest) end
+  if sweep.reason and #sweep.warnings > 0 then out.raw("") end
+  verdict.late_warnings(out, sweep, warning_limit)
   -- Neither of these two kinds of sweep works through a list of seeds.
   if not (sweep.is_explored or sweep.each_step) then print_not_reached(out, sweep) end
   if not sweep.is_quiet then print_unseen_states(out, sweep.never_reached_states) end

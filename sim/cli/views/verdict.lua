@@ -1,26 +1,56 @@
 -- The lines that accompany any verdict: warnings, the guarantees, the reason, the release, and the next commands.
+local list = require "sim.base.lua.list"
 local remarks = require "reports.run.remarks"
 local verdict = {}
 
---- Prints the lines below a verdict.
+--- Prints either the notices of previews or the other warnings. Those that qualify the verdict come first.
+---@param out terminal.Output
+---@param collected remarks.Remarks
+---@param kind "previews"|"others"
+---@param limit? integer for a command with --verbose
+local function print_warnings(out, collected, kind, limit)
+  local kinds = {}
+  for _, preview in ipairs(collected.previews or {}) do kinds[preview.text] = "previews" end
+  local texts = list.map(collected.warnings, function(warning)
+    return (kinds[warning.text] or "others") == kind and remarks.warning(collected, warning)
+  end)
+  texts[#texts + 1] = kind == "others" and collected.has_dropped_warnings and remarks.DROPPED or nil
+  local shown, rest = list.head(texts, limit or #texts)
+  for _, text in ipairs(shown) do out.raw("  %s      %s", out.paint("yellow", "warning"), text) end
+  if rest > 0 then
+    out.raw("%15sand %s%d more; --verbose or --json lists them", "",
+      collected.has_dropped_warnings and "at least " or "", rest)
+  end
+end
+
+--- Prints the lines below a verdict. If it has a reason, the caller prints the violations and then `late_warnings`.
 ---@param out terminal.Output
 ---@param document { remarks: remarks.Remarks, reason: string? }
 ---@param guarantee_lines? string[]
-function verdict.remarks(out, document, guarantee_lines)
-  local function print_warnings(is_first)
-    for _, text in ipairs(remarks.warnings(document.remarks, is_first)) do
-      out.raw("  %s      %s", out.paint("yellow", "warning"), text)
-    end
+---@param warning_limit? integer
+function verdict.remarks(out, document, guarantee_lines, warning_limit)
+  if not document.reason then
+    print_warnings(out, document.remarks, "previews")
+    print_warnings(out, document.remarks, "others", warning_limit)
   end
-  print_warnings(true)
   for index, line in ipairs(guarantee_lines or {}) do
     out.line("  %-12s %s", index == 1 and "guarantees" or "", line)
   end
-  if document.reason then out.line("  reason       %s", document.reason) end
-  print_warnings(false)
+  if document.reason then
+    out.line("  reason       %s", document.reason)
+    print_warnings(out, document.remarks, "previews")
+  end
   if document.remarks.runs > 0 then
     out.raw("  release      %s", remarks.release(document.remarks))
   end
+end
+
+--- Prints the warnings that `remarks` has skipped.
+---@param out terminal.Output
+---@param document { remarks: remarks.Remarks, reason: string? }
+---@param limit? integer
+function verdict.late_warnings(out, document, limit)
+  if document.reason then print_warnings(out, document.remarks, "others", limit) end
 end
 
 ---@alias verdict.Arguments { command: string, text: string, options: string[][] } see sim/base/arguments.h

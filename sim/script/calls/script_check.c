@@ -51,7 +51,7 @@ static int call_sometimes(lua_State *lua)
 
 static const struct script_option warn_options[] = {
     {"first", SCRIPT_FLAG, .to = SCRIPT_WHOLE(bool), .by_default = "false",
-     .summary = "makes it the first sentence of the verdict"},
+     .summary = "shows it before other warnings"},
     {0},
 };
 
