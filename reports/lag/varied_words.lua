@@ -213,8 +213,9 @@ end
 local function recovery_cell(scenario)
   local recovery = scenario.recovery
   if recovery.unfinished_runs == 0 then return words.estimate(recovery.seconds) end
-  local text = recovery.unfinished_s and "over " .. format.seconds(recovery.unfinished_s) or "never"
-  if scenario.load and scenario.load.backlog == "overloaded" then text = "never" end
+  local text = recovery.unfinished_s and "over " .. format.seconds(recovery.unfinished_s)
+    or "never recovers"
+  if scenario.load and scenario.load.backlog == "overloaded" then text = "never recovers" end
   return bad_if(true, recovery.unfinished_runs == recovery.runs and text
     or ("%s in %d of %d"):format(text, recovery.unfinished_runs, recovery.runs))
 end

@@ -105,7 +105,7 @@ run report rates.db --out rates
 says '^The cluster sustains rate=1.6/s, but rate=3/s overloads it' "the highest rate"
 says 'at about 1(19|20) files/min' "the estimate"
 says '^  Simulated with files of 1.19 MiB, .*links 20 Mbit/s' "the basis of the estimate"
-says '^3/s +growing .* never ' "no recovery under overload"
+says '^3/s +growing .* never recovers ' "no recovery under overload"
 grep -q '<h1>.*capacity by rate</h1>' rates/index.html || fail "the title: $(grep '<h1>' rates/index.html)"
 ! grep -q 'class="verdict pass"' rates/index.html || fail "the page says PASS"
 run report rates.db --json

@@ -118,7 +118,7 @@ run report missing.db --against a.db --gate lag.p50=50%
 expect 1 '' "a missing copy"
 says 'missing +more: gate failed .* \+1 ' "a missing copy"
 run report missing.db
-says 'max never \(seed 3\)' "a missing copy is infinitely late"
+says 'max never arrived \(seed 3\)' "a missing copy is infinitely late"
 run report missing.db --out missing
 ! grep -q 'took never' missing/scenario-one.html || fail "a copy that took never"
 

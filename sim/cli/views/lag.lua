@@ -28,7 +28,8 @@ local function describe_totals(out, delay, totals)
   if totals.arrived + totals.after_story > 0 then
     local quantiles = terminal.map({ "p50", "p90", "p99", "max" }, function(key)
       local seconds = totals[key]
-      return key .. " " .. (seconds and format.seconds(seconds) or out.paint("red", "never"))
+      return key .. " " .. (seconds and format.seconds(seconds)
+        or out.paint("red", format.seconds(math.huge)))
     end)
     text = table.concat(quantiles, ", ") .. "; " .. counted
   end
