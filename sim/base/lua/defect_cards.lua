@@ -13,11 +13,12 @@ local defect_cards = {}
 ---@return defect_cards.Card
 function defect_cards.get(name)
   for _, release in pairs(releases.by_name) do
-    for _, defect in ipairs(release.first_version and releases.defects(release.first_version) or {}) do
+    local version = release.first_version
+    for _, defect in ipairs(version and releases.defects(version) or {}) do
       if defect.name == name and TEXTS[name] then
         local card = defect --[[@as defect_cards.Card]]
         card.cause = card.text:gsub("^%l", string.upper) .. "."
-        card.since, card.since_preview = release.first_version, release.preview_commit
+        card.since, card.since_preview = version, release.preview_commit
         for key, text in pairs(TEXTS[name]) do card[key] = text end
         return card
       end

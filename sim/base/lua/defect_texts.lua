@@ -12,7 +12,8 @@
 
 local KEEP_VOLUMES = "Keep the writers' volumes, and leave reconciliation off or in dry run, \z
   because it deletes unregistered files."
-local UNLISTED = "The writer's volume has Parquet files that GET /api/v1/cluster/files does not list."
+local UNLISTED = "The writer's volume has Parquet files that GET /api/v1/cluster/files does \z
+  not list."
 local GIVES_UP = 'the error "File pull giving up after max attempts"'
 local GATED = 'Queries get 503 with "replication_catch_up_in_progress"'
 local RESCAN = "cluster.replication_reconciliation_interval_seconds"
@@ -61,7 +62,8 @@ return {
     harm = "During compaction, queries miss rows or, before 27.01, count them twice.",
     meanwhile = "Run queries that must be exact between compaction cycles. Do not delete the \z
       compactor's volume during a cycle.",
-    signs = "Queries get no error. Counts over a past hour change briefly, and differ between pods.",
+    signs = "Queries get no error. Counts over a past hour change briefly, and differ \z
+      between pods.",
     source = "coordinator.go, runDeleteWorker; in 27.01 compaction_staged.go, waitStagedAdoption",
     notes = "the draft release notes of 27.01.1, as far as rows count twice",
   },
@@ -75,8 +77,8 @@ return {
   },
   ["no-primary-handover"] = {
     harm = "When the primary writer stops, all writes can be refused until it is replaced.",
-    meanwhile = "Before you stop the primary, send POST /api/v1/cluster/writers/{id}/demote to the \z
-      leader, with an admin token. Make clients retry on 503.",
+    meanwhile = "Before you stop the primary, send POST /api/v1/cluster/writers/{id}/demote \z
+      to the leader, with an admin token. Make clients retry on 503.",
     signs = "Writes get 503, and /ready/write fails on all writers.",
     source = "coordinator.go, Stop and handleLeaveNotify; writer_failover.go, checkPrimaryHealth",
     notes = false,
@@ -91,7 +93,8 @@ return {
     notes = "the release notes of 26.09.2 (issues 858 and 862), as a side effect",
   },
   ["catch-up-without-leader"] = {
-    harm = "A pod that has just started can return incomplete results, even with the query gate on.",
+    harm = "A pod that has just started can return incomplete results, even with the query \z
+      gate on.",
     meanwhile = "Restart readers only while the cluster has a leader. Before 26.09.2 that is not \z
       enough, so also keep queries away until the pod has its files.",
     signs = 'The pod logs a warning that ends in "proceeding against possibly-stale manifest".',
@@ -125,8 +128,8 @@ return {
   },
   ["walk-sorts-each-page"] = {
     harm = "With many files, a restarted pod misses rows or refuses queries for minutes.",
-    meanwhile = "Keep compaction running, and raise ingest.max_buffer_age_ms to write fewer files. \z
-      Do not lower " .. RESCAN .. ".",
+    meanwhile = "Keep compaction running, and raise ingest.max_buffer_age_ms to write fewer \z
+      files. Do not lower " .. RESCAN .. ".",
     signs = 'Minutes pass between "File puller catch-up started" and "File puller catch-up \z
       completed" in the log.',
     source = "raft/fsm.go, GetFilesPaginated",
@@ -134,8 +137,8 @@ return {
   },
   ["own-files-not-pulled"] = {
     harm = "After a writer loses its volume, its queries permanently miss the rows that it wrote.",
-    meanwhile = "Give a writer with an empty volume a new cluster.node_id, and remove the old node. \z
-      Leave reconciliation off or in dry run, because it deletes such files on all pods.",
+    meanwhile = "Give a writer with an empty volume a new cluster.node_id, and remove the \z
+      old node. Leave reconciliation off or in dry run, because it deletes such files on all pods.",
     signs = "No error is logged. The writer returns fewer rows than the readers.",
     source = "filereplication/puller.go, Enqueue",
     notes = "its clustering manual (issue 959)",
@@ -176,8 +179,8 @@ return {
   },
   ["wal-replays-flushed-rows"] = {
     harm = "After a writer crashes, queries count some rows twice.",
-    meanwhile = "Stop writers gracefully. Compaction removes the duplicates only from measurements \z
-      that have tags.",
+    meanwhile = "Stop writers gracefully. Compaction removes the duplicates only from \z
+      measurements that have tags.",
     signs = 'No error is logged. Counts are too high after "WAL recovery complete". Before \z
       26.09.1, wal-deleted-at-start usually hides it.',
     source = "internal/wal/recovery.go, RecoverWithOptions",
@@ -193,8 +196,8 @@ return {
   ["part-file-counts-as-present"] = {
     harm = "After a failed transfer, a pod's queries can permanently miss the rows of that file.",
     meanwhile = "Stop the pod, delete the .part files on its volume, and start it again.",
-    signs = "No error is logged when the file is skipped. The volume has an old .part file without \z
-      its Parquet file.",
+    signs = "No error is logged when the file is skipped. The volume has an old .part file \z
+      without its Parquet file.",
     source = "internal/storage/local.go, StatFile; filereplication/puller.go, processEntry",
     notes = "the release notes of 26.09.3 (issue 963)",
   },
@@ -202,14 +205,16 @@ return {
     harm = "An upgraded pod misses new rows, or refuses queries, until it has read all its files.",
     meanwhile = "For the upgrade, set minReadySeconds above the time that a pod needs to read its \z
       whole volume.",
-    signs = "The pod is Ready while it reads its whole volume. With the query gate on, queries get 503.",
+    signs = "The pod is Ready while it reads its whole volume. With the query gate on, \z
+      queries get 503.",
     source = "filereplication/catchup.go, walkManifest",
     notes = "its clustering manual (issue 1182)",
   },
   ["no-pre-vote"] = {
     harm = "A returning writer forces an election, during which new rows reach no reader.",
     meanwhile = "No setting prevents it. Restart one writer at a time, and wait for a leader.",
-    signs = "raft.leader_id in GET /api/v1/cluster changes or is briefly empty when a writer returns.",
+    signs = "raft.leader_id in GET /api/v1/cluster changes or is briefly empty when a \z
+      writer returns.",
     source = "raft/node.go, Start, which uses hashicorp/raft 1.6.0",
     notes = "the draft release notes of 27.01.1 (issue 1272)",
   },
@@ -223,9 +228,10 @@ return {
   },
   ["empty-volume-votes"] = {
     harm = "If one writer loses its volume while another is down, readers may never get some rows.",
-    meanwhile = "Keep cluster.raft_data_dir on a persistent volume. Replace a writer's volume only \z
-      while all other writers are up and have caught up.",
-    signs = "No log line is known. Files disappear from GET /api/v1/cluster/files after an election.",
+    meanwhile = "Keep cluster.raft_data_dir on a persistent volume. Replace a writer's \z
+      volume only while all other writers are up and have caught up.",
+    signs = "No log line is known. Files disappear from GET /api/v1/cluster/files after an \z
+      election.",
     source = "raft/node.go, Start; hashicorp/raft, requestVote",
     notes = false,
   },

@@ -324,8 +324,8 @@ function reference.defects(out, tables)
 `replisim describe NAME` prints one of them.
 
 Language models wrote this page from Arc's source, release notes and manual. The releases are those
-of [replisim's models](reference.md); peer replication began with 26.05.1. Arc's server program never
-ran, so the workarounds and the signs in production are untested. Source files are under
+of [replisim's models](reference.md); peer replication began with 26.05.1. Arc's server program
+never ran, so the workarounds and the signs in production are untested. Source files are under
 `internal/cluster/` unless their path begins with `internal/` or `cmd/`.
 ]])
   out.raw("\n| defect | harm | releases |\n| --- | --- | --- |")
