@@ -18,7 +18,7 @@ function defect_cards.get(name)
       if defect.name == name and TEXTS[name] then
         local card = defect --[[@as defect_cards.Card]]
         card.cause = card.text:gsub("^%l", string.upper) .. "."
-        card.since, card.since_preview = version, release.preview_commit
+        card.since, card.since_preview = assert(version), release.preview_commit
         for key, text in pairs(TEXTS[name]) do card[key] = text end
         return card
       end
