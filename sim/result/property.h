@@ -22,7 +22,7 @@ enum sim_rank {
  * is known to violate. */
 #define SIM_PROPERTY_TABLE(X)                                                                      \
     X(SIM_PROP_KEPT, "kept", SIM_RANK_DATA_LOST,                                                   \
-      "an acknowledged write is lost only if a fault takes its last copy, and gets a second copy") \
+      "an acknowledged write is replicated, and is lost only if a fault destroys its last copy")   \
     X(SIM_PROP_READABLE, "readable", SIM_RANK_WRONG_RESULTS,                                       \
       "every ready node returns each undeleted write exactly once, if any node has a copy")        \
     X(SIM_PROP_NOTHING_ELSE, "nothing-else", SIM_RANK_WRONG_RESULTS,                               \
@@ -70,7 +70,7 @@ enum sim_rank {
     X(SIM_PROP_OUTCOME_ACCOUNTING, "outcome-accounting", SIM_RANK_HYGIENE,                         \
       "every download that a node accepts ends once, as a success or a counted failure")           \
     X(SIM_PROP_MISMATCH_STOPS_ATTEMPT, "mismatch-stops-attempt", SIM_RANK_HYGIENE,                 \
-      "a wrong checksum ends the attempt, or the third one in `arc-26.09`")                        \
+      "an attempt to download a file ends at the first wrong checksum (`arc-26.09`: the third)")   \
     X(SIM_PROP_CANCEL_STOPS_WORK, "cancel-stops-work", SIM_RANK_HYGIENE,                           \
       "a cancelled or obsolete transfer opens no connection, sends nothing and publishes nothing") \
     X(SIM_PROP_QUERY_COMPLETE, "query-complete", SIM_RANK_WRONG_RESULTS,                           \
@@ -172,7 +172,7 @@ enum sim_rank {
     X(SIM_PROP_STAYS_OFF, "stays-off", SIM_RANK_HYGIENE,                                           \
       "a node does no work that its configuration disables")                                       \
     X(SIM_PROP_FIRST_COPY_FIRST, "first-copy-first", SIM_RANK_HYGIENE,                             \
-      "a stopping node does not keep sending a file to several peers while one has no other copy") \
+      "a stopping node does not keep sending a file to two peers while another is unreplicated")   \
     X(SIM_PROP_STAYS_DELETED, "stays-deleted", SIM_RANK_WRONG_RESULTS,                             \
       "a file that was deleted or replaced is not registered again, unless it is flushed again")   \
     X(SIM_PROP_LIVENESS, "liveness", SIM_RANK_UNAVAILABLE,                                         \

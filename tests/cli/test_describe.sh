@@ -37,7 +37,7 @@ storage.hash speed of hashing
 orphan_storage c:reconcile
 wasted_bytes largest pairs
 last-copy property: data lost
-last-copy is excused
+last-copy may stop with the last copy
 result.json fingerprint
 index.html opens offline
 check.json replisim check

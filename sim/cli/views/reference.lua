@@ -28,12 +28,15 @@ end
 local function property_entry(row)
   local lines = { sentence(row.about), row.details }
   for _, known in ipairs(by_release(row.broken_by or {})) do
-    local wire, section, reason = known[2]:match("^(%a*) ?(.-): (.*)")
-    lines[#lines + 1] = ("- Known to be violated by %s: %s (%s.md, %s)."):format(known[1], reason,
-      wire == "" and "behaviour" or wire, section)
+    -- The text has the form "[wire ]SECTIONS: REASON; SECTIONS: REASON".
+    local wire, reasons = known[2]:match("^(%a*) ?(.*)")
+    local cited = ("%%2 (%s.md, %%1)"):format(wire == "" and "behaviour" or wire)
+    reasons = reasons:gsub("; ([%d., ]+: )", "\n%1"):gsub("(%d[%d., ]*): ([^\n]*)", cited)
+    lines[#lines + 1] = ("- Known to be violated by %s: %s."):format(known[1],
+      (reasons:gsub("\n", "; ")))
   end
   for _, source in ipairs(row.sources or {}) do
-    local form = source.is_fixed and "- Fixed in %s: %s." or "- In the source of %s: %s."
+    local form = source.is_fixed and "- Fixed in %s: %s." or "- Where to find this defect in the source of %s: %s."
     lines[#lines + 1] = form:format(source.release, source.text)
   end
   return { name = row.name, kind = "property: " .. row.rank, text = table.concat(lines, "\n") }
@@ -285,8 +288,11 @@ end
 ---@param tables table
 function reference.properties(out, tables)
   calls.begin_page(out, "properties", "Properties", [[
-Every run checks these properties; [invariants.md](invariants.md) explains when. They are ranked by
-what a violation costs. Numbers in parentheses are sections of [behaviour.md](behaviour.md).
+A property is a rule that every run checks, unless its entry says otherwise;
+[invariants.md](invariants.md) explains when. Properties are ranked by what a violation costs.
+`current` is replisim's own implementation, and the other releases are
+[models of Arc](reference.md). Numbers in parentheses are sections of [behaviour.md](behaviour.md),
+and the [glossary](architecture.md#glossary) defines the terms.
 ]])
   local ranks = by_rank(tables)
   out.raw("\n| rank | properties |\n| --- | --- |")
