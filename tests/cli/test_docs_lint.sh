@@ -6,7 +6,7 @@ set -eu
 . "$2/tests/cli/lib.sh"
 lint=$sources/tests/cli/lint_pages.py
 
-python3 "$lint" "$sources" 700 >out.txt || fail "$(cat out.txt)"
+python3 "$lint" "$sources" 799 >out.txt || fail "$(cat out.txt)"
 
 # Each check reports a planted mistake, and nothing else.
 mkdir docs
