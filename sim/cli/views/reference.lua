@@ -36,7 +36,8 @@ local function property_entry(row)
       (reasons:gsub("\n", "; ")))
   end
   for _, source in ipairs(row.sources or {}) do
-    local form = source.is_fixed and "- Fixed in %s: %s." or "- Where to find this defect in the source of %s: %s."
+    local form = source.is_fixed and "- Fixed in %s: %s."
+      or "- Where to find this defect in the source of %s: %s."
     lines[#lines + 1] = form:format(source.release, source.text)
   end
   return { name = row.name, kind = "property: " .. row.rank, text = table.concat(lines, "\n") }
