@@ -79,7 +79,7 @@ function comparison.table(check)
   end
   local title = check.change and "Old -> new manifests" or "Now -> with the fixes"
   return grid.new(title, rows, columns),
-    title .. ". Rows in MiB, times in seconds; * is unavoidable or allowed."
+    title .. ". Destroyed and unregistered rows in MiB, the rest in seconds. * tolerated"
 end
 
 return comparison

@@ -21,11 +21,15 @@ local KINDS = {
 local RANKS = {}
 for rank, row in ipairs(KINDS) do RANKS[row[1]] = rank end
 
+--- Returns true if the cluster waits for the last file of a writer that is gone.
+local function is_stranded(symptom) return symptom.kind == "stuck" and symptom.is_from_buffer end
+
 --- Returns the keys for list.sort_by that put the worst symptom first.
 ---@param symptom table
 ---@return integer, number
 function harm.rank(symptom)
-  return RANKS[symptom.kind], -(symptom.bytes or symptom.seconds or 0)
+  return RANKS[is_stranded(symptom) and "unregistered" or symptom.kind],
+    -(symptom.bytes or symptom.seconds or 0)
 end
 
 --- Returns the worst of the symptoms. A failure is worse than anything within its limit.
@@ -53,7 +57,7 @@ function harm.clause(symptom)
   text = symptom.is_closed_gate and "the query gate stays closed for good"
     or symptom.is_orphan and "reconciliation will destroy %s of acknowledged rows"
     or symptom.has_doubled_rows and "queries return rows twice for %s"
-    or symptom.kind == "stuck" and symptom.is_from_buffer and "some rows never reach other pods"
+    or is_stranded(symptom) and "some rows never reach other pods"
     or symptom.kind == "visible" and not symptom.seconds and "some rows never reach queries"
     or text
   return text:format(harm.amount(symptom))

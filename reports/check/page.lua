@@ -18,7 +18,6 @@ local STYLE = [[
 section h2, h3.finding { margin: 0 0 .75rem; font-size: 1.05rem; overflow-wrap: anywhere; }
 h4 { margin: 1.25rem 0 0; } h4 .soft { font-weight: 400; font-size: .85rem; }
 ul { margin: 0; padding-left: 1.2rem; }
-.brief a { color: inherit; font-weight: 600; text-decoration-color: var(--axis); }
 .brief li + li { margin-top: .6rem; }
 li { overflow-wrap: anywhere; margin: .2rem 0; }
 summary { cursor: pointer; color: var(--soft); margin: .5rem 0; overflow-wrap: anywhere; }
@@ -66,8 +65,8 @@ local function put_summary(page, check, short)
   if short.entries[1] then
     page:put('<h2>Findings, the worst first</h2>\n<section class="brief"><ul>\n')
     for _, entry in ipairs(short.entries) do
-      page:put('<li><a href="#finding-%d">%s</a><br><span class="soft">%s:</span> %s</li>\n',
-        entry.number, entry.harm, entry.label, entry.remedy)
+      page:put('<li>%s<br><a href="#finding-%d">%s</a>: %s</li>\n', entry.harm,
+        entry.number, entry.label, entry.remedy)
     end
     page:put("</ul></section>\n")
   end

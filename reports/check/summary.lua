@@ -17,16 +17,20 @@ local summary = {}
 ---@field harm string
 ---@field label string says whose it is
 ---@field remedy string
+---@field count integer the number of findings that it stands for
+---@field defects table[] those of all these findings
 
 ---@class summary.Summary
 ---@field head html.Row[]
 ---@field entries summary.Entry[] the worst first
 ---@field cautions html.Row[]
 ---@field notes html.Row[]
+---@field is_dense boolean the view should save lines where it can
 
 local NAMES_MAX = 6
---- A summary that is too long gives up these things in turn. Each further step omits the least harmful finding.
-local ITEM_TEXTS, ADVICE, CONDITIONS, WARNINGS = 1, 2, 3, 4
+--- A summary that is too long gives up these things in turn. Each further step omits the least harmful finding,
+--- but one with a fix only after all others.
+local ITEM_TEXTS, ADVICE, CONDITIONS, LINE_BREAKS, LIKE_DEFECTS, WARNINGS = 1, 2, 3, 4, 5, 6
 
 local function capitalize(text) return (text:gsub("^%l", string.upper)) end
 
@@ -36,11 +40,14 @@ local function append(target, more) return table.move(more, 1, #more, #target + 
 
 -- ---- The findings -------------------------------------------------------------------------------
 
+local function find_operation(check, symptom)
+  return filter(check.operations, function(each) return each.name == symptom.operation end)[1]
+end
+
 --- Returns the operation of a symptom, and how often the symptom occurs in it.
 local function describe_occasion(check, symptom)
-  local name = symptom.operation
-  local operation = filter(check.operations, function(each) return each.name == name end)[1]
-  if not operation then return name end
+  local operation = find_operation(check, symptom)
+  if not operation then return symptom.operation end
   return ("%s, %d of %s"):format(symptom.scaled
     and "scaling " .. (check.short_names[symptom.scaled] or symptom.scaled) or operation.title,
     math.max(#symptom.failed_seeds, #(symptom.small_failed_seeds or {})),
@@ -67,10 +74,10 @@ local function describe_harm(check, finding, worst, level)
     return left.is_failure and ("Even with the fixes, %s."):format(describe_symptom(check, left))
       or ("With the fixes, %s, which is within the limit."):format(harm.clause(left))
   end
-  local rest = left and (left.kind == worst.kind and harm.amount(left)
-    or left.is_failure and describe_symptom(check, left))
-  return ("%s; %s."):format(capitalize(text),
-    rest and "with the fixes, " .. rest or "not seen with the fixes")
+  left = harm.worst(filter(find_operation(check, worst).with_fixes.symptoms,
+    function(each) return each.kind == worst.kind end))
+  return ("%s; %s."):format(capitalize(text), not left and "not seen with the fixes"
+    or harm.amount(left) and "with the fixes, " .. harm.amount(left) or "also with the fixes")
 end
 
 local function describe_defects(defects)
@@ -113,8 +120,44 @@ local function list_entries(check, level)
     local worst = harm.worst(wording.symptoms(check, finding))
     local label, remedy = describe_remedy(finding, number, level)
     return { number = number, finding = finding, worst = worst, label = label, remedy = remedy,
-      harm = describe_harm(check, finding, worst, level) }
+      harm = describe_harm(check, finding, worst, level), count = 1,
+      defects = finding.defects or {} }
   end), function(entry) return entry.finding.is_failing and 0 or 1, harm.rank(entry.worst) end)
+end
+
+local function list_defects(entries)
+  local all = {}
+  for _, entry in ipairs(entries) do append(all, entry.defects) end
+  return list.map(list.group(all, function(defect) return defect.name end),
+    function(group) return group[1] end)
+end
+
+--- Makes one entry of the defects that do the same kind of harm. It has the largest amount.
+local function join_like_defects(entries)
+  local function shown(entry) return (entry.finding.with_fixes or {}).symptom or entry.worst end
+  return list.map(list.group(entries, function(entry)
+    return entry.label == "defect" and shown(entry).kind or entry
+  end), function(group)
+    list.sort_by(group, function(entry) return harm.rank(shown(entry)) end)
+    local defects = list_defects(group)
+    if group[2] then group[1].remedy = describe_defects(defects) end
+    group[1].count, group[1].defects = #group, defects
+    return group[1]
+  end)
+end
+
+--- Returns the entries without up to this many, and the row that says so. The worst always stays.
+local function omit_lesser(entries, count)
+  local omitted = list.head(list.sort_by({ table.unpack(entries, 2) }, function(entry)
+    local rank, size = harm.rank(entry.worst)
+    return entry.label == "defect" and 0 or 1, -rank, -size
+  end), count)
+  local is_omitted, total = {}, 0
+  for _, entry in ipairs(omitted) do is_omitted[entry], total = true, total + entry.count end
+  local names = list.map(list_defects(omitted), function(defect) return defect.name end)
+  return filter(entries, function(entry) return not is_omitted[entry] end),
+    { "omitted", { omitted[1] and counted(total, "lesser finding")
+      .. (names[1] and ": " .. table.concat(names, ", ") or "") } }
 end
 
 -- ---- The first lines ----------------------------------------------------------------------------
@@ -123,8 +166,9 @@ local function describe_worst(check, entries)
   local symptoms = list.map(entries, function(entry) return entry.worst end)
   local worst, simulated = harm.worst(symptoms), harm.worst(filter(symptoms, harm.clause))
   if not worst then return nil end
-  local text = simulated and describe_symptom(check, simulated) .. (simulated.kind == "unregistered"
-    and ". They stay unregistered on their writer's disk, and queries elsewhere miss them" or "")
+  local text = simulated and ("%s (%s)%s"):format(harm.clause(simulated),
+    find_operation(check, simulated).title,
+    simulated.kind == "unregistered" and ", so queries miss them for good" or "")
   if text and worst == simulated then return capitalize(text) .. "." end
   return first_sentence(worst.sentence) .. (text and (" Apart from that, %s."):format(text) or "")
 end
@@ -160,11 +204,10 @@ end
 local function describe_basis(check)
   if not filter(check.operations, wording.is_judged)[1] then return nil end
   local defaults = check.load.defaults
-  return ("%s Figures are from the worst run, under %s."):format(check.is_arc
-    and "A simulated model of Arc, written from its source and never compared with a running Arc \z
-      cluster." or "A simulation of the code of replisim's node.",
-    defaults.data and defaults.ingest and "an assumed load: set yours with --data and --ingest"
-      or "the load below")
+  return ("%s Figures are from the worst run%s."):format(check.is_arc
+    and "A model of Arc, written from its source and never compared with a running Arc cluster."
+    or "A simulation of the code of replisim's node.",
+    defaults.data and defaults.ingest and " under an assumed load; set --data and --ingest" or "")
 end
 
 local function list_head(check, entries)
@@ -177,21 +220,24 @@ end
 
 -- ---- Cautions and notes -------------------------------------------------------------------------
 
-local function list_cautions(check)
+local function list_cautions(check, level)
   local texts = wording.rollout_caution(check)[2]
   if ((check.rollout or {}).steps or {})[1] then
     texts[1] = texts[1] .. " The details have the rollout steps."
   end
-  for _, effect in ipairs(check.side_effects or {}) do
-    texts[#texts + 1] = ("%s with %s: %s."):format(effect.is_new and "New" or "Worse",
+  local effects = list.map(check.side_effects or {}, function(effect)
+    return ("%s with %s: %s."):format(effect.is_new and "New" or "Worse",
       effect.finding and "fix " .. effect.finding or "the fixes",
       describe_symptom(check, effect.symptom) or effect.symptom.kind)
-  end
-  for number, finding in ipairs(check.findings) do
+  end)
+  local conditions = list.map(check.findings, function(finding, number)
     local text = (finding.fix or {}).short_caution
-    texts[#texts + 1] = text and ("Fix %d: %s"):format(number, text)
+    return text and ("Fix %d: %s"):format(number, text)
+  end)
+  for _, group in ipairs { effects, conditions, upgrade.cautions(check) } do
+    append(texts, level >= LINE_BREAKS and group[1] and { table.concat(group, " ") } or group)
   end
-  return { { "caution", append(texts, upgrade.cautions(check)) } }
+  return { "caution", texts }
 end
 
 --- Returns the items that were not judged. In the short form, those of one kind are counted, and only advice is kept.
@@ -235,12 +281,11 @@ end
 ---@param level integer
 ---@return summary.Summary
 function summary.build(check, level)
-  local entries, cautions = list_entries(check, level), list_cautions(check)
-  local shown, more = list.head(entries, math.max(#entries - math.max(level - WARNINGS, 0), 1))
-  table.insert(cautions, 1,
-    { "omitted", { more > 0 and counted(more, "lesser finding") .. "; see the details." or nil } })
-  return { head = list_head(check, entries), entries = shown, cautions = cautions,
-    notes = list_notes(check, level) }
+  local entries = list_entries(check, level)
+  local shown, omitted = omit_lesser(level >= LIKE_DEFECTS and join_like_defects(entries) or entries,
+    math.max(level - WARNINGS, 0))
+  return { head = list_head(check, entries), entries = shown, notes = list_notes(check, level),
+    cautions = { omitted, list_cautions(check, level) }, is_dense = level >= LIKE_DEFECTS }
 end
 
 --- Returns the text of the fullest summary that fits, or else of the shortest one.

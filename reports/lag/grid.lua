@@ -81,7 +81,8 @@ local function markdown_row(cells)
     if cell.is_name then
       texts[at] = grid.code(cell.text):gsub("|", "\\|") -- A bar ends a cell even inside code.
     else
-      texts[at] = cell.tone == "bad" and "**" .. cell.text .. "**" or cell.text
+      local text = cell.text:gsub("%*", "\\*")
+      texts[at] = cell.tone == "bad" and "**" .. text .. "**" or text
     end
   end
   return "| " .. table.concat(texts, " | ") .. " |\n"

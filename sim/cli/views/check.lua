@@ -103,7 +103,7 @@ local function print_answer(out, check, short)
   if short.entries[1] then out.raw("") end
   for _, entry in ipairs(short.entries) do
     print_paragraph(out, "- ", entry.harm)
-    print_paragraph(out, ("    %s: "):format(entry.label), entry.remedy, "bold")
+    print_paragraph(out, "    ", ("%s: %s"):format(entry.label, entry.remedy))
   end
   print_rows(out, "", short.cautions)
 end
@@ -145,7 +145,7 @@ end
 local function print_summary(out, check, short)
   print_answer(out, check, short)
   print_table(out, (comparison.table(check) and comparison.table or fit_table)(check))
-  out.raw("")
+  if not short.is_dense then out.raw("") end
   print_rows(out, "", short.notes)
   local page = check.has_page and check.folder .. "/index.html, or " or ""
   print_rows(out, "", { { "details", { page .. "--verbose." .. (answer.defect_names(check)[1]

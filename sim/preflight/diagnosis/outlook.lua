@@ -31,7 +31,7 @@ local function find_named(records, name) return select(2, patch.find(records, "n
 
 --- Returns the symptoms of the outcome's runs that are of the same kind as this one.
 local function list_alike(outcome, symptom)
-  return list.filter(outcome.symptoms,
+  return list.filter(outcome.symptoms or {},
     function(each) return each.seed and Experiment.key(each) == Experiment.key(symptom) end)
 end
 
@@ -75,40 +75,44 @@ end
 
 local function size_of(symptom) return symptom.bytes or symptom.seconds or 0 end
 
---- Returns the worst side effect of each kind. A loss counts even if it is tolerated.
-local function list_side_effects(outcomes)
-  local symptoms, is_new = {}, {}
-  for _, now in ipairs(outcomes) do
-    for _, symptom in ipairs(list.filter((now.with_fixes or now).symptoms, is_harmful)) do
-      local old = harm.worst(list.filter(list_alike(now, symptom), is_harmful))
-      is_new[symptom] = not old or symptom.is_failure and not old.is_failure
-      symptoms[#symptoms + 1] =
-        (is_new[symptom] or size_of(symptom) > Experiment.FACTOR * size_of(old)) and symptom or nil
-    end
-  end
-  return list.map(list.group(symptoms, function(each) return each.is_closed_gate or each.kind end),
-    function(group) return { symptom = harm.worst(group), is_new = is_new[harm.worst(group)] } end)
+--- Returns "new" or "larger" if the outcome or run has no such harm, or far less. A tolerated loss is harm too.
+local function compare(symptom, other)
+  local old = harm.worst(list.filter(list_alike(other, symptom), is_harmful))
+  if not old or symptom.is_failure and not old.is_failure then return "new" end
+  return size_of(symptom) > Experiment.FACTOR * size_of(old) and "larger" or nil
 end
 
---- Returns the number of the only finding without whose fix the runs that show a new failure lose it. Any change of
---- timing can end a failure of a single run, so that names no fix.
-local function find_culprit(work, findings, symptom, outcome)
-  local numbers = list.map(findings, function(finding, number)
-    if not finding.fix then return nil end
-    if symptom.is_closed_gate then
-      return list.filter(finding.fix.changes, function(name) return name == "query-gate" end)[1]
-        and number
+--- Returns the worst side effect of each kind.
+local function list_side_effects(outcomes)
+  local symptoms, change_of = {}, {}
+  for _, now in ipairs(outcomes) do
+    for _, symptom in ipairs(list.filter((now.with_fixes or now).symptoms, is_harmful)) do
+      change_of[symptom] = compare(symptom, now)
+      symptoms[#symptoms + 1] = change_of[symptom] and symptom
     end
-    local others = finding.fix.build_others(symptom.operation)
-    local experiment = Experiment.new(work, others, { symptom })
-    experiment.small_file_count = (outcome.exploration or {}).file_count
-    local seeds, file_count = experiment:table_runs(others.context)
-    for _, seed in ipairs(seeds) do
-      if not seeds[2] or experiment:sizes(others, { seed }, file_count)[1] then return nil end
-    end
-    return number
-  end)
-  return not numbers[2] and numbers[1] or nil
+  end
+  local groups = list.group(symptoms, function(each) return each.is_closed_gate or each.kind end)
+  return list.map(list.map(groups, harm.worst),
+    function(worst) return { symptom = worst, is_new = change_of[worst] == "new" } end)
+end
+
+--- Returns true if two runs that show a side effect lose it without this fix. Any change of timing can end the symptom
+--- of a single run, so that blames no fix.
+local function is_culprit(work, fix, symptom, outcome)
+  if symptom.is_closed_gate then
+    return list.filter(fix.changes, function(name) return name == "query-gate" end)[1] ~= nil
+  end
+  local is_small = symptom.is_small_only
+  local seeds = list.filter(symptom.small_failed_seeds or symptom.failed_seeds,
+    function(seed) return seed ~= symptom.seed end)
+  if not seeds[1] then return false end
+  for _, seed in ipairs { symptom.seed, seeds[1] } do
+    local run = trial.run(work, { candidate = fix.build_others(symptom.operation), seeds = { seed },
+      operation = symptom.operation,
+      file_count = (is_small and outcome.exploration or fix.context.load).file_count })[1]
+    if run.is_error or not compare(symptom, run) then return false end
+  end
+  return true
 end
 
 --- Adds the runs with all fixes to the context, the outcomes and the findings. Does nothing if there is no fix.
@@ -121,10 +125,13 @@ function outlook.add(context, outcomes, findings)
   local fixed, work = fixes[#fixes].context, trial.new(context)
   run_operations(fixed, outcomes)
   local effects = list_side_effects(outcomes)
+  work.title = "tracing side effects"
   trial.each(work, effects, function(effect)
-    if not (effect.is_new and effect.symptom.is_failure) then return end
-    effect.finding = find_culprit(work, findings, effect.symptom,
-      find_named(outcomes, effect.symptom.operation).with_fixes)
+    local outcome = find_named(outcomes, effect.symptom.operation).with_fixes
+    local numbers = list.map(findings, function(finding, number)
+      return finding.fix and is_culprit(work, finding.fix, effect.symptom, outcome) and number
+    end)
+    effect.finding = not numbers[2] and numbers[1] or nil
   end)
   for number, finding in ipairs(findings) do
     finding.with_fixes = find_remainder(finding, outcomes)

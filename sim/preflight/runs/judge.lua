@@ -304,8 +304,7 @@ local function is_worse(symptom, known)
   local more, fewer = symptom.files or 0, known.files or 0
   local ratio = math.max(more, fewer) / math.max(math.min(more, fewer), 1)
   if symptom.seconds and ratio > MANY_FILES then return more > fewer end
-  return (symptom.seconds or symptom.files or 0) > (known.seconds or known.files or 0)
-    or more == fewer and (symptom.bytes or 0) > (known.bytes or 0)
+  return (symptom.seconds or symptom.bytes or more) > (known.seconds or known.bytes or fewer)
 end
 
 --- Gives a symptom the `mean` and `largest` of the earlier runs, and adds its own. The mean is still a total.

@@ -17,6 +17,7 @@ local trial = {}
 
 ---@class preflight.TrialRun
 ---@field failures? preflight.Symptom[] the gravest first; absent until the run has ended
+---@field symptoms? preflight.Symptom[] also those within their limits
 ---@field is_error? boolean
 ---@field service? table the member `service` of its result
 
@@ -68,6 +69,7 @@ local function run_tasks(work, tasks)
     local outcome = judge.judge(candidate.context, candidate.operations[task.name], { result })
     run.failures = list.filter(outcome.symptoms,
       function(symptom) return symptom.seed and symptom.is_failure end)
+    run.symptoms = outcome.symptoms
     run.is_error, run.service = outcome.verdict == "error", result.service
     work.events = work.events + SETUP_EVENTS + (result.events or 0)
   end
