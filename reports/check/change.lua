@@ -45,8 +45,8 @@ function change.rows(check)
       and (check.verdict == "pass" and UNAFFECTED .. (restart or "")
         or "The verdict follows from the manifests alone.") or nil } },
     { "version", { way_back and ("%s replaces %s. %s%s%s"):format(check.release_title,
-      summary.release_title, way_back, list_defects("go", summary.defects_gone),
-      list_defects("come", summary.defects_added)) } } }
+      summary.release_title, way_back, list_defects("it fixes", summary.defects_gone),
+      list_defects("it adds", summary.defects_added)) } } }
 end
 
 --- Returns the row with the edits that cause a finding.

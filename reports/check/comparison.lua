@@ -54,6 +54,8 @@ function comparison.table(check)
   local rows = list.filter(check.operations, function(each) return each.name ~= "start" end)
   if not list.filter(rows, function(row) return row.before or row.with_fixes end)[1] then
     return nil
+  elseif not list.filter(rows, function(row) return row.verdict == "fail" end)[1] then
+    rows = check.operations -- The row "start" has no figures, but may be the only one that fails.
   end
   local columns = { { text = "operation", cell_of = function(row) return row.title end },
     { text = "result", cell_of = function(row) return compare(row, result_cell) end } }

@@ -3,6 +3,7 @@ local answer = require "reports.check.answer"
 local change = require "reports.check.change"
 local harm = require "reports.check.harm"
 local list = require "sim.base.lua.list"
+local releases = require "sim.base.lua.releases"
 local upgrade = require "reports.check.upgrade"
 local wording = require "reports.check.wording"
 local words = require "reports.lag.words"
@@ -27,6 +28,8 @@ local summary = {}
 ---@field notes html.Row[]
 ---@field is_dense boolean the view should save lines where it can
 
+--- The labels of findings that have neither a fix nor a defect, by their part.
+local LABELS = { manifests = "advice", undecided = "undecided", release = "unexplained" }
 local NAMES_MAX = 6
 --- A summary that is too long gives up these things in turn. Each further step omits the least harmful finding,
 --- but one with a fix only after all others.
@@ -72,7 +75,8 @@ local function describe_harm(check, finding, worst, level)
   local left = finding.with_fixes.symptom
   if left and finding.part == "release" then
     return left.is_failure and ("Even with the fixes, %s."):format(describe_symptom(check, left))
-      or ("With the fixes, %s, which is within the limit."):format(harm.clause(left))
+      or ("With the fixes, %s (%s), which is within the limit."):format(harm.clause(left),
+        find_operation(check, left).title)
   end
   left = harm.worst(filter(find_operation(check, worst).with_fixes.symptoms,
     function(each) return each.kind == worst.kind end))
@@ -93,20 +97,22 @@ end
 --- Returns a label, and what to do about a finding.
 local function describe_remedy(finding, number, level)
   local advice, undo = (finding.advice or {}).text, change.undo(finding)[2]
-  local more = level < ADVICE and advice and " " .. advice or ""
+  local more = (level < ADVICE or finding.kind == "lost") and advice and " " .. advice or ""
   if finding.fix then
     return "fix " .. number,
       finding.fix.short_text .. (finding.fix.manual and " No patch can make this change." or "")
   elseif undo[1] then
     return "undo", table.concat(undo, "; ") .. "." .. more
   elseif finding.part == "release" and (finding.defects or {})[1] then
+    local meanwhile = level < ADVICE and table.concat(wording.meanwhile(finding), " ") or ""
     return "defect", describe_defects(finding.defects) .. more
+      .. (meanwhile ~= "" and " Meanwhile: " .. meanwhile or "")
   end
   if not finding.failed_seeds[1] and finding.part == "manifests" then
     return "advice", advice or "Correct this in the manifests."
   end
   local tried = (finding.no_fix or {}).text
-  return finding.part == "manifests" and "advice" or finding.part, advice
+  return LABELS[finding.part], advice
     or tried and (level < ADVICE and tried or first_sentence(tried))
     or finding.cause and wording.with_place(finding.cause.text, finding.cause)
     or "The cause is not known."
@@ -132,11 +138,12 @@ local function list_defects(entries)
     function(group) return group[1] end)
 end
 
---- Makes one entry of the defects that do the same kind of harm. It has the largest amount.
+--- Makes one entry of the defects that do the same kind of harm, unless they destroy rows. It has the largest amount.
 local function join_like_defects(entries)
   local function shown(entry) return (entry.finding.with_fixes or {}).symptom or entry.worst end
   return list.map(list.group(entries, function(entry)
-    return entry.label == "defect" and shown(entry).kind or entry
+    local kind = shown(entry).kind
+    return entry.label == "defect" and kind ~= "lost" and kind or entry
   end), function(group)
     list.sort_by(group, function(entry) return harm.rank(shown(entry)) end)
     local defects = list_defects(group)
@@ -173,31 +180,27 @@ local function describe_worst(check, entries)
   return first_sentence(worst.sentence) .. (text and (" Apart from that, %s."):format(text) or "")
 end
 
---- Returns the first released version that has none of the defects of a finding.
-local function find_fixed_version(finding)
-  local version
-  for _, defect in ipairs(finding.part == "release" and finding.defects or {}) do
-    if not defect.fixed_in or defect.fixed_in_preview then return nil end
-    version = version and version > defect.fixed_in and version or defect.fixed_in
-  end
-  return version
+--- Returns true if a released version has none of the defects of a finding.
+local function is_fixed_by_upgrade(finding)
+  local defects = finding.part == "release" and finding.defects or {}
+  return defects[1] and not filter(defects,
+    function(defect) return not defect.fixed_in or defect.fixed_in_preview end)[1]
 end
 
 --- Returns the steps that the user can take. The one that removes the worst harm comes first.
 local function list_steps(check, entries)
   return list.map(list.group(entries, function(entry)
     return entry.finding.fix and "fix"
-      or not check.target and find_fixed_version(entry.finding) and "upgrade"
+      or not check.target and is_fixed_by_upgrade(entry.finding) and "upgrade"
   end), function(group)
     if group[1].finding.fix then
       return group[2] and ("Apply the %d fixes below, which were tested together. Fix %d matters \z
         most."):format(#group, group[1].number) or ("Apply fix %d below."):format(group[1].number)
     end
-    local versions = list.map(group, function(entry) return find_fixed_version(entry.finding) end)
-    table.sort(versions)
-    return ("Upgrade to Arc %s or later, which removes the defects behind %s. The table does not \z
-      include this step; check it with --to."):format(versions[#versions],
-      counted(#group, "finding"))
+    -- The first version without these defects may have others, which the newest one has lost again.
+    return ("Upgrade to Arc %s, which removes the defects behind %s. This step is not in the \z
+      table, and its rollout can lose rows: stop writes for it, and check it with --to.")
+      :format(releases.newest.version, counted(#group, "finding"))
   end)
 end
 
@@ -293,12 +296,13 @@ end
 ---@param render fun(summary: summary.Summary): string, boolean returns the text, and whether it fits
 ---@return string
 function summary.fit(check, render)
-  local text, fits
-  for level = 0, WARNINGS + #check.findings do
-    text, fits = render(summary.build(check, level))
-    if fits then break end
+  local low, high = 0, WARNINGS + #check.findings
+  while low < high do
+    local level = low <= WARNINGS and low or (low + high) // 2
+    local _, fits = render(summary.build(check, level))
+    if fits then high = level else low = level + 1 end
   end
-  return text
+  return (render(summary.build(check, low)))
 end
 
 return summary

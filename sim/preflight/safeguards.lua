@@ -5,6 +5,8 @@
 -- quickly.
 local candidate = require "sim.preflight.remedies.candidate"
 local changes = require "sim.preflight.remedies.changes"
+local loss = require "sim.preflight.model.loss"
+local steps = require "sim.import.manifest.steps"
 
 local safeguards = {}
 
@@ -31,7 +33,12 @@ end
 ---@return table<string, string>
 function safeguards.list_missing(context)
   local missing = {}
-  for _, workload in ipairs(context.model.workloads) do missing[workload.name] = "" end
+  for _, workload in ipairs(context.model.workloads) do
+    -- No remedy proposes a log that does not work, but an upgrade must not seem to have removed it.
+    missing[workload.name] = workload.role == "writer" and context.model.is_arc
+      and not (loss.is_wal_sound(workload) or steps.is_on(workload, "ARC_WAL_ENABLED"))
+      and "write-ahead-log" or ""
+  end
   each_weakness(context, function(workload, change)
     missing[workload.name] = (missing[workload.name] .. " " .. change.name):gsub("^ ", "")
   end)

@@ -55,6 +55,16 @@ expect 0 '' "$title, with a baseline that tolerated it"
 run check arc.yaml "$@" --baseline tolerant.json --strict --no-fixes
 expect 1 '' "$title, with such a baseline and --strict"
 
+title='an upgrade removes no safeguard that was never there'
+sed /ARC_WAL_ENABLED/d arc.yaml >new.yaml
+sed 's/arc:26.09.4/arc:26.06.3/' new.yaml >old.yaml
+run check new.yaml --from old.yaml --data 20MiB --ingest 1/10s --seeds 1 --only upgrade --fail-on manifests --out out \
+    --at-most unregistered=999 --at-most incomplete=1h --at-most no_reader=1h --at-most no_leader=1h
+lacks out.txt 'lack a safeguard'
+title='an upgrade that gets stuck for no known reason'
+expect 1 '' "$title"
+holds '[(each["kind"], each["part"]) for each in report["findings"]] == [("stuck", "undecided")]'
+
 title='one values file, and a value for the grace period'
 sed -e 's,^---,&\n# Source: db/templates/all.yaml,; /RAFT_ADVERTISE.*arc-reader/d; /REPLICATION_ENABLED/d' \
     -e 's/GracePeriodSeconds: .*/GracePeriodSeconds: 5/' arc.yaml >chart.yaml

@@ -107,7 +107,7 @@ try --from old.yaml --to old.yaml <<'END'
 2@cannot be combined@:
 END
 try --from old.yaml --only upgrade --at-most no_writer=1h --at-most incomplete=1h --at-most no_leader=1h <<'END'
-0@one-way.*no way back\. Defects that go: @edit 's/26.09.4/27.01.1/'
+0@one-way.*no way back\. Defects that it fixes: @edit 's/26.09.4/27.01.1/'
 END
 try --from old.yaml --only pod-crash <<'END'
 1@in your manifests.*with the old manifests.*undo [^(]*ELECTION@variable CLUSTER_RAFT_ELECTION_TIMEOUT 30000; variable CLUSTER_RAFT_HEARTBEAT_TIMEOUT 30000

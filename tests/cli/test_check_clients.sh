@@ -163,7 +163,7 @@ seed=1
 { workload in writer 1 && workload out reader 1; } >in.yaml
 check 1 pod-crash
 failures lost/in
-has out.txt '1 buffer' 'Set ARC_WAL_ENABLED=true in in.'
+has out.txt 'of acknowledged rows are destroyed' 'Set ARC_WAL_ENABLED=true in in.'
 [ "$(echo out/fix-*)" = out/fix-1-statefulset-in.yaml ] || fail "$title: the patches are $(echo out/fix-*)"
 run run out/pod-crash.lua
 expect 1 '' "$title: its scenario"
@@ -248,7 +248,7 @@ title="the table shows destroyed and unregistered files apart"
 check 1 pod-crash --no-fixes --at-most unregistered=0 --at-most lost=9
 failures unregistered/in
 has out/check.json '"pod-crash/lost/in"'
-grep -q '^pod crash  *FAIL  *[0-9]* buffers*\*  *[0-9]* file' out.txt || fail "$title: $(cat out.txt)"
+grep -q '^pod crash  *FAIL  *[0-9.]* .iB\*  *[0-9.]* .iB ' out.txt || fail "$title: $(cat out.txt)"
 
 title="the log of 26.09.2 doubles rows"
 version=26.09.2

@@ -259,11 +259,13 @@ local function diagnose(work, context, open, outcomes, remedies_of)
   end)
   defects.name(work, left, base, choice)
   -- A mistake without a remedy stays in all runs, and may be the cause of what nothing else explains. Nor is
-  -- lost data blamed on the release without a defect.
+  -- lost data, or lasting harm from a change of the manifests, blamed on the release without a defect.
   local mistake_count = #open - #simulated
   for _, remedy in ipairs(remedies.required) do mistake_count = mistake_count - #remedy.mistakes end
   for _, experiment in ipairs(experiments) do
-    if experiment.is_unexplained and (mistake_count > 0 or experiment.kind == "lost") then
+    local is_lasting = experiment.kind == "lost" or experiment.operation.name == "upgrade"
+      and (experiment.kind == "stuck" or experiment.kind == "unregistered")
+    if experiment.is_unexplained and (mistake_count > 0 or is_lasting) then
       experiment.answer, experiment.is_unexplained, experiment.is_open = "maybe", false, true
     end
     context.unjudged[#context.unjudged + 1] = evidence.describe_unexplained(experiment)

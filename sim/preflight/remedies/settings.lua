@@ -16,10 +16,12 @@ local WAL_IS_OFF =
 function settings.transfer_ms(site) return 1000 * edit.copy_s(site, 32 * site.load.file_bytes) end
 
 --- Returns a row's function that turns a switch on if it is explicitly off.
-function settings.switch_on(key, cause)
+function settings.switch_on(key, cause, caution)
   return function(site)
     if edit.setting(site, key) and not edit.is_on(site, key) then
-      return edit.set(site, key, true, cause)
+      local proposal = edit.set(site, key, true, cause)
+      proposal.caution = caution
+      return proposal
     end
   end
 end
