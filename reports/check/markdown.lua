@@ -72,16 +72,17 @@ local function list_sections(check)
       function(number) return render_finding(check, check.findings[number], number) end))
     sections[#sections + 1] = folded(wording.ROLLOUT, add_rows({}, part.rollout))
   end
-  sections[#sections + 1] = folded(answer.NOT_JUDGED, add_rows(list.map(check.not_judged,
-    function(item) return ("- %s: %s"):format(grid.code(item.name), prose(answer.item_text(item))) end),
-    { answer.accept(answer.open_items(check)) }))
+  local items = list.map(check.not_judged, function(item)
+    return ("- %s: %s"):format(grid.code(item.name), prose(answer.item_text(item)))
+  end)
+  sections[#sections + 1] =
+    folded(answer.NOT_JUDGED, add_rows(items, { answer.accept(answer.open_items(check)) }))
   local blocks = { comparison.table(check) and render_table((wording.table(check))) }
-  for _, rows in ipairs { wording.conditions(check), wording.footnotes(check),
-    wording.warnings(check), { { "assumed", check.assumed },
-      { "ignored", wording.notes(check, "ignored") }, { "internal", { (wording.internal(check)) } } },
-  } do
-    add_rows(blocks, rows)
-  end
+  add_rows(blocks, wording.conditions(check))
+  add_rows(blocks, wording.footnotes(check))
+  add_rows(blocks, wording.warnings(check))
+  add_rows(blocks, { { "assumed", check.assumed }, { "ignored", wording.notes(check, "ignored") },
+    { "internal", { (wording.internal(check)) } } })
   sections[#sections + 1] = folded("What was simulated, assumed and ignored", blocks)
   return sections
 end
@@ -110,13 +111,15 @@ function markdown.render(check)
   local sections, is_cut = list_sections(check), false
   local text = summary.fit(check, function(short)
     local shown = render_summary(check, short)
-    return shown, select(2, shown:gsub("[^\n]+", "")) + #sections <= LINES_MAX and #shown < BYTES_MAX
+    return shown,
+      select(2, shown:gsub("[^\n]+", "")) + #sections <= LINES_MAX and #shown < BYTES_MAX
   end)
   if #text > BYTES_MAX then text, is_cut = text:sub(1, BYTES_MAX):match("^(.*)\n\n"), true end
   for _, section in ipairs(sections) do
     is_cut = is_cut or #text + #section > BYTES_MAX
     if is_cut then
-      return text .. "\n\nThe rest does not fit into a comment. The page of `--out` has all of it.\n"
+      return text
+        .. "\n\nThe rest does not fit into a comment. The page of `--out` has all of it.\n"
     end
     text = text .. "\n\n" .. section
   end

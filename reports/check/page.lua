@@ -82,11 +82,13 @@ end
 
 --- A baseline may name a defect that has no card.
 local function put_cards(page, check)
-  local names = list.filter(answer.defect_names(check), function(name) return defect_texts[name] end)
+  local names =
+    list.filter(answer.defect_names(check), function(name) return defect_texts[name] end)
   for index, name in ipairs(names) do
     if index == 1 then page:put("<h2>The defects</h2>\n") end
     page:put('<section id="defect-%s"><h3 class="finding">%s</h3>\n', name, name)
-    page:rows(list.map(defect_cards.rows(name), function(row) return { row.label, { row.text } } end))
+    page:rows(list.map(defect_cards.rows(name),
+      function(row) return { row.label, { row.text } } end))
     page:put("</section>\n")
   end
 end

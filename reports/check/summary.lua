@@ -80,8 +80,9 @@ local function describe_harm(check, finding, worst, level)
   end
   left = harm.worst(filter(find_operation(check, worst).with_fixes.symptoms,
     function(each) return each.kind == worst.kind end))
-  return ("%s; %s."):format(capitalize(text), not left and "not seen with the fixes"
-    or harm.amount(left) and "with the fixes, " .. harm.amount(left) or "also with the fixes")
+  local amount = left and harm.amount(left)
+  return ("%s; %s."):format(capitalize(text), amount and "with the fixes, " .. amount
+    or left and "also with the fixes" or "not seen with the fixes")
 end
 
 local function describe_defects(defects)
@@ -119,7 +120,6 @@ local function describe_remedy(finding, number, level)
 end
 
 --- Returns the findings that are not accepted. Those that fail the check come first.
----@return summary.Entry[]
 local function list_entries(check, level)
   return list.sort_by(list.map(check.findings, function(finding, number)
     if finding.is_accepted then return nil end
@@ -285,8 +285,8 @@ end
 ---@return summary.Summary
 function summary.build(check, level)
   local entries = list_entries(check, level)
-  local shown, omitted = omit_lesser(level >= LIKE_DEFECTS and join_like_defects(entries) or entries,
-    math.max(level - WARNINGS, 0))
+  local shown, omitted = omit_lesser(
+    level >= LIKE_DEFECTS and join_like_defects(entries) or entries, math.max(level - WARNINGS, 0))
   return { head = list_head(check, entries), entries = shown, notes = list_notes(check, level),
     cautions = { omitted, list_cautions(check, level) }, is_dense = level >= LIKE_DEFECTS }
 end

@@ -180,7 +180,10 @@ end
 ---@param out terminal.Output
 ---@param check table the result of report.document, with `has_page`
 function view.text(out, check)
-  if check.is_verbose then return print_all(out, check) end
+  if check.is_verbose then
+    print_all(out, check)
+    return
+  end
   out.write(summary.fit(check, function(short)
     local lines = {}
     local function raw(template, ...) lines[#lines + 1] = template:format(...) .. "\n" end

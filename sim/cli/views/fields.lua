@@ -343,8 +343,9 @@ with_fixes: of an operation: its verdict, metrics and symptoms with all fixes. O
 side_effects: `{symptom, is_new, finding}`: harm that is new or four times as large with the fixes,
   and the number of the finding whose fix causes it, if that is known
 operations: `{name, title, about, verdict, reason, reproduce, runs, seeds, failed_seeds, limits_s}`
-  and the next eight rows. `verdict` may also be `accepted`, `release`, `skipped` or `one_way`. Seeds
-  and metrics are those of the runs at full size. `locked_out_runs` counts those that started an old
+  and the next eight rows. `verdict` may also be `accepted`, `release`, `skipped` or `one_way`.
+  Seeds and metrics are those of the runs at full size.
+  `locked_out_runs` counts those that started an old
   pod after staged compaction was on, and `refused_runs` those in which its join was refused. With
   `is_trial`, nothing else was judged
 small: `{file_count, runs, error}` if all seeds first ran with less data. `error` is

@@ -7,8 +7,9 @@ local helm = {}
 local ARC_CHART = "^arc%-enterprise%-%d"
 
 local FILE_HEADER = [[
-# The variables of all fixes of `replisim check`. The post-renderer sets them too, and makes the other changes.
-# Helm replaces a list as a whole, so pass this file with --values only if your own values have none of these lists.
+# The variables of all fixes of `replisim check`. The post-renderer sets them too, and makes the
+# other changes. Helm replaces a list as a whole, so pass this file with --values only if your own
+# values have none of these lists.
 ]]
 
 ---@class preflight.Release a Helm release
