@@ -27,8 +27,9 @@ struct net_transit {
     uint32_t line_count; /* still to pass */
     rp_time_ns rest_ns;  /* from there to the receiver */
     void (*passed)(struct net_transit *transit);
-    void *owner;     /* a connection, or a datagram */
-    unsigned sender; /* of the connection's sides */
+    void *owner;           /* a connection, or a datagram */
+    unsigned sender;       /* of the connection's sides */
+    uint32_t piece_number; /* counts from the start of the stream, and may wrap around */
 };
 
 /* The connection that the datagrams of a link stand for. */
@@ -132,6 +133,7 @@ struct net_stream {
     struct net_piece *pieces; /* a ring: `first_pieces`, or owned */
     struct net_ack *acks;     /* likewise */
     uint32_t piece_first, piece_count, piece_max;
+    uint32_t first_piece_number;
     uint32_t ack_first, ack_count, ack_max;
     size_t unacked_bytes;
     uint64_t sent_bytes;

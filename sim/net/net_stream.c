@@ -58,6 +58,7 @@ static void piece_pop(struct net_stream *stream)
 {
     piece_clear(net_piece_at(stream, 0));
     stream->piece_first = (stream->piece_first + 1) & (stream->piece_max - 1);
+    stream->first_piece_number += 1;
     stream->piece_count -= 1;
 }
 
@@ -358,18 +359,14 @@ static void piece_passed(struct net_conn *conn, unsigned sender, struct net_piec
     net_side_schedule(conn, 1 - sender);
 }
 
-/* Pieces of one stream pass in order: it is the first that is still in transit. */
 static void transit_passed(struct net_transit *transit)
 {
     struct net_conn *conn = transit->owner;
     unsigned sender = transit->sender;
     struct net_stream *stream = &conn->sides[sender].out;
-    uint32_t at = 0;
-    while (net_piece_at(stream, at)->transit != transit) {
-        at += 1;
-        RP_ASSERT(at < stream->piece_count);
-    }
-    struct net_piece *piece = net_piece_at(stream, at);
+    struct net_piece *piece =
+        net_piece_at(stream, transit->piece_number - stream->first_piece_number);
+    RP_ASSERT(piece->transit == transit);
     rp_time_ns rest_ns = transit->rest_ns;
     net_transit_free(transit);
     piece->transit = NULL;
@@ -437,6 +434,7 @@ static void send_taken(struct net_conn *conn, unsigned index, struct rp_chunk ch
     piece->transit->passed = transit_passed;
     piece->transit->owner = conn;
     piece->transit->sender = index;
+    piece->transit->piece_number = stream->first_piece_number + stream->piece_count - 1;
 }
 
 static size_t port_send(void *state, rp_conn handle, struct rp_chunk chunk)
