@@ -9,8 +9,8 @@
 #include "protocol/base/digits.h"
 #include "sim/base/memory.h"
 
-#define SHORT_SEGMENT_COUNT 64
-#define SHORT_SEGMENT_BYTES (UINT64_C(1) << 20)
+#define SHORT_SEGMENT_COUNT 256
+#define SHORT_SEGMENT_BYTES (UINT64_C(1) << 18)
 #define LONG_SEGMENT_BYTES  (SHORT_SEGMENT_COUNT * SHORT_SEGMENT_BYTES - SIM_PREFIX_STEP_BYTES)
 
 /* Item i is the state after i steps of the segment. There is always at least one. */

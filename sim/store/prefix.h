@@ -10,8 +10,8 @@
 
 #define SIM_PREFIX_STEP_BYTES UINT64_C(4096)
 
-/* Returns the offset at which a segment of a prefix begins. The first 64 segments have about 1 MiB each, and the others
- * about 64 MiB. A file of a round size such as 16 MiB or 1 GiB ends soon after the beginning of one. */
+/* Returns the offset at which a segment of a prefix begins. The first 256 segments have about 256 KiB each, and the
+ * others about 64 MiB. A file of a round size such as 16 MiB or 1 GiB ends soon after the beginning of one. */
 uint64_t sim_prefix_segment_start_bytes(size_t index);
 
 struct sim_prefix;
@@ -32,7 +32,7 @@ struct sim_prefix_state {
 };
 
 /* The states of prefix 0 at the beginning of each segment (prefix_states.c). */
-#define SIM_PREFIX_BUILT_IN_COUNT 191
+#define SIM_PREFIX_BUILT_IN_COUNT 383
 extern const struct sim_prefix_state sim_prefix_built_in_states[SIM_PREFIX_BUILT_IN_COUNT];
 
 #endif

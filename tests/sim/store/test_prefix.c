@@ -99,7 +99,7 @@ TEST(digests_are_true_beyond_a_segment, .end = 2)
 /* The length in bits exceeds 32 bits. The reference hash starts from the built-in state too, but counts for itself. */
 TEST(digests_are_true_beyond_4_gib)
 {
-    const uint64_t start_bytes = sim_prefix_segment_start_bytes(128),
+    const uint64_t start_bytes = sim_prefix_segment_start_bytes(320),
                    length_bytes = start_bytes + 9000;
     ck_assert_uint_gt(start_bytes, UINT64_C(1) << 32);
     const sim_body_key key = new_file(1, length_bytes, 0);
@@ -108,7 +108,7 @@ TEST(digests_are_true_beyond_4_gib)
     SHA256_CTX hash = {.Nl = (uint32_t)(start_bytes * 8 % (UINT64_C(1) << 32)),
                        .Nh = (uint32_t)(start_bytes * 8 / (UINT64_C(1) << 32)),
                        .md_len = RP_SHA256_SIZE};
-    memcpy(hash.h, sim_prefix_built_in_states[128].words, sizeof hash.h);
+    memcpy(hash.h, sim_prefix_built_in_states[320].words, sizeof hash.h);
     hash_bytes(&hash, key, start_bytes, length_bytes);
     SHA256_Final(digest, &hash);
     rp_hex_write(digest, expected);
