@@ -16,10 +16,12 @@ enum script_call_kind script_call_named(const char *method, size_t length);
 
 /* Returns the calls and the keys of a scenario's table as a new document, which `replisim list calls` renders. */
 json_t *script_api_json(void);
-/* Returns the module "replisim.tables" (tables.c). Call it as a Lua function. */
+/* Returns the module "replisim.tables" (tables.c). Call it as a Lua function. With SCRIPT_FACTS_MODULE as its
+ * argument, it returns that module. */
 int script_push_tables(struct lua_State *lua);
 
-/* Creates the metatables of all objects. Call it as a Lua function. */
+/* Creates the metatables of all objects. Call it as a Lua function. With SCRIPT_FACTS_MODULE as its
+ * argument, it returns that module. */
 int script_open_api(struct lua_State *lua);
 /* Creates the metatables like script_open_api, and lets `rebind` change how each call is implemented. */
 struct script_binding;

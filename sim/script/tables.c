@@ -108,11 +108,9 @@ static int parse_quantity(lua_State *lua)
     return 1;
 }
 
-int script_push_tables(lua_State *lua)
+static json_t *lists_json(void)
 {
-    /* Lua owns the document, since the sandbox may run out of memory while it is copied. */
-    json_t **owner = script_push_block(lua, sizeof(json_t *), release_document);
-    json_t *tables = *owner = script_api_json();
+    json_t *tables = script_api_json();
     ADD_LIST(tables, "config", rp_config_key_count(), config_key_json(row));
     ADD_LIST(tables, "faults", fault_catalog_count(), json_string(fault_catalog_at(row)->name));
     ADD_LIST(tables, "nemesis", SIM_TROUBLE_COUNT, json_string(sim_trouble_name(row)));
@@ -121,7 +119,6 @@ int script_push_tables(lua_State *lua)
         json_array_append_new(names, json_string(rp_release_name(release)));
     }
     json_object_set_new(tables, "releases", names);
-    json_object_set_new(tables, "release_facts", sim_release_facts());
     ADD_LIST(tables, "properties", SIM_PROPERTY_COUNT, json_string(sim_property_name(row)));
     json_t *limits = json_array();
     RP_SIZE_LIMIT_TABLE(APPEND_LIMIT)
@@ -129,6 +126,16 @@ int script_push_tables(lua_State *lua)
     limits = json_array();
     RP_TIME_LIMIT_TABLE(APPEND_LIMIT)
     json_object_set_new(tables, "time_limits", limits);
+    return tables;
+}
+
+int script_push_tables(lua_State *lua)
+{
+    const bool has_lists = strcmp(luaL_optstring(lua, 1, ""), SCRIPT_FACTS_MODULE) != 0;
+    /* Lua owns the document, since the sandbox may run out of memory while it is copied. */
+    json_t **owner = script_push_block(lua, sizeof(json_t *), release_document);
+    json_t *tables = *owner = has_lists ? lists_json() : json_object();
+    json_object_set_new(tables, "release_facts", sim_release_facts());
     sim_lua_push_json(lua, tables);
     lua_pushcfunction(lua, parse_quantity);
     lua_setfield(lua, -2, "parse");

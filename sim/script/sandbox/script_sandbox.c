@@ -422,7 +422,8 @@ static int require_file(lua_State *lua)
     check_cycle(lua, module);
     const char *name = luaL_gsub(lua, module, ".", "/");
     name = lua_pushfstring(lua, "%s.lua", name);
-    if (strcmp(module, SCRIPT_TABLES_MODULE) == 0 && script_of(lua)->push_tables != NULL) {
+    if ((strcmp(module, SCRIPT_TABLES_MODULE) == 0 || strcmp(module, SCRIPT_FACTS_MODULE) == 0) &&
+        script_of(lua)->push_tables != NULL) {
         lua_pushcfunction(lua, script_of(lua)->push_tables);
     } else if (strcmp(module, "replisim.operations") == 0) {
         script_of(lua)->uses_operations = true;
