@@ -128,8 +128,10 @@ static int run_gnuplot(lua_State *lua)
         (void)fclose(script);
         return raise_write_error(lua, "plots: the script could not be written");
     }
+    /* gnuplot reads "-" with one system call for each byte, but buffers a named file. */
+    const char *input = access("/proc/self/fd", X_OK) == 0 ? "/proc/self/fd/0" : "-";
     const int status = process_run(&(struct process_spec){
-        .arguments = (const char *const[]){"gnuplot", "-d", "-", NULL},
+        .arguments = (const char *const[]){"gnuplot", "-d", input, NULL},
         .environment = (const char *const[]){"LC_ALL=C", "GNUTERM=", "DISPLAY=", NULL},
         .folder = render_context_of(lua)->folder,
         .input = fileno(script),
