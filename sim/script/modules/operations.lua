@@ -2,7 +2,7 @@
 -- (docs/scenario-api.md, Operations). It runs in the sandbox, and uses only the calls that any scenario has. Users keep
 -- those scenarios, so a function here must keep its meaning.
 local pace = require "replisim.pace"
-local tables = require "sim.script.facts"
+local tables = require "replisim.facts"
 local parse, release_facts = tables.parse, tables.release_facts
 
 local operations = {}

@@ -149,7 +149,7 @@ static inline struct rp_view script_view(lua_State *lua, int index)
 
 #define SCRIPT_TABLES_MODULE "replisim.tables"
 /* This internal module has only `parse` and `release_facts` of those tables, and loads much faster. */
-#define SCRIPT_FACTS_MODULE "sim.script.facts"
+#define SCRIPT_FACTS_MODULE "replisim.facts"
 #define SCRIPT_DRAWN_KEY    "script.drawn" /* The registry keeps the result of `draw` here. */
 #define SCRIPT_NODE_TYPE    "node"         /* the name of the metatable of nodes */
 
