@@ -1,8 +1,12 @@
 /* The main function of every libcheck test program. */
+#define _DEFAULT_SOURCE /* madvise */
+
 #include "tests/lib/test.h"
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
 static struct test_entry *entries; /* sorted by line */
 
@@ -45,6 +49,17 @@ static TCase *create_libcheck_case(const struct test_options *test)
     return test_case;
 }
 
+/* LeakSanitizer reads 10 MB of mostly unused global variables when a test's process exits. Mapping them before the
+ * first fork saves those page faults in each test. */
+static void map_global_variables(void)
+{
+#if defined(IS_SANITIZED) && defined(MADV_POPULATE_READ)
+    extern char edata[], end[];
+    const uintptr_t start = (uintptr_t)edata & -(uintptr_t)getpagesize();
+    (void)madvise((void *)start, (uintptr_t)end - start, MADV_POPULATE_READ);
+#endif
+}
+
 int main(int argument_count, char **arguments)
 {
     const int code = test_prepare(argument_count, arguments);
@@ -59,6 +74,7 @@ int main(int argument_count, char **arguments)
         }
     }
     SRunner *runner = srunner_create(suite);
+    map_global_variables();
     srunner_run_all(runner, CK_ENV);
     const int run_count = srunner_ntests_run(runner);
     const int failed_count = srunner_ntests_failed(runner);

@@ -5,6 +5,9 @@ foreach(what list c shell python javascript lua lua_types)
 endforeach()
 # A change to a common header makes this the longest test, so it starts first.
 set_tests_properties(lint.c PROPERTIES COST 1000 TIMEOUT 1500)
+# Huge pages and a larger cache in malloc save these linters a tenth of their time.
+set_tests_properties(lint.c lint.lua_types PROPERTIES
+    ENVIRONMENT GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=16777216:glibc.malloc.tcache_count=4000)
 add_test(NAME lint.workflows COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_workflows.sh ${CMAKE_SOURCE_DIR})
 set_tests_properties(lint.workflows PROPERTIES LABELS lint SKIP_RETURN_CODE 77)
 add_test(NAME lint.fires COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_lint.sh ${lint})
