@@ -70,7 +70,7 @@ def draw_cluster(seed: int) -> Cluster:
 
 
 def command(seed: int, cluster: Cluster) -> list[str]:
-    words = [sys.argv[1], "run", "capacity", "--seed", str(seed)]
+    words = [sys.argv[1], "run", "load/capacity.lua", "--seed", str(seed)]
     for key, value in cluster.items():
         text = value if isinstance(value, str) else f"{round(value)}{UNITS.get(key, '')}"
         words += ["--config" if key.startswith("replication") else "--set", f"{key}={text}"] if value else []

@@ -119,7 +119,7 @@ return { name = "hoard", about = "x", cluster = { writers = 1, readers = 1 }, ru
   local all = {}
   for i = 1, 1 << 40 do
     if i % 10 == 0 then c:sleep("1ms") end
-    all[i] = ("x"):rep(1 << 20) .. i
+    all[i] = ("x"):rep(1 << 10):rep(1 << 10) .. i
   end
 end }
 LUA

@@ -14,7 +14,7 @@ omits()
     ! grep -Eq -- "$1" out.txt || fail "$2: $(grep -E -- "$1" out.txt)"
 }
 
-# Two files of 1 MiB a second need 16.8 Mbit/s for each reader.
+# Two files of 1 MiB a second need 16.8 Mbit/s for each reader. One more byte makes them cheap to hash.
 cat >load.lua <<'LUA'
 return { name = "load", closing = "short", params = { case = "", rate = "2/s", files = 60, link = "10Mbit/s" },
   cluster = { readers = 2 }, expect = { properties = "report" },
@@ -41,10 +41,10 @@ return { name = "load", closing = "short", params = { case = "", rate = "2/s", f
     if p.case == "ramp" then
       c.net:link("all", reader, { bandwidth = "20Mbit/s" })
       c:window("steady")
-      c:flush{ files = 60, bytes = "1MiB", rate = "2/s" }
+      c:flush{ files = 60, bytes = (1 << 20) + 1, rate = "2/s" }
       c:window("peak")
     end
-    c:flush{ files = p.files, bytes = "1MiB", rate = p.rate }
+    c:flush{ files = p.files, bytes = (1 << 20) + 1, rate = p.rate }
     c.net:heal()
     c:sleep("5s")
   end }

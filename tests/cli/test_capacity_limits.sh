@@ -13,7 +13,8 @@ limit()
     shift 3
     rates=$(awk -v r="$expected" 'BEGIN { printf "%.0f/min,%.0f/min,%.0f/min,%.0f/min", r / 2, r * 0.8, r * 1.3, r * 2 }')
     rm -f runs.db
-    run sweep capacity --seeds "${CAPACITY_SEEDS:-1}" --set duration=25s --vary "rate=$rates" --db runs.db -q "$@"
+    run sweep load/capacity.lua --seeds "${CAPACITY_SEEDS:-1}" --set duration=25s --vary "rate=$rates" \
+        --db runs.db -q "$@"
     expect 0 '' "$title: the sweep"
     run report runs.db --json
     python3 - "$title" "$kind" "$expected" <<'PYTHON' || fail "$title"

@@ -9,7 +9,7 @@ holds()
 {
     title=$1 condition=$2
     shift 2
-    run run capacity --json --set duration=25s --set file_size=2MB --set rate=5/s "$@"
+    run run load/capacity.lua --json --set duration=25s --set file_size=2MB --set rate=5/s "$@"
     python3 - "$condition" <<'PYTHON' || fail "$title: $(cat err.txt)"
 import json, sys
 result = json.load(open("out.txt"))
@@ -62,7 +62,7 @@ zones="--set zones=2 --set readers=1 --set zone_link=12.5MB/s"
 }
 
 for wrong in window=1KiB burst=0.5 merge=1 disk_iops=-1 cache=much slow_link=thin; do
-    run run capacity --set $wrong
+    run run load/capacity.lua --set $wrong
     expect 2 "${wrong%=*}" "$wrong"
 done
 "$program" check --example >example.yaml

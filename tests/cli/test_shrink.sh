@@ -8,7 +8,7 @@ set -eu
 cat >planted.lua <<'LUA'
 local load = require "_load"
 return { name = "planted", about = "A refused origin among other trouble.", closing = "short",
-  params = { files = 3, release = "current" },
+  shortcuts = true, params = { files = 3, release = "current" },
   cluster = function(params) return { readers = 2, release = params.release } end,
   run = function(c)
     for i = 1, 6 do
@@ -92,7 +92,7 @@ fi
 # needs: a wait, a loop that fills a table, or a release that is a parameter.
 cat >lost.lua <<'LUA'
 return { name = "lost", about = "A reader loses its volume, and reports ready.", closing = "short",
-  cluster = { readers = 2 }, network = { latency = "60ms" }, expect = { accept = { "arc" } },
+  shortcuts = true, cluster = { readers = 2 }, network = { latency = "60ms" }, expect = { accept = { "arc" } },
   run = function(c)
     c:flush{ files = 20, bytes = "64KiB" }
     c:settle()
@@ -103,7 +103,7 @@ return { name = "lost", about = "A reader loses its volume, and reports ready.",
 LUA
 cat >drain.lua <<'LUA'
 return { name = "drain", about = "The leader restarts while another node registers files.", closing = "short",
-  params = { release = "current" }, expect = { accept = { "arc" } },
+  shortcuts = true, params = { release = "current" }, expect = { accept = { "arc" } },
   cluster = function(params) return { writers = 3, readers = 0, release = params.release } end,
   run = function(c)
     local mine
@@ -206,7 +206,7 @@ grep -A1 '^  a:drop' out.txt | grep -q 'without it: the run passes' || fail "the
 # One run, two properties: each is explained and made small.
 cat >both.lua <<'LUA'
 return { name = "both", about = "A check fails, and a reader never gets a file.", closing = "short",
-  cluster = { readers = 1, release = "arc" },
+  shortcuts = true, cluster = { readers = 1, release = "arc" },
   run = function(c)
     c:check(#c:manifest() > 0, "nothing is there")
     c.net:refuse("writer-1")

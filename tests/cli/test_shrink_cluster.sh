@@ -26,7 +26,7 @@ lacks()
 
 # Arc gives up on a file whose origin refuses connections. A third node keeps the majority.
 cat >drawn.lua <<'LUA'
-return { name = "drawn", closing = "short",
+return { name = "drawn", closing = "short", shortcuts = true,
   draw = function(_, rng) return { readers = rng:int(3, 4), workers = rng:int(5, 9) } end,
   cluster = function(_, drawn)
     return { writers = 2, compactors = 1, readers = drawn.readers, tls = true, release = "arc",

@@ -21,11 +21,16 @@ ctest=$(command -v ctest)
 printf '#!/bin/sh\n' >bin/cmake
 # shellcheck disable=SC2016 # for the mock
 printf '#!/bin/sh\n[ "$1" = rev-parse ] && echo "$COMMIT"\n' >bin/git
+# The mock lists each selection only once, and writes the empty reports that run.sh reads.
 cat >bin/ctest <<END
 #!/bin/sh
 preset=\${2#build/}
 shift 2
-"$ctest" --test-dir "$scratch/listing" -N "\$@" | sed -n 's/^ *Test *#[0-9]*: //p' >>"$scratch/\$preset.txt"
+cached="$scratch/listing/\$(echo "\$*" | cksum)"
+[ -f "\$cached" ] || "$ctest" --test-dir "$scratch/listing" -N "\$@" >"\$cached"
+sed -n 's/^ *Test *#[0-9]*: //p' "\$cached" >>"$scratch/\$preset.txt"
+mkdir -p "build/\$preset"
+printf '%s="0"\\n' tests failures skipped disabled | tee "build/\$preset/tests.xml" >"build/\$preset/more_tests.xml"
 END
 chmod +x bin/*
 

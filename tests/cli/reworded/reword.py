@@ -187,7 +187,9 @@ class Rewording:
         count = 0
         for string in re.finditer(r"(?<![\t\n -~\x80-\xff])([\t\n -~\x80-\xff]{3,})\0", without_lua):
             old, start = string[1], string.start()
-            owner = exact.get(old) or next((part for part in parts if " " in old and part.text in old), None)
+            owner = exact.get(old)
+            if owner is None and " " in old and len(old) >= PART_LENGTH_MIN:
+                owner = next((part for part in parts if part.text in old), None)
             if owner is None:
                 continue
             text = self.reword(Literal(owner.path, start, old))

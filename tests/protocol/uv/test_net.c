@@ -67,8 +67,9 @@ static void on_received(void *context, rp_conn conn, struct rp_chunk chunk)
     struct net_endpoint *end = context;
     ck_assert_uint_ne(conn, end->closed);
     ck_assert_uint_gt(chunk.length_bytes, 0);
+    const uint8_t *bytes = rp_chunk_view(chunk).bytes;
     for (size_t i = 0; i < chunk.length_bytes && !end->is_counting; i++) {
-        ck_assert_uint_eq(rp_chunk_view(chunk).bytes[i], end->next);
+        ck_assert_uint_eq(bytes[i], end->next);
         end->next = (uint8_t)(end->next + 1);
     }
     end->received_bytes += chunk.length_bytes;
