@@ -8,6 +8,8 @@ include(GNUInstallDirs)
 set(REPLISIM_DATA share/replisim)
 set(REPLISIM_HELPERS libexec/replisim)
 
+# sim/setup.sh unpacks libraft here if the system's version is too old.
+list(APPEND CMAKE_PREFIX_PATH ${CMAKE_SOURCE_DIR}/build/libraft)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(LIBCRYPTO REQUIRED IMPORTED_TARGET libcrypto>=3.0.3)
 pkg_check_modules(SQLITE3 REQUIRED IMPORTED_TARGET sqlite3)
@@ -16,7 +18,10 @@ pkg_check_modules(SQLITE3 REQUIRED IMPORTED_TARGET sqlite3)
 set(CMAKE_FIND_LIBRARY_SUFFIXES .a ${CMAKE_FIND_LIBRARY_SUFFIXES})
 pkg_check_modules(RAFT REQUIRED IMPORTED_TARGET raft>=0.22.1)
 pkg_check_modules(LZ4 REQUIRED IMPORTED_TARGET liblz4) # for libraft's log on disk
-pkg_check_modules(LUA REQUIRED IMPORTED_TARGET lua5.4)
+pkg_search_module(LUA REQUIRED IMPORTED_TARGET lua5.4 lua-5.4 lua54 lua)
+if(NOT LUA_VERSION MATCHES "^5[.]4")
+    message(FATAL_ERROR "replisim needs Lua 5.4, but found ${LUA_VERSION}; see docs/install.md")
+endif()
 pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson>=2.14)
 pkg_check_modules(YAML REQUIRED IMPORTED_TARGET yaml-0.1)
 pkg_check_modules(XXHASH REQUIRED IMPORTED_TARGET libxxhash)
@@ -40,6 +45,8 @@ endif()
 # All targets share these settings: the language, the warnings and the include root.
 add_library(replisim_options INTERFACE)
 target_include_directories(replisim_options INTERFACE ${CMAKE_SOURCE_DIR})
+# No target may fall back to the header of an older libraft in the system.
+target_include_directories(replisim_options SYSTEM INTERFACE ${RAFT_INCLUDE_DIRS})
 target_compile_features(replisim_options INTERFACE c_std_11)
 set(CMAKE_C_EXTENSIONS OFF)
 target_compile_options(replisim_options INTERFACE

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Builds replisim and runs a first scenario: a pod rotation. From a fresh checkout on Debian 12 or 13 this is
+# Builds replisim and runs a first scenario: a pod rotation. From a fresh checkout on Linux this is
 # the one command to see it work.
 #
 # usage: sh sim/quickstart.sh [OPTION of `replisim run`...]      e.g. --seed 7 --set files=1000

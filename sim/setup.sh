@@ -19,87 +19,115 @@ setup_is_enough()
     esac
 }
 
+# setup_is_found NAME[>=VERSION]: looks for the contents of a Debian package without a package manager. Returns 2 for a
+# package that it cannot look for.
+setup_is_found()
+{
+    case ${1%%>=*} in
+    gcc) command -v cc || command -v gcc || return 1 ;;
+    libc6-dev) echo '#include <stdio.h>' | "$(command -v cc || echo gcc)" -E - || return 1 ;;
+    cmake) printf 'cmake version %s\n%s\n' "${1#*>=}" "$(cmake --version | head -n 1)" | sort -CV || return 1 ;;
+    ninja-build) command -v ninja || command -v ninja-build || return 1 ;;
+    pkg-config | gnuplot-nox) command -v "${1%-nox}" || return 1 ;;
+    lua5.4) command -v luac5.4 || return 1 ;;
+    liblua5.4-dev) setup_has_module "$1" lua5.4 lua-5.4 lua54 'lua >= 5.4 lua < 5.5' ;;
+    libraft-dev) setup_has_module "$1" raft ;;
+    libjansson-dev) setup_has_module "$1" jansson ;;
+    libuv1-dev) setup_has_module "$1" libuv ;;
+    libsqlite3-dev) setup_has_module "$1" sqlite3 ;;
+    libyaml-dev) setup_has_module "$1" yaml-0.1 ;;
+    libssl-dev | liblz4-dev | libxxhash-dev) setup_has_module "$1" "${1%-dev*}" ;;
+    *) return 2 ;;
+    esac >/dev/null 2>&1
+}
+
+# setup_has_module NAME[>=VERSION] MODULE...: succeeds if pkg-config finds one of the modules, in at least that version.
+setup_has_module()
+{
+    case $1 in *'>='*) minimum=" >= ${1#*>=}" ;; *) minimum= ;; esac
+    shift
+    for module in "$@"; do
+        pkg-config --exists "$module$minimum" && return
+    done
+    return 1
+}
+
+setup_has_apt()
+{
+    command -v dpkg-query >/dev/null 2>&1 && command -v apt-get >/dev/null 2>&1
+}
+
 setup_is_installed()
 {
     status=$(dpkg-query -W -f '${Status} ${Version}' "${1%%>=*}" 2>/dev/null) || return 1
     [ "${status% *}" = "install ok installed" ] && setup_is_enough "${status##* }" "$1"
 }
 
-# setup_backports FOLDER NAME...: downloads packages from the backports of this Debian, by the mirror that the machine
-# uses already. Its package sources stay as they are.
-setup_backports()
+# setup_find_missing NAME[>=VERSION]...: sets $missing, and $unknown to the packages that cannot be looked for.
+setup_find_missing()
 {
-    folder=$1
-    shift
-    suite=$(. /etc/os-release && echo "${VERSION_CODENAME:-}")
-    mirror=$(apt-get indextargets --format '$(SITE) $(CODENAME) $(COMPONENT)' |
-        awk -v suite="$suite" '$2 == suite && $3 == "main" { print $1; exit }')
-    setup_say "downloading $* from $suite-backports; your APT sources are not changed"
-    mkdir -p "$folder/parts" "$folder/lists/partial"
-    printf 'Types: deb\nURIs: %s\nSuites: %s-backports\nComponents: main\nSigned-By: %s\n' \
-        "$mirror" "$suite" /usr/share/keyrings/debian-archive-keyring.gpg >"$folder/parts/backports.sources"
-    printf '%s\n' 'APT::Sandbox::User "root";' 'Dir::Etc::sourcelist "/dev/null";' \
-        "Dir::Etc::sourceparts \"$folder/parts\";" "Dir::State::lists \"$folder/lists\";" >"$folder/apt.conf"
-    (cd "$folder" && APT_CONFIG=$folder/apt.conf && export APT_CONFIG &&
-        apt-get update -q && apt-get download -q "$@") >&2
+    missing= unknown=
+    for package in "$@"; do
+        setup_is_installed "$package" && continue
+        setup_is_found "$package" && continue
+        if [ $? -eq 1 ] || setup_has_apt; then missing="$missing $package"; else unknown="$unknown $package"; fi
+    done
 }
 
-# setup_packages NAME[>=VERSION]...: installs the Debian packages that are missing or older than VERSION. Asks the
-# package manager for nothing, not even its lists, when all are there. Needs root or sudo only when one is missing.
-setup_packages()
+# setup_install NAME[>=VERSION]...: installs those of the packages that APT offers in a sufficient version.
+setup_install()
 {
-    command -v dpkg-query >/dev/null 2>&1 && command -v apt-get >/dev/null 2>&1 ||
-        setup_fail "this system is not Debian; install the equivalents of these packages yourself: $*"
-    missing=
-    for package in "$@"; do
-        setup_is_installed "$package" || missing="$missing $package"
-    done
-    [ -n "$missing" ] || return 0
     if [ "$(id -u)" -eq 0 ]; then
         as_root=
     elif command -v sudo >/dev/null 2>&1; then
         as_root=sudo
     else
-        setup_fail "you are not root and have no sudo; ask an administrator to install$missing"
+        setup_say "note: no packages are installed, because you are not root and have no sudo"
+        return 0
     fi
-    setup_say "installing:$missing"
     $as_root env DEBIAN_FRONTEND=noninteractive apt-get update -q >&2 ||
         setup_say "warning: apt-get update failed; using the existing package lists"
-
     wanted=
-    newer=
-    for package in $missing; do
-        name=${package%%>=*}
-        offered=$(apt-cache policy "$name" | sed -n 's/^  Candidate: \([0-9]\)/\1/p')
-        if setup_is_enough "${offered:-0}" "$package"; then
-            wanted="$wanted $name"
-        else
-            newer="$newer $name"
-        fi
+    for package in "$@"; do
+        offered=$(LC_ALL=C apt-cache policy "${package%%>=*}" | sed -n 's/^  Candidate: \([0-9]\)/\1/p')
+        if [ -n "$offered" ] && setup_is_enough "$offered" "$package"; then wanted="$wanted ${package%%>=*}"; fi
     done
-    folder=$(mktemp -d)
-    if [ -n "$newer" ]; then
-        # shellcheck disable=SC2086 # a list of words
-        setup_backports "$folder" $newer || {
-            rm -rf "$folder"
-            setup_fail "this system has no recent version of$newer, and backports are unreachable. Enable them" \
-                "(https://backports.debian.org/Instructions), install$newer from there, and retry"
-        }
-        chmod 755 "$folder"
-        wanted="$wanted $(echo "$folder"/*.deb)"
-    fi
-    installed=yes
+    [ -n "$wanted" ] || return 0
+    setup_say "installing:$wanted"
     # shellcheck disable=SC2086
-    $as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends $wanted >&2 ||
-        installed=no
-    rm -rf "$folder"
-    [ $installed = yes ] || setup_fail "could not install$missing"
+    $as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends $wanted >&2
+}
+
+# setup_packages NAME[>=VERSION]...: provides these Debian packages or their equivalents, or exits with one error that
+# names the missing ones. Needs neither root nor a network when all are there. Call it in the root of the checkout.
+setup_packages()
+{
+    [ "$(uname -s)" = Linux ] ||
+        setup_fail "replisim needs Linux. On macOS and Windows, use the container image; see docs/install.md"
+    ! ldd --version 2>&1 | grep -q musl ||
+        setup_fail "replisim cannot be built with musl. Use the tarball or the container image; see docs/install.md"
+    # Some tests build copies of the checkout, which find libraft through this variable.
+    export PKG_CONFIG_PATH="$PWD/build/libraft/lib/pkgconfig${PKG_CONFIG_PATH:+:$PKG_CONFIG_PATH}"
+    setup_find_missing "$@"
+    if [ -n "$missing" ] && setup_has_apt; then
+        # shellcheck disable=SC2086 # a list of words
+        setup_install $missing || :
+        setup_find_missing "$@"
+        case $missing in
+        *libraft-dev*) if sh sim/package/libraft.sh "$PWD/build/libraft" >&2; then setup_find_missing "$@"; fi ;;
+        esac
+    fi
+    # Without these two, reports have no plots and the program starts more slowly.
+    missing=$(echo "$missing" | sed 's/ gnuplot-nox//;s/ lua5[.]4//')
+    [ -z "$missing" ] || setup_fail "missing or too old:$missing. Install these Debian packages or your system's" \
+        "equivalents, or use the tarball; see docs/install.md"
+    [ -z "$unknown" ] || setup_say "warning: assuming that equivalents of these Debian packages are installed:$unknown"
 }
 
 # What the program needs to be built. libraft 0.22.1 is the first version without the defects that
 # protocol/raft/libraft_guards.h does not guard against.
-setup_build_packages="gcc libc6-dev cmake ninja-build pkg-config libraft0>=0.22.1 libraft-dev>=0.22.1 liblua5.4-dev
-    lua5.4 libjansson-dev libssl-dev>=3.0.3 libuv1-dev liblz4-dev libxxhash-dev libsqlite3-dev libyaml-dev gnuplot-nox"
+setup_build_packages="gcc libc6-dev cmake>=3.25 ninja-build pkg-config libraft-dev>=0.22.1 liblua5.4-dev lua5.4
+    libjansson-dev>=2.14 libssl-dev>=3.0.3 libuv1-dev>=1.44 liblz4-dev libxxhash-dev libsqlite3-dev libyaml-dev gnuplot-nox"
 # What the tests need on top.
 setup_test_packages="check faketime parallel clang clang-format clang-tidy dpkg-dev
     iproute2 libclang-rt-dev gh git libxml2-utils lua-check mold mypy procps pyflakes3 python3 python3-yaml

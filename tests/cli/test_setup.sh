@@ -1,6 +1,5 @@
 #!/bin/sh
-# Tests sim/setup.sh with a mock package manager. The script installs missing or outdated packages, uses backports where
-# this Debian release needs them, and prints advice when it cannot install.
+# Tests sim/setup.sh on mock systems with and without APT. clean_systems.sh tests it with real packages.
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
@@ -9,32 +8,24 @@ if ! command -v dpkg >/dev/null 2>&1; then
     exit 77
 fi
 
-# ---- A mock system: installed.txt, offered.txt and (if reachable) backports.txt hold "NAME VERSION" ----
-mkdir bin
-cat >bin/dpkg-query <<'END'
-#!/bin/sh
-for name; do :; done
-awk -v name="$name" '$1 == name { printf "install ok installed %s", $2; found = 1 } END { exit !found }' installed.txt
-END
-cat >bin/apt-cache <<'END'
-#!/bin/sh
-awk -v name="$2" '$1 == name { print "  Candidate: " $2 }' offered.txt
-END
-cat >bin/apt-get <<'END'
-#!/bin/sh
-echo "apt-get $*" >>"$CALLS"
-[ "$1" != indextargets ] || echo "http://mirror.example/debian $(. /etc/os-release && echo "$VERSION_CODENAME") main"
-case ${APT_CONFIG:+of backports} in
-of*)
-    grep -q mirror.example parts/backports.sources && [ -f "$BACKPORTS" ] || exit 100
-    [ "$1" != download ] || while read -r name version; do : >"${name}_$version.deb"; done <"$BACKPORTS"
-    ;;
-esac
-END
-printf '#!/bin/sh\necho 0\n' >bin/id
-chmod +x bin/*
-PATH=$scratch/bin:$PATH CALLS=$scratch/calls.txt BACKPORTS=$scratch/backports.txt
-export PATH CALLS BACKPORTS
+# ---- A mock system: installed.txt and offered.txt hold "NAME VERSION", and modules/ has the files of pkg-config ----
+mkdir -p bin modules sim/package
+for tool in awk cp dpkg env grep head mkdir pkg-config sed sh sort; do
+    ln -s "$(command -v $tool)" bin
+done
+
+# mock COMMAND SCRIPT
+mock()
+{
+    printf '#!/bin/sh\n%s\n' "$2" >"bin/$1"
+    chmod +x "bin/$1"
+}
+
+# module FILE VERSION
+module()
+{
+    printf 'Name: x\nDescription: x\nVersion: %s\n' "$2" >"$1.pc"
+}
 
 # setup WORD...: runs sim/setup.sh with these packages.
 setup()
@@ -42,31 +33,74 @@ setup()
     : >calls.txt
     code=0
     # shellcheck disable=SC2016 # for the inner shell
-    sh -c 'set -eu; . "$0/sim/setup.sh"; setup_packages "$@"' "$sources" "$@" >out.txt 2>err.txt || code=$?
+    env -i PATH="$scratch/bin" PKG_CONFIG_LIBDIR="$scratch/modules" \
+        sh -c 'set -eu; . "$0/sim/setup.sh"; setup_packages "$@"' "$sources" "$@" >out.txt 2>err.txt || code=$?
 }
 
-printf '%s\n' 'gcc 12.2' 'libraft-dev 0.15.0-1' >installed.txt
-printf '%s\n' 'cmake 3.25' 'libraft-dev 0.15.0-1' >offered.txt
+# shellcheck disable=SC2016 # for the mocks
+{
+    mock dpkg-query 'sed -n "s/^$4 /install ok installed /p" installed.txt'
+    mock apt-cache 'sed -n "s/^$2 /  Candidate: /p" offered.txt'
+    mock apt-get 'echo "$*" >>calls.txt; for name; do sed -n "/^$name /p" offered.txt >>installed.txt; done'
+    echo 'mkdir -p "$1/lib/pkgconfig" && cp raft.pc "$1/lib/pkgconfig"' >sim/package/libraft.sh
+}
+mock id 'echo 0'
+mock uname 'echo Linux'
+echo 'gcc 12.2' >installed.txt
+printf '%s\n' 'cmake 3.25' 'libraft-dev 0.22.0-1' 'libssl-dev 3.0.2' >offered.txt
+module modules/raft 0.22.0
 
+# ---- With APT ----
 setup gcc 'libraft-dev>=0.15'
 expect 0 '' 'all is there'
 [ ! -s calls.txt ] || fail "all is there: $(cat calls.txt)"
 
-setup gcc cmake
+setup gcc 'cmake>=3.25'
 expect 0 'installing: cmake$' 'one is missing'
-grep -q 'install .* cmake$' calls.txt || fail "one is missing: $(cat calls.txt)"
 
-setup cmake 'libraft-dev>=0.22.1'
-expect 2 'backports.debian.org/Instructions' 'backports out of reach'
-! grep -q 'apt-get install' calls.txt || fail "backports out of reach: $(cat calls.txt)"
+setup gcc 'libraft-dev>=0.22.1' 'libssl-dev>=3.0.3' mold
+expect 2 'too old: libraft-dev>=0.22.1 libssl-dev>=3.0.3 mold[.] .*install.md' 'nothing can be downloaded'
 
-echo 'libraft-dev 0.22.1-1~bpo12+1' >backports.txt
-setup cmake 'libraft-dev>=0.22.1'
-expect 0 'sources are not changed$' 'one is too old'
-grep -q 'install .* cmake /.*/libraft-dev_0.22.1-1~bpo12+1.deb$' calls.txt || fail "one is too old: $(cat calls.txt)"
+module raft 0.22.1
+setup 'libraft-dev>=0.22.1'
+expect 0 '' 'libraft is too old'
+! grep -q install calls.txt || fail "libraft is too old: $(cat calls.txt)"
+setup 'libraft-dev>=0.22.1'
+[ ! -s calls.txt ] || fail "libraft is already unpacked: $(cat calls.txt)"
 
+rm -r build
+mock id 'echo 1000'
+setup 'libraft-dev>=0.22.1' gnuplot-nox lua5.4
+expect 0 '' 'libraft and optional packages without root'
+setup libssl-dev
+expect 2 'no sudo' 'a library without root'
+
+rm -r build
+mock id 'echo 0'
 echo 'libraft-dev 0.22.1-1' >offered.txt
 setup 'libraft-dev>=0.22.1'
-expect 0 '' 'a newer Debian'
-grep -q 'install .* libraft-dev$' calls.txt || fail "a newer Debian: $(cat calls.txt)"
+expect 0 'installing: libraft-dev$' 'a newer Debian'
+[ ! -e build ] || fail "a newer Debian unpacks libraft"
+
+# ---- Without APT ----
+rm bin/apt* bin/dpkg*
+mock cmake 'echo cmake version 3.9.1'
+module modules/lua 5.5.0
+set -- 'cmake>=3.25' pkg-config liblua5.4-dev 'libraft-dev>=0.22.1' gnuplot-nox
+setup "$@"
+expect 2 'too old: cmake>=3.25 liblua5.4-dev libraft-dev>=0.22.1[.] .*install.md' 'wrong versions'
+[ "$(wc -l <err.txt)" -eq 1 ] || fail "more than one message: $(cat err.txt)"
+
+mock cmake 'echo cmake version 4.0.0'
+module modules/lua 5.4.6
+module modules/raft 0.22.1
+setup "$@" mold
+expect 0 'assuming .*: mold$' 'all is there without APT'
+
+mock ldd 'echo musl libc >&2; exit 1'
+setup "$@"
+expect 2 'musl.*tarball' 'musl'
+mock uname 'echo Darwin'
+setup "$@"
+expect 2 'needs Linux.*container image' 'macOS'
 finish
