@@ -1,5 +1,5 @@
-# `cmake --workflow --preset package` makes a .deb and a tarball in build/package. Packages built on Debian 12 also run
-# on later systems, because the libraries that they need stay compatible.
+# `cmake --workflow --preset package` makes a .deb and a tarball in build/package. The .deb needs the Debian release that
+# built it, or a later one. The tarball contains its libraries (bundle.sh).
 
 set(CPACK_PACKAGE_CONTACT "The replisim maintainers <maintainers@replisim.example>")
 
@@ -41,6 +41,7 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION devel)
 set(CPACK_REPLISIM_PROGRAMS ${CMAKE_BINARY_DIR}/sim/cli/replisim ${fuzz_programs})
 set(CPACK_PROJECT_CONFIG_FILE ${CMAKE_CURRENT_SOURCE_DIR}/depends.cmake)
+set(CPACK_PRE_BUILD_SCRIPTS ${CMAKE_CURRENT_SOURCE_DIR}/bundle.cmake)
 # gnuplot draws the plots of a report. Without it, the report has none and says so.
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "gnuplot-nox | gnuplot")
 set(CPACK_DEBIAN_PACKAGE_DESCRIPTION

@@ -5,55 +5,73 @@
 #   e.g.  cmake --workflow --preset package && sudo sh tests/cli/clean_systems.sh build/package
 #   ROOTS   where the systems are made and their archives kept for the next time (FOLDER/roots)
 #   MIRROR  the Debian mirror (debootstrap's default)
-#   WAYS    any of "package tarball source" (all); source runs the tests of HEAD, and takes longest
+#   WAYS    any of "package tarball shell source tests" (all). shell removes all but /bin/sh and the tarball, source
+#           runs the quick start of HEAD, and tests also runs its tests
 # FOLDER holds the .deb and the tarball.
 set -eu
 
-# ---- Inside a clean system ----
-if [ "${1:-}" = --inside ]; then
-    export HOME=/tmp PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive
-    mount -t proc proc /proc
-    mount -t tmpfs tmpfs /dev/shm
-    mount -t devpts -o newinstance devpts /dev/pts
-    if [ "$2" = source ]; then
-        mkdir /replisim && cd /replisim
-        tar -xf /packages/source.tar
-        sh sim/quickstart.sh
-        sh tests/run.sh
-        exit 0
-    fi
-    apt-get update -q
-    if [ "$2" = package ]; then
-        apt-get install -y -q /packages/replisim_*.deb
-        apt-get install -y -q --no-install-recommends man-db
-        data=/usr/share/replisim
-        man -w replisim
-    else
-        apt-get install -y -q --no-install-recommends libssl3 libsqlite3-0 libstdc++6 gnuplot-nox
-        mkdir "/opt/any place"
-        tar -xzf /packages/replisim-*.tar.gz -C "/opt/any place" --strip-components=1
-        ln -s "/opt/any place/bin/replisim" /usr/local/bin/replisim
-        PATH=/usr/local/bin:$PATH
-        data="/opt/any place/share/replisim"
-    fi
+# ---- The README's three uses, and the commands that start replisim again. This part needs only a shell. ----
+if [ "${1:-}" = --use ]; then
     cd /tmp
-    replisim list scenarios >list.txt
-    grep -F "$data/scenarios/rotation/pod_rotation.lua" list.txt
-    replisim run "$data/scenarios/rotation/pod_rotation.lua" --out report
-    [ -s report/index.html ] && [ -s report/staleness.svg ]
-    replisim sweep "$data/scenarios/rotation" --seeds 1..2 --db night.db
-    replisim fuzz frame --time 1 --corpus corpus
-    # These are the README's three uses.
-    replisim check --example | replisim check - --data 10GiB --only rolling-restart --seeds 3 >check.txt || [ $? = 1 ]
-    grep '^FAIL  Arc' check.txt
+    replisim run pod-rotation --out report
+    [ -s report/index.html ]
+    found=$(replisim check --example | replisim check - --data 10GiB --only rolling-restart --seeds 3) || [ $? = 1 ]
+    case $found in 'FAIL  '*) ;; *) exit 1 ;; esac
     replisim fuzz fetch_server --time 10
-    replisim sweep rolling --seeds 1..10 --db lag.db
-    replisim report lag.db --out lag
-    grep -q '<svg' lag/index.html
+    replisim sweep capacity --set readers=5 --set zones=2 --vary rate=30/min,60/min,90/min -q --db c.db || [ $? = 1 ]
+    replisim report c.db --out lag
+    [ -s lag/index.html ]
+    replisim shrink scenarios/clock/jump_back_replay.lua --set release=arc --out small.lua
+    replisim run pod-rotation --set files=5 --live replisim
     exit 0
 fi
 
-[ $# -ge 1 ] || { sed -n '4,9s/^# \{0,1\}//p' "$0" >&2; exit 2; }
+# ---- Inside a clean system ----
+if [ "${1:-}" = --inside ]; then
+    export HOME=/tmp PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive
+    mount -t proc proc /proc
+    mount -t tmpfs tmpfs /dev/shm
+    mount -t devpts -o newinstance devpts /dev/pts
+    case $2 in
+    source | tests)
+        mkdir /replisim && cd /replisim
+        tar -xf /packages/source.tar
+        sh sim/quickstart.sh
+        export PATH="$PWD/build/release/sim/cli:$PATH"
+        replisim --version
+        [ "$2" = source ] || sh tests/run.sh
+        ;;
+    package)
+        apt-get update -q
+        apt-get install -y -q /packages/replisim_*.deb
+        apt-get install -y -q --no-install-recommends man-db
+        man -w replisim
+        sh -x "$0" --use
+        grep -q '<svg' /tmp/lag/index.html
+        ;;
+    tarball)
+        mkdir "/opt/any place"
+        tar -xzf /packages/replisim-*.tar.gz -C "/opt/any place" --strip-components=1
+        ln -s "/opt/any place/bin/replisim" /usr/local/bin/replisim
+        sh -x "$0" --use
+        ;;
+    shell)
+        mkdir -p /bare/bin /bare/dev /bare/opt /bare/proc /bare/tmp
+        apt-get update -q
+        apt-get install -y -q bash-static
+        cp /bin/bash-static /bare/bin/sh
+        cp "$0" /bare/use.sh
+        cp -a /dev/null /bare/dev
+        mount -t proc proc /bare/proc
+        tar -xzf /packages/replisim-*.tar.gz -C /bare/opt --strip-components=1
+        PATH=/opt/bin /usr/sbin/chroot /bare /bin/sh -x /use.sh --use
+        ;;
+    *) exit 2 ;;
+    esac
+    exit 0
+fi
+
+[ $# -ge 1 ] || { sed -n '4,10s/^# \{0,1\}//p' "$0" >&2; exit 2; }
 packages=$(cd "$1" && pwd)
 shift
 [ $# -gt 0 ] || set -- bookworm trixie
@@ -63,13 +81,13 @@ status=0
 for suite in "$@"; do
     if [ ! -f "$roots/$suite.tar" ]; then
         rm -rf "$roots/new"
-        debootstrap --variant=minbase "$suite" "$roots/new" ${MIRROR:+"$MIRROR"} >"$roots/log" 2>&1 ||
+        unshare --mount debootstrap --variant=minbase "$suite" "$roots/new" ${MIRROR:+"$MIRROR"} >"$roots/log" 2>&1 ||
             { tail -n 5 "$roots/log" >&2; exit 2; }
         tar -cf "$roots/new.tar" -C "$roots/new" .
         mv "$roots/new.tar" "$roots/$suite.tar"
         rm -rf "$roots/new"
     fi
-    for way in ${WAYS:-package tarball source}; do
+    for way in ${WAYS:-package tarball shell source tests}; do
         clean=$roots/$suite-$way
         rm -rf "$clean"
         mkdir -p "$clean"

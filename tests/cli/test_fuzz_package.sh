@@ -17,15 +17,22 @@ fi
 mkdir deb tarball
 dpkg-deb -x "$sources"/build/package/*.deb deb
 tar -xzf "$sources"/build/package/*.tar.gz -C tarball --strip-components=1
-diff -r deb/usr/libexec tarball/libexec || fail "the packages bring different targets"
+# An empty library makes the tarball use its own ones.
+mkdir unusable
+: >unusable/libm.so.6
 dpkg-deb -f "$sources"/build/package/*.deb Depends | grep -qF 'libstdc++6' ||
     fail "the package does not ask for the library that libFuzzer needs"
 
 for target in $("$program" fuzz --list | sed 's/ .*//'); do
     diff -r "$sources/tests/fuzz/corpus/$target" "deb/usr/share/replisim/tests/fuzz/corpus/$target" ||
         fail "$target: other seeds than the checkout's"
-    env -i "HOME=$scratch" deb/usr/bin/replisim fuzz "$target" --time 1 >out.txt 2>&1 ||
-        fail "$target: $(cat out.txt)"
-    grep -q '^executions  [1-9]' out.txt || fail "$target: did nothing"
+    cmp "deb/usr/libexec/replisim/fuzz_$target" "tarball/replisim-runtime/fuzz_$target" ||
+        fail "$target: the packages differ"
+    for prefix in deb/usr 'LD_LIBRARY_PATH=unusable tarball'; do
+        # shellcheck disable=SC2086 # a list of words
+        env -i "HOME=$scratch" $prefix/bin/replisim fuzz "$target" --time 1 >out.txt 2>&1 ||
+            fail "$target, $prefix: $(cat out.txt)"
+        grep -q '^executions  [1-9]' out.txt || fail "$target, $prefix: did nothing"
+    done
 done
 finish

@@ -119,9 +119,29 @@ for prefix in "$scratch/deb/usr" "$scratch/tarball"; do
     done
     check_program "$(basename "$prefix")" "$prefix/bin/replisim" "$prefix/share/replisim/scenarios"
 done
+# If the host's libraries are unusable, the tarball uses its own, also where the program starts itself again.
+mkdir unusable
+for library in tarball/replisim-runtime/libs*; do : >"unusable/${library##*/}"; done
+ln -s tarball/bin/replisim launcher
+echo 'return { name = "fails", closing = "short", run = function(c) c:sleep "1s" c:check(false, "never") end }' >fails.lua
+if ! is_sanitized; then
+    export LD_LIBRARY_PATH="$scratch/unusable"
+    ! deb/usr/bin/replisim --version >out.txt 2>&1 || fail "the host's libraries are still usable"
+    program=./launcher
+    run describe pod-rotation
+    expect 0 '' "the tarball's libraries"
+    run shrink fails.lua --out small.lua
+    expect 0 '' "shrink with the tarball's libraries"
+    unset LD_LIBRARY_PATH
+fi
+grep -q '^libc.so.6: .* glibc=' tarball/replisim-runtime/licenses/SOURCES || fail "the source of libc is not named"
+cp tarball/bin/replisim copied
+program=./copied
+run --version
+expect 2 'keep the unpacked tarball together' "the launcher alone"
 # Without its share folder the program still runs, and leaves the results that need none of it.
 mkdir alone
-cp tarball/bin/replisim alone/
+cp deb/usr/bin/replisim alone/
 program=$scratch/alone/replisim
 run run "$scratch/tarball/share/replisim/scenarios/rotation/pod_rotation.lua" --out without
 expect 0 'no index.html.*share folder' "the program alone"

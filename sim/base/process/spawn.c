@@ -1,3 +1,4 @@
+#define _GNU_SOURCE /* needed for program_invocation_name */
 #include "sim/base/process/spawn.h"
 
 #include <errno.h>
@@ -5,6 +6,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/auxv.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #ifdef __linux__
@@ -14,7 +16,15 @@
 #include "protocol/base/panic.h"
 #include "sim/base/memory.h"
 
-extern char **environ;
+char *process_own_program(void)
+{
+    /* AT_BASE is 0 if the tarball's launcher ran its own dynamic loader. argv[0] is then the launcher. */
+    const char *name = getauxval(AT_BASE) == 0
+                           ? program_invocation_name
+                           : (const char *)getauxval(AT_EXECFN); /* NOLINT(*-no-int-to-ptr) */
+    char *path = realpath(name, NULL);
+    return path != NULL ? path : sim_copy_text(name);
+}
 
 static bool is_env_variable_overridden(const char *variable, const char *const *changes)
 {

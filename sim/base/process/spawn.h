@@ -33,6 +33,9 @@ pid_t process_spawn(const struct process_spec *spec);
 /* Starts the program and waits for it. Returns its status as waitpid does, or -1 with errno set. */
 int process_run(const struct process_spec *spec);
 
+/* Returns the absolute path that starts this program again. The caller frees it. */
+char *process_own_program(void);
+
 /* Creates a pipe whose ends a child inherits only as its standard streams. Returns false with errno set. */
 bool process_create_pipe(int ends_out[2]);
 

@@ -14,6 +14,7 @@
 #include "sim/base/failure.h"
 #include "sim/base/lua/host.h"
 #include "sim/base/memory.h"
+#include "sim/base/process/spawn.h"
 #include "sim/base/text.h"
 
 /* ---- Functions for runtime.lua ----------------------------------------------------------------- */
@@ -102,15 +103,14 @@ static lua_State *open_runtime(void)
     static const luaL_Reg NATIVE[] = {
         {"json", decode_json}, {"sha256", sha256},           {"hmac", hmac}, {"nonce", nonce},
         {"time", wall_time},   {"load_module", load_module}, {NULL, NULL}};
-    char program[PATH_MAX] = "replisim";
-    size_t length = sizeof program;
-    (void)uv_exepath(program, &length);
+    char *program = process_own_program();
     lua_State *lua = sim_must(luaL_newstate());
     (void)lua_atpanic(lua, on_unprotected_error);
     luaL_openlibs(lua);
     sim_lua_load_module(lua, "sim.live.driver.runtime");
     luaL_newlib(lua, NATIVE);
     lua_pushstring(lua, program);
+    free(program);
     lua_setfield(lua, -2, "program");
     lua_call(lua, 1, 1);
     return lua;

@@ -5,7 +5,6 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/auxv.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include <uv.h>
@@ -31,12 +30,12 @@ static bool start_node_process(struct node_process *process, const char *folder)
     if (!process_create_pipe(ends)) {
         return false;
     }
-    char *data = sim_format("%s/node", folder);
+    char *data = sim_format("%s/node", folder), *program = process_own_program();
     const char *const arguments[] = {"replisim",    "node",        "--data",   data,
                                      "--listen",    "127.0.0.1:0", "--config", "node_id=calibrated",
                                      "--bootstrap", NULL};
     const struct process_spec spec = {
-        .program = (const char *)getauxval(AT_EXECFN), /* NOLINT(performance-no-int-to-ptr) */
+        .program = program,
         .arguments = arguments,
         .environment = (const char *const[]){"ARC_", "ARC_CLUSTER_SHARED_SECRET=calibrate", NULL},
         .errors = ends[1],
@@ -45,6 +44,7 @@ static bool start_node_process(struct node_process *process, const char *folder)
     *process = (struct node_process){.pid = process_spawn(&spec), .log_fd = ends[0]};
     (void)close(ends[1]);
     free(data);
+    free(program);
     return process->pid > 0;
 }
 

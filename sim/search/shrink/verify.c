@@ -39,10 +39,12 @@ bool shrink_fails_alone(const char *path, uint64_t seed, const json_t *failure)
     char seed_text[32];
     (void)snprintf(seed_text, sizeof seed_text, "%" PRIu64, seed);
     const char *arguments[] = {"replisim", "run", "--seed", seed_text, "--json", "--", path, NULL};
-    int status = process_run(&(struct process_spec){.program = "/proc/self/exe",
+    char *program = process_own_program();
+    int status = process_run(&(struct process_spec){.program = program,
                                                     .arguments = arguments,
                                                     .output = fileno(output),
                                                     .errors = PROCESS_DISCARD});
+    free(program);
     json_t *result = take_result(output);
     const json_t *violations = json_object_get(result, "violations");
     bool has_violation = false;
