@@ -4,13 +4,13 @@
 #   docker run --rm registry.example.com/replisim:latest run pod-rotation
 #
 # The first stage makes the Debian package, the second installs it with the libraries that it asks for.
-FROM debian:12-slim AS build
+FROM debian:13-slim AS build
 # With git the program knows its commit.
 RUN apt-get update -q && apt-get install -y -q --no-install-recommends git
 COPY . /src
 RUN sh /src/sim/package/make.sh
 
-FROM debian:12-slim
+FROM debian:13-slim
 COPY --from=build /src/build/package/*.deb /tmp/
 RUN apt-get update -q \
     && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends \

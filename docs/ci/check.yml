@@ -4,6 +4,9 @@
 name: replisim check
 on:
   pull_request:
+  # The action builds replisim and caches it. Pull requests share only a cache that the default branch has saved.
+  push:
+    branches: [main]
 
 permissions:
   contents: read
@@ -31,7 +34,12 @@ jobs:
           render . rendered.yaml
       - uses: OWNER/replisim/.github/actions/check@COMMIT
         if: ${{ !cancelled() }}
+        # A push only fills the cache. Its pull request has had the verdict.
+        continue-on-error: ${{ github.event_name == 'push' }}
         with:
           manifests: rendered.yaml
           from: base.yaml
           options: --data 500GiB --ingest 12/min --fail-on manifests --strict
+          # To skip the build, name the tarball of a release, and remove the trigger `push`:
+          # tarball: https://github.com/OWNER/replisim/releases/download/v0.1.0/replisim-0.1.0-linux-x86_64.tar.gz
+          # sha256: CHECKSUM

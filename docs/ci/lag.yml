@@ -24,7 +24,9 @@ jobs:
         env: { GH_TOKEN: "${{ github.token }}", PULL: "${{ github.event.number }}" }
         run: |
           replisim report new.db --against main.db --gate lag.p99=5% --markdown >lag.md || code=$?
-          gh pr comment "$PULL" --edit-last --create-if-none --body-file lag.md
+          cat lag.md
+          gh pr comment "$PULL" --edit-last --create-if-none --body-file lag.md ||
+            echo "::warning::The comment could not be written, as in a pull request from a fork. The log has the result."
           exit "${code:-0}"
       - if: github.event_name == 'push'
         run: mv new.db main.db

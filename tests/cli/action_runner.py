@@ -4,6 +4,7 @@ usage: action_runner.py PROGRAM SOURCES
 
 The program stands in for a cache hit. gh reaches the mock through a Unix socket, and so contacts nothing else.
 """
+import hashlib
 import http.server
 import json
 import os
@@ -12,6 +13,7 @@ import shutil
 import socketserver
 import subprocess
 import sys
+import tarfile
 import threading
 from typing import Any
 
@@ -71,7 +73,7 @@ def run_action(skipped: tuple[str, ...] = ("build",), **inputs: str) -> dict[str
     codes = {}
     for step in action["runs"]["steps"]:
         name = step.get("run", "").rpartition(" ")[2]
-        if name and name not in skipped:
+        if name and name not in skipped and (name != "unpack" or "tarball" in inputs):
             assert "${{" not in step["run"], "a shell would read an input as code"
             env = {key: values[text.strip("${} ")] for key, text in step.get("env", {}).items()}
             codes[name] = subprocess.run(["bash", "-ec", step["run"]], env=os.environ | env, check=False).returncode
@@ -80,9 +82,9 @@ def run_action(skipped: tuple[str, ...] = ("build",), **inputs: str) -> dict[str
 
 def prepare(program: str, sources: str) -> None:
     here = os.getcwd()
-    for folder in ("temp/replisim-program", "gh"):
+    for folder in ("temp/replisim-program/bin", "gh"):
         os.makedirs(folder)
-    os.symlink(program, "temp/replisim-program/replisim")
+    os.symlink(program, "temp/replisim-program/bin/replisim")
     with open("gh/config.yml", "w", encoding="utf-8") as file:
         file.write(f"http_unix_socket: {here}/api.socket\n")
     threading.Thread(target=socketserver.UnixStreamServer("api.socket", Api).serve_forever, daemon=True).start()
@@ -123,7 +125,18 @@ def main() -> None:
     assert run_action(("build", "check"), manifests=odd, token="read-only")["comment"] == 0
     assert "replisim check: PASS" in comments[3]["body"]
     run_action(("build", "check"), manifests=odd)
-    assert len(comments) == 5 and "could not be built" in comments[3]["body"], comments
+    assert len(comments) == 5 and "could not be installed" in comments[3]["body"], comments
+
+    with tarfile.open("-release.tar.gz", "w:gz") as archive:
+        archive.add("temp/replisim-program", "replisim-1.0")
+    shutil.rmtree("temp/replisim-program")
+    with open("-release.tar.gz", "rb") as packed:
+        checksum = hashlib.sha256(packed.read()).hexdigest()
+    codes = run_action(("build", "comment"), manifests=odd, options="--help", tarball=packed.name, sha256=checksum)
+    assert codes == {"prepare": 0, "unpack": 0, "check": 0}, codes
+    for wrong in ("", "0" * 64):
+        assert run_action(("prepare", "build", "check", "comment"), tarball=packed.name, sha256=wrong) == {"unpack": 2}
+        assert not os.path.exists("temp/replisim-program-unpacked")
 
     assert run_action(manifests=odd, name="a --> b")["prepare"] == 2
     assert [(each["user"]["login"], each["body"]) for each in comments[:3]] == others

@@ -121,6 +121,7 @@ script docs/ci/lag.yml compare
 cat >bin/gh <<'END'
 #!/bin/sh
 echo "$*" >gh.txt
+exit "${GH_CODE:-0}"
 END
 chmod +x bin/gh
 run sweep set/good --seeds 1..8 --db main.db -q
@@ -128,11 +129,12 @@ cp main.db new.db
 PULL=7 "$shell" -e script.sh >out.txt 2>err.txt || fail "a pull request that changes nothing: $(cat err.txt)"
 grep -q '^pr comment 7 .*--body-file lag.md' gh.txt || fail "no comment: $(cat gh.txt)"
 grep -q '^\*\*Replication lag: ' lag.md || fail "the comment: $(cat lag.md)"
+GH_CODE=4 PULL=7 "$shell" -e script.sh >out.txt 2>err.txt || fail "a comment that cannot be written fails the gate"
 if command -v sqlite3 >/dev/null 2>&1; then
     sqlite3 new.db 'UPDATE run SET lag_p99 = lag_p99 * 2'
     rm gh.txt
     code=0
-    PULL=7 "$shell" -e script.sh >out.txt 2>err.txt || code=$?
+    GH_CODE=4 PULL=7 "$shell" -e script.sh >out.txt 2>err.txt || code=$?
     [ "$code" -eq 1 ] || fail "a slower pull request: exit code $code"
     grep -q 'gate failed' lag.md || fail "a slower pull request: $(cat lag.md)"
     [ -e gh.txt ] || fail "a slower pull request has no comment"

@@ -19,7 +19,7 @@ sed 's|OWNER/replisim/\(.*\)@COMMIT|./\1|' docs/ci/check.yml >"$work/.github/wor
 action=.github/actions/check/action.yml
 {
     printf 'on:\n  workflow_call:\n    inputs:\n'
-    sed -n '/^inputs:/,/^outputs:/s/^  \([a-z-]*\):$/      \1: {type: string}/p' "$action"
+    sed -n '/^inputs:/,/^outputs:/s/^  \([a-z0-9-]*\):$/      \1: {type: string}/p' "$action"
     printf 'jobs:\n  action:\n    runs-on: ubuntu-latest\n    steps:\n'
     sed '1,/^  steps:/d' "$action"
 } >"$work/.github/workflows/steps.yml"

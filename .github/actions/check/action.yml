@@ -17,6 +17,12 @@ inputs:
   name:
     description: Tells several checks of one pull request apart. The comment, the artifact and its directory are replisim-NAME.
     default: check
+  tarball:
+    description: The URL or path of a tarball of replisim. Without it, the action builds replisim and caches the result.
+    default: ""
+  sha256:
+    description: The SHA-256 checksum of the tarball. It is required with `tarball`.
+    default: ""
   comment:
     description: Whether to comment on the pull request. That needs the permission `pull-requests` with `write`.
     default: "true"
@@ -40,16 +46,23 @@ runs:
       env:
         INPUT_NAME: ${{ inputs.name }}
       run: bash "$GITHUB_ACTION_PATH/steps.sh" prepare
+    - if: inputs.tarball != ''
+      shell: bash
+      env:
+        INPUT_TARBALL: ${{ inputs.tarball }}
+        INPUT_SHA256: ${{ inputs.sha256 }}
+      run: bash "$GITHUB_ACTION_PATH/steps.sh" unpack
     - id: restore
+      if: inputs.tarball == ''
       uses: actions/cache/restore@v5
       with:
         path: ${{ steps.prepare.outputs.program }}
         key: ${{ steps.prepare.outputs.key }}
-    - if: steps.restore.outputs.cache-hit != 'true'
+    - if: inputs.tarball == '' && steps.restore.outputs.cache-hit != 'true'
       shell: bash
       run: bash "$GITHUB_ACTION_PATH/steps.sh" build
     # The program is saved before the check, because a job that fails saves no cache at its end.
-    - if: steps.restore.outputs.cache-hit != 'true'
+    - if: inputs.tarball == '' && steps.restore.outputs.cache-hit != 'true'
       uses: actions/cache/save@v5
       with:
         path: ${{ steps.prepare.outputs.program }}
@@ -62,6 +75,7 @@ runs:
         INPUT_FROM: ${{ inputs.from }}
         INPUT_OPTIONS: ${{ inputs.options }}
         INPUT_BASELINE: ${{ inputs.baseline }}
+        INPUT_TARBALL: ${{ inputs.tarball }}
       run: bash "$GITHUB_ACTION_PATH/steps.sh" check
     - if: ${{ !cancelled() && inputs.comment == 'true' && github.event.pull_request.number }}
       shell: bash

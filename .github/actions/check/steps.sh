@@ -1,10 +1,10 @@
 #!/bin/bash
 # The steps of action.yml. Inputs arrive in variables, and are never read as shell code.
-# usage: steps.sh prepare|build|check|comment
+# usage: steps.sh prepare|unpack|build|check|comment
 set -euo pipefail
 
 root=$(cd "$(dirname "$0")/../../.." && pwd)
-program=$RUNNER_TEMP/replisim-program
+program=$RUNNER_TEMP/replisim-program${INPUT_TARBALL:+-unpacked}
 # The build reads these parts of the checkout.
 sources=(CMakeLists.txt README.md LICENSE protocol fault sim reports scenarios docs tests .github/actions/check)
 
@@ -26,10 +26,27 @@ prepare()
     printf 'program=%s\nkey=replisim-%s-%s\n' "$program" "$(uname -m)" "${hash%% *}" >>"$GITHUB_OUTPUT"
 }
 
-# Only Debian packages a recent libraft, so any other system builds in a Debian root of its own.
+# Unpacks the tarball after verifying its checksum.
+unpack()
+{
+    local archive=$RUNNER_TEMP/replisim.tar.gz
+    rm -rf "$program"
+    case $INPUT_TARBALL in
+    http://* | https://*) curl --fail --silent --show-error --location --retry 3 --output "$archive" "$INPUT_TARBALL" ;;
+    *) cp -- "$INPUT_TARBALL" "$archive" ;;
+    esac
+    if [ "$(sha256sum <"$archive")" != "${INPUT_SHA256,,}  -" ]; then
+        echo "::error::The input sha256 is not the checksum of the tarball. Copy it from SHA256SUMS of the release."
+        exit 2
+    fi
+    mkdir "$program"
+    tar -xzf "$archive" -C "$program" --strip-components=1
+}
+
+# The libraries of a runner may be too old, so any system but Debian builds in a Debian 13 root of its own.
 build()
 {
-    [ ! -x "$program/replisim" ] || return 0
+    [ ! -x "$program/bin/replisim" ] || return 0
     local work as_root=()
     work=$(mktemp -d "$RUNNER_TEMP/replisim-build.XXXXXX")
     [ "$(id -u)" -eq 0 ] || as_root=(sudo)
@@ -37,7 +54,7 @@ build()
         sh "$root/.github/actions/check/build.sh" "$work/build" "$work/program"
     else
         (cd "$root" && sh -ec '. sim/setup.sh && setup_packages debootstrap debian-archive-keyring')
-        "${as_root[@]}" debootstrap --variant=minbase bookworm "$work"
+        "${as_root[@]}" debootstrap --variant=minbase --keyring=/usr/share/keyrings/debian-archive-keyring.gpg trixie "$work"
         "${as_root[@]}" mkdir "$work/sources"
         tar -C "$root" -c "${sources[@]}" | "${as_root[@]}" tar -C "$work/sources" -x
         "${as_root[@]}" chroot "$work" env TMPDIR=/tmp sh /sources/.github/actions/check/build.sh /build /program
@@ -68,7 +85,7 @@ check()
     fi
     read -r -d '' -a options <<<"$INPUT_OPTIONS" || true
     mkdir "$name"
-    "$program/replisim" check "${arguments[@]}" --out "$name" --junit "$name/junit.xml" --markdown "${options[@]}" \
+    "$program/bin/replisim" check "${arguments[@]}" --out "$name" --junit "$name/junit.xml" --markdown "${options[@]}" \
         </dev/null >"$result" 2>"$errors" || code=$?
     cat "$errors" >&2
     # replisim adds only a result to the summary, and a pull request from a fork gets no comment.
@@ -86,7 +103,7 @@ describe()
         printf '### replisim check: ERROR\n\nThe manifests were not checked.\n\n'
         tail -n 20 "$errors" | tr -d '\r' | cut -b 1-1000 | sed 's/^/    /'
     else
-        printf '### replisim check: ERROR\n\nThe manifests were not checked, because replisim could not be built.\n'
+        printf '### replisim check: ERROR\n\nThe manifests were not checked, because replisim could not be installed.\n'
     fi
 }
 
@@ -124,6 +141,7 @@ comment()
 
 case $1 in
 prepare) prepare ;;
+unpack) unpack ;;
 build) build ;;
 check) check ;;
 comment) comment ;;
