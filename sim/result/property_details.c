@@ -80,8 +80,9 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "missing after catch-up. Queries on a paused process are ignored.",
     [SIM_PROP_RECONCILE_CONSERVATIVE] =
         "If disk and manifest do not change during a reconciliation, it must also find every "
-        "orphan, and delete or report those that are old enough. The checker ignores the age of an "
-        "unfinished merge's output, and of a file that appears meanwhile. If two processes have "
+        "orphan, and delete or report those that are old enough. `current` may delete two things "
+        "before their grace period has ended: the entry of an unfinished merge's output, and a "
+        "file whose contents were replaced during the reconciliation. If two processes have "
         "one name (16), reconciliation may overlook the files of one that is down or not yet in "
         "the manifest. Once `current` has rightly deleted the entry of a lost file, no property "
         "requires its rows.",
