@@ -22,7 +22,9 @@ local RANKS = {}
 for rank, row in ipairs(KINDS) do RANKS[row[1]] = rank end
 
 --- Returns true if the cluster waits for the last file of a writer that is gone.
-local function is_stranded(symptom) return symptom.kind == "stuck" and symptom.is_from_buffer end
+local function is_stranded(symptom)
+  return symptom.kind == "stuck" and symptom.is_from_buffer and symptom.scaled ~= nil
+end
 
 --- Returns the keys for list.sort_by that put the worst symptom first.
 ---@param symptom table

@@ -147,7 +147,9 @@ local function join_like_defects(entries)
   end), function(group)
     list.sort_by(group, function(entry) return harm.rank(shown(entry)) end)
     local defects = list_defects(group)
-    if group[2] then group[1].remedy = describe_defects(defects) end
+    if group[2] then
+      group[1].remedy = ("%s (%d findings)"):format(describe_defects(defects), #group)
+    end
     group[1].count, group[1].defects = #group, defects
     return group[1]
   end)

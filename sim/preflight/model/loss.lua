@@ -61,14 +61,15 @@ function loss.split(result)
   return buffers, result.lost.count - #buffers
 end
 
---- Returns the name of the defect that explains all that a run lost, if the causes show one. A log that is off counts
---- too if turning it on would save nothing.
+--- Returns the name of the defect that explains all that a run lost, except files that had no time to be copied. A log
+--- that is off counts too if turning it on would save nothing.
 ---@param result table
 ---@param workload? preflight.Workload
 ---@return string?
 function loss.find_defect(result, workload)
   local buffers, file_count = loss.split(result)
-  if file_count > 0 or not workload or releases.ingest(workload.exact_release).wal_recovers then
+  if not (buffers[1] and workload) or releases.ingest(workload.exact_release).wal_recovers
+    or file_count > 0 and result.service.avoidable_loss.count > 0 then
     return nil
   end
   for _, buffer in ipairs(buffers) do
