@@ -64,7 +64,7 @@ for side in parent heir; do
         "$program" matrix "$@" --release "$release" --json
         "$program" describe "$release" | grep -A 20 'Known to violate'
         "$program" run accepts.lua --seed 1 --set "release=$release" 2>&1 |
-            grep -Ev '^  (ran|fingerprint) |] (version|preview)\b'
+            grep -Ev '^  (ran|fingerprint) |] (version|first_version|preview)\b'
     } | sed -E 's/(Arc |"version":")[0-9.]+/\1VERSION/g' >$side.txt
 done
 grep -q '"as_declared":true' heir.txt || fail "the matrix has no row for the heir"
