@@ -67,10 +67,12 @@ function comparison.table(check)
       return compare(row, function(side) return amount_cell(check, side, kind, amount_of(side)) end)
     end }
   end
+  local has_sizes = false
   for _, measure in ipairs(MEASURES) do
     local title, kind, metric, unit = table.unpack(measure)
     if unit == MIB or check.limits_s[kind] then
       add(title, kind, function(side) return side[metric] / unit end)
+      has_sizes = has_sizes or unit == MIB and columns[#columns].text == title
     end
   end
   for _, key in ipairs { "p50", "p90", "p99", "max" } do
@@ -81,7 +83,8 @@ function comparison.table(check)
   end
   local title = check.change and "Old -> new manifests" or "Now -> with the fixes"
   return grid.new(title, rows, columns),
-    title .. ". Destroyed and unregistered rows in MiB, the rest in seconds. * tolerated"
+    ("%s, in seconds%s. * unavoidable or allowed"):format(title,
+      has_sizes and " (destroyed, unregistered: MiB of rows)" or "")
 end
 
 return comparison

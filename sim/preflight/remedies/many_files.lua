@@ -26,8 +26,8 @@ function many_files.flush_interval(site)
   local proposal = edit.set_variable(site, flushes.AGE, 1000 * flushes.AGE_DEFAULT_S,
     ("Pods of @ flush every %.0f ms, so the cluster makes %s files a minute.")
       :format(1000 * age_s, words.count((60 * own.files_per_s + 0.5) // 1)))
-  proposal.caution = ("Rows then become visible up to %d s later. A lost volume destroys the \z
-    rows of that time, as does a crash without the write-ahead log."):format(flushes.AGE_DEFAULT_S)
+  proposal.caution = ("The buffer age delays rows by up to %d s. A lost volume destroys the \z
+    buffered rows, as does a crash without the write-ahead log."):format(flushes.AGE_DEFAULT_S)
   return proposal
 end
 
