@@ -111,6 +111,9 @@ local function describe_remedy(finding, number, level)
   end
   if not finding.failed_seeds[1] and finding.part == "manifests" then
     return "advice", advice or "Correct this in the manifests."
+  elseif finding.baseline and finding.part == "manifests" and not advice then
+    return "advice", "A change since the baseline caused or enlarged this. Undo that change, or \z
+      make a new baseline."
   end
   local tried = (finding.no_fix or {}).text
   return LABELS[finding.part], advice
