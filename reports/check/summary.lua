@@ -32,7 +32,7 @@ local summary = {}
 local LABELS = { manifests = "advice", undecided = "undecided", release = "unexplained" }
 local NAMES_MAX = 6
 --- A summary that is too long gives up these things in turn. Each further step omits the least harmful finding,
---- but one with a fix only after all others.
+--- beginning with the defects of the release.
 local ITEM_TEXTS, ADVICE, CONDITIONS, LINE_BREAKS, LIKE_DEFECTS, WARNINGS = 1, 2, 3, 4, 5, 6
 
 local function capitalize(text) return (text:gsub("^%l", string.upper)) end
@@ -196,7 +196,7 @@ end
 local function list_steps(check, entries)
   return list.map(list.group(entries, function(entry)
     return entry.finding.fix and "fix"
-      or not check.target and is_fixed_by_upgrade(entry.finding) and "upgrade"
+      or not (check.target or check.change) and is_fixed_by_upgrade(entry.finding) and "upgrade"
   end), function(group)
     if group[1].finding.fix then
       return group[2] and ("Apply the %d fixes below, which were tested together. Fix %d matters \z

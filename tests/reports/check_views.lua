@@ -161,6 +161,9 @@ function tests.the_worst_harm_and_the_best_step_come_first()
     has(views[name], "are destroyed", "Upgrade to Arc 26.09.4", "2 findings", "Fix 2 matters most",
       "never compared", "are destroyed", "never reach", "Queries miss", "not released", "No reader")
   end
+  -- With --from, the defect may be one of the release that the change replaces.
+  lacks(render_all(new_check({ new_defective("lost", "26.09.1") }, { upgrade = {},
+    change = { edits = {}, other_edit_count = 0, restarted = {} } })).terminal, "Upgrade to")
   has(views.page, 'id="defect-pull-not-retried"', "meanwhile", "in production")
   has(render_all(new_check { new_fixed "incomplete", new_defective("stuck", "26.09.1") }).terminal,
     "do first Apply fix 1", "then Upgrade")

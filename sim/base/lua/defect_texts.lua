@@ -1,4 +1,4 @@
--- What an operator needs to know about each defect of protocol/release_defects.c. defect_cards.lua adds what that
+-- Describes each defect of protocol/release_defects.c for operators. defect_cards.lua adds what that
 -- table has. Quote only log lines, fields and metrics that Arc's source contains.
 
 ---@class defect_texts.Row

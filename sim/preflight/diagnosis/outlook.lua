@@ -57,13 +57,16 @@ end
 local function find_remainder(finding, outcomes)
   local left = {}
   for _, symptom in ipairs(finding.symptoms) do
-    local after = find_named(outcomes, symptom.operation).with_fixes
+    local now = find_named(outcomes, symptom.operation)
+    local after = now.with_fixes
     if not after or after.verdict == "error" or symptom.seed and not after.seeds[1] then
       return nil
     end
     for _, each in ipairs(list_alike(after, symptom)) do
       left[#left + 1] = not patch.find(left, "id", each.id) and each or nil
-      if not finding.fix then each.part, each.is_accepted = symptom.part, symptom.is_accepted end
+      if not finding.fix and after ~= now then -- Reused symptoms decide the verdict of the check.
+        each.part, each.is_accepted = symptom.part, symptom.is_accepted
+      end
     end
   end
   return { symptom = harm.worst(left) }

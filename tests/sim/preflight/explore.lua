@@ -117,3 +117,22 @@ local function check_case(case)
 end
 
 for _, case in ipairs(CASES) do check_case(case) end
+
+-- If the fixes do not affect an operation, its runs are reused. An accepted symptom must not then excuse another.
+do
+  local operations = require "sim.preflight.runs.operations"
+  local outlook = require "sim.preflight.diagnosis.outlook"
+  local function symptom(id, is_accepted)
+    return { id = id, operation = "op", kind = "incomplete", seed = 1, is_failure = true,
+      is_accepted = is_accepted }
+  end
+  local old, new = symptom("old", true), symptom("new", false)
+  local same = { name = "op", text = "same", symptoms = {} }
+  local fixed = { load = { file_count = 1 } } --[[@as any]]
+  local outcomes = { { name = "op", operation = same, seeds = { 1 }, symptoms = { old, new } } }
+  local found = { { symptoms = {}, fix = { context = fixed } }, { symptoms = { old } } }
+  rawset(operations, "plan", function() return { same } end)
+  rawset(explore, "run", function() return {} end)
+  outlook.add(fixed, outcomes, found)
+  assert(not new.is_accepted, "a new symptom is accepted")
+end
