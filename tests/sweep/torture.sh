@@ -203,18 +203,20 @@ kill_workers()
     esac
 }
 
-# A limit in blocks of 512 bytes that some runs fit in.
+# limit_files [BLOCKS]: by default a limit, in blocks of 512 bytes, that some runs fit in. The sweep exits with 2 if
+# it reaches the limit while it opens the database, and with 3 if it does so later.
 limit_files()
 {
     draw 600
     code=0
     (
-        ulimit -f $((100 + drawn))
+        ulimit -f "${1:-$((100 + drawn))}"
         exec "$program" sweep scenarios --seeds 1..$seeds --jobs 2 --json -q --db "$db" --resume \
             >/dev/null 2>err.txt
     ) || code=$?
     case $code in
     1) ;;
+    2) grep -q "$db: .*file size limit" err.txt && struck || fail "refused for another reason: $(head -n 3 err.txt)" ;;
     3) is_told "$db: .*file size limit" || fail "no word of the limit: $(head -n 3 err.txt)" ;;
     *) fail "a limit on files gave $code: $(head -n 3 err.txt)" ;;
     esac
@@ -256,7 +258,12 @@ hold_database()
 
 second_sweep()
 {
+    touch started.txt
     start --db "$db" --resume
+    # The first sweep creates the write-ahead log after it has the lock.
+    while [ ! "$db-wal" -nt started.txt ] && kill -0 "$parent" 2>/dev/null; do
+        nap 10
+    done
     nap $((wait_ms / 2))
     "$program" sweep scenarios --seeds 1..$seeds --db "$db" --resume -q >/dev/null 2>second.txt
     second=$?
@@ -327,6 +334,13 @@ disturb()
     "$@"
 }
 
+# In round 0, the limit is too low to open the database.
+state=0 db=$scratch/round.db killed=0 kind=
+: >all.txt
+disturb limit_files 8
+[ "$code" -eq 2 ] || fail "a database that cannot be opened gave $code"
+check_round
+
 round=$first
 while [ "$round" -lt $((first + rounds)) ]; do
     state=$((round * 7919))
@@ -336,8 +350,8 @@ while [ "$round" -lt $((first + rounds)) ]; do
     rm -f "$db" "$db"-*
     : >all.txt
     for part in 1 2; do
-        draw $((took * 5 / 4 + 1))
-        wait_ms=$drawn
+        draw 1250
+        wait_ms=$((took * drawn / 1000))
         draw 9
         case $(((drawn + round) % 9)) in
         0 | 1) disturb kill_parent ;;
