@@ -65,8 +65,8 @@ local function tag_of(name) return name:match("^[^:@]*:([^@]*)") or "" end
 local function warn_of_inexact_release(setup, note)
   -- The note uses replisim's names of releases, which a user of `check` does not know.
   if note and options.is_strict and not releases.by_name[setup.release].version then
-    job.note("warning", "Arc %s may behave differently from what is simulated: a development "
-      .. "version shortly before 26.09.1.", setup.version)
+    job.note("warning", "Arc %s may behave differently from what is simulated: it has no model "
+      .. "of its own, so the model of Arc's code shortly before 26.09.1 is used.", setup.version)
   elseif note then
     job.note("warning", "%s", note)
   end
