@@ -374,9 +374,6 @@ void sim_truth_observe(struct sim_truth *truth, struct sim_pod *pod,
     truth->last_index = observation->value;
     truth->last_pod = pod->number;
     truth->last_life = pod->life;
-    if (sim_pod_manifest(pod) != NULL) {
-        truth->forgotten_index = rp_manifest_forgotten_index(sim_pod_manifest(pod));
-    }
     if (observation->kind == RP_SEE_FILE_REGISTERED) {
         on_registered(truth, observation);
     } else {
@@ -762,11 +759,6 @@ const struct sim_truth_file *sim_truth_deleted(struct sim_truth *truth, size_t *
 size_t sim_truth_registered_count(const struct sim_truth *truth)
 {
     return truth->registered_count;
-}
-
-uint64_t sim_truth_forgotten_index(const struct sim_truth *truth)
-{
-    return truth->forgotten_index;
 }
 
 uint64_t sim_truth_last_index(const struct sim_truth *truth)

@@ -82,8 +82,6 @@ size_t sim_truth_registered_count(const struct sim_truth *truth);
 /* Returns the bytes of the largest registered file. It visits all files only after a deletion or a replacement. */
 uint64_t sim_truth_size_max(struct sim_truth *truth);
 uint64_t sim_truth_last_index(const struct sim_truth *truth);
-/* Returns the log index up to which the committed manifest has forgotten deletions (behaviour.md 1.7). */
-uint64_t sim_truth_forgotten_index(const struct sim_truth *truth);
 
 /* Did truth take the last command from this life of the pod, which was the first to apply it? */
 bool sim_truth_is_from(const struct sim_truth *truth, const struct sim_pod *pod);

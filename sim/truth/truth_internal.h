@@ -32,7 +32,6 @@ struct sim_truth {
     uint64_t removal_index;           /* of the last one that deleted or replaced a file */
     bool is_rewritten;                /* another history has replaced the first */
     bool is_following;                /* sim_truth_follow is running */
-    uint64_t forgotten_index;         /* of the manifest after that command */
     /* The process whose callbacks for that index count. A restarted process replays the log. */
     uint64_t last_pod, last_life;
 };
