@@ -39,8 +39,6 @@ local function capitalize(text) return (text:gsub("^%l", string.upper)) end
 
 local function first_sentence(text) return (text .. " "):match("^(.-%.) ") or text end
 
-local function append(target, more) return table.move(more, 1, #more, #target + 1, target) end
-
 -- ---- The findings -------------------------------------------------------------------------------
 
 local function find_operation(check, symptom)
@@ -136,7 +134,7 @@ end
 
 local function list_defects(entries)
   local all = {}
-  for _, entry in ipairs(entries) do append(all, entry.defects) end
+  for _, entry in ipairs(entries) do list.extend(all, entry.defects) end
   return list.map(list.group(all, function(defect) return defect.name end),
     function(group) return group[1] end)
 end
@@ -220,7 +218,8 @@ end
 
 local function list_head(check, entries)
   local steps = list_steps(check, entries)
-  return append(append({ { "worst", { describe_worst(check, entries) } } }, change.rows(check)), {
+  local rows = list.extend({ { "worst", { describe_worst(check, entries) } } }, change.rows(check))
+  return list.extend(rows, {
     { "one-way", { (upgrade.one_way(check)) } }, { "upgrade", { (upgrade.summary(check)) } },
     { "do first", { steps[1] } }, { "then", { steps[2] } },
     { "basis", { describe_basis(check) } }, wording.previews(check) })
@@ -243,7 +242,7 @@ local function list_cautions(check, level)
     return text and ("Fix %d: %s"):format(number, text)
   end)
   for _, group in ipairs { effects, conditions, upgrade.cautions(check) } do
-    append(texts, level >= LINE_BREAKS and group[1] and { table.concat(group, " ") } or group)
+    list.extend(texts, level >= LINE_BREAKS and group[1] and { table.concat(group, " ") } or group)
   end
   return { "caution", texts }
 end
@@ -270,8 +269,8 @@ end
 
 local function list_notes(check, level)
   local conditions, warnings = wording.conditions(check, true), wording.notes(check, "warnings")
-  local rows = level < CONDITIONS and append(conditions, wording.footnotes(check, true))
-    or append({ conditions[1] }, wording.errors(check))
+  local rows = level < CONDITIONS and list.extend(conditions, wording.footnotes(check, true))
+    or list.extend({ conditions[1] }, wording.errors(check))
   rows[#rows + 1] = describe_items(check, level)
   rows[#rows + 1] = check.is_strict and answer.accept(answer.open_items(check)) or nil
   rows[#rows + 1] = { "warning", level >= WARNINGS and warnings[2]

@@ -28,8 +28,7 @@ local function common_text(scenarios, text_of)
 end
 
 local function without_varied(config, varied)
-  local rest = {}
-  for key, value in pairs(config) do rest[key] = value end
+  local rest = list.copy(config)
   for _, setting in ipairs(varied) do rest[setting.name] = nil end
   return next(rest) and rest
 end

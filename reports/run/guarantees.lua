@@ -32,9 +32,7 @@ function guarantees.merge(counts, count)
       return
     end
   end
-  local copy = {}
-  for key, value in next, count do copy[key] = value end
-  counts[#counts + 1] = copy
+  counts[#counts + 1] = list.copy(count)
   list.sort_by(counts, function(each)
     return STATUS_ORDER[each.status], each.cause or "", guarantees.ORDER[each.name]
   end)

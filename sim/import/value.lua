@@ -1,11 +1,13 @@
 -- Reads values as Kubernetes writes them (see also sim/base/lua/json.lua). A path is a list of keys joined by dots. A
 -- value that is missing, null or of another type counts as absent.
 local json = require "sim.base.lua.json"
+local list = require "sim.base.lua.list"
 local native = require "sim.import.native"
 
 local value = {}
 
 value.INT32_MAX = 0x7fffffff
+value.set_of = list.set_of
 
 local keys_of_path = setmetatable({}, { __index = function(cache, path)
   cache[path] = {}
@@ -109,15 +111,6 @@ function value.new_map() return setmetatable({}, {}) end
 function value.put(map, key, member)
   if map[key] == nil then table.insert(getmetatable(map), key) end
   map[key] = member
-end
-
---- Returns the set of the words in a text.
----@param words string
----@return table<string, boolean>
-function value.set_of(words)
-  local set = {}
-  for word in words:gmatch("%S+") do set[word] = true end
-  return set
 end
 
 ---@param text string

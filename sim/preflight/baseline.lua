@@ -26,18 +26,12 @@ local baseline = {}
 ---@field after? preflight.Amounts
 ---@field grown_by? string
 
-local function set_of(names)
-  local set = {}
-  for name in names:gmatch("%S+") do set[name] = true end
-  return set
-end
-
 -- The versions that wrote incomplete baselines had these operations, kinds of symptom and codes of problems.
-local OLD_OPERATIONS = set_of [[
+local OLD_OPERATIONS = list.set_of [[
   start rolling-restart pod-crash node-drain node-loss partition scale delete-all upgrade]]
-local OLD_KINDS = set_of [[
+local OLD_KINDS = list.set_of [[
   lost unregistered incomplete no_reader no_leader stuck cannot_start no_room refused]]
-local OLD_CODES = set_of [[
+local OLD_CODES = list.set_of [[
   no_shared_secret no_server_cert no_server_key no_hub_id no_encryption_key no_cluster_cert
   no_cluster_key no_node_secret invalid_memory_limit system_directory unknown_role
   bootstrap_without_vote invalid_heartbeat invalid_toml clustering_off replication_off
@@ -293,7 +287,7 @@ end
 ---@param model preflight.Model
 function baseline.follow_renames(known, model)
   local function subtract(names, others)
-    local is_other = set_of(table.concat(others, " "))
+    local is_other = list.set_of(table.concat(others, " "))
     return list.filter(names, function(name) return not is_other[name] end)
   end
   local names = list.map(model.workloads, function(workload) return workload.name end)

@@ -45,22 +45,12 @@ local gate = {}
 local UNDONE_MAX = 100 -- Each edit that is undone costs an import.
 local UNCHANGED = "the change does not affect it"
 
-local function with(record, changes)
-  local copy = {}
-  for _, source in ipairs { record, changes } do
-    for key, member in pairs(source) do copy[key] = member end
-  end
-  return copy
-end
-
-local function append(target, more) return table.move(more, 1, #more, #target + 1, target) end
-
 local function find_named(records, name) return select(2, patch.find(records, "name", name)) end
 
 local function list_failures(outcomes)
   local failures = {}
   for _, outcome in ipairs(outcomes) do
-    append(failures, list.filter(outcome.symptoms, function(each) return each.is_failure end))
+    list.extend(failures, list.filter(outcome.symptoms, function(each) return each.is_failure end))
   end
   return failures
 end
@@ -91,7 +81,7 @@ end
 -- ---- What has changed ---------------------------------------------------------------------------
 
 local function rollout_context(context, old_model)
-  local between = with(context, { model = old_model, target = context.model })
+  local between = list.copy(context, { model = old_model, target = context.model })
   between.list_lost_safeguards = nil
   return between
 end
@@ -116,15 +106,16 @@ end
 --- Returns all on which the verdict depends: scenarios by operation, symptoms by id, and items by name.
 local function list_facts(context, old_model, model)
   if not model then return {} end
-  context = with(context, { model = model })
+  context = list.copy(context, { model = model })
   context.only = nil
   local between, facts = rollout_context(context, old_model), { release = model.release_title }
   between.only = { "upgrade" }
-  for _, operation in ipairs(append(assert(operations.plan(context)), plan_rollout(between))) do
+  local planned = list.extend(assert(operations.plan(context)), plan_rollout(between))
+  for _, operation in ipairs(planned) do
     facts[operation.name] = not operation.is_upgrade and operation.text or nil
     for _, symptom in ipairs(operation.symptoms) do facts[symptom.id] = true end
   end
-  for _, item in ipairs(append(transition.list_unjudged(between), model.unjudged)) do
+  for _, item in ipairs(list.extend(transition.list_unjudged(between), model.unjudged)) do
     facts[item.name] = { item.content or 0, item.losses }
   end
   return facts
@@ -132,7 +123,7 @@ end
 
 local function list_differences(left, right)
   local keys = {}
-  for key in pairs(with(left, right)) do
+  for key in pairs(list.copy(left, right)) do
     keys[key] = not patch.are_equal(left[key], right[key]) or nil
   end
   return keys
@@ -190,7 +181,7 @@ end
 local function run(context, plan, is_simulated)
   if is_simulated then return explore.run(context, plan) end
   return list.map(plan, function(operation)
-    return judge.judge(context, with(operation, { skipped = UNCHANGED }), {})
+    return judge.judge(context, list.copy(operation, { skipped = UNCHANGED }), {})
   end)
 end
 
@@ -200,13 +191,14 @@ local function with_zones(old)
   local zones = placement.zones or list.map(
     list.group(placement.nodes, function(node) return node.zone end),
     function(nodes) return { name = nodes[1].zone } end)
-  return with(old, { model = with(old.model, { placement = with(placement, { zones = zones }) }) })
+  placement = list.copy(placement, { zones = zones })
+  return list.copy(old, { model = list.copy(old.model, { placement = placement }) })
 end
 
 --- Returns the outcomes of the old manifests, and sets `before` in the new ones. No scenario runs twice.
 local function run_old(old, outcomes, is_simulated)
   local reused = {}
-  local found = append(run(old, list.filter(assert(operations.plan(old)), function(operation)
+  local found = list.extend(run(old, list.filter(assert(operations.plan(old)), function(operation)
     local new = find_named(outcomes, operation.name)
     local is_same = new and new.operation.text == operation.text
       and not (operation.symptoms[1] or new.operation.symptoms[1])
@@ -225,7 +217,7 @@ local function accept_rollout(between, old, rolled, old_outcomes)
   local names =
     { "rolling-restart", between.target.pod_count > old.model.pod_count and "scale" or nil }
   local usual = list.map(names, function(name)
-    local only = with(old, { only = { name } })
+    local only = list.copy(old, { only = { name } })
     return find_named(old_outcomes, name)
       or find_named(explore.run(only, assert(operations.plan(only))), name)
   end)
@@ -250,7 +242,7 @@ function gate.run(context, old, plan)
   local change = describe_change(context, old)
   local between = change.rollout
   context.change = change
-  append(context.unjudged, transition.list_unjudged(between))
+  list.extend(context.unjudged, transition.list_unjudged(between))
   local rolled = run(between, plan_rollout(between), change.is_simulated)
   local outcomes = run(context, plan, change.is_simulated)
   local old_outcomes =
@@ -259,7 +251,7 @@ function gate.run(context, old, plan)
   baseline.follow_renames(known, context.model)
   baseline.accept(context, known, outcomes)
   accept_rollout(between, old, rolled, old_outcomes)
-  return append(rolled, outcomes)
+  return list.extend(rolled, outcomes)
 end
 
 -- ---- The findings -------------------------------------------------------------------------------
@@ -284,7 +276,7 @@ function gate.list_findings(context, outcomes)
     end
   end
   for _, own in ipairs { change.rollout, context } do
-    append(findings, upgrade.list_findings(own, list.filter(outcomes, function(outcome)
+    list.extend(findings, upgrade.list_findings(own, list.filter(outcomes, function(outcome)
       return (operations.IS_UPGRADE[outcome.name] or false) == (own ~= context)
     end)))
   end

@@ -1,4 +1,4 @@
--- Functions on sequences.
+-- Functions on sequences and other tables.
 local list = {}
 
 --- Returns the results of `convert` that are not nil or false.
@@ -17,6 +17,32 @@ end
 ---@return any[]
 function list.filter(items, is_wanted)
   return list.map(items, function(item) return is_wanted(item) and item end)
+end
+
+--- Appends the items of `more` to `target`, and returns `target`.
+---@param target any[]
+---@param more any[]
+---@return any[]
+function list.extend(target, more) return table.move(more, 1, #more, #target + 1, target) end
+
+--- Returns a shallow copy of a table, in which the members of `changes` replace those with the same key.
+---@param source table
+---@param changes? table
+---@return table
+function list.copy(source, changes)
+  local copy = {}
+  for key, member in pairs(source) do copy[key] = member end
+  for key, member in pairs(changes or {}) do copy[key] = member end
+  return copy
+end
+
+--- Returns the set of the words in a text.
+---@param words string
+---@return table<string, boolean>
+function list.set_of(words)
+  local set = {}
+  for word in words:gmatch("%S+") do set[word] = true end
+  return set
 end
 
 --- Returns at most `limit` leading items of a list, and the number of the remaining ones.

@@ -1,5 +1,6 @@
 -- Decides whether an object that the importer has not used could affect the cluster's pods.
 local json = require "sim.base.lua.json"
+local list = require "sim.base.lua.list"
 local value = require "sim.import.value"
 
 local objects = {}
@@ -176,8 +177,7 @@ end
 ---@param document table
 ---@return table
 function objects.content(document)
-  local content = {}
-  for key, member in pairs(document.value or document.unread_value) do content[key] = member end
+  local content = list.copy(document.value or document.unread_value)
   if document.kind ~= "Namespace" then content.metadata = nil end
   return content
 end

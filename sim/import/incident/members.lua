@@ -126,7 +126,7 @@ local function find_workloads(objects)
   local workloads, by_key = {}, {}
   local pods = list.map(objects,
     function(object) return object.kind == "Pod" and object.name ~= "" and object end)
-  steps.sort_by(pods, function(pod)
+  list.sort_by(pods, function(pod)
     return pod.namespace, pod.name, pod.first_s == 0 and math.maxinteger or pod.first_s, pod.born_s
   end)
   local groups = list.group(pods, function(pod) return pod.namespace .. "\n" .. pod.name end)
@@ -190,7 +190,7 @@ local function choose_container(workload)
 end
 
 local function sort_members(workload)
-  steps.sort_by(workload.members, function(member) return member.ordinal or 0, member.name end)
+  list.sort_by(workload.members, function(member) return member.ordinal or 0, member.name end)
 end
 
 --- A StatefulSet has all ordinals below its highest and below `replicas`, including those without events.

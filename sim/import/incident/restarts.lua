@@ -11,6 +11,7 @@
 --
 -- An interval has `start_count` container starts between its bounds `from` and `to`, each of which is a start or an
 -- exit. If it has a `pause_s`, each restart takes that long instead of a doubling back-off. Intervals are immutable.
+local list = require "sim.base.lua.list"
 local steps = require "sim.import.incident.steps"
 local value = require "sim.import.value"
 local window = require "sim.import.incident.window"
@@ -343,8 +344,8 @@ end
 ---@param incident table
 ---@param history table the `pod`, the points of its `starts` and `exits`, and the records of its crash `loops`
 function restarts.add(incident, history)
-  steps.sort_by(history.starts, point_keys)
-  steps.sort_by(history.exits, point_keys)
+  list.sort_by(history.starts, point_keys)
+  list.sort_by(history.exits, point_keys)
   move_hidden_starts(history.starts)
   local self = {
     incident = incident, history = history,

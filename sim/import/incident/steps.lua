@@ -7,6 +7,8 @@
 --
 -- A step is one occurrence, with a `time_s`, a `type`, a `reason` and an `object`. It may be `is_estimated` or
 -- `is_from_status`. It `is_late` if it is a repeated BackOff event, whose crash may have been reported already.
+local list = require "sim.base.lua.list"
+
 local steps = {}
 
 -- The order of the types breaks ties between a pod's events that have the same second.
@@ -33,31 +35,13 @@ steps.LEAD_S = 30 -- how long the scenario runs before the first event
 steps.BACK_OFF_S, steps.BACK_OFF_MAX_S = 10, 300
 steps.GRACE_S = 30
 
---- Sorts by the keys that `keys_of` returns, the first of which is the most significant. Ties keep their order.
----@param items table[]
----@param keys_of fun(item: table): ...
-function steps.sort_by(items, keys_of)
-  local keys = {}
-  for index, item in ipairs(items) do
-    keys[item] = { keys_of(item) }
-    table.insert(keys[item], index)
-  end
-  table.sort(items, function(left, right)
-    local left_keys, right_keys = keys[left], keys[right]
-    for index, key in ipairs(left_keys) do
-      if key ~= right_keys[index] then return key < right_keys[index] end
-    end
-    return false
-  end)
-end
-
 ---@param step table
 ---@return integer
 function steps.time_ms(step) return step.time_s * 1000 + (step.delay_ms or 0) end
 
----@param list table[]
-function steps.sort(list)
-  steps.sort_by(list, function(step)
+---@param items table[]
+function steps.sort(items)
+  list.sort_by(items, function(step)
     local object = step.object
     return steps.time_ms(step), object.member and 1 or 0, object.name, object.rank,
       steps.RANKS[step.type]

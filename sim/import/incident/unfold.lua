@@ -102,7 +102,7 @@ end
 
 local function expand_object(incident, object)
   local history, before = { pod = object, starts = {}, exits = {}, loops = {} }, nil
-  steps.sort_by(object.records, function(record)
+  list.sort_by(object.records, function(record)
     return record.first_s, steps.RANKS[record.type], record.is_from_status and 1 or 0,
       record.series, record.count
   end)

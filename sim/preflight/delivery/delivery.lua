@@ -43,8 +43,6 @@ local SCENARIO_NAME = "apply-fixes.lua"
 
 local quote = format.shell_word
 
-local function append(target, items) return table.move(items, 1, #items, #target + 1, target) end
-
 local function add_unique(texts, text)
   for _, known in ipairs(texts) do
     if known == text then return end
@@ -106,7 +104,7 @@ local function describe_patches(fix, number, before, after, originals)
     local key = difference.key(found.object.value)
     found.release = helm.release_of(originals[key] or owners[key] or found.object)
     found.files, found.must_recreate = patch_files(found, number), must_recreate[key]
-    append(fix.patches, found.files)
+    list.extend(fix.patches, found.files)
     add_unique(templates, (originals[key] or {}).template)
     manual[#manual + 1] = found.manual_field and wording.manual(found)
   end
@@ -176,7 +174,7 @@ local function add_post_renderers(context, fixed, differences, is_held, files)
     for _, found in ipairs(group) do
       local value = found.object.value
       local key = difference.key(value)
-      append(patches, found.files)
+      list.extend(patches, found.files)
       held[#held + 1], has[key] = is_held[key] and not has[key] and value or nil, true
       add_unique(commands, found.must_recreate and ("kubectl delete %s --cascade=orphan")
         :format(object_words(value, found.release.namespace)) or nil)
@@ -243,7 +241,7 @@ local function describe_commands(context, fix, differences, plan, is_held, prepa
   add_unique(own, patch.find(differences, "must_recreate", true) and wording.RECREATE)
   fix.short_caution = own[1] and table.concat(own, " ")
   add_unique(cautions, patch.find(differences, "must_recreate", true) and wording.RECREATE)
-  append(cautions, candidate.sentences(fix, "caution"))
+  list.extend(cautions, candidate.sentences(fix, "caution"))
   fix.apply, fix.caution = commands, cautions[1] and table.concat(cautions, " ")
 end
 
@@ -251,7 +249,7 @@ end
 local function known_failures(findings)
   local known = {}
   for _, finding in ipairs(findings) do
-    append(known, list.filter(finding.part == "release" and finding.symptoms or {},
+    list.extend(known, list.filter(finding.part == "release" and finding.symptoms or {},
       function(symptom) return symptom.operation == "rolling-restart" end))
   end
   return known
@@ -269,9 +267,9 @@ function delivery.prepare(context, findings)
     if fix then
       local after = fix.context.target or fix.context.model
       fixes[#fixes + 1], by_fix[fix] = fix, describe_patches(fix, number, fixed, after, originals)
-      append(differences, by_fix[fix])
-      append(patches, fix.patches)
-      append(preparing, preparing_commands(fix))
+      list.extend(differences, by_fix[fix])
+      list.extend(patches, fix.patches)
+      list.extend(preparing, preparing_commands(fix))
       fixed = after
     end
   end

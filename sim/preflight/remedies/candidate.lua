@@ -1,5 +1,5 @@
 -- Builds candidates, which are the user's objects with some changes applied, and describes them as fixes.
-local map = require("sim.base.lua.list").map
+local list = require "sim.base.lua.list"
 local native = require "sim.preflight.model.native"
 local operations = require "sim.preflight.runs.operations"
 local patch = require "sim.preflight.model.patch"
@@ -25,23 +25,11 @@ local candidate = {}
 
 local NAME_BYTES_MAX = 16
 
-local function append(list, element)
-  local longer = { table.unpack(list) }
-  longer[#longer + 1] = element
-  return longer
-end
-
-local function copy(source)
-  local target = {}
-  for name, value in pairs(source) do target[name] = value end
-  return target
-end
-
 --- Returns the candidate without any change. It has the operations that a change can affect, whatever --only says.
 ---@param context preflight.Context
 ---@return preflight.Candidate
 function candidate.new(context)
-  local by_name, whole = {}, copy(context)
+  local by_name, whole = {}, list.copy(context)
   whole.only = context.target and operations.UPGRADES
   for _, planned in ipairs(operations.plan(whole) or {}) do
     by_name[planned.name] = not planned.is_trial and planned or nil
@@ -53,7 +41,7 @@ end
 ---@param context preflight.Context
 ---@return preflight.Context
 function candidate.before_upgrade(context)
-  local old = copy(context)
+  local old = list.copy(context)
   old.target = nil
   return old
 end
@@ -63,7 +51,8 @@ end
 ---@param defects {name: string}[]
 ---@return preflight.Candidate
 function candidate.without(base, defects)
-  local repaired, names = copy(base), map(defects, function(defect) return defect.name end)
+  local repaired = list.copy(base)
+  local names = list.map(defects, function(defect) return defect.name end)
   table.sort(names)
   repaired.texts, repaired.without = {}, "without = " .. steps.list(names)
   return repaired
@@ -98,7 +87,7 @@ end
 ---@return preflight.Candidate?
 function candidate.with(base, change, only)
   local key = base.context.target and "target" or "model"
-  local model, context, proposals = base.context[key], copy(base.context), {}
+  local model, context, proposals = base.context[key], list.copy(base.context), {}
   local objects = table.move(model.objects, 1, #model.objects, 1, {})
   for _, workload in ipairs(model.workloads) do
     local proposal = (not only or only[workload.name])
@@ -115,7 +104,7 @@ function candidate.with(base, change, only)
   context[key] = #proposals > 0 and native.import(objects, key == "target") or nil
   if not context[key] then return nil end
   local changed = candidate.new(context)
-  changed.steps = append(base.steps, { change = change, proposals = proposals })
+  changed.steps = list.extend(list.copy(base.steps), { { change = change, proposals = proposals } })
   return next(changed.operations) and changed
 end
 
@@ -150,7 +139,7 @@ function candidate.sentences(self, field, short_names)
         local text = short_names and part["short_" .. field] or part[field]
         local name = short_names and short_names[proposal.workload] or proposal.workload
         if text and not names[text] then texts[#texts + 1] = text end
-        if text then names[text] = append(names[text] or {}, name) end
+        if text then names[text] = list.extend(names[text] or {}, { name }) end
       end
     end
   end

@@ -1,6 +1,7 @@
 -- Reconstructs the messages between nodes from what their two ends observe, and from a tap on the network. A pending
 -- message has been sent, and may still arrive or be replayed.
 local events = require "sim.search.explain.events"
+local list = require "sim.base.lua.list"
 local words = require "sim.search.explain.words"
 
 local messages = {}
@@ -11,12 +12,6 @@ local REQUESTS = {
   fetch = "asks for $file", forward = "asks the leader to $command", join = "asks to join",
   heartbeat = "sends a heartbeat", leave = "sends a leave notice",
 }
-
-local function copy(event)
-  local other = {}
-  for key, value in next, event do other[key] = value end
-  return other
-end
 
 local function add_pending(witness, event)
   if #witness.pending == PENDING_MAX then table.remove(witness.pending, 1) end
@@ -99,7 +94,7 @@ local function describe_replay(witness, event, request, seen)
     .. " the $request request that $sender sent at $sent"
   request.first.topic, request.first.is_problem = "requests", true
   if witness.rings.routine.count > 0 and request.topic == "routine" then
-    events.add(witness, copy(request.first))
+    events.add(witness, list.copy(request.first))
   end
 end
 
@@ -116,7 +111,7 @@ local function request_received(witness, seen)
   end)
   if request and request.received_s ~= seen.time_s then
     request.peer = seen.node
-    local event = copy(request)
+    local event = list.copy(request)
     if request.received_s then describe_replay(witness, event, request, seen) end
     event.where = not is_refused and seen.topic ~= "routine" and seen.where or nil
     request.received_s, request.first = seen.time_s, request.first or event

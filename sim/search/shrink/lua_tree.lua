@@ -2,6 +2,8 @@
 --
 -- Every valid program is accepted unless it is nested too deeply, and so are some invalid ones. Operators and names
 -- get no nodes. The cost is linear in the length of the text.
+local list = require "sim.base.lua.list"
+
 local lua_tree = {}
 
 local DEPTH_MAX = 180
@@ -22,19 +24,13 @@ local DEPTH_MAX = 180
 ---@field nodes shrink.Node[] in source order, each parent before its children
 ---@field returned? shrink.Node the table constructor that the text returns
 
-local function set_of(words)
-  local set = {}
-  for word in words:gmatch("%S+") do set[word] = true end
-  return set
-end
-
-local KEYWORDS = set_of [[and break do else elseif end false for function goto if in local nil not
-  or repeat return then true until while]]
-local LONG_SYMBOLS = set_of "... .. == ~= <= >= << >> // ::"
-local UNARY = set_of "not - # ~"
-local BINARY = set_of "+ - * / // ^ % & ~ | >> << .. < <= > >= == ~= and or"
-local CONSTANTS = set_of "nil true false ..."
-local BLOCK_ENDS = set_of "<eof> end else elseif until"
+local KEYWORDS = list.set_of [[and break do else elseif end false for function goto if in local nil
+  not or repeat return then true until while]]
+local LONG_SYMBOLS = list.set_of "... .. == ~= <= >= << >> // ::"
+local UNARY = list.set_of "not - # ~"
+local BINARY = list.set_of "+ - * / // ^ % & ~ | >> << .. < <= > >= == ~= and or"
+local CONSTANTS = list.set_of "nil true false ..."
+local BLOCK_ENDS = list.set_of "<eof> end else elseif until"
 
 -- Tokens ------------------------------------------------------------------------------------------
 
