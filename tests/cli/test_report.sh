@@ -266,6 +266,19 @@ cmp -s head.txt wanted.txt || fail "trouble: $(cat out.txt)"
 for page in index scenario-one; do
     grep -q '4 files were lost in 2 of 12 runs' trouble/$page.html || fail "trouble is not on $page.html"
 done
+for end in crash timeout error; do
+    cp a.db partial.db
+    sqlite3 partial.db "UPDATE run SET end = '$end' WHERE seed = 6"
+    cause='1 run of one ended without a result; to see why: replisim run one.lua --seed 6$'
+    run report partial.db --against a.db --gate lag.p99=5%
+    expect 2 "$cause" "a gate after a $end"
+    run report partial.db --at-most lag.p99=1h
+    expect 2 "$cause" "a limit after a $end"
+done
+run report partial.db --at-most lag.p99=1us
+expect 1 '' "a limit that the other runs exceed"
+run report a.db --against partial.db --gate lag.p99=5%
+expect 0 '' "a change that repairs a run"
 run sweep two.lua --seeds 1 --db lost.db -q
 sqlite3 lost.db "UPDATE run SET lost_files = 1; UPDATE document SET result = json_set(result, '\$.lost.files',
 json('[{\"path\": \"db/a.parquet\", \"reason\": \"writer-1 lost its volume\"}]'))"

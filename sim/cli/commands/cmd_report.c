@@ -316,7 +316,7 @@ const struct cli_command cli_report_command = {
     .epilogue = "exit codes:\n"
                 "  0  success\n"
                 "  1  a gate failed, or a limit was exceeded\n"
-                "  2  invalid option or file\n"
+                "  2  invalid option or file, or a gate or limit lacks the result of a run\n"
                 "  3  the report could not be written\n\n"
                 "examples:\n"
                 "  replisim sweep scenarios/rotation/rolling.lua --seeds 1..50 --db new.db\n"
