@@ -129,7 +129,7 @@ setup_packages()
 setup_build_packages="gcc libc6-dev cmake>=3.25 ninja-build pkg-config libraft-dev>=0.22.1 liblua5.4-dev lua5.4
     libjansson-dev>=2.14 libssl-dev>=3.0.3 libuv1-dev>=1.44 liblz4-dev libxxhash-dev libsqlite3-dev libyaml-dev gnuplot-nox"
 # What the tests need on top.
-setup_test_packages="check faketime parallel clang clang-format clang-tidy dpkg-dev
+setup_test_packages="check faketime parallel clang clang-format clang-tidy curl dpkg-dev jq
     iproute2 libclang-rt-dev gh git libxml2-utils lua-check mold mypy procps pyflakes3 python3 python3-yaml
     rsync shellcheck sqlite3"
 

@@ -1,10 +1,9 @@
-# Fails a pull request that increases the replication lag of your scenarios, and comments with the comparison. Copy this
-# file to .github/workflows/. The first push to main creates the database that pull requests are compared with.
+# Fails a pull request that increases the replication lag of the scenarios in the folder `scenarios`, and keeps one
+# comment with the comparison up to date. It does not judge whether the scenarios pass; scenarios.yml does that. Copy
+# this file to .github/workflows/ once the base branch has the scenarios, and replace OWNER and CHECKSUM.
 name: lag
 on:
   pull_request:
-  push:
-    branches: [main]
 
 permissions:
   contents: read
@@ -15,21 +14,45 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v7
-      # Add a step here that installs replisim (docs/install.md).
-      - uses: actions/cache/restore@v5
-        with: { path: main.db, key: lag- }
-      - run: replisim sweep scenarios --seeds 1..20 --no-verdict --db new.db
+        with:
+          fetch-depth: 2
+      - name: install
+        env:
+          TARBALL: https://github.com/OWNER/replisim/releases/download/v0.1.0/replisim-0.1.0-linux-x86_64.tar.gz
+          SHA256: CHECKSUM
+        run: |
+          mkdir "$RUNNER_TEMP/replisim"
+          cd "$RUNNER_TEMP/replisim"
+          curl --fail --silent --show-error --location --output replisim.tar.gz "$TARBALL"
+          echo "$SHA256  replisim.tar.gz" | sha256sum --check
+          tar -xzf replisim.tar.gz --strip-components=1
+          echo "$PWD/bin" >>"$GITHUB_PATH"
+      # The checkout is the merge of the pull request, so its first parent is the base branch.
+      - name: sweep
+        run: |
+          replisim sweep scenarios --seeds 1..20 --no-verdict --db new.db
+          git worktree add --detach "$RUNNER_TEMP/base" HEAD^1
+          cd "$RUNNER_TEMP/base"
+          replisim sweep scenarios --seeds 1..20 --no-verdict --db "$GITHUB_WORKSPACE/main.db"
       - name: compare
-        if: github.event_name == 'pull_request'
         env: { GH_TOKEN: "${{ github.token }}", PULL: "${{ github.event.number }}" }
         run: |
-          replisim report new.db --against main.db --gate lag.p99=5% --markdown >lag.md || code=$?
+          export MARKER='<!-- replisim-lag -->'
+          echo "$MARKER" >lag.md
+          replisim report new.db --against main.db --gate lag.p99=5% --markdown >>lag.md || code=$?
+          [ "${code:-0}" -lt 2 ] || echo '**Replication lag was not compared.** The log has the error.' >>lag.md
           cat lag.md
-          gh pr comment "$PULL" --edit-last --create-if-none --body-file lag.md ||
+          # Other workflows comment as the same user, so the marker identifies this one's comment.
+          comment() {
+            issues=repos/$GITHUB_REPOSITORY/issues
+            ids=$(gh api --paginate "$issues/$PULL/comments" --jq '.[]
+              | select(.user.login == "github-actions[bot]" and (.body // "" | startswith(env.MARKER))) | .id') || return
+            if [ -n "$ids" ]; then
+              gh api --silent --method PATCH "$issues/comments/${ids%%[!0-9]*}" --field body=@lag.md
+            else
+              gh api --silent --method POST "$issues/$PULL/comments" --field body=@lag.md
+            fi
+          }
+          comment ||
             echo "::warning::The comment could not be written, as in a pull request from a fork. The log has the result."
           exit "${code:-0}"
-      - if: github.event_name == 'push'
-        run: mv new.db main.db
-      - if: github.event_name == 'push'
-        uses: actions/cache/save@v5
-        with: { path: main.db, key: "lag-${{ github.sha }}" }

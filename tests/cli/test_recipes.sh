@@ -117,17 +117,48 @@ for set in good failing wrong; do
 done
 
 # A pull request is compared with main; the comment is written also when a gate fails.
+export RUNNER_TEMP="$scratch/runner" GITHUB_WORKSPACE="$scratch/repository" GITHUB_REPOSITORY=o/r
+mkdir runner repository
+tar -czf release.tar.gz ./bin/replisim
+script docs/ci/lag.yml install
+install_with()
+{
+    rm -rf runner/replisim
+    TARBALL=file://$scratch/release.tar.gz SHA256=$(sha256sum <"$1" | cut -d ' ' -f 1) GITHUB_PATH=$scratch/path.txt \
+        "$shell" -e script.sh >out.txt 2>&1
+}
+! install_with script.sh || fail "a tarball with a wrong checksum was installed"
+install_with release.tar.gz || fail "the installation: $(cat out.txt)"
+[ -x "$(cat path.txt)/replisim" ] || fail "the program is not on the PATH"
+
+# The pull request adds a scenario with a syntax error.
+git init -q repository
+for set in good wrong; do
+    cp -R set/$set/. repository/scenarios
+    git -C repository add .
+    git -C repository -c user.name=test -c user.email=test@example.com commit -qm $set
+done
+script docs/ci/lag.yml sweep
+(cd repository && "$shell" -e ../script.sh) >out.txt 2>&1 || fail "the sweeps: $(cat out.txt)"
+mv repository/*.db .
+
 script docs/ci/lag.yml compare
 cat >bin/gh <<'END'
 #!/bin/sh
 echo "$*" >gh.txt
+[ "$2" != --paginate ] || jq -r "$5" comments.json
 exit "${GH_CODE:-0}"
 END
 chmod +x bin/gh
-run sweep set/good --seeds 1..8 --db main.db -q
+echo '[{"id": 11, "user": {"login": "github-actions[bot]"}, "body": "another workflow"},
+    {"id": 12, "user": {"login": "somebody"}, "body": "<!-- replisim-lag -->"}]' >comments.json
+! PULL=7 "$shell" -e script.sh >out.txt 2>err.txt || fail "a scenario that does not run passes the gate"
+grep -q 'was not compared' lag.md || fail "a scenario that does not run: $(cat lag.md)"
+grep -q 'POST repos/o/r/issues/7/comments --field body=@lag.md' gh.txt || fail "no new comment: $(cat gh.txt)"
+sed -i 's/somebody/github-actions[bot]/' comments.json
 cp main.db new.db
 PULL=7 "$shell" -e script.sh >out.txt 2>err.txt || fail "a pull request that changes nothing: $(cat err.txt)"
-grep -q '^pr comment 7 .*--body-file lag.md' gh.txt || fail "no comment: $(cat gh.txt)"
+grep -q 'PATCH repos/o/r/issues/comments/12 ' gh.txt || fail "the comment was not updated: $(cat gh.txt)"
 grep -q '^\*\*Replication lag: ' lag.md || fail "the comment: $(cat lag.md)"
 GH_CODE=4 PULL=7 "$shell" -e script.sh >out.txt 2>err.txt || fail "a comment that cannot be written fails the gate"
 if command -v sqlite3 >/dev/null 2>&1; then
