@@ -4,6 +4,9 @@
 #
 # usage: sh sim/quickstart.sh [OPTION of `replisim run`...]      e.g. --seed 7 --set files=1000
 set -eu
+case ${1:-} in
+-h | --help) exec sed -n '2,5s/^# \{0,1\}//p' "$0" ;;
+esac
 
 root=$(cd "$(dirname "$0")/.." && pwd)
 cd "$root"

@@ -32,6 +32,7 @@ jobs:
       - name: test
         run: |
           docker run --rm "replisim:${GITHUB_REF_NAME#v}" run pod-rotation
+          docker run --rm "replisim:${GITHUB_REF_NAME#v}" fuzz fetch_server --time 1
           mkdir unpacked
           tar -xzf dist/*-linux-*.tar.gz -C unpacked --strip-components=1
           unpacked/bin/replisim run pod-rotation

@@ -1,7 +1,7 @@
 # An image with replisim and its scenarios, for docker run, Kubernetes and GitHub Actions.
 #
-#   docker build -f docs/ci/Dockerfile -t registry.example.com/replisim:latest .
-#   docker run --rm registry.example.com/replisim:latest run pod-rotation
+#   docker build -f docs/ci/Dockerfile -t registry.example.com/replisim:0.1.0 .
+#   docker run --rm registry.example.com/replisim:0.1.0 run pod-rotation
 #
 # The first stage makes the Debian package, the second installs it with the libraries that it asks for.
 FROM debian:13-slim AS build
@@ -17,7 +17,8 @@ RUN apt-get update -q \
         /tmp/replisim_*.deb gnuplot-nox sqlite3 \
     && rm -rf /tmp/*.deb /var/lib/apt/lists/* \
     && install -d -o 10001 -g 10001 /results
-# An ordinary user, who may write to /results.
+# An ordinary user, who may write to /results. The fuzzer keeps its corpus below HOME.
+ENV HOME=/results
 USER 10001:10001
 WORKDIR /results
 ENTRYPOINT ["replisim"]

@@ -1,6 +1,6 @@
 # Checks a Helm chart on each pull request, and keeps one comment with the result up to date. Copy this file to
 # .github/workflows/ in the chart's repository, and replace OWNER/replisim and COMMIT with your copy of replisim.
-# .github/actions/check/action.yml describes all inputs.
+# The base branch must already have the chart. .github/actions/check/action.yml describes all inputs.
 name: replisim check
 on:
   pull_request:
@@ -28,6 +28,7 @@ jobs:
       # The checkout is the merge of the pull request, so its first parent is the base branch.
       - run: git worktree add --detach "$RUNNER_TEMP/base" HEAD^1
       # Each file appears only if helm succeeds. Otherwise the comment reports that it is missing.
+      # If the chart has dependencies, run `helm dependency build` on both copies first.
       - run: |
           render() { helm template arc "$1/chart" --values "$1/prod.yaml" >rendering.yaml && mv rendering.yaml "$2"; }
           render "$RUNNER_TEMP/base" base.yaml
@@ -39,6 +40,7 @@ jobs:
         with:
           manifests: rendered.yaml
           from: base.yaml
+          # Set --data and --ingest to the load of your cluster.
           options: --data 500GiB --ingest 12/min --fail-on manifests --strict
           # To skip the build, name the tarball of a release, and remove the trigger `push`:
           # tarball: https://github.com/OWNER/replisim/releases/download/v0.1.0/replisim-0.1.0-linux-x86_64.tar.gz
