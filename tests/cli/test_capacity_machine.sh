@@ -72,4 +72,8 @@ for wrong in "iops 3k" "cache 4" "window 1GiB"; do
 done
 run check example.yaml --data 100MiB --only pod-crash --seeds 1 --no-fixes --iops 500 --cache 0 --window 1MiB --out checked
 grep -q 'iops = 500, cache = 0, window = 1048576' checked/pod-crash.lua || fail "check ignores its machine: $(cat err.txt)"
+run check example.yaml --data 100MiB --only pod-crash --seeds 1 --no-fixes --disk 4000MiB/s --out fast
+grep -q 'iops = 32000,' fast/pod-crash.lua || fail "the default of --iops limits a fast disk: $(cat err.txt)"
+holds "more writes than one group of clients makes" 'near(result["files"], 250)' \
+    --set rate=10/s --set burst=250 --set burst_every=5s --set file_size=1 --set readers=1
 finish

@@ -31,7 +31,7 @@ local KIB, MIB, GIB, TIB = 1 << 10, 1 << 20, 1 << 30, 1 << 40
 -- the network of a small instance. The simulator's own defaults are those of fast hardware, on which a pod catches up
 -- ten times sooner and most findings disappear.
 local DISK_DEFAULT, NETWORK_DEFAULT = "125MB/s", "1Gbit/s"
-local IOPS_DEFAULT, CACHE_DEFAULT, WINDOW_DEFAULT = "3000", "4GiB", "4MiB"
+local IOPS_DEFAULT, CACHE_DEFAULT, WINDOW_DEFAULT = 3000, "4GiB", "4MiB"
 local IOPS_MIN, IOPS_MAX, WINDOW_MIN, WINDOW_MAX = 100, 100000000, 16 * KIB, 64 * MIB
 local OPERATION_BYTES = 256 * KIB
 local FLUSH_EVERY_S = 5 -- Arc's default for the age of a write buffer
@@ -209,9 +209,10 @@ end
 local function check_flushes(chosen, model)
   local plan = flushes.of(model, chosen)
   if plan.files_per_s > NEW_FILES_PER_S_MAX or plan.writes_per_s > WRITES_PER_S_MAX then
-    refuse("this load makes %s files a second, and at most %d can be simulated. Set a longer \z
-      ingest.max_buffer_age_ms in the manifests, or check a part of the load with fewer \z
-      --measurements or --writes", words.count(plan.files_per_s // 1), NEW_FILES_PER_S_MAX)
+    refuse("this load makes %s files a second, and at most %d can be simulated. Raise \z
+      ingest.max_buffer_age_ms or ingest.max_buffer_size in the manifests, or check a part of the \z
+      load with fewer --measurements or --writes",
+      words.count(plan.files_per_s // 1), NEW_FILES_PER_S_MAX)
   end
 end
 
@@ -223,20 +224,23 @@ local function choose(given, model, target, stored)
   -- A stored default need not suit other data.
   local usual_bytes = stored and (stored.data_bytes == data_bytes or not stored.defaults.file_size)
     and stored.file_bytes or default_file_bytes(data_bytes, room_bytes)
+  local disk_bytes_per_s = parse("--disk", "rate", given.disk or DISK_DEFAULT)
+  -- The default must not keep a fast disk from reaching its rate with large files.
+  local iops = math.min(math.max(IOPS_DEFAULT, disk_bytes_per_s // OPERATION_BYTES * 2), IOPS_MAX)
   local chosen = {
     data_bytes = data_bytes,
     ingest_every_s = FLUSH_EVERY_S,
     ingest_bytes = file_bytes or math.min(usual_bytes, FILE_BYTES_DEFAULT),
-    disk_bytes_per_s = parse("--disk", "rate", given.disk or DISK_DEFAULT),
+    disk_bytes_per_s = disk_bytes_per_s,
     network_bytes_per_s = parse("--network", "rate", given.network or NETWORK_DEFAULT),
-    disk_iops = parse_iops(given.iops or IOPS_DEFAULT),
+    disk_iops = given.iops and parse_iops(given.iops) or iops,
     cache_bytes = given.cache == "0" and 0
       or parse("--cache", "size", given.cache or CACHE_DEFAULT),
     window_bytes = parse_window(given.window or WINDOW_DEFAULT),
     writes_per_s = given.writes and parse_writes(given.writes),
     measurements = parse_measurements(given.measurements or "1"), fixed_model = target or model,
     defaults = {},
-    texts = { disk = DISK_DEFAULT, network = NETWORK_DEFAULT, iops = IOPS_DEFAULT,
+    texts = { disk = DISK_DEFAULT, network = NETWORK_DEFAULT, iops = tostring(iops),
       cache = CACHE_DEFAULT, window = WINDOW_DEFAULT },
   }
   if stored and not (file_bytes or stored.defaults.file_size) then
