@@ -1,7 +1,7 @@
 #!/bin/sh
 # Shrinks a generated failure of each of ten planted defects, and prints its seed, lines and CPU seconds. Each small
 # scenario must stand alone, pass without the defect, have at most 30 lines of code, and take at most 120 s of CPU
-# time to find.
+# time to find. The budget only ends a search that has missed this limit.
 # usage: shrink.sh SOURCES [ID...]
 set -eu
 sources=$1
@@ -39,7 +39,8 @@ for id in "$@"; do
     planted=$(sh "$sources/tests/mutants/run.sh" --no-build --build "$id")
     find_seed || { fail "no seed finds the defect"; continue; }
     # The second line of `times` has the user and system time of the subshell's children, as in "0m1.5s 0m0.2s".
-    ("$planted" shrink "$generator" --seed "$seed" --jobs 1 -q >"$scratch/small.lua" && times >"$scratch/times.txt") ||
+    ("$planted" shrink "$generator" --seed "$seed" --jobs 1 --budget 6m -q >"$scratch/small.lua" &&
+        times >"$scratch/times.txt") ||
         { fail "seed $seed does not shrink"; continue; }
     cpu_s=$(awk -F '[ms ]+' 'NR == 2 { printf "%.1f", 60 * ($1 + $3) + $2 + $4 }' "$scratch/times.txt")
     lines=$(grep -vc '^--' "$scratch/small.lua")
