@@ -1,6 +1,6 @@
 #!/bin/sh
-# Nodes register and copy the flushes that a released version acknowledged, but had not registered when it was killed
-# (tests/data/stored/killed.tar.gz).
+# Nodes recover from the data folders that a released version left when it was killed (killed.tar.gz and receipts.tar.gz
+# in tests/data/stored). They register each acknowledged flush, unless it was registered before.
 # usage: test_stored_killed.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -8,8 +8,14 @@ set -eu
 # shellcheck source=tests/uv/nodes.sh
 . "$2/tests/uv/nodes.sh"
 
-tar -xzf "$sources/tests/data/stored/killed.tar.gz" --strip-components 1 --no-same-owner
-nodes="writer-1 writer-2 reader-1"
+# unpack SAMPLE: extracts the sample into a new working folder, and lists the last version of each path in hashes.txt.
+unpack()
+{
+    cd "$(mktemp -d "$scratch/$1.XXXXXX")"
+    tar -xzf "$sources/tests/data/stored/$1.tar.gz" --strip-components 1 --no-same-owner --warning=no-timestamp
+    awk '{ last[$1] = $2 } END { for (path in last) print last[path] "  ./" path }' registered.txt unregistered.txt |
+        LC_ALL=C sort -k 2 >hashes.txt
+}
 
 # count_notes: prints the number of flush notes, which record the unregistered flushes.
 count_notes()
@@ -17,29 +23,18 @@ count_notes()
     find . -name 'flush:*' | wc -l
 }
 
-# The last version of each path must prevail. One unregistered flush replaces a registered file, which only its note shows.
-awk '{ last[$1] = $0 } END { for (path in last) print last[path] }' registered.txt unregistered.txt | LC_ALL=C sort >files.txt
-awk '{ print $2 "  ./" $1 }' files.txt >hashes.txt
-LC_ALL=C sort registered.txt unregistered.txt >versions.txt
-if [ "$(count_notes)" -ne 3 ] || [ "$(wc -l <files.txt)" -ne 4 ] || [ "$(hashes reader-1 | wc -l)" -ne 2 ]; then
-    fail "the sample has other files"
-fi
+has_no_notes()
+{
+    [ "$(count_notes)" -eq 0 ]
+}
 
-seeds=
-for node in $nodes; do
-    launch "$node" "$program" node --data "$node" --listen 127.0.0.1:0 --config "node_id=$node" --role "${node%-*}" \
-        --trace "$node.jsonl" --seeds "${seeds#,}"
-    await_start
-    note_node
-    seeds=$seeds,$peers
-done
-
-# is_complete NODE: the node is ready and idle, and its disk has exactly the four files of its manifest.
+# is_complete NODE: the node is ready and idle, and its manifest and disk have exactly the files of hashes.txt. Only the
+# disk may also have stray.parquet.
 is_complete()
 {
     "$program" status --json --node "$(cut -d ' ' -f 3 "$1.where")" >"$1.json" &&
-        grep -q '"manifest":{"files":4,"index":[0-9]*,"missing":0}.*"idle":true' "$1.json" &&
-        hashes "$1" | cmp -s - hashes.txt
+        grep -q "\"manifest\":{\"files\":$(wc -l <hashes.txt),\"index\":[0-9]*,\"missing\":0}.*\"idle\":true" "$1.json" &&
+        hashes "$1" | grep -v /stray.parquet | cmp -s - hashes.txt
 }
 
 # has_registrations NODE: the node has applied one registration for each version, with its hash and size.
@@ -49,15 +44,63 @@ has_registrations()
         "$1.jsonl" | LC_ALL=C sort | cmp -s - versions.txt
 }
 
-has_no_notes()
+# expect_recovery NAME: starts $nodes at new addresses, and waits until they have processed all notes and are complete.
+expect_recovery()
 {
-    [ "$(count_notes)" -eq 0 ]
+    seeds=
+    for node in $nodes; do
+        launch "$node" "$program" node --data "$node" --listen 127.0.0.1:0 --config "node_id=$node" --role "${node%-*}" \
+            --trace "$node.jsonl" --seeds "${seeds#,}"
+        await_start
+        note_node
+        seeds=$seeds,$peers
+    done
+    until_true 60 has_no_notes || fail "$1: flush notes remain: $(find . -name 'flush:*')"
+    for node in $nodes; do
+        until_true 60 is_complete "$node" ||
+            { fail "$1: $node has other files: $(hashes "$node") $(cat "$node.log")" && finish; }
+    done
+    expect_voters 3 "$control"
 }
 
+kill_nodes()
+{
+    for pid in $pids; do
+        kill -KILL "$pid"
+        stop "$pid"
+    done
+}
+
+# ---- Unregistered flushes. One replaces a registered file, which only its note shows. ----
+nodes="writer-1 writer-2 reader-1"
+unpack killed
+LC_ALL=C sort registered.txt unregistered.txt >versions.txt
+if [ "$(count_notes)" -ne 3 ] || [ "$(wc -l <hashes.txt)" -ne 4 ] || [ "$(hashes reader-1 | wc -l)" -ne 2 ]; then
+    fail "killed.tar.gz has other files"
+fi
+expect_recovery "unregistered flushes"
 for node in $nodes; do
-    until_true 60 is_complete "$node" || { fail "$node has other files: $(hashes "$node") $(cat "$node.log")" && finish; }
     until_true 10 has_registrations "$node" || fail "$node has other registrations: $(grep registered "$node.jsonl")"
 done
-until_true 10 has_no_notes || fail "flush notes remain: $(find . -name 'flush:*')"
-expect_voters 3 "$control"
+kill_nodes
+
+# ---- Notes of registered flushes do not bring back files that were deleted or replaced since ----
+nodes="writer-1 writer-2 writer-3"
+unpack receipts
+if [ "$(count_notes)" -ne 6 ] || [ "$(hashes writer-3 | grep -cvFf hashes.txt)" -ne 4 ]; then
+    fail "receipts.tar.gz has other files"
+fi
+# A node that ignored its marker recovery:clean would search its disk, and register this file although it has no note.
+read -r path _ <unregistered.txt
+echo stray >"writer-2/files/${path%/*}/stray.parquet"
+expect_recovery "notes of registered flushes"
+kill_nodes
+
+# ---- The receipts alone prevent that, once the snapshot has forgotten former registrations and request ids ----
+unpack receipts
+for snapshot in writer-[12]/raft/snapshot-2-64-*.meta; do
+    cp receipts-only.snapshot "${snapshot%.meta}"
+done
+expect_recovery "receipts alone"
+kill_nodes
 finish
