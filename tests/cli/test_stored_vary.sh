@@ -1,33 +1,44 @@
 #!/bin/sh
-# A database that a released version of `replisim sweep --vary` wrote is reported, resumed and merged with all its rows
-# (tests/data/stored/varied.tar.gz).
+# The databases that released versions of `replisim sweep --vary` wrote are reported, resumed and merged with all their
+# rows (varied.tar.gz and capacity.tar.gz in tests/data/stored).
 # usage: test_stored_vary.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
 # shellcheck source=tests/cli/lib_text.sh
 . "$2/tests/cli/lib_text.sh"
-tar -xzf "$2/tests/data/stored/varied.tar.gz" --strip-components 1 --no-same-owner
-cp varied.db original.db
+# shellcheck source=tests/cli/lib_json.sh
+. "$2/tests/cli/lib_json.sh"
+
+# unpack SAMPLE: extracts the sample, and keeps a copy of its database in original.db.
+unpack()
+{
+    tar -xzf "$sources/tests/data/stored/$1.tar.gz" --strip-components 1 --no-same-owner
+    cp "$1.db" original.db
+}
 
 sweep()
 {
     run sweep varied.lua --vary bytes=1KiB,1MiB --vary replication_pull_workers=1,4 --jobs 1 "$@"
 }
 
-# expect_report DATABASE: its report has every number that the released version reported.
+# expect_report CSV DATABASE OPTION...: the report has every number that the released version reported in CSV.
 expect_report()
 {
-    run report "$1" --csv
+    stored_csv=$1
+    shift
+    run report "$@" --csv
     expect 0 '' "the report of $1"
     python3 -c 'import csv, sys
-old = list(csv.DictReader(open("varied.csv")))
+old = list(csv.DictReader(open(sys.argv[1])))
 new = [{column: row.get(column) for column in old[0]} for row in csv.DictReader(sys.stdin)]
 missing = [row for row in old if row not in new]
-sys.exit(f"{len(missing)} rows, such as {missing[0]}" if missing else 0)' <out.txt || fail "the report of $1 lacks rows"
+sys.exit(f"{len(missing)} rows, such as {missing[0]}" if missing else 0)' "$stored_csv" <out.txt ||
+        fail "the report of $1 lacks rows of $stored_csv"
 }
 
-# expect_rows DATABASE: it has each row that the sample has for a run. Runs are matched by path and seed.
+# expect_rows DATABASE EMPTY_TABLE...: it has each row that the sample has for a run. Runs are matched by path and seed.
+# Only the named tables may be empty.
 expect_rows()
 {
     python3 -c 'import sqlite3, sys
@@ -37,8 +48,8 @@ for table, in old.execute("SELECT name FROM sqlite_master WHERE type = ? AND nam
     columns, key = ", ".join(names), "id" if table == "run" else "run"
     query = f"SELECT r.path, r.seed, {columns} FROM {table} t JOIN run r ON r.id = t.{key} WHERE r.seed <= 2"
     rows = sorted(old.execute(query), key=repr)
-    if not rows or rows != sorted(new.execute(query), key=repr):
-        sys.exit(f"the table {table} differs")' "$1" || fail "$1 lacks stored rows"
+    if not (rows or table in sys.argv[2:]) or rows != sorted(new.execute(query), key=repr):
+        sys.exit(f"the table {table} differs")' "$@" || fail "$1 lacks stored rows"
 }
 
 # expect_runs COUNT: each of the four combinations in the last CSV report has this many seeds.
@@ -51,7 +62,8 @@ expect_runs()
 }
 
 # ---- Reports ----
-expect_report varied.db
+unpack varied
+expect_report varied.csv varied.db
 expect_runs 2
 run report varied.db --by bytes --out page
 expect 0 '' "--by"
@@ -64,7 +76,7 @@ sweep --seeds 1..2 --db varied.db --resume --force
 expect 1 '' "resume"
 has out.txt '8 runs were already in the database' '4 passed, 4 failed' 'the writes are too large' \
     'reproduce: replisim run varied.lua --seed 1 --set bytes=1MiB --config replication_pull_workers=1'
-expect_report varied.db
+expect_report varied.csv varied.db
 sweep --seeds 1..3 --db varied.db --resume --force
 expect 1 '' "resume with another seed"
 has out.txt '8 runs were already in the database' '6 passed, 6 failed'
@@ -75,11 +87,52 @@ expect_runs 3
 # ---- Merging, alone and with a new database ----
 run merge alone.db original.db
 expect 0 '' "merge"
-expect_report alone.db
+expect_report varied.csv alone.db
 sweep --seeds 3..3 --db new.db
 run merge merged.db new.db original.db --force
 expect 0 '' "merge with a new database"
 expect_rows merged.db
 run report merged.db --csv
 expect_runs 3
+
+# ---- A sweep of `capacity` keeps its loads, limiting resources and recovery times ----
+# expect_capacity DATABASE: its JSON report has the stored conclusions. Objects may have gained fields.
+expect_capacity()
+{
+    run report "$1" --json
+    expect 0 '' "the JSON report of $1"
+    python3 -c 'import json, sys
+def compare(old, new, path):
+    if isinstance(old, dict) and isinstance(new, dict):
+        for key in old:
+            compare(old[key], new.get(key), f"{path}.{key}")
+    elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
+        for index, item in enumerate(old):
+            compare(item, new[index], f"{path}[{index}]")
+    elif old != new:
+        sys.exit(f"{path} is {new}, not {old}")
+old, new = json.load(open("capacity.json")), json.load(sys.stdin)
+keys = "varied", "load", "recovery", "transfers"
+compare([{key: row[key] for key in keys} for row in old["scenarios"]], new["scenarios"], "scenarios")
+compare(old["studies"][0]["capacities"], new["studies"][0]["capacities"], "capacities")' <out.txt ||
+        fail "the report of $1 has other conclusions"
+}
+
+unpack capacity
+run merge capacity-merged.db capacity.db
+expect 0 '' "capacity: merge"
+for database in capacity.db capacity-merged.db; do
+    expect_report capacity.csv "$database"
+    expect_report steady.csv "$database" --window steady
+    expect_capacity "$database"
+done
+cmp -s capacity.db original.db || fail "capacity: reading changed the file"
+
+run sweep capacity.lua --set readers=2 --set zones=2 --set link=40Mbit/s --set file_size=1250kB --set refill=10MB \
+    --vary rate=1/s,5/s --seeds 1..3 --jobs 1 --db capacity.db --resume --force
+expect 0 '' "capacity: resume with another seed"
+expect_rows capacity.db violation metric
+run report capacity.db --json
+holds out.txt "capacity: stored and new runs" \
+    '[(row["load"]["runs"], row["load"]["growing_runs"]) for row in r["scenarios"]] == [(3, 0), (3, 3)]'
 finish
