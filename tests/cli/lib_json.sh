@@ -17,5 +17,6 @@ extract_scenarios()
 {
     python3 -c 'import json, pathlib, sys
 for operation in json.load(sys.stdin)["operations"]:
-    pathlib.Path(operation["name"] + ".lua").write_text(operation["scenario"])' <"$1"
+    if "scenario" in operation:
+        pathlib.Path(operation["name"] + ".lua").write_text(operation["scenario"])' <"$1"
 }

@@ -19,12 +19,21 @@ check()
 # This Python expression maps the id of each failure to its comparison with the baseline.
 compared='{s["id"]: s["baseline"] for o in r["operations"] for s in o["symptoms"] if s["is_failure"]}'
 
+# expect_conditions BASELINE: the last check had the seeds, limits and load of the baseline. The number of unmerged files
+# and the duration of a walk are estimates, which may change.
+expect_conditions()
+{
+    holds out.txt "the conditions of $1" \
+        "all(r[key] == json.load(open('$1'))[key] for key in ('seeds', 'at_most'))" \
+        "all(r['load'][key] == ({**r['load'][key], **old} if isinstance(old, dict) else old)
+            for key, old in json.load(open('$1'))['load'].items() if key not in ('unmerged_files', 'walk_s'))"
+}
+
 # ---- The baseline supplies its conditions, and accepts its findings and what it did not judge ----
 check operations.yaml operations.json --only node-drain,delete-all --strict
 expect 0 '' "unchanged manifests"
+expect_conditions operations.json
 holds out.txt "unchanged manifests" \
-    'r["seeds"] == [1] and all(r["load"][key] == ({**r["load"][key], **old} if isinstance(old, dict) else old)
-        for key, old in json.load(open("operations.json"))["load"].items())' \
     '[r["load"][key] for key in ("disk_iops", "cache_bytes", "window_bytes")] == [0, 0, 524288]' \
     '[(item["name"], item["is_accepted"]) for item in r["not_judged"]] == [("shared-node/db", True)]' \
     "${compared}['node-drain/stuck/db']['status'] == 'listed'" \
@@ -66,4 +75,30 @@ expect 0 '' "runs with less data"
 election="${compared}['partition/no_leader/db']"
 holds out.txt "runs with less data" 'r["at_most"] == json.load(open("small.json"))["at_most"]' \
     "${election}['status'] == 'listed'" "0 < ${election}['before']['seconds'] < 10"
+
+# ---- A baseline for Arc accepts its simulated findings, a finding that needs no run, and the items not judged ----
+check mixed.yaml mixed.json --only rolling-restart --strict
+expect 0 '' "unchanged Arc manifests"
+expect_conditions mixed.json
+stored='json.load(open("mixed.json"))'
+holds out.txt "unchanged Arc manifests" \
+    "${compared}[${stored}['findings'][0]['id']]['status'] == 'listed'" \
+    "${compared}['rolling-restart/no_leader/arc-writer']['status'] == 'listed'" \
+    "[(each['part'], each['defects'][0]['name']) for each in r['findings'] if each['kind'] == 'no_leader'] ==
+        [('release', 'no-pre-vote')]" \
+    "{item['name'] for item in r['not_judged'] if item['is_accepted']} >= {item['name'] for item in ${stored}['not_judged']}"
+
+extract_scenarios mixed.json
+run run rolling-restart.lua --json
+expect 1 '' "the scenario for Arc"
+holds out.txt "the scenario for Arc" 'r["metrics"]["takes"]["count"] == 1' 'r["writes"]["acknowledged"] > 10'
+
+# ---- It accepts neither a new mistake nor a changed sidecar ----
+sed 's|/ready, port: 8000|/ready, port: 8080|; s/--interval, 10s/--interval, 20s/' mixed.yaml >changed.yaml
+check changed.yaml mixed.json --only rolling-restart
+expect 1 '' "changed Arc manifests"
+holds out.txt "changed Arc manifests" \
+    "sorted(each['status'] for id, each in $compared.items() if id.startswith('start/')) == ['listed', 'new']" \
+    "{item['name'] for item in r['not_judged'] if not item['is_accepted']} ==
+        {'sidecar/arc-reader/exporter', 'probe-arc-port/arc-reader/readinessProbe'}"
 finish
