@@ -1,5 +1,5 @@
 #!/bin/sh
-# The baselines and findings that a released version of `replisim fuzz --peer` and `replisim conform` wrote still work
+# The baselines and findings that released versions of `replisim fuzz` and `replisim conform` wrote still work
 # (tests/data/stored/fuzz).
 # usage: test_stored_fuzz.sh PROGRAM SOURCES
 set -eu
@@ -12,12 +12,29 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/faulty_server.sh"
 cp "$sources"/tests/data/stored/fuzz/* .
 
-# expect_replay FINDING: the last run has reproduced the finding, with its id and steps.
+# expect_listed FINDING LIST: this list of the last run has only the finding, with its id and steps.
+expect_listed()
+{
+    holds out.txt "$1" "[(each['id'], each['steps']) for each in r['$2']] ==
+        [(old['id'], old['steps']) for old in [json.load(open('$1'))]]"
+}
+
+# expect_replay FINDING: the last run has reproduced the finding, and failed.
 expect_replay()
 {
     expect 1 '' "$1"
-    holds out.txt "$1" "[(each['id'], each['steps']) for each in r['findings']] ==
-        [(old['id'], old['steps']) for old in [json.load(open('$1'))]]"
+    expect_listed "$1" findings
+}
+
+# expect_known BASELINE: the last run of `conform` has accepted exactly the failures of the baseline. Only items that the
+# baseline does not have may fail.
+expect_known()
+{
+    items="json.load(open('$1'))['items']"
+    holds out.txt "$1" "$code == (1 if r['failed'] else 0)" \
+        "{item['id'] for item in r['items'] if item['verdict'] == 'known'} ==
+            {item['id'] for item in $items if item['verdict'] == 'failed'}" \
+        "{item['name'] for item in r['items'] if item['verdict'] == 'failed'}.isdisjoint(item['name'] for item in $items)"
 }
 
 # ---- A baseline of the server's side: its findings, known findings, differences and skipped messages ----
@@ -54,8 +71,8 @@ fuzz --pid $! --replay fuzz-server-1-478.json --json
 expect_replay fuzz-server-1-478.json
 
 # ---- A baseline and a finding of the puller's side ----
-# fuzz_puller OPTION...: starts a puller that accepts any answer, and tests it.
-fuzz_puller()
+# start_puller: starts a puller that accepts any answer, and sets $address.
+start_puller()
 {
     folder=$(mktemp -d puller.XXXXXX)
     (cd "$folder" && exec perl "$here/false_puller.pl" >port.txt) &
@@ -64,7 +81,13 @@ fuzz_puller()
         kill -0 $!
         sleep 0.02
     done
-    run fuzz --peer "127.0.0.1:$(sed -n 's/^port //p' "$folder/port.txt")" --listen 127.0.0.1:0 --voters none --json "$@"
+    address=127.0.0.1:$(sed -n 's/^port //p' "$folder/port.txt")
+}
+
+fuzz_puller()
+{
+    start_puller
+    run fuzz --peer "$address" --listen 127.0.0.1:0 --voters none --json "$@"
 }
 
 fuzz_puller --replay fuzz-puller-18-1.json
@@ -72,4 +95,67 @@ expect_replay fuzz-puller-18-1.json
 fuzz_puller --replay fuzz-puller-18-1.json --baseline puller-baseline.json
 expect 0 '' "the puller of the baseline"
 holds out.txt "the puller of the baseline" '[each["id"] for each in r["known"]] == ["puller/unverified-file/wrong-bytes"]'
+
+# ---- A baseline of `conform --listen`, and a copy in which one item broke another rule ----
+# conform_puller BASELINE: runs in the background, since it mostly waits. Writes BASELINE.out.
+conform_puller()
+{
+    start_puller
+    "$program" conform "$address" --listen 127.0.0.1:0 --voters none --quick --json --baseline "$1" >"$1.out" &
+}
+
+conform_puller conform-listen-baseline.json
+stored_pid=$!
+sed 's|request-nonce/invalid-request|request-nonce/crash|' conform-listen-baseline.json >edited.json
+conform_puller edited.json
+! wait $! || fail "a puller that breaks another rule passes"
+holds edited.json.out "a puller that breaks another rule" \
+    '[item["verdict"] for item in r["items"] if item["name"] in ("request-mac", "request-nonce")] == ["known", "failed"]'
+code=0
+wait "$stored_pid" || code=$?
+mv conform-listen-baseline.json.out out.txt
+expect_known conform-listen-baseline.json
+
+# ---- A baseline and findings of `fuzz --client` ----
+python=$(python3 -c 'import sys; print(sys.executable)') # A wrapper would slow down each start.
+
+# fuzz_client MISTAKE OPTION...
+fuzz_client()
+{
+    mistake=$1
+    shift
+    run fuzz --client --fetch-timeout 20 --json "$@" -- "$python" -S "$here/fetch_client.py" "$mistake"
+}
+
+for row in 30:hash-from-ack 72:lowercase-path 72-3:keeps-offset 72-5:keeps-offset; do
+    finding=fuzz-client-1-${row%:*}.json
+    fuzz_client "${row#*:}" --replay "$finding" --baseline client-baseline.json
+    expect 0 '' "$finding with the baseline"
+    expect_listed "$finding" known
+done
+finding=fuzz-client-1-30.json
+fuzz_client hash-from-ack --replay "$finding"
+expect_replay "$finding"
+fuzz_client none --replay "$finding"
+expect 0 '' "a corrected client"
+fuzz_client always-succeeds --replay "$finding" --baseline client-baseline.json
+expect 1 '' "a client with a new mistake"
+holds out.txt "a client with a new mistake" '[each["rule"] for each in r["findings"]] == ["false-success"]'
+run fuzz --client --replay "$finding" -- true
+expect 2 '--fetch-timeout 20' "a replay without the stored timeout"
+
+# ---- A baseline of `conform --client` ----
+# conform_client CODE: tests a client that only connects and exits with CODE. It starts much faster than Python.
+conform_client()
+{
+    # shellcheck disable=SC2016 # bash expands the variables.
+    run conform --client --quick --json --baseline conform-client-baseline.json -- \
+        bash -c ': <"/dev/tcp/${1/://}"; exit "$0"' "$1"
+}
+
+conform_client 0
+expect_known conform-client-baseline.json
+conform_client 1
+expect 1 '' "a client that breaks another rule"
+holds out.txt "a client that breaks another rule" 'r["known"] == 0'
 finish
