@@ -1,6 +1,6 @@
 /* The link faults that are described by one number. Scenarios, random faults and the simulated network follow this
- * table; sim/net/ carries the faults out. Latency, jitter, loss and bandwidth modify defaults of the network, and are
- * declared in sim/net/net.h. */
+ * table; sim/ports/net/ carries the faults out. Latency, jitter, loss and bandwidth modify defaults of the network, and are
+ * declared in sim/ports/net/net.h. */
 #ifndef REPLISIM_FAULT_LINK_H
 #define REPLISIM_FAULT_LINK_H
 

@@ -1,5 +1,5 @@
 /* The ways in which a snapshot of the manifest can be damaged. The simulator carries them out
- * (sim/consensus/snapshot_damage.h). Scenarios, random faults and their records follow this table. */
+ * (sim/ports/consensus/snapshot_damage.h). Scenarios, random faults and their records follow this table. */
 #ifndef REPLISIM_FAULT_SNAPSHOT_H
 #define REPLISIM_FAULT_SNAPSHOT_H
 

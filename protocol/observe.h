@@ -9,7 +9,7 @@
 
 #include "protocol/base/types.h"
 
-/* X(kind, name, about, field...). Traces, `replisim describe` and docs/fields.md follow from this table.
+/* X(kind, name, about, field...). Traces, `replisim describe` and docs/reference/fields.md follow from this table.
  * observe.c defines the macros of the fields, each of which names a member of the record. Append new
  * kinds, because fingerprints contain the number of a kind. */
 /* clang-format off */

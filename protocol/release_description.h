@@ -6,7 +6,7 @@
 
 /* A defect that violates several properties has a row for each of them. */
 struct rp_known_defect {
-    const char *property; /* a name of docs/properties.md */
+    const char *property; /* a name of docs/reference/properties.md */
     /* "SECTIONS: text", with sections of behaviour.md, or of wire.md after "wire". NULL: the release fixed it.
      * Empty: the predecessor's reason still applies. */
     const char *reason;

@@ -2,26 +2,27 @@
 replisim_library(replisim_base FOLDERS base DEPENDS replisim_protocol PkgConfig::JANSSON m)
 replisim_library(replisim_lua FOLDERS base/lua DEPENDS replisim_base PkgConfig::LUA m)
 replisim_library(replisim_sim
-    FOLDERS guarantees engine lag result store consensus net cluster truth workload attack checkers checkers/* judge
-        kubernetes nemesis run node/traces
+    FOLDERS guarantees engine lag result ports/* cluster truth workload attack checkers checkers/*
+        kubernetes nemesis run tools/node/traces
     DEPENDS replisim_base replisim_fault replisim_raft PkgConfig::XXHASH)
 # Results have sentences that Lua modules write. The simulator needs no Lua headers for that.
 target_link_libraries(replisim_sim INTERFACE $<LINK_ONLY:replisim_lua>)
 replisim_library(replisim_script FOLDERS script script/* DEPENDS replisim_sim replisim_lua)
-replisim_library(replisim_import FOLDERS import import/* DEPENDS replisim_lua PRIVATE PkgConfig::YAML)
+replisim_library(replisim_import FOLDERS tools/import tools/import/* DEPENDS replisim_lua PRIVATE PkgConfig::YAML)
 
 # These libraries start processes, read clocks and write files.
 replisim_library(replisim_process FOLDERS base/process DEPENDS replisim_base)
-replisim_library(replisim_shrink FOLDERS search/shrink search/explain
+replisim_library(replisim_shrink FOLDERS tools/search/shrink tools/search/explain
     DEPENDS replisim_script replisim_process replisim_lua replisim_reports)
-replisim_library(replisim_sweep FOLDERS search/sweep search/sweep/load search/sweep/summary
+replisim_library(replisim_sweep FOLDERS tools/search/sweep tools/search/sweep/load tools/search/sweep/summary
     DEPENDS replisim_live replisim_lag_reports replisim_lua
     PRIVATE PkgConfig::SQLITE3)
-replisim_library(replisim_search FOLDERS search DEPENDS replisim_sweep replisim_lag_reports replisim_lua)
-replisim_library(replisim_preflight FOLDERS preflight DEPENDS replisim_sweep replisim_import replisim_lua)
-replisim_library(replisim_node FOLDERS node node/calibrate DEPENDS replisim_script replisim_process replisim_uv)
-replisim_library(replisim_peer FOLDERS peer DEPENDS replisim_sim replisim_lua replisim_process replisim_uv)
-replisim_library(replisim_live FOLDERS live/* DEPENDS replisim_script replisim_process replisim_uv)
+replisim_library(replisim_search FOLDERS tools/search DEPENDS replisim_sweep replisim_lag_reports replisim_lua)
+replisim_library(replisim_preflight FOLDERS tools/check DEPENDS replisim_sweep replisim_import replisim_lua)
+replisim_library(replisim_node FOLDERS tools/node tools/node/calibrate
+    DEPENDS replisim_script replisim_process replisim_uv)
+replisim_library(replisim_peer FOLDERS tools/peer DEPENDS replisim_sim replisim_lua replisim_process replisim_uv)
+replisim_library(replisim_live FOLDERS tools/live/* DEPENDS replisim_script replisim_process replisim_uv)
 
 # replisim_embed_lua(TARGET COMPILER) adds the program's own Lua modules to a target (base/lua/host.h).
 function(replisim_embed_lua target compiler)

@@ -15,7 +15,7 @@
  * Life: new -> bind -> port.start -> ... -> port.stop -> its `done` -> free. A process that dies
  * skips the stop: abandon -> free.
  *
- * Only the raft files and sim/consensus/consensus_raft.c see <raft.h>. */
+ * Only the raft files and sim/ports/consensus/consensus_raft.c see <raft.h>. */
 #ifndef REPLISIM_PROTOCOL_RAFT_BRIDGE_H
 #define REPLISIM_PROTOCOL_RAFT_BRIDGE_H
 

@@ -1,5 +1,5 @@
 /* Recognises heartbeats that would change nothing but the times of the last contact, and sets those times. Only a
- * transport that sees both members can use this, which is the simulator's (sim/consensus/raft_idle.c).
+ * transport that sees both members can use this, which is the simulator's (sim/ports/consensus/raft_idle.c).
  *
  * A member is idle if its whole log is stored, committed and applied, and no change of members or of the leader is under
  * way. An idle leader's tick sends an empty AppendEntries to each member. An idle follower with the same log restarts its

@@ -1,9 +1,9 @@
 /* The defects of libraft 0.22.1, and the guard for each. Its newest source, of December 2025, has the same
  * defects, except 21. Each guard can go when the library that the build asks for has the defect fixed; then its test in
- * tests/sim/consensus/test_libraft_guards.c passes without the guard.
+ * tests/sim/ports/consensus/test_libraft_guards.c passes without the guard.
  *
  *  1 libraft forgets a failed disk write: the member later claims to have the entry.
- *    So our raft_io never reports a failed write. It retries (sim/consensus/raft_disk.c), or the process ends.
+ *    So our raft_io never reports a failed write. It retries (sim/ports/consensus/raft_disk.c), or the process ends.
  *  2 A follower lowers its commit index when the leader's request ends before it, and applies entries again after a
  *    restart. So no request names a commit index beyond its own end.
  *  3 A membership change gets a wrong index unless it is the first new entry of its request, and members that are

@@ -279,7 +279,7 @@ local function index_page(report, output)
 end
 
 --- Writes all files. Returns a warning if gnuplot is missing or failed.
----@param source table the document of report.lua, with the members that sim/search/rerun.h describes
+---@param source table the document of report.lua, with the members that sim/tools/search/rerun.h describes
 ---@param output report.Output
 ---@return string?
 function pages.write(source, output)

@@ -1,5 +1,5 @@
--- Draws the timeline of a scenario's worst run, which sim/search/rerun.c has run again. A comparison adds the run of
--- the baseline with the same seed.
+-- Draws the timeline of a scenario's worst run, which sim/tools/search/rerun.c has run again. A comparison adds the
+-- run of the baseline with the same seed.
 local files = require "reports.run.files"
 local gnuplot = require "reports.run.gnuplot"
 local list = require "sim.base.lua.list"

@@ -24,7 +24,7 @@ local load = {}
 ---@field seconds number
 ---@field drain_s number
 
----@class load.Window: load.Finding A member of `load` (docs/fields.md).
+---@class load.Window: load.Finding A member of `load` (docs/reference/fields.md).
 ---@field window string
 ---@field files number
 ---@field backlog "steady"|"growing"|"unsettled"|"unknown"

@@ -5,7 +5,7 @@
 
 #include "sim/attack/request_builder.h"
 #include "sim/cluster/pod.h"
-#include "sim/net/net.h"
+#include "sim/ports/net/net.h"
 
 struct sim_flood;
 

@@ -1,6 +1,6 @@
 /* Builds, signs and spoils requests of the peer channel (wire.md 3, 8).
  *
- * The simulated attacker uses it directly, and `conform` and `fuzz --peer` through sim/peer/request.lua. It needs
+ * The simulated attacker uses it directly, and `conform` and `fuzz --peer` through sim/tools/peer/request.lua. It needs
  * no simulated world. The order of draws is part of the fingerprint of simulated runs. */
 #ifndef REPLISIM_SIM_ATTACK_REQUEST_BUILDER_H
 #define REPLISIM_SIM_ATTACK_REQUEST_BUILDER_H

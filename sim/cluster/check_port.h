@@ -1,4 +1,4 @@
-/* The port through which a cluster reports events to its checkers. sim/checkers and sim/judge implement it and sim/run
+/* The port through which a cluster reports events to its checkers. sim/checkers and sim/checkers/outside implement it and sim/run
  * connects the two sides, so that the cluster does not depend on any checker. */
 #ifndef REPLISIM_SIM_CLUSTER_CHECK_PORT_H
 #define REPLISIM_SIM_CLUSTER_CHECK_PORT_H
@@ -6,7 +6,7 @@
 #include "protocol/observe.h"
 #include "protocol/ports.h"
 #include "sim/result/property.h"
-#include "sim/store/store.h"
+#include "sim/ports/store/store.h"
 
 struct sim_checks; /* all checkers of one cluster */
 struct check_pod;  /* the checkers' state for one pod */

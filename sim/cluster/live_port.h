@@ -1,24 +1,24 @@
-/* The port through which a run reaches real processes. sim/live/run implements it.
+/* The port through which a run reaches real processes. sim/tools/live/run implements it.
  *
  * A live run is an ordinary run whose event queue follows the real clock. Scenarios, Kubernetes controllers, the
  * network with its faults and attackers, and results are those of a simulation. Three things differ:
  *
  *   pod->node    is NULL. The process is real, and is known only by its reports (report.h).
  *   pod->store   mirrors a real folder, so that lag and lost files are computed as usual.
- *   run->check   is the outside judge (sim/judge), since the usual checkers read a node's memory. */
+ *   run->check   is the outside judge (sim/checkers/outside), since the usual checkers read a node's memory. */
 #ifndef REPLISIM_SIM_CLUSTER_LIVE_PORT_H
 #define REPLISIM_SIM_CLUSTER_LIVE_PORT_H
 
 #include "protocol/node/node.h"
 #include "sim/cluster/pod.h"
-#include "sim/store/store.h"
+#include "sim/ports/store/store.h"
 
 enum sim_live_signal { SIM_LIVE_TERMINATE, SIM_LIVE_PAUSE, SIM_LIVE_RESUME };
 
 /* Each copy of a file is read and hashed on the run's only thread, which also carries the network. */
 #define SIM_LIVE_FILE_BYTES_MAX (UINT64_C(32) << 20)
 
-/* The real folders of the volumes, and the files that are given to the processes. sim/live/volume implements this part.
+/* The real folders of the volumes, and the files that are given to the processes. sim/tools/live/volume implements this part.
  * A folder belongs to a simulated disk, and moves with it between pods. */
 struct sim_live_volume_port {
     /* Mirrors the files that have appeared or changed on any volume. */

@@ -7,7 +7,7 @@
 
 #include "sim/cluster/world.h"
 #include "sim/result/result.h"
-#include "sim/store/store.h"
+#include "sim/ports/store/store.h"
 
 enum sim_pod_state { SIM_POD_DOWN, SIM_POD_BOOTING, SIM_POD_UP, SIM_POD_STOPPING, SIM_POD_PAUSED };
 
@@ -28,7 +28,8 @@ struct rp_view sim_pod_goes_by(const struct sim_pod *pod);
 struct rp_view sim_pod_went_by(const struct sim_pod *pod, struct rp_view name);
 /* The pod that this one's node means by a name: of twins the one in its node table. NULL: none. */
 struct sim_pod *sim_pod_means(struct sim_pod *pod, struct rp_view name);
-uint32_t sim_pod_site(const struct sim_pod *pod); /* its place in the network (sim/net/net.h) */
+/* its place in the network (sim/ports/net/net.h) */
+uint32_t sim_pod_site(const struct sim_pod *pod);
 struct rp_view sim_pod_role(const struct sim_pod *pod);
 struct rp_view sim_pod_zone(const struct sim_pod *pod);
 struct rp_view sim_pod_address(const struct sim_pod *pod); /* of the present or last life */
@@ -112,7 +113,7 @@ void sim_pod_set_hostile(struct sim_pod *pod, const struct fault_hostile_spec *s
 bool sim_pod_is_hostile(const struct sim_pod *pod);  /* now */
 bool sim_pod_was_hostile(const struct sim_pod *pod); /* now or ever before in this run */
 
-/* From now on, on this volume (sim/store/store.h). What is set now: sim_store_faults. */
+/* From now on, on this volume (sim/ports/store/store.h). What is set now: sim_store_faults. */
 struct fault_disk_spec;
 void sim_pod_set_disk(struct sim_pod *pod, const struct fault_disk_spec *faults);
 /* The size of its volume from now on; below what is used, the volume is full. A kept volume takes its size along,
@@ -145,7 +146,7 @@ RP_MUST_USE int sim_pod_corrupt(struct sim_pod *pod, struct rp_view path,
 /* A file that nobody registered, put on its disk (off-manifest tests). */
 RP_MUST_USE int sim_pod_put(struct sim_pod *pod, struct rp_view path, uint64_t size_bytes);
 
-/* ---- Consensus messages in the hands of attackers (sim/consensus/raft_wire.h) */
+/* ---- Consensus messages in the hands of attackers (sim/ports/consensus/raft_wire.h) */
 struct rp_buffer;
 struct rp_chunk;
 struct sim_endpoint;

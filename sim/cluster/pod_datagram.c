@@ -4,7 +4,7 @@
 #include "sim/base/memory.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
-#include "sim/consensus/raft_wire.h"
+#include "sim/ports/consensus/raft_wire.h"
 
 /* They cross the network as chunks whose block is the message itself. */
 struct message_block {

@@ -8,7 +8,7 @@
  * Arc keeps an idle connection, whereas the model repeats the handshake after 10 s, and so fails more often. */
 #include "protocol/limits.h"
 #include "sim/cluster/world_internal.h"
-#include "sim/consensus/raft_wire.h"
+#include "sim/ports/consensus/raft_wire.h"
 
 /* Arc's transport closes a connection after this long without an answer. */
 #define CONNECTION_TIMEOUT_NS (10 * RP_NS_PER_S)
@@ -224,7 +224,7 @@ struct rp_view sim_pod_connected_address(const struct sim_pod *pod,
     return address;
 }
 
-/* ---- Skipped heartbeats of Raft (sim/consensus/raft_idle.c) ------------------------------------- */
+/* ---- Skipped heartbeats of Raft (sim/ports/consensus/raft_idle.c) ------------------------------------- */
 
 /* Returns true if no fault of the process depends on the messages that it receives. */
 static bool is_undisturbed(const struct sim_pod *pod)

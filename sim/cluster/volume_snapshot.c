@@ -2,7 +2,7 @@
 
 #include "sim/truth/recover.h"
 #include "sim/cluster/world_internal.h"
-#include "sim/consensus/snapshot_damage.h"
+#include "sim/ports/consensus/snapshot_damage.h"
 #include "sim/cluster/fault_model.h"
 
 struct sim_volume_snapshot {

@@ -115,7 +115,7 @@ struct sim_world_spec {
     enum sim_closing closing;
     rp_time_ns limit_ns;         /* of the story, in virtual time; default 30 min */
     rp_time_ns lag_tolerance_ns; /* how long rows may be missing before that counts (service.h) */
-    bool is_judged_from_outside; /* sim/judge replaces the checkers of sim/checkers */
+    bool is_judged_from_outside; /* sim/checkers/outside replaces the checkers of sim/checkers */
     bool has_shortcuts;          /* the simulator may skip events that cannot change a verdict */
     uint64_t shared_permutation_key;     /* 0: first in, first out */
     bool is_without[SIM_PROPERTY_COUNT]; /* checkers that are off; for tests of checkers */
@@ -204,7 +204,7 @@ sim_event sim_world_at(struct sim_world *world, rp_time_ns at_ns, sim_event_fn r
 void sim_world_cancel(struct sim_world *world, sim_event event);
 /* The record of everything in it, for a sink (`--trace`). Borrowed from the world. */
 struct sim_trace *sim_world_trace(struct sim_world *world);
-/* Of the whole run (sim/store/body.h). Borrowed from the world. */
+/* Of the whole run (sim/ports/store/body.h). Borrowed from the world. */
 struct sim_hash_check *sim_world_hash_check(struct sim_world *world);
 
 /* ---- Further clusters -------------------------------------------------------------------------- */

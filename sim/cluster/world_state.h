@@ -18,8 +18,8 @@
 #include "sim/cluster/report.h"
 #include "sim/truth/service.h"
 #include "sim/truth/truth.h"
-#include "sim/consensus/consensus_ideal.h"
-#include "sim/consensus/consensus_raft.h"
+#include "sim/ports/consensus/consensus_ideal.h"
+#include "sim/ports/consensus/consensus_raft.h"
 #include "sim/base/alloc.h"
 #include "sim/engine/clock.h"
 #include "sim/engine/fault_record.h"
@@ -28,12 +28,12 @@
 #include "sim/lag/staleness.h"
 #include "sim/lag/transfers.h"
 #include "sim/lag/usage.h"
-#include "sim/net/dns.h"
-#include "sim/net/net.h"
+#include "sim/ports/net/dns.h"
+#include "sim/ports/net/net.h"
 #include "sim/result/result.h"
-#include "sim/store/body.h"
-#include "sim/store/hasher.h"
-#include "sim/store/store.h"
+#include "sim/ports/store/body.h"
+#include "sim/ports/store/hasher.h"
+#include "sim/ports/store/store.h"
 
 /* Saturday, 11 April 2026, 16:00:00 UTC: what the true wall clock shows at time 0. */
 #define SIM_WALL_AT_ZERO_S INT64_C(1775923200)

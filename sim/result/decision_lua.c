@@ -1,4 +1,4 @@
-/* A decision in the words of the scenario API (docs/calls.md): the `lua` of its variant, whose
+/* A decision in the words of the scenario API (docs/reference/calls.md): the `lua` of its variant, whose
  * $words are filled in. No floating point: what is printed is read back as exactly the number that was
  * drawn. */
 #include <inttypes.h>

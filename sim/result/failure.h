@@ -1,7 +1,7 @@
 /* The fields of a scenario's own failures: a failed check, or a wait that timed out.
  *
  * These failures share a few places, so their fields distinguish them. The fields are a JSON object whose members
- * become part of the violation in result.json (docs/fields.md). All its strings are printable (sim/base/printable.h).
+ * become part of the violation in result.json (docs/reference/fields.md). All its strings are printable (sim/base/printable.h).
  * The functions that only read `fields` also accept NULL, and a whole violation of result.json. */
 #ifndef REPLISIM_SIM_RESULT_FAILURE_H
 #define REPLISIM_SIM_RESULT_FAILURE_H

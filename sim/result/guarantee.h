@@ -1,4 +1,4 @@
-/* What a result says about the four guarantees: the member `guarantees` of result.json (docs/fields.md). A broken
+/* What a result says about the four guarantees: the member `guarantees` of result.json (docs/reference/fields.md). A broken
  * guarantee is also a violation of the property with its name. */
 #ifndef REPLISIM_SIM_RESULT_GUARANTEE_H
 #define REPLISIM_SIM_RESULT_GUARANTEE_H

@@ -1,5 +1,5 @@
 /* Property checkers: they watch from outside (observers, truth) and report violations by the stable
- * names of docs/properties.md. "Checked at every event" means on the observation that can break it. */
+ * names of docs/reference/properties.md. "Checked at every event" means on the observation that can break it. */
 #ifndef REPLISIM_SIM_RESULT_PROPERTY_H
 #define REPLISIM_SIM_RESULT_PROPERTY_H
 

@@ -1,5 +1,5 @@
 /* What each property requires beyond its one-line rule, what it excuses, and what its checker cannot see. Numbers in
- * parentheses are sections of behaviour.md. docs/properties.md and `replisim describe` show these texts. */
+ * parentheses are sections of behaviour.md. docs/reference/properties.md and `replisim describe` show these texts. */
 #include "sim/result/property.h"
 
 static const char *const DETAILS[SIM_PROPERTY_COUNT] = {

@@ -7,7 +7,7 @@
 #endif
 
 #include "sim/base/memory.h"
-#include "sim/consensus/raft_heap.h"
+#include "sim/ports/consensus/raft_heap.h"
 
 static void *openssl_realloc_hook(void *block, size_t size_bytes, const char *file, int line)
 {

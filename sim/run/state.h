@@ -1,5 +1,5 @@
 /* Describes what nodes believe and hold. Describing changes nothing, so the run and its fingerprint stay the same.
- * docs/fields.md lists the members under `states`, and state.lua puts them into words. */
+ * docs/reference/fields.md lists the members under `states`, and state.lua puts them into words. */
 #ifndef REPLISIM_SIM_RUN_STATE_H
 #define REPLISIM_SIM_RUN_STATE_H
 

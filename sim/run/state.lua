@@ -1,7 +1,7 @@
 -- Puts the state of one node (state.h) into words.
 local state = {}
 
----@alias state.Node table an item of `states.nodes` in docs/fields.md
+---@alias state.Node table an item of `states.nodes` in docs/reference/fields.md
 
 local COPIES = { down = "only nodes that are down have it", none = "no node has it" }
 local BELIEFS = { unlisted = "its manifest lacks this version", present = "it believes it has it" }

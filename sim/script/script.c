@@ -6,7 +6,7 @@
 #include "sim/base/arguments.h"
 #include "sim/base/printable.h"
 #include "sim/cluster/world_state.h"
-#include "sim/net/net.h"
+#include "sim/ports/net/net.h"
 #include "sim/run/run.h"
 #include "sim/script/api.h"
 #include "sim/script/attacker/script_attacker.h"

@@ -28,7 +28,7 @@ struct script_options {
     size_t without_count;
     bool is_no_loss;            /* as if the file said expect = { lost = 0 } */
     const char *decisions_path; /* of --decisions, for the line that repeats the run; NULL: none */
-    const char *driver;         /* the value of --live, or NULL; see sim/live/run/run.h */
+    const char *driver;         /* the value of --live, or NULL; see sim/tools/live/run/run.h */
     bool is_compared;           /* --compare */
     const struct script_live *live; /* or NULL */
     bool lists_steps;               /* fills `steps` of the outcome */

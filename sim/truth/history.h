@@ -6,7 +6,7 @@
 
 #include "protocol/observe.h"
 #include "sim/cluster/pod.h"
-#include "sim/consensus/consensus_raft.h"
+#include "sim/ports/consensus/consensus_raft.h"
 
 /* A value for sim_history_force: use the highest generation on any disk of the cluster, plus one. */
 #define SIM_GENERATION_NEXT UINT32_MAX

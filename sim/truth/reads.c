@@ -3,7 +3,7 @@
 #include "protocol/node/node.h"
 #include "sim/truth/truth.h"
 #include "sim/cluster/world_state.h"
-#include "sim/store/store.h"
+#include "sim/ports/store/store.h"
 
 /* Returns true if the pod's disk has this version. Comparing the path is enough, unless the path was reused: then
  * the content is compared. */

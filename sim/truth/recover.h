@@ -8,7 +8,7 @@
 #define REPLISIM_SIM_TRUTH_RECOVER_H
 
 #include "sim/truth/truth.h"
-#include "sim/net/net.h"
+#include "sim/ports/net/net.h"
 
 /* ---- The log --------------------------------------------------------------------------------- */
 
@@ -105,7 +105,7 @@ bool sim_recover_keeps_logs(struct sim_world *world, const struct sim_pod *const
 /* Notes in the result (field `unrecoverable`) what cannot come right, each thing once: the log, and
  * files by name up to a bound. From the phases of closing, and when a wait of the story timed out. */
 void sim_recover_note(struct sim_world *world);
-/* Returns why no leader can be elected, as the field `no_leader` of a violation (docs/fields.md), or NULL if one can.
+/* Returns why no leader can be elected, as the field `no_leader` of a violation (docs/reference/fields.md), or NULL if one can.
  * The caller releases it. */
 struct json_t *sim_recover_no_leader(struct sim_world *world);
 

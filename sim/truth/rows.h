@@ -5,7 +5,7 @@
 
 #include "protocol/base/types.h"
 #include "sim/truth/loss.h"
-#include "sim/store/body.h"
+#include "sim/ports/store/body.h"
 
 struct sim_rows;
 struct sim_write;

@@ -1,4 +1,4 @@
-/* Preloads a cluster with `cluster.files` files (docs/calls.md), as if the primary writer had flushed them and
+/* Preloads a cluster with `cluster.files` files (docs/reference/calls.md), as if the primary writer had flushed them and
  * `c:settle` had returned. The files are put on all disks at once, and each node treats them as verified. They are
  * registered through the Raft log as usual.
  *

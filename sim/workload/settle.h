@@ -1,4 +1,4 @@
-/* What c:settle waits for (docs/calls.md): every node that is up has every file of the committed
+/* What c:settle waits for (docs/reference/calls.md): every node that is up has every file of the committed
  * manifest, intact, but for those that no disk has any more, and has nothing left to do. While the story goes on flushing there is no such moment; then it
  * is enough that everybody has all that was flushed before the wait began.
  *

@@ -1,6 +1,6 @@
 /* What users of the cluster do: flushes, rewrites, deletes, compactions. The node under it hashes
  * the body it was given, stores it, and queues the registration, as the flush path of the reference
- * does; bodies are made from the seed (sim/store/body.h) or read from real files. */
+ * does; bodies are made from the seed (sim/ports/store/body.h) or read from real files. */
 #ifndef REPLISIM_SIM_WORKLOAD_WORKLOAD_H
 #define REPLISIM_SIM_WORKLOAD_WORKLOAD_H
 

@@ -16,7 +16,7 @@
 #include "sim/cluster/world.h"
 #include "sim/base/alloc.h"
 #include "sim/result/novelty.h"
-#include "sim/search/sweep/runner.h"
+#include "sim/tools/search/sweep/runner.h"
 #include "tests/bench/bench.h"
 
 #define RUNS         (BENCH_IS_OPTIMISED ? 30 : 4)

@@ -16,7 +16,7 @@
 #include "sim/cluster/pod.h"
 #include "sim/engine/event_queue.h"
 #include "sim/engine/trace.h"
-#include "sim/store/hasher.h"
+#include "sim/ports/store/hasher.h"
 
 #define PLANTED_CALL 200u
 

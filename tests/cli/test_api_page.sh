@@ -1,5 +1,5 @@
 #!/bin/sh
-# Checks that the generated reference is current, that docs/scenario-api.md and docs/calls.md name only calls that
+# Checks that the generated reference is current, that docs/scenario-api.md and docs/reference/calls.md name only calls that
 # exist, and that the examples run. usage: test_api_page.sh PROGRAM SOURCES BUILD
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -12,7 +12,7 @@ check_generated()
     "$program" list "$1" "$2" | cmp -s - "$sources/$3" || fail "$3 is out of date: replisim list $1 $2 >$3"
 }
 for topic in calls properties faults config defects fields; do
-    check_generated $topic --markdown docs/$topic.md
+    check_generated $topic --markdown docs/reference/$topic.md
 done
 check_generated calls --lua docs/types/replisim.lua
 run list calls --markdown --lua
@@ -36,7 +36,7 @@ expect 2 'did you mean no-pre-vote' "a misspelt defect"
 "$program" list calls | cut -d ' ' -f 1 | sort >calls.txt
 [ "$(wc -l <calls.txt)" -ge 80 ] || fail "only $(wc -l <calls.txt) calls found in the program"
 [ -z "$(uniq -d calls.txt)" ] || fail "calls are declared twice: $(uniq -d calls.txt)"
-cat "$page" "$sources/docs/calls.md" | grep -oE '\<(c|n|a|m|set|c\.net|c\.rng):[a-z0-9_]+' |
+cat "$page" "$sources/docs/reference/calls.md" | grep -oE '\<(c|n|a|m|set|c\.net|c\.rng):[a-z0-9_]+' |
     sort -u | comm -13 calls.txt - >unknown.txt
 [ ! -s unknown.txt ] || fail "the manual names calls that do not exist: $(cat unknown.txt)"
 
@@ -67,11 +67,11 @@ awk '
 run sweep examples --seeds 1..2 --quiet
 expect 0 '' "examples of docs/scenario-api.md, by their lines"
 
-# docs/fields.md has every top-level field of a result.
+# docs/reference/fields.md has every top-level field of a result.
 echo 'return { name = "fields", run = function(c) c:statefulset{ name = "arc" } c:flush() end }' >fields.lua
 "$program" run fields.lua --json | python3 -c 'import json, sys; print(*json.load(sys.stdin), sep="\n")' >keys.txt
 [ "$(wc -l <keys.txt)" -ge 30 ] || fail "the result has too few fields: $(cat keys.txt)"
-sed -n '/^## result.json/,/^## service/p' "$sources/docs/fields.md" | cut -d '|' -f 2 >fields.txt
+sed -n '/^## result.json/,/^## service/p' "$sources/docs/reference/fields.md" | cut -d '|' -f 2 >fields.txt
 while read -r key; do
     grep -qF "\`$key\`" fields.txt || fail "sim/cli/views/fields.lua lacks the field $key"
 done <keys.txt

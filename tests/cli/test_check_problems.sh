@@ -1,5 +1,5 @@
 #!/bin/sh
-# replisim check: each kind of problem in sim/import/problems.lua keeps its id, which stored baselines contain, and is
+# replisim check: each kind of problem in sim/tools/import/problems.lua keeps its id, which stored baselines contain, and is
 # reported at the line of the mistake. Never change an id in this file.
 # usage: test_check_problems.sh PROGRAM SOURCES BUILD
 set -eu
@@ -217,7 +217,7 @@ pinned forbidden 5 forbidden-replicas \
 
 # The kinds that are not listed above cannot be findings: one is always doubtful, and check refuses the other.
 printf '%s\n' address_not_headless unknown_image >>tested.txt
-sed -n '/^local KINDS/,/^}/s/^  \([a-z0-9_]*\) = .*/\1/p' "$sources/sim/import/problems.lua" | sort >kinds.txt
+sed -n '/^local KINDS/,/^}/s/^  \([a-z0-9_]*\) = .*/\1/p' "$sources/sim/tools/import/problems.lua" | sort >kinds.txt
 sort -u tested.txt | diff kinds.txt - || fail "the kinds of problems.lua (<) differ from those of this test (>)"
 # The pods of replisim's own node must agree on the secret too, unless they accept a second one.
 sed 's/valueFrom: {secretKeyRef.*/value: one-made-up-secret/' "$sources/tests/data/check/sound-writer-and-readers.yaml" |

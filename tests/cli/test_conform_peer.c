@@ -1,9 +1,9 @@
-/* Tests which addresses sim/peer/sockets.c lets the suite dial. The test dials
+/* Tests which addresses sim/tools/peer/sockets.c lets the suite dial. The test dials
  * nothing, and resolves names itself. */
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "sim/peer/sockets.h"
+#include "sim/tools/peer/sockets.h"
 #include "tests/lib/test.h"
 
 /* Host names, and the addresses that they resolve to in this test. */

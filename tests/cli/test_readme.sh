@@ -15,7 +15,7 @@ done
 "$program" --manual >page.1
 cmp -s page.1 "$sources/docs/replisim.1" ||
     fail "docs/replisim.1 is out of date: replisim --manual >docs/replisim.1: $(diff page.1 "$sources/docs/replisim.1")"
-"$program" --manual --markdown | cmp -s - "$sources/docs/commands.md" ||
-    fail "docs/commands.md is out of date: replisim --manual --markdown >docs/commands.md"
+"$program" --manual --markdown | cmp -s - "$sources/docs/reference/commands.md" ||
+    fail "docs/reference/commands.md is out of date: replisim --manual --markdown >docs/reference/commands.md"
 
 finish

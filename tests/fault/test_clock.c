@@ -1,4 +1,4 @@
-/* The wrong clock over a right one that moves when told (docs/calls.md, n:clock). */
+/* The wrong clock over a right one that moves when told (docs/reference/calls.md, n:clock). */
 #include "fault/clock.h"
 
 #include "tests/fault/fake_clock.h"

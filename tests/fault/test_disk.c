@@ -1,5 +1,5 @@
 /* The disk decorator over a port that only counts: what each fault makes of a call, and that nothing
- * stays behind (docs/calls.md, n:disk). */
+ * stays behind (docs/reference/calls.md, n:disk). */
 #include "fault/disk.h"
 
 #include "protocol/base/error.h"

@@ -1,5 +1,5 @@
 /* The hostile decorator between a real fetch server and a real fetch client: what each misdeed makes
- * of an honest answer, in any segmentation, under any shortage (docs/faults.md, Hostile members). */
+ * of an honest answer, in any segmentation, under any shortage (docs/reference/faults.md, Hostile members). */
 #include "fault/hostile.h"
 
 #include <stdlib.h>

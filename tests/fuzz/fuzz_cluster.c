@@ -2,7 +2,7 @@
  * frozen and rescheduled, links lose, cut and change what passes, disks lose files, while files are
  * flushed and deleted. Afterwards all is healed; every property of the simulator must have held. */
 #include "sim/cluster/pod.h"
-#include "sim/net/net.h"
+#include "sim/ports/net/net.h"
 #include "sim/result/result.h"
 #include "sim/run/run.h"
 #include "sim/workload/workload.h"

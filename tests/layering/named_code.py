@@ -4,7 +4,7 @@
 - A function is written `name()`. It must be defined in the file that is named last before it, in the same paragraph,
   list item or table row.
 - Each page must name at least one path and one function.
-- TOUR may have nothing else in backquotes than `current` and the keys of docs/config.md, so that a function without
+- TOUR may have nothing else in backquotes than `current` and the keys of docs/reference/config.md, so that a function without
   parentheses does not escape the check.
 
 usage: named_code.py ROOT TOUR [PAGE...]
@@ -55,7 +55,7 @@ def find_problems(root: Path, page: str, other_names: set[str] | None) -> Iterat
 
 def main() -> int:
     root, tour, pages = Path(sys.argv[1]), sys.argv[2], sys.argv[2:]
-    keys = re.findall(r"^### (\S+)$", (root / "docs/config.md").read_text(encoding="utf-8"), re.M)
+    keys = re.findall(r"^### (\S+)$", (root / "docs/reference/config.md").read_text(encoding="utf-8"), re.M)
     problems = [
         f"{page}: {problem}"
         for page in pages

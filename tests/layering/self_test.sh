@@ -60,9 +60,9 @@ sim/guarantees/a.c|#include "protocol/observe.h"|observe.h
 sim/guarantees/a.c|#include "protocol/node/node.h"|node.h
 sim/guarantees/a.c|#include "protocol/manifest/manifest.h"|manifest.h
 sim/guarantees/a.c|#include "sim/truth/truth.h"|truth.h
-sim/net/a.c|#include "sim/truth/truth.h"|truth.h
+sim/ports/net/a.c|#include "sim/truth/truth.h"|truth.h
 sim/cluster/a.c|#include "sim/cli/common/cli.h"|sim/cli/common/cli.h
-reports/lag/a.c|#include "sim/search/sweep/db.h"|sim/search/sweep/db.h
+reports/lag/a.c|#include "sim/tools/search/sweep/db.h"|sim/tools/search/sweep/db.h
 sim/engine/a.c|#include <pthread.h>|pthread.h
 sim/engine/a.c|#include <lua.h>|lua.h
 sim/script/a.c|#include <lua.h>|-
@@ -75,7 +75,7 @@ protocol/node/files/a.c|#include "protocol/node/flush/node_flush.h"|node_flush.h
 protocol/arc_models/node_outbox.c|#include "protocol/node/flush/node_flush_internal.h"|-
 protocol/arc_models/node_copies.c|#include "protocol/arc_models/node_sweep.h"|node_sweep.h
 protocol/arc_models/a.c|#include <stdio.h>|no folder protocol/arc_models
-tests/sim/a.c|#include "sim/net/net_internal.h"|-
+tests/sim/a.c|#include "sim/ports/net/net_internal.h"|-
 ROWS
 
 # A folder that is too large is named.

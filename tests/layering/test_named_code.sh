@@ -8,8 +8,8 @@ checker=$1
 root=$(mktemp -d)
 trap 'rm -rf "$root"' EXIT INT TERM
 cd "$root"
-mkdir docs src
-echo '### some_key' >docs/config.md
+mkdir -p docs/reference src
+echo '### some_key' >docs/reference/config.md
 cat >src/a.c <<'END'
 static void declared(void);
 

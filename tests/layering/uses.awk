@@ -3,12 +3,12 @@
 
 BEGIN {
     # These libraries may be included only in the folders that wrap them. Tests may include anything.
-    only["^raft"] = "^(protocol/(uv/)?raft|protocol/uv|sim/consensus)$"
-    only["^uv[.]h$"] = "^(protocol/uv|sim/(live|node|peer))"
-    only["^l(ua|auxlib|ualib)"] = "^(sim/script|sim/base/lua|sim/import/host|reports/(run|lag)|sim/search/(shrink|explain|sweep/summary)|sim/(preflight|peer|live/driver))"
-    only["^yaml"] = "^sim/import"
+    only["^raft"] = "^(protocol/(uv/)?raft|protocol/uv|sim/ports/consensus)$"
+    only["^uv[.]h$"] = "^(protocol/uv|sim/tools/(live|node|peer))"
+    only["^l(ua|auxlib|ualib)"] = "^(sim/script|sim/base/lua|sim/tools/import/host|reports/(run|lag)|sim/tools/search/(shrink|explain|sweep/summary)|sim/tools/(check|peer|live/driver))"
+    only["^yaml"] = "^sim/tools/import"
     only["^jansson"] = "^(sim|reports)"
-    only["^(sys/socket|pthread|threads)[.]h$"] = "^(protocol/uv|sim/(base/process|live|node|peer|cli))"
+    only["^(sys/socket|pthread|threads)[.]h$"] = "^(protocol/uv|sim/(base/process|tools/(live|node|peer)|cli))"
     # The checker of the guarantees must not see the state or the observations of a node.
     confined["sim/guarantees"] = "^(protocol|sim)/base$"
 }

@@ -13,7 +13,7 @@
 #include "protocol/node/transfer/node_pull_internal.h"
 #include "protocol/wire/hasher.h"
 #include "sim/engine/clock.h"
-#include "sim/store/store.h"
+#include "sim/ports/store/store.h"
 #include "tests/lib/test_alloc.h"
 
 #define PULL_FILE_BYTES_MAX 4096

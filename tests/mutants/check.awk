@@ -2,7 +2,7 @@
 
 function judge_head() {
     if (patch != "" && !(defect && (by || difficulty) && by == told && is_known)) {
-        print patch ": its head is not defect, invariant (docs/properties.md, or a section of wire.md), difficulty or found by"
+        print patch ": its head is not defect, invariant (docs/reference/properties.md, or a section of wire.md), difficulty or found by"
     }
     if (patch != "" && difficulty != scored[id]) {
         print patch ": score.tsv has another difficulty, or no row: sh tests/mutants/run.sh --record " id
@@ -10,7 +10,7 @@ function judge_head() {
     delete scored[id]
 }
 
-FILENAME == "docs/properties.md" {
+FILENAME == "docs/reference/properties.md" {
     if (/^### /) { properties[$2] = 1 }
     next
 }
@@ -19,7 +19,7 @@ FILENAME ~ /properties.txt$/ {
     next
 }
 FILENAME == "docs/measurements.md" { manual = manual " " $0; next }
-FILENAME ~ /^sim\/peer/ {
+FILENAME ~ /^sim\/tools\/peer/ {
     # No node can fail an item of --client. cli.fuzz_client has the mistakes for those.
     if (!/only = "is_client"/ && match($0, /[{] "[a-z-]+", "[0-9]/)) {
         needed[(FILENAME ~ /catalogue/ ? "listen " : "conform ") substr($0, RSTART + 3, RLENGTH - 8)] = 1

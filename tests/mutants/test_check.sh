@@ -5,12 +5,12 @@ set -eu
 check=$1
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT INT TERM
-mkdir -p "$scratch/docs" "$scratch/sim/peer/conform" "$scratch/tests/mutants" "$scratch/scenarios/fetch"
+mkdir -p "$scratch/docs/reference" "$scratch/sim/tools/peer/conform" "$scratch/tests/mutants" "$scratch/scenarios/fetch"
 mkdir "$scratch/tests/regressions"
 echo 'return {}' >"$scratch/tests/regressions/fixed.lua"
 patch=tests/mutants/a-b.patch
-catalogue=sim/peer/conform/server.lua
-puller=sim/peer/catalogue.lua
+catalogue=sim/tools/peer/conform/server.lua
+puller=sim/tools/peer/catalogue.lua
 score=tests/mutants/score.tsv
 reasons=tests/mutants/properties.txt
 
@@ -20,7 +20,7 @@ expect()
     printf '%s\n' one two >"$scratch/a.c"
     echo '  { "replay", "8.5",' >"$scratch/$catalogue"
     echo '  { "fetch", "5.4",' >"$scratch/$puller"
-    echo '### no-replay' >"$scratch/docs/properties.md"
+    echo '### no-replay' >"$scratch/docs/reference/properties.md"
     echo '# No reasons.' >"$scratch/$reasons"
     echo 'Simulations find 1 of 1 scored defects.' >"$scratch/docs/measurements.md"
     printf 'defect\tdifficulty\tstage\na-b\t2\tlibrary\n' >"$scratch/$score"
@@ -55,7 +55,7 @@ expect 'no patch is found by scenario fetch/older' scenarios/fetch/older.lua 's/
 expect "$patch: score.tsv has another difficulty" $patch 's/difficulty: 2/difficulty: 3/'
 expect 'score.tsv has a row for a-c' $score '2p;2s/a-b/a-c/'
 expect 'docs/measurements.md lacks the score: find 0 of 1 scored defects' $score s/library/survived/
-expect 'no patch is found by only converges' docs/properties.md 'p;s/no-replay/converges/'
+expect 'no patch is found by only converges' docs/reference/properties.md 'p;s/no-replay/converges/'
 expect 'no patch is found by only no-replay' $patch '/by: only/d'
 expect "$reasons need not list no-replay" $reasons 's/.*/no-replay It is needed./'
 expect "$reasons need not list gone" $reasons 's/.*/gone It is needed./'

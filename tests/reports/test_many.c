@@ -6,7 +6,7 @@
 #include "reports/lag/report.h"
 #include "sim/base/lua/host.h"
 #include "tests/lib/test.h"
-#include "tests/sim/search/sweep_files.h"
+#include "tests/sim/tools/search/sweep_files.h"
 
 static struct sweep_db *current_db;
 

@@ -2,8 +2,8 @@
 
 - A macro that reports the calls of a helper (protocol/decision.h) may evaluate an argument several times, so no such
   argument may have an effect.
-- Every kind of observation has words in sim/search/explain/words.lua.
-- Every function that sim/search/explain names is defined in a file of protocol/ with that name.
+- Every kind of observation has words in sim/tools/search/explain/words.lua.
+- Every function that sim/tools/search/explain names is defined in a file of protocol/ with that name.
 
 usage: decisions.py SOURCES
 """
@@ -52,21 +52,21 @@ def find_effects(sources: dict[Path, str]) -> Iterator[str]:
 
 
 def find_gaps(root: Path, sources: dict[Path, str]) -> Iterator[str]:
-    words = (root / "sim/search/explain/words.lua").read_text()
+    words = (root / "sim/tools/search/explain/words.lua").read_text()
     kinds = re.findall(r'X\(RP_SEE_\w+, "([a-z-]+)"', sources[root / "protocol/observe.h"])
     assert len(kinds) > 50
     for kind in kinds:
         if not re.search(rf'^  (?:{kind}|\["{kind}"\]) = {{', words, re.M):
             yield f"words.lua has no row for the observation {kind}"
     places = [(name, "manifest_apply.c") for name in re.findall(r'\[\d+\] = { "[^"]*", "(\w+)"', words)]
-    for module in (root / "sim/search/explain").glob("*.lua"):
+    for module in (root / "sim/tools/search/explain").glob("*.lua"):
         for text in re.findall(r'"([^"\n]*)"', module.read_text()):
             places += re.findall(r"(\w+) (\w+\.c)\b", text)
     assert len(places) > 100
     for function, file in places:
         definition = re.compile(rf"^\w[^\n;]*\b{function}\)?\([^;{{]*\)\n{{", re.M)
         if not any(path.name == file and definition.search(text) for path, text in sources.items()):
-            yield f"sim/search/explain names {function}, which {file} does not define"
+            yield f"sim/tools/search/explain names {function}, which {file} does not define"
 
 
 def main() -> None:

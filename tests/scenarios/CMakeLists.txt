@@ -130,7 +130,7 @@ add_test(NAME scenarios.data_folder
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_data_folder.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
 set_tests_properties(scenarios.data_folder PROPERTIES LABELS sim TIMEOUT 120)
 
-# docs/scenarios.md is generated.
+# docs/reference/scenarios.md is generated.
 add_test(NAME docs.scenarios
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_index.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
 set_tests_properties(docs.scenarios PROPERTIES LABELS sim TIMEOUT 120)

@@ -1,5 +1,5 @@
 #!/bin/sh
-# docs/scenarios.md is what `replisim list scenarios --markdown scenarios` prints, every scenario of it
+# docs/reference/scenarios.md is what `replisim list scenarios --markdown scenarios` prints, every scenario of it
 # says in a sentence what it is for, and the command works on other people's folders too.
 #
 # usage: test_index.sh PROGRAM SOURCES
@@ -7,9 +7,9 @@ set -eu
 . "$2/tests/cli/lib.sh"
 
 (cd "$sources" && "$program" list scenarios --markdown scenarios) >page.md
-if ! cmp -s page.md "$sources/docs/scenarios.md"; then
-    diff "$sources/docs/scenarios.md" page.md | head -n 20
-    fail "docs/scenarios.md is out of date: replisim list scenarios --markdown scenarios >docs/scenarios.md"
+if ! cmp -s page.md "$sources/docs/reference/scenarios.md"; then
+    diff "$sources/docs/reference/scenarios.md" page.md | head -n 20
+    fail "docs/reference/scenarios.md is out of date: replisim list scenarios --markdown scenarios >docs/reference/scenarios.md"
 fi
 count=$(find "$sources/scenarios" -name '*.lua' ! -name '_*' | wc -l)
 [ "$(grep -c '^| `[a-z0-9_/]*\.lua` |' page.md)" -eq "$count" ] || fail "not a row for each of $count scenarios"

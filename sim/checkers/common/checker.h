@@ -103,7 +103,7 @@ struct check_idle {
 /* ---- Events ----------------------------------------------------------------------------------- */
 
 /* X(name, (arguments), parameters...): the events of struct sim_check_port that reach the checkers unchanged, and that
- * the judge (sim/judge) ignores. Each event also has the pod as its first parameter. */
+ * the judge (sim/checkers/outside) ignores. Each event also has the pod as its first parameter. */
 #define CHECK_INNER_EVENTS(X)                                                                      \
     X(step, (pod), CHECK_POD)                                                                      \
     X(query, (pod), CHECK_POD)                                                                     \

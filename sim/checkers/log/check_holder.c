@@ -7,7 +7,7 @@
 #include "sim/checkers/common/checker.h"
 #include "sim/cluster/pod_memory.h"
 #include "sim/truth/recover.h"
-#include "sim/net/net.h"
+#include "sim/ports/net/net.h"
 
 /* An outranked node must not get a role after the first limit, nor keep one after the second. Each is a number of health
  * intervals, besides `unhealthy_threshold` and SLACK_NS. */

@@ -5,7 +5,7 @@
 #include "protocol/release_description.h"
 #include "sim/base/arena.h"
 #include "sim/checkers/log/log.h"
-#include "sim/consensus/consensus_raft.h"
+#include "sim/ports/consensus/consensus_raft.h"
 
 /* Commands kept for the replay; a longer log is not replayed. */
 #define LOG_BYTES_MAX ((size_t)16 << 20)

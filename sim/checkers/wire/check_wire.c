@@ -12,7 +12,7 @@
 #include "sim/base/hash_set.h"
 #include "sim/checkers/wire/wire.h"
 #include "sim/cluster/world_state.h"
-#include "sim/consensus/secrets.h"
+#include "sim/ports/consensus/secrets.h"
 
 /* Clusters up to this size have their heartbeats' signatures kept. */
 #define SIGNED_HEARTBEAT_PODS 64u

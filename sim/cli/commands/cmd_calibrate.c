@@ -4,7 +4,7 @@
 #include <time.h>
 
 #include "sim/cli/commands/commands.h"
-#include "sim/node/calibrate/measure.h"
+#include "sim/tools/node/calibrate/measure.h"
 
 /* Results are not trusted if other processes used more than this share of the CPU time, or if rounds differ by more
  * than DRIFT_MAX. */

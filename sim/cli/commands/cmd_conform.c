@@ -1,4 +1,4 @@
-/* replisim conform: runs a catalogue of sim/peer/conform against a node, and prints its results (conform.lua). */
+/* replisim conform: runs a catalogue of sim/tools/peer/conform against a node, and prints its results (conform.lua). */
 #include "sim/base/json_value.h"
 #include "sim/cli/commands/peer_common.h"
 

@@ -1,6 +1,6 @@
 #include "sim/cli/commands/commands.h"
 #include "sim/script/script.h"
-#include "sim/search/first_difference.h"
+#include "sim/tools/search/first_difference.h"
 
 static struct {
     const char *words[2]; /* a scenario, or two traces */

@@ -5,7 +5,7 @@
 #include "protocol/uv/control/request.h"
 #include "protocol/wire/path.h"
 #include "sim/cli/commands/commands.h"
-#include "sim/node/signed.h"
+#include "sim/tools/node/signed.h"
 
 #define FLUSH_RETRY_S  30
 #define DELETE_RETRY_S 3 /* short, because the node also waits for an election */

@@ -1,5 +1,5 @@
-/* replisim fuzz: finds the target and its corpus, installed or in a checkout, and prints what sim/search/fuzz.c found.
- * With --peer, it fuzzes a running node (sim/peer/fuzz), and writes each finding to a file. */
+/* replisim fuzz: finds the target and its corpus, installed or in a checkout, and prints what sim/tools/search/fuzz.c found.
+ * With --peer, it fuzzes a running node (sim/tools/peer/fuzz), and writes each finding to a file. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -7,7 +7,7 @@
 #include "sim/base/arguments.h"
 #include "sim/base/json_value.h"
 #include "sim/cli/commands/peer_common.h"
-#include "sim/search/fuzz.h"
+#include "sim/tools/search/fuzz.h"
 
 #define DEFAULT_SECONDS 60.0
 

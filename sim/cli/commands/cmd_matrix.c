@@ -1,9 +1,9 @@
-/* replisim matrix: runs scenarios as Arc's releases (sim/search/matrix.h), and prints a table. */
+/* replisim matrix: runs scenarios as Arc's releases (sim/tools/search/matrix.h), and prints a table. */
 #include <inttypes.h>
 #include <stdlib.h>
 
 #include "sim/cli/commands/commands.h"
-#include "sim/search/matrix.h"
+#include "sim/tools/search/matrix.h"
 
 #define TIMEOUT_DEFAULT_S 600
 #define JOBS_MAX          64

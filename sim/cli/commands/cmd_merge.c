@@ -2,7 +2,7 @@
 #include <inttypes.h>
 
 #include "sim/cli/commands/commands.h"
-#include "sim/search/sweep/db.h"
+#include "sim/tools/search/sweep/db.h"
 
 static struct cli_words paths; /* The first one is the new database. */
 static bool is_forced;

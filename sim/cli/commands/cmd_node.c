@@ -5,7 +5,7 @@
 #include "protocol/raft/generation.h"
 #include "protocol/uv/ports/random.h"
 #include "sim/cli/commands/commands.h"
-#include "sim/node/node.h"
+#include "sim/tools/node/node.h"
 
 #define DATA_BYTES_MAX 4193
 

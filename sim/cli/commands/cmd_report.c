@@ -8,8 +8,8 @@
 #include "sim/base/lua/host.h"
 #include "sim/base/process/temporary.h"
 #include "sim/cli/commands/commands.h"
-#include "sim/search/rerun.h"
-#include "sim/search/sweep/load/load.h"
+#include "sim/tools/search/rerun.h"
+#include "sim/tools/search/sweep/load/load.h"
 
 #define GATES_MAX 32
 

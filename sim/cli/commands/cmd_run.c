@@ -10,15 +10,15 @@
 #include "sim/cli/commands/trace_limits.h"
 #include "sim/cli/views/summary.h"
 #include "sim/engine/trace.h"
-#include "sim/live/run/run.h"
+#include "sim/tools/live/run/run.h"
 #include "sim/nemesis/nemesis.h"
 #include "sim/result/result.h"
 #include "sim/run/run.h"
 #include "sim/run/state.h"
 #include "sim/script/script.h"
-#include "sim/search/decision_file.h"
-#include "sim/search/first_difference.h"
-#include "sim/store/body.h"
+#include "sim/tools/search/decision_file.h"
+#include "sim/tools/search/first_difference.h"
+#include "sim/ports/store/body.h"
 
 static struct {
     struct script_options script;

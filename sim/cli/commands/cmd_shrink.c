@@ -6,7 +6,7 @@
 #include "sim/base/json_value.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/import_common.h"
-#include "sim/search/explain/explain.h"
+#include "sim/tools/search/explain/explain.h"
 
 #define TRIES_DEFAULT 3000
 

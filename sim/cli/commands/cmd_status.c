@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "sim/cli/commands/commands.h"
-#include "sim/node/control_client.h"
+#include "sim/tools/node/control_client.h"
 
 static const char *node = LIVE_CONTROL_ADDRESS;
 static bool is_json;

@@ -22,7 +22,7 @@ json_t *cli_tables_json(void);
 
 void cli_print_overview(FILE *file);
 void cli_print_help(const struct cli_command *command);
-/* Prints docs/replisim.1, or docs/commands.md. */
+/* Prints docs/replisim.1, or docs/reference/commands.md. */
 void cli_print_manual(bool is_markdown);
 
 /* Prints the shell completion candidates for a partial command line (complete.c). */

@@ -3,7 +3,7 @@
 #define REPLISIM_SIM_CLI_COMMANDS_IMPORT_COMMON_H
 
 #include "sim/cli/commands/commands.h"
-#include "sim/import/import.h"
+#include "sim/tools/import/import.h"
 
 /* The options that choose the pods and their release. */
 struct cli_import_choice {

@@ -8,7 +8,7 @@
 #include "sim/base/arguments.h"
 #include "sim/base/json_value.h"
 #include "sim/base/printable.h"
-#include "sim/peer/process.h"
+#include "sim/tools/peer/process.h"
 
 struct cli_peer_options cli_peer = {.release = RP_RELEASE_CURRENT, .start_timeout_s = 60};
 

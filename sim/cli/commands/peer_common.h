@@ -3,7 +3,7 @@
 #define REPLISIM_SIM_CLI_COMMANDS_PEER_COMMON_H
 
 #include "sim/cli/commands/commands.h"
-#include "sim/peer/sockets.h"
+#include "sim/tools/peer/sockets.h"
 
 struct cli_peer_options {
     const char *address; /* as the user gave it; the command sets it */

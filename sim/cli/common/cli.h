@@ -115,7 +115,7 @@ void cli_watch_world(struct sim_world *world); /* NULL: none any more */
 void cli_watch_end(void);
 bool cli_watch_is_timed_out(void);
 bool cli_watch_is_interrupted(void);
-/* These functions, for workers (sim/search/sweep/worker.h). */
+/* These functions, for workers (sim/tools/search/sweep/worker.h). */
 extern const struct sweep_clockwork cli_clockwork;
 
 /* ---- What people read ------------------------------------------------------------------------ */

@@ -9,7 +9,7 @@
 #include "sim/base/process/temporary.h"
 #include "sim/cli/common/cli.h"
 #include "sim/run/run.h"
-#include "sim/search/sweep/worker.h"
+#include "sim/tools/search/sweep/worker.h"
 
 /* After a time-out or an interrupt, a run that does not end within RUN_GRACE_S ends the process.
  * Writing the results of a run that timed out may take until OUTPUT_GRACE_S. */

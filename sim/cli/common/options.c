@@ -9,7 +9,7 @@
 #include "protocol/base/quantity.h"
 #include "protocol/release_version.h"
 #include "sim/base/release_facts.h"
-#include "sim/search/sweep/plan.h"
+#include "sim/tools/search/sweep/plan.h"
 
 #define ROW_COUNT_MAX 64
 #define SECONDS_MAX   1000000000

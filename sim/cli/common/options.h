@@ -8,7 +8,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/cli/common/cli.h"
-#include "sim/node/settings.h"
+#include "sim/tools/node/settings.h"
 
 struct cli_words {
     const char **items; /* The strings belong to argv. */

@@ -11,7 +11,7 @@
 #include "sim/base/text.h"
 #include "sim/cli/common/cli.h"
 #include "sim/cli/common/config_gaps.h"
-#include "sim/node/settings.h"
+#include "sim/tools/node/settings.h"
 #include "sim/script/script.h"
 
 #define FILE_BYTES_MAX (UINT32_C(1) << 20)

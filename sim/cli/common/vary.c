@@ -4,7 +4,7 @@
 
 #include "protocol/base/nearest.h"
 #include "sim/script/script.h"
-#include "sim/search/sweep/plan.h"
+#include "sim/tools/search/sweep/plan.h"
 
 #define COMBINATIONS_MAX 100
 

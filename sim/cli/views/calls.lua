@@ -1,4 +1,4 @@
--- Renders the declarations of the scenario calls (sim/script/api.h) as a list, as docs/calls.md, for
+-- Renders the declarations of the scenario calls (sim/script/api.h) as a list, as docs/reference/calls.md, for
 -- `replisim describe`, and as definitions for the Lua language server.
 local terminal = require("sim.cli.views.terminal")
 local group, map = terminal.group, terminal.map
@@ -198,14 +198,14 @@ local function write_options(out, owner, options, seen)
   end
 end
 
---- Prints docs/calls.md, the reference of the scenario calls.
+--- Prints docs/reference/calls.md, the reference of the scenario calls.
 ---@param out terminal.Output
 ---@param document api.Document
 function calls.markdown(out, document)
   calls.begin_page(out, "calls", "Scenario keys and calls", [[
-[scenario-api.md](scenario-api.md) explains the concepts and how values are written. `?` marks what
-may be omitted or nil. The word in parentheses after a signature tells `replisim shrink` what the
-call does. Calls marked "drill" also work on [real nodes](node.md#run-a-drill).
+[scenario-api.md](../scenario-api.md) explains the concepts and how values are written. `?` marks
+what may be omitted or nil. The word in parentheses after a signature tells `replisim shrink` what
+the call does. Calls marked "drill" also work on [real nodes](../node.md#run-a-drill).
 
 A call that a fault prevents, such as `n:remove` of a file that has not arrived, returns nil and the
 reason, and the run warns of it. Use `assert` to make that an error. Before the first fault, and

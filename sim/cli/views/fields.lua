@@ -1,5 +1,5 @@
--- The fields of results, for `replisim describe` and docs/fields.md. Each section has a title and rows of the form
--- "names: meaning"; an indented line continues its row.
+-- The fields of results, for `replisim describe` and docs/reference/fields.md. Each section has a title and rows of
+-- the form "names: meaning"; an indented line continues its row.
 return {
   { "Output files", [[
 index.html: a page that opens offline, from `--out DIR` of `run`, `report`, `explain` and `check`

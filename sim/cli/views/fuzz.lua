@@ -1,6 +1,6 @@
 -- The summary of `replisim fuzz --peer`, and the steps of its cases.
 local format = require("sim.base.lua.format")
-local rules = require("sim.peer.rules")
+local rules = require("sim.tools.peer.rules")
 local terminal = require("sim.cli.views.terminal")
 local fuzz = {}
 

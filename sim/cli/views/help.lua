@@ -1,4 +1,5 @@
--- Lays out --help, the manual page and docs/commands.md from the tables of the commands (sim/cli/common/options.h).
+-- Lays out --help, the manual page and docs/reference/commands.md from the tables of the commands
+-- (sim/cli/common/options.h).
 --
 -- Their texts have three kinds of lines. Unindented lines form paragraphs, which are wrapped. An indented line with a
 -- gap of two spaces defines a term, such as an exit code. Any other indented line is a command, and stays as it is.
@@ -191,7 +192,7 @@ function help.manual(out, program)
   out.write(MANUAL:format(table.concat(sections)))
 end
 
---- Prints docs/commands.md. In the overview, the name of each command links to its section.
+--- Prints docs/reference/commands.md. In the overview, the name of each command links to its section.
 ---@param out terminal.Output
 ---@param program cli.Program
 function help.markdown(out, program)

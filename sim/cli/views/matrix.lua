@@ -1,4 +1,4 @@
--- Prints the tables of `replisim matrix`, from the document of sim/search/matrix.h.
+-- Prints the tables of `replisim matrix`, from the document of sim/tools/search/matrix.h.
 local terminal = require "sim.cli.views.terminal"
 local verdict = require "sim.cli.views.verdict"
 local violations = require "reports.run.violations"

@@ -1,5 +1,5 @@
 -- Renders the program's tables (sim/cli/commands/describe_tables.c) for `replisim describe`, and as the generated
--- pages docs/properties.md, faults.md, config.md, defects.md and fields.md.
+-- pages docs/reference/properties.md, faults.md, config.md, defects.md and fields.md.
 local calls = require("sim.cli.views.calls")
 local defect_cards = require("sim.base.lua.defect_cards")
 local FIELDS = require("sim.cli.views.fields")
@@ -284,16 +284,16 @@ function reference.list(out, tables)
   end
 end
 
---- Prints docs/properties.md.
+--- Prints docs/reference/properties.md.
 ---@param out terminal.Output
 ---@param tables table
 function reference.properties(out, tables)
   calls.begin_page(out, "properties", "Properties", [[
 A property is a rule that every run checks, unless its entry says otherwise;
-[invariants.md](invariants.md) explains when. Properties are ranked by what a violation costs.
+[invariants.md](../invariants.md) explains when. Properties are ranked by what a violation costs.
 `current` is replisim's own implementation, and the other releases are
-[models of Arc](reference.md). Numbers in parentheses are sections of [behaviour.md](behaviour.md),
-and the [glossary](architecture.md#glossary) defines the terms.
+[models of Arc](../arc-models.md). Numbers in parentheses are sections of
+[behaviour.md](../behaviour.md), and the [glossary](../architecture.md#glossary) defines the terms.
 ]])
   local ranks = by_rank(tables)
   out.raw("\n| rank | properties |\n| --- | --- |")
@@ -308,12 +308,12 @@ and the [glossary](architecture.md#glossary) defines the terms.
   end
 end
 
---- Prints docs/config.md.
+--- Prints docs/reference/config.md.
 ---@param out terminal.Output
 ---@param tables table
 function reference.config(out, tables)
   calls.begin_page(out, "config", "Configuration keys", [[
-A [real node](node.md) reads these keys from its TOML file, its environment and `--config`.
+A [real node](../node.md) reads these keys from its TOML file, its environment and `--config`.
 A scenario sets them in `cluster.config`. `replisim node` turns `enabled` and `replication_enabled`
 on by default. A key applies to all releases unless a list under it says otherwise.
 
@@ -322,16 +322,16 @@ on by default. A key applies to all releases unless a list under it says otherwi
   for _, row in ipairs(tables.config) do write_section(out, config_entry(row)) end
 end
 
---- Prints docs/defects.md.
+--- Prints docs/reference/defects.md.
 ---@param out terminal.Output
 ---@param tables table
 function reference.defects(out, tables)
   calls.begin_page(out, "defects", "Defects of Arc", [[
-[`replisim check`](check.md) names these defects of clusters on local storage.
+[`replisim check`](../check.md) names these defects of clusters on local storage.
 `replisim describe NAME` prints one of them.
 
 Language models wrote this page from Arc's source, release notes and manual. The releases are those
-of [replisim's models](reference.md); peer replication began with 26.05.1. Arc's server program
+of [replisim's models](../arc-models.md); peer replication began with 26.05.1. Arc's server program
 never ran, so the workarounds and the signs in production are untested. Source files are under
 `internal/cluster/` unless their path begins with `internal/` or `cmd/`.
 ]])
@@ -349,7 +349,7 @@ never ran, so the workarounds and the signs in production are untested. Source f
   end
 end
 
---- Prints docs/faults.md.
+--- Prints docs/reference/faults.md.
 ---@param out terminal.Output
 ---@param tables table
 function reference.faults(out, tables)
@@ -370,11 +370,12 @@ A scenario injects these faults with the [calls](calls.md) in the examples. All 
   end
 end
 
---- Prints docs/fields.md.
+--- Prints docs/reference/fields.md.
 ---@param out terminal.Output
 ---@param tables table
 function reference.fields(out, tables)
-  calls.begin_page(out, "fields", "Result fields", "[results.md](results.md) explains the files.\n")
+  calls.begin_page(out, "fields", "Result fields",
+    "[results.md](../results.md) explains the files.\n")
   for _, section in ipairs(FIELDS) do
     out.raw("\n## %s\n\n| name | meaning |\n| --- | --- |", section[1])
     for _, row in ipairs(field_rows(section)) do out.raw("| %s | %s |", row.names, row.text) end

@@ -1,4 +1,4 @@
--- `replisim list scenarios`: folders with counts, a list of scenarios, or an index such as docs/scenarios.md.
+-- `replisim list scenarios`: folders with counts, a list of scenarios, or an index such as docs/reference/scenarios.md.
 local releases = require("sim.base.lua.releases")
 local terminal = require "sim.cli.views.terminal"
 local count, group, map = terminal.count, terminal.group, terminal.map

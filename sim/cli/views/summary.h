@@ -3,7 +3,7 @@
 #define REPLISIM_SIM_CLI_VIEWS_SUMMARY_H
 
 #include "sim/result/result.h"
-#include "sim/store/body.h"
+#include "sim/ports/store/body.h"
 
 struct sim_world;
 

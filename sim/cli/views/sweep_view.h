@@ -2,7 +2,7 @@
 #ifndef REPLISIM_SIM_CLI_VIEWS_SWEEP_VIEW_H
 #define REPLISIM_SIM_CLI_VIEWS_SWEEP_VIEW_H
 
-#include "sim/search/sweep/runner.h"
+#include "sim/tools/search/sweep/runner.h"
 
 /* On standard error: a bar that moves on a terminal, else a line now and then. */
 struct cli_progress {

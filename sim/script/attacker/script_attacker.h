@@ -10,9 +10,9 @@
 
 #include "protocol/base/table.h"
 #include "sim/attack/attacker.h"
-#include "sim/consensus/consensus_raft.h"
-#include "sim/consensus/raft_wire.h"
-#include "sim/net/net.h"
+#include "sim/ports/consensus/consensus_raft.h"
+#include "sim/ports/consensus/raft_wire.h"
+#include "sim/ports/net/net.h"
 #include "sim/script/scheduler/script_story.h"
 
 /* The type of a message is its byte on the peer channel, or this flag with the kind of a consensus message. */
@@ -93,7 +93,7 @@ void script_tap_end(struct script_attacker *attacker); /* it sees nothing any mo
 
 /* ---- script_raft.c ----------------------------------------------------------------------------- */
 
-/* Pushes the fields of a consensus message (sim/consensus/raft_wire.h): numbers and flags by name, `entries` of
+/* Pushes the fields of a consensus message (sim/ports/consensus/raft_wire.h): numbers and flags by name, `entries` of
  * AppendEntries, `data` of InstallSnapshot and ReadIndex. */
 void script_push_raft_fields(lua_State *lua, struct rp_view bytes);
 /* Pushes these bytes with the fields of the table changed, under the MAC that they came with. */

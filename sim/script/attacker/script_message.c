@@ -3,7 +3,7 @@
 #include "protocol/limits.h"
 #include "protocol/wire/message.h"
 #include "protocol/wire/message_table.h"
-#include "sim/consensus/raft_wire.h"
+#include "sim/ports/consensus/raft_wire.h"
 
 #define FRAME_BYTES_MAX (RP_FRAME_LENGTH_MAX + 4)
 #define LIST_LENGTH_MAX RP_JOIN_NODES_MAX

@@ -1,4 +1,4 @@
-/* The cluster's handle: nodes, manifest, workload and rotation (docs/calls.md). */
+/* The cluster's handle: nodes, manifest, workload and rotation (docs/reference/calls.md). */
 #include "sim/truth/truth.h"
 #include "sim/script/calls/calls.h"
 

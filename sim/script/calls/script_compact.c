@@ -1,4 +1,4 @@
-/* c:compact, n:rewrite and n:query (docs/calls.md). */
+/* c:compact, n:rewrite and n:query (docs/reference/calls.md). */
 #include "protocol/node/node.h"
 #include "sim/truth/truth.h"
 #include "sim/script/calls/calls.h"

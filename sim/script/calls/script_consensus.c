@@ -1,5 +1,5 @@
 /* Consensus at chosen points: c:snapshot, c:truncate_log, c:transfer_leader, c:force_election
- * (docs/calls.md). Each sleeps until it has happened. */
+ * (docs/reference/calls.md). Each sleeps until it has happened. */
 #include "sim/script/calls/calls.h"
 
 #include "sim/workload/consensus_control.h"

@@ -1,8 +1,8 @@
-/* Calls about a node's disk and memory: faults, size, scrub and snapshots (docs/calls.md). */
+/* Calls about a node's disk and memory: faults, size, scrub and snapshots (docs/reference/calls.md). */
 #include "sim/cluster/pod_memory.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/script/calls/calls.h"
-#include "sim/store/store.h"
+#include "sim/ports/store/store.h"
 
 /* The value false ends a fault. */
 static void read_fault(const struct script_value *value)

@@ -1,5 +1,5 @@
 /* Flushes as a story asks for them: their options, the real files they may come from, and the list of
- * paths that comes back (docs/calls.md, n:flush). */
+ * paths that comes back (docs/reference/calls.md, n:flush). */
 #define _XOPEN_SOURCE 700
 
 #include <dirent.h>

@@ -1,4 +1,4 @@
-/* c:cluster: further clusters in the same world (docs/calls.md). */
+/* c:cluster: further clusters in the same world (docs/reference/calls.md). */
 #include "sim/run/run.h"
 #include "sim/script/calls/calls.h"
 #include "sim/script/declare/script_declare.h"

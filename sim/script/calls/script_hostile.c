@@ -1,4 +1,4 @@
-/* n:hostile{...}: the misdeed, and which paths it is meant for (docs/calls.md). */
+/* n:hostile{...}: the misdeed, and which paths it is meant for (docs/reference/calls.md). */
 #include "sim/script/calls/calls.h"
 
 #define FILTERS_KEY "script.hostile" /* pod to filter: it lives as long as the misdeed */

@@ -262,7 +262,7 @@ static const struct script_option nemesis_options[] = {
      .by_default = "true", .summary = "destroys nothing that the cluster cannot recover"},
     {"within_model", SCRIPT_FLAG, .to = NEMESIS(is_within_model), .by_default = "false",
      .summary = "skips the faults that would take a last copy, or leave the [fault "
-                "model](invariants.md#the-fault-model)"},
+                "model](../invariants.md#the-fault-model)"},
     {"swarm", SCRIPT_FLAG, .to = NEMESIS(is_swarm), .by_default = "true",
      .summary = "each seed uses only some of the kinds"},
     {0},

@@ -1,6 +1,6 @@
-/* c.net: partitions, links, refusals and how streams are cut (docs/calls.md). */
+/* c.net: partitions, links, refusals and how streams are cut (docs/reference/calls.md). */
 #include "fault/link.h"
-#include "sim/net/net.h"
+#include "sim/ports/net/net.h"
 #include "sim/script/calls/calls.h"
 
 #define SEGMENT_SIZES_MAX 16

@@ -1,4 +1,4 @@
-/* A node's handle: fields, life, clock, disk and what it sees (docs/calls.md). */
+/* A node's handle: fields, life, clock, disk and what it sees (docs/reference/calls.md). */
 #include <jansson.h>
 
 #include "protocol/node/node.h"

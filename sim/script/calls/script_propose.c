@@ -1,5 +1,5 @@
 /* n:propose and c:delete: commands as a member with the secret may send them, and the answer that it
- * gets (docs/calls.md). */
+ * gets (docs/reference/calls.md). */
 #include "protocol/manifest/command.h"
 #include "protocol/manifest/manifest.h"
 #include "protocol/node/node.h"

@@ -1,4 +1,4 @@
-/* c:reconcile(n, {act=true}): anti-entropy on one node, now (docs/calls.md). */
+/* c:reconcile(n, {act=true}): anti-entropy on one node, now (docs/reference/calls.md). */
 #include "sim/script/calls/calls.h"
 
 #include "protocol/maintenance/reconcile.h"

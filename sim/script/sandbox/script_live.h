@@ -1,4 +1,4 @@
-/* The hooks that restrict a run to what real processes can do. sim/live/run implements them. */
+/* The hooks that restrict a run to what real processes can do. sim/tools/live/run implements them. */
 #ifndef REPLISIM_SIM_SCRIPT_SANDBOX_SCRIPT_LIVE_H
 #define REPLISIM_SIM_SCRIPT_SANDBOX_SCRIPT_LIVE_H
 

@@ -1,5 +1,5 @@
 /* The declaration of a scenario call and its options. Everything else about calls is derived from these rows:
- * the methods of objects, the recorder, drills, suggestions for misspelt names, the API fuzzer, docs/calls.md and the
+ * the methods of objects, the recorder, drills, suggestions for misspelt names, the API fuzzer, docs/reference/calls.md and the
  * definitions for editors. This header needs no Lua, so that the users of sim/script/api.h need none. */
 #ifndef REPLISIM_SIM_SCRIPT_VALUES_CALL_H
 #define REPLISIM_SIM_SCRIPT_VALUES_CALL_H

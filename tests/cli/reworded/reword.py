@@ -24,20 +24,20 @@ EXCEPTIONS = [
     ("", "^(data lost|wrong results|protocol hygiene)$"),  # the values of `rank`
     ("reports/run/legacy.c", ""),  # the messages of older versions
     ("sim/cluster/", "^the secret of the simulated cluster$"),  # the default value of shared_secret
-    ("sim/import/incident/read.lua",  # the texts of Kubernetes events
+    ("sim/tools/import/incident/read.lua",  # the texts of Kubernetes events
      r"\(\[|restart|probe$|^pulling image|^resource:|Ready$|Starting$"),
-    ("sim/import/workload/setup.lua", "^(eval|sed|source|node|if|case) $"),  # shell commands
-    ("sim/import/workload/checks.lua", "^exec $"),
-    ("sim/import/fields/classes.lua", r"[^.]$"),  # lists of fields; the sentences end with a full stop
-    ("sim/import/fields/containers.lua", "^busybox "), ("sim/import/fields/rules.lua", "^false "),  # sets of words
-    ("sim/import/workload/shell.lua", ""),  # shell syntax
-    ("sim/import/workload/container.lua", "^Secret $"),  # a kind of Kubernetes object
-    ("sim/preflight/delivery/kustomize.lua", ""),  # a shell script
-    ("sim/import/read/yaml.c", " (TRUE|FALSE)$"), ("sim/preflight/model/patch.lua", " yes no "),  # YAML keywords
-    ("sim/search/explain/words.lua", ""),  # templates, functions of protocol/, and sets of topics
-    ("sim/search/explain/expected.lua", r"\.c$|^[a-z -]+$"), ("sim/search/explain/focus.lua", "^files start "),
-    ("sim/search/shrink/lua_tree.lua", ""),  # Lua operators
-    ("sim/search/sweep/db_", r"^(stretch|server), |\+ \?"),  # parts of SQL statements
+    ("sim/tools/import/workload/setup.lua", "^(eval|sed|source|node|if|case) $"),  # shell commands
+    ("sim/tools/import/workload/checks.lua", "^exec $"),
+    ("sim/tools/import/fields/classes.lua", r"[^.]$"),  # lists of fields; the sentences end with a full stop
+    ("sim/tools/import/fields/containers.lua", "^busybox "), ("sim/tools/import/fields/rules.lua", "^false "),  # sets of words
+    ("sim/tools/import/workload/shell.lua", ""),  # shell syntax
+    ("sim/tools/import/workload/container.lua", "^Secret $"),  # a kind of Kubernetes object
+    ("sim/tools/check/delivery/kustomize.lua", ""),  # a shell script
+    ("sim/tools/import/read/yaml.c", " (TRUE|FALSE)$"), ("sim/tools/check/model/patch.lua", " yes no "),  # YAML keywords
+    ("sim/tools/search/explain/words.lua", ""),  # templates, functions of protocol/, and sets of topics
+    ("sim/tools/search/explain/expected.lua", r"\.c$|^[a-z -]+$"), ("sim/tools/search/explain/focus.lua", "^files start "),
+    ("sim/tools/search/shrink/lua_tree.lua", ""),  # Lua operators
+    ("sim/tools/search/sweep/db_", r"^(stretch|server), |\+ \?"),  # parts of SQL statements
     ("reports/lag/plots.lua", ""), ("reports/run/plots.lua", ""), ("reports/run/gnuplot.lua", ""),  # gnuplot commands
     ("reports/run/timeline_plot.lua", "EOD| = %"),
 ]

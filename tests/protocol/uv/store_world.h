@@ -5,7 +5,7 @@
 #include "protocol/base/error.h"
 #include "protocol/uv/ports/store.h"
 #include "sim/base/alloc.h"
-#include "sim/store/store.h"
+#include "sim/ports/store/store.h"
 #include "tests/lib/scratch.h"
 
 struct store_world {

@@ -1,7 +1,7 @@
 /* Nodes that skip a precaution, although no harm follows in the scenario. test_property.c runs them. */
 #include "protocol/maintenance/completion.h"
 #include "protocol/replication/progress.h"
-#include "sim/consensus/consensus_raft.h"
+#include "sim/ports/consensus/consensus_raft.h"
 #include "tests/lib/chunk_of.h"
 #include "tests/sim/checkers/bad_story.h"
 

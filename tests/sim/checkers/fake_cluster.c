@@ -3,7 +3,7 @@
 #include "sim/cluster/volume_snapshot.h"
 
 #include "sim/truth/recover.h"
-#include "sim/net/net.h"
+#include "sim/ports/net/net.h"
 
 #include <stdio.h>
 
@@ -966,7 +966,7 @@ void fake_see_request(struct sim_world *world, int pod, const char *kind, char n
     fake_see(world, pod, &seen);
 }
 
-/* ---- sim/net/net.h: a network without faults ---------------------------------------------------------- */
+/* ---- sim/ports/net/net.h: a network without faults ---------------------------------------------------------- */
 
 struct sim_net *sim_world_net(struct sim_world *world)
 {

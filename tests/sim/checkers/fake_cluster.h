@@ -15,7 +15,7 @@
 #include "sim/base/alloc.h"
 #include "sim/engine/paths.h"
 #include "sim/result/reach.h"
-#include "sim/store/store.h"
+#include "sim/ports/store/store.h"
 #include "tests/lib/test_alloc.h"
 
 #define FAKE_POD_COUNT    3

@@ -178,7 +178,7 @@ static const char *const stories[] = {
 
 /* ---- Tests ---------------------------------------------------------------------------------------- */
 
-/* docs/calls.md: the fault does what the page says, with each seed. */
+/* docs/reference/calls.md: the fault does what the page says, with each seed. */
 TEST(fault_changes_an_outcome, .end = ROWS(stories))
 {
     run(stories[_i], 1, NULL);

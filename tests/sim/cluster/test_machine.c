@@ -4,7 +4,7 @@
 
 #include "sim/cluster/world_state.h"
 #include "sim/script/script.h"
-#include "sim/store/hasher.h"
+#include "sim/ports/store/hasher.h"
 #include "tests/lib/hash_contract.h"
 #include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"

@@ -7,7 +7,7 @@
 #include "sim/base/json_value.h"
 #include "sim/script/script.h"
 #include "tests/lib/test.h"
-#include "tests/sim/search/shrink_lua.h"
+#include "tests/sim/tools/search/shrink_lua.h"
 
 /* ---- Helpers ------------------------------------------------------------------------------------ */
 

@@ -11,7 +11,7 @@
 #include "sim/cluster/pod.h"
 #include "sim/run/run.h"
 #include "sim/script/script.h"
-#include "sim/store/store.h"
+#include "sim/ports/store/store.h"
 #include "sim/workload/workload.h"
 #include "tests/lib/rounds.h"
 #include "tests/lib/test.h"

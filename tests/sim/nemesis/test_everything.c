@@ -18,7 +18,7 @@
 #include "sim/script/script.h"
 #include "sim/script/values/script_fields.h"
 #include "tests/lib/test.h"
-#include "tests/sim/search/shrink_lua.h"
+#include "tests/sim/tools/search/shrink_lua.h"
 
 #define SEED_COUNT_MAX 200
 #define ITEM_COUNT_MAX 400

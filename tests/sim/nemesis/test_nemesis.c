@@ -8,7 +8,7 @@
 #include "sim/truth/recover.h"
 #include "fault/snapshot.h"
 #include "sim/nemesis/nemesis_internal.h"
-#include "sim/net/net_internal.h"
+#include "sim/ports/net/net_internal.h"
 #include "sim/run/run.h"
 #include "sim/script/script.h"
 #include "tests/lib/releases.h"
@@ -510,7 +510,7 @@ static const struct {
     {"none", "kinds=kill+stop+pause+rotate+link swarm=false max_down=0", 0},
 };
 
-/* docs/calls.md: never more nodes down or frozen than asked for, and as many at some time. */
+/* docs/reference/calls.md: never more nodes down or frozen than asked for, and as many at some time. */
 TEST(no_more_nodes_are_down_than_asked_for, .end = ROWS(bounds))
 {
     uint64_t sample_s[60];

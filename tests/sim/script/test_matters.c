@@ -74,7 +74,7 @@ static void run_row(const char *name, bool is_with, struct script_outcome *outco
 
 /* ---- Tests ---------------------------------------------------------------------------------------- */
 
-/* docs/calls.md: what each call and each fault is for is seen with it, and not without it. */
+/* docs/reference/calls.md: what each call and each fault is for is seen with it, and not without it. */
 TEST(every_call_changes_what_is_seen)
 {
     struct rows rows;

@@ -1,5 +1,5 @@
 /* Tests of the calls of a scenario, as a user writes them: literals and handles in every form that
- * docs/calls.md has, and what a mistake is answered with. Each row is the body of a story. */
+ * docs/reference/calls.md has, and what a mistake is answered with. Each row is the body of a story. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -296,7 +296,7 @@ static const struct story_row naturals[] = {
      "cluster = {compactors = 2}", NULL},
 };
 
-/* docs/calls.md: what is written there, or is but a step away from it, runs. */
+/* docs/reference/calls.md: what is written there, or is but a step away from it, runs. */
 TEST(natural_story_passes, .end = ROWS(naturals))
 {
     const struct story_row *row = &naturals[_i];
@@ -481,7 +481,7 @@ static const struct story_row broken[] = {
      "c:always('never so', function() return r:up() end) c:sleep(1) r:kill()", NULL, NULL},
 };
 
-/* docs/calls.md, `c:always`: after every event, that in which the story returns too. */
+/* docs/reference/calls.md, `c:always`: after every event, that in which the story returns too. */
 TEST(broken_watch_fails_the_run, .end = ROWS(broken))
 {
     const struct story_row *row = &broken[_i];

@@ -135,7 +135,7 @@ local function add_stream_rows(row)
     c.net:segment("writer-1", "reader-1", { coalesce = with })
     return events(c, 1000, 10) < 90
   end, one)
-  -- Reusing connection handles must have no visible effect here. tests/sim/net/test_net.c checks the handle values.
+  -- Reusing connection handles must have no visible effect here. tests/sim/ports/net/test_net.c checks the handle values.
   row("c.net:reuse_handles", true, false, function(c, with)
     c.net:reuse_handles(with)
     measure_replication_seconds(c)

@@ -1,4 +1,4 @@
--- A single queue for tests/sim/net/compare_queues.py. Files of equal size arrive as a Poisson process, and two readers
+-- A single queue for tests/sim/ports/net/compare_queues.py. Files of equal size arrive as a Poisson process, and two readers
 -- copy each one over the same bottleneck, which takes 0.2 s. Latencies and disks, which the formulas lack, are
 -- negligible.
 local BANDWIDTH, FILE_BYTES, SERVICE_S = "200MB/s", "20MB", 0.2

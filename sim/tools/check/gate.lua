@@ -1,0 +1,295 @@
+-- Judges the change from the manifests of --from to the checked ones.
+--
+-- The old manifests become a baseline in memory, so the rules of baseline.lua decide what is new or clearly worse. The
+-- rollout between the two is compared with a rolling restart of the old ones.
+local baseline = require "sim.tools.check.baseline"
+local edits = require "sim.tools.check.model.edits"
+local explore = require "sim.tools.check.runs.explore"
+local judge = require "sim.tools.check.runs.judge"
+local list = require "sim.base.lua.list"
+local native = require "sim.tools.check.model.native"
+local operations = require "sim.tools.check.runs.operations"
+local patch = require "sim.tools.check.model.patch"
+local release_change = require "sim.tools.check.runs.release_change"
+local releases = require "sim.base.lua.releases"
+local report = require "sim.tools.check.report"
+local rollout = require "sim.tools.check.runs.rollout"
+local stored = require "sim.tools.check.model.stored"
+local transition = require "sim.tools.check.runs.transition"
+local upgrade = require "sim.tools.check.upgrade"
+local verdict = require "sim.tools.check.verdict"
+
+local gate = {}
+
+---@class preflight.Gate
+---@field rollout preflight.Context has the old manifests as its `model`, and the new ones as its `target`
+---@field edits preflight.Edit[] those that matter
+---@field other_edit_count integer
+---@field is_simulated boolean some scenario differs between the old and the new manifests
+---@field restarted string[] the workloads whose pod template changes
+---@field defects_gone string[]
+---@field defects_added string[]
+
+---@class preflight.Context
+---@field change? preflight.Gate with --from
+
+---@class preflight.Edit
+---@field affects? table<string, true> the keys of list_facts that change if it alone is undone
+
+---@class preflight.Outcome
+---@field before? preflight.Outcome that of the manifests of --from
+
+---@class preflight.Symptom
+---@field undo? preflight.Edit[] the edits that cause it; no remedy is then searched for
+
+local UNDONE_MAX = 100 -- Each edit that is undone costs an import.
+local UNCHANGED = "the change does not affect it"
+
+local function find_named(records, name) return select(2, patch.find(records, "name", name)) end
+
+local function list_failures(outcomes)
+  local failures = {}
+  for _, outcome in ipairs(outcomes) do
+    list.extend(failures, list.filter(outcome.symptoms, function(each) return each.is_failure end))
+  end
+  return failures
+end
+
+-- ---- The old manifests as a baseline ------------------------------------------------------------
+
+--- Returns the baseline that a check with these outcomes would store.
+---@param old preflight.Context
+---@param outcomes preflight.Outcome[]
+---@return preflight.Baseline
+function gate.as_baseline(old, outcomes)
+  local function parsed(member)
+    if type(member) ~= "table" then return member end
+    local copy, keys = {}, {}
+    for key, child in pairs(member) do copy[key], keys[#keys + 1] = parsed(child), key end
+    return type(keys[1]) == "string" and setmetatable(copy, keys) or copy
+  end
+  local known = assert(stored.read(parsed(report.json { verdict = "pass", arguments = "",
+    context = old, outcomes = outcomes,
+    findings =
+      list.map(list_failures(outcomes), function(each) return { symptoms = { each } } end) })))
+  for _, item in ipairs(verdict.list_unjudged(old)) do
+    known.unjudged[item.name].content = item.content
+  end
+  return known
+end
+
+-- ---- What has changed ---------------------------------------------------------------------------
+
+local function rollout_context(context, old_model)
+  local between = list.copy(context, { model = old_model, target = context.model })
+  between.list_lost_safeguards = nil
+  return between
+end
+
+--- Returns the operations of the rollout. The mistakes of the new manifests alone are left to the operation "start".
+local function plan_rollout(between)
+  local obstacles, draft, why = transition.list_obstacles(between), rollout.draft_upgrade(between)
+  if not (draft or obstacles[1]) then
+    obstacles[1] = { id = "upgrade/cannot_start", operation = "upgrade", kind = "cannot_start",
+      is_failure = true, failed_seeds = {}, sentence = ("In the rollout, %s."):format(why) }
+  end
+  if obstacles[1] then
+    return { { name = "upgrade", title = "upgrade", symptoms = obstacles, limits = {},
+      file_limits = {}, variants = 1 } }
+  end
+  return list.filter(assert(operations.plan(between)), function(operation)
+    if operation.name == "upgrade" then operation.symptoms = operation.draft.symptoms end
+    return operation.is_upgrade
+  end)
+end
+
+--- Returns all on which the verdict depends: scenarios by operation, symptoms by id, and items by name.
+local function list_facts(context, old_model, model)
+  if not model then return {} end
+  context = list.copy(context, { model = model })
+  context.only = nil
+  local between, facts = rollout_context(context, old_model), { release = model.release_title }
+  between.only = { "upgrade" }
+  local planned = list.extend(assert(operations.plan(context)), plan_rollout(between))
+  for _, operation in ipairs(planned) do
+    facts[operation.name] = not operation.is_upgrade and operation.text or nil
+    for _, symptom in ipairs(operation.symptoms) do facts[symptom.id] = true end
+  end
+  for _, item in ipairs(list.extend(transition.list_unjudged(between), model.unjudged)) do
+    facts[item.name] = { item.content or 0, item.losses }
+  end
+  return facts
+end
+
+local function list_differences(left, right)
+  local keys = {}
+  for key in pairs(list.copy(left, right)) do
+    keys[key] = not patch.are_equal(left[key], right[key]) or nil
+  end
+  return keys
+end
+
+--- Returns the edits that matter: those whose undoing changes a fact that the change has changed. If no single edit
+--- does that, all are returned.
+local function choose_edits(context, old_model, all, changed)
+  if not next(changed) then return {} end
+  local facts = list_facts(context, old_model, native.import(context.model.objects, true))
+  local chosen = list.filter(all[UNDONE_MAX + 1] and {} or all, function(edit)
+    local undone = native.import(edits.undo(context.model, edit), true)
+    edit.affects = list_differences(facts, list_facts(context, old_model, undone))
+    for key in pairs(edit.affects) do edit.affects[key] = changed[key] end
+    return next(edit.affects)
+  end)
+  return chosen[1] and chosen or all
+end
+
+--- Returns the names of the defects that the releases of one model have, and those of the other lack.
+local function list_own_defects(model, other)
+  local names, is_seen = {}, {}
+  for _, source in ipairs { other, model } do
+    for _, workload in ipairs(source.workloads) do
+      for _, defect in ipairs(releases.defects(workload.exact_release)) do
+        names[#names + 1] = source == model and not is_seen[defect.name] and defect.name or nil
+        is_seen[defect.name] = true
+      end
+    end
+  end
+  return names
+end
+
+--- Returns the preflight.Gate.
+local function describe_change(context, old)
+  local before, after = old.model, context.model
+  local changed =
+    list_differences(list_facts(old, before, before), list_facts(context, before, after))
+  local all = edits.between(before, after)
+  local chosen = choose_edits(context, before, all, changed)
+  return { rollout = rollout_context(context, before), edits = chosen,
+    other_edit_count = #all - #chosen,
+    is_simulated = list.filter(operations.NAMES, function(name) return changed[name] end)[1] ~= nil,
+    restarted = list.map(after.workloads, function(new)
+      local was = find_named(before.workloads, new.name)
+      return was and not patch.are_equal(before.objects[was.object].value.spec.template,
+        after.objects[new.object].value.spec.template) and new.name
+    end),
+    defects_gone = list_own_defects(before, after),
+    defects_added = list_own_defects(after, before) }
+end
+
+-- ---- The runs -----------------------------------------------------------------------------------
+
+local function run(context, plan, is_simulated)
+  if is_simulated then return explore.run(context, plan) end
+  return list.map(plan, function(operation)
+    return judge.judge(context, list.copy(operation, { skipped = UNCHANGED }), {})
+  end)
+end
+
+--- Returns the old manifests with the zones of their Nodes, so that zone-loss has something to be compared with.
+local function with_zones(old)
+  local placement = old.model.placement
+  local zones = placement.zones or list.map(
+    list.group(placement.nodes, function(node) return node.zone end),
+    function(nodes) return { name = nodes[1].zone } end)
+  placement = list.copy(placement, { zones = zones })
+  return list.copy(old, { model = list.copy(old.model, { placement = placement }) })
+end
+
+--- Returns the outcomes of the old manifests, and sets `before` in the new ones. No scenario runs twice.
+local function run_old(old, outcomes, is_simulated)
+  local reused = {}
+  local found = list.extend(run(old, list.filter(assert(operations.plan(old)), function(operation)
+    local new = find_named(outcomes, operation.name)
+    local is_same = new and new.operation.text == operation.text
+      and not (operation.symptoms[1] or new.operation.symptoms[1])
+    reused[#reused + 1] = is_same and new or nil
+    return not is_same
+  end), is_simulated), reused)
+  for _, outcome in ipairs(outcomes) do outcome.before = find_named(found, outcome.name) end
+  return found
+end
+
+--- Accepts the failures of the rollout that are at most twice as large as those of the old manifests in a restart or,
+--- if pods are added, in scaling. Compares the others with a restart, unless the release changes.
+local function accept_rollout(between, old, rolled, old_outcomes)
+  local open = list.filter(list_failures(rolled), function(symptom) return symptom.seed end)
+  if not open[1] then return end
+  local names =
+    { "rolling-restart", between.target.pod_count > old.model.pod_count and "scale" or nil }
+  local usual = list.map(names, function(name)
+    local only = list.copy(old, { only = { name } })
+    return find_named(old_outcomes, name)
+      or find_named(explore.run(only, assert(operations.plan(only))), name)
+  end)
+  open = list.filter(open, function(symptom)
+    symptom.is_accepted = list.filter(list_failures(usual), function(other)
+      return other.kind == symptom.kind and (symptom.seconds or 0) <= 2 * (other.seconds or 0)
+        and (symptom.files or 0) <= 2 * (other.files or 0)
+    end)[1] ~= nil
+    return not symptom.is_accepted
+  end)
+  if release_change.classify(between) == "none" then
+    baseline.compare_with(between, usual[1], rolled[1], open)
+  end
+end
+
+--- Runs the rollout, and the operations on both sets of manifests. Sets `context.change`.
+---@param context preflight.Context
+---@param old preflight.Context
+---@param plan preflight.Operation[] that of `context`
+---@return preflight.Outcome[]
+function gate.run(context, old, plan)
+  local change = describe_change(context, old)
+  local between = change.rollout
+  context.change = change
+  list.extend(context.unjudged, transition.list_unjudged(between))
+  local rolled = run(between, plan_rollout(between), change.is_simulated)
+  local outcomes = run(context, plan, change.is_simulated)
+  local old_outcomes =
+    run_old(context.model.placement.zones and with_zones(old) or old, outcomes, change.is_simulated)
+  local known = gate.as_baseline(old, old_outcomes)
+  baseline.follow_renames(known, context.model)
+  baseline.accept(context, known, outcomes)
+  accept_rollout(between, old, rolled, old_outcomes)
+  return list.extend(rolled, outcomes)
+end
+
+-- ---- The findings -------------------------------------------------------------------------------
+
+local function find_causes(change, symptom)
+  local causes = list.filter(change.edits, function(edit)
+    return (edit.affects or {})[symptom.seed and symptom.operation or symptom.id]
+  end)
+  return causes[1] and causes or change.edits
+end
+
+--- Returns the findings. The advice for a mistake of the change is to undo it. Any other fix is only advice too,
+--- because its patches would be for a cluster that already runs the new manifests.
+---@param context preflight.Context
+---@param outcomes preflight.Outcome[]
+---@return preflight.Finding[]
+function gate.list_findings(context, outcomes)
+  local change, findings = assert(context.change), {}
+  for _, symptom in ipairs(list_failures(outcomes)) do
+    if not symptom.is_accepted and (not symptom.seed or symptom.is_regression) then
+      symptom.undo = find_causes(change, symptom)
+    end
+  end
+  for _, own in ipairs { change.rollout, context } do
+    list.extend(findings, upgrade.list_findings(own, list.filter(outcomes, function(outcome)
+      return (operations.IS_UPGRADE[outcome.name] or false) == (own ~= context)
+    end)))
+  end
+  for _, finding in ipairs(findings) do
+    local first, fix = finding.symptoms[1], finding.fix
+    if fix then first.advice, finding.fix = fix.text .. " " .. fix.evidence, nil end
+    if finding.part == "manifests" and not first.is_accepted then
+      first.undo = find_causes(change, first)
+    end
+  end
+  return list.sort_by(findings, function(finding)
+    return finding.symptoms[1].is_accepted and 1 or 0, finding.part == "release" and 1 or 0
+  end)
+end
+
+return gate

@@ -1,0 +1,213 @@
+-- Runs `replisim check`: runs the operations, searches for fixes, and returns the outputs.
+local baseline = require "sim.tools.check.baseline"
+local conditions = require "sim.tools.check.conditions"
+local delivery = require "sim.tools.check.delivery.delivery"
+local explore = require "sim.tools.check.runs.explore"
+local load = require "sim.tools.check.model.load"
+local gate = require "sim.tools.check.gate"
+local native = require "sim.tools.check.model.native"
+local operations = require "sim.tools.check.runs.operations"
+local outlook = require "sim.tools.check.diagnosis.outlook"
+local report = require "sim.tools.check.report"
+local safeguards = require "sim.tools.check.safeguards"
+local stored = require "sim.tools.check.model.stored"
+local upgrade = require "sim.tools.check.upgrade"
+local verdict = require "sim.tools.check.verdict"
+
+---@class preflight.Limit
+---@field amount number in seconds, bytes or files
+---@field text string as the user wrote it
+
+---@class preflight.Context
+---@field model preflight.Model
+---@field target? preflight.Model the manifests of --to
+---@field load preflight.Load
+---@field limits table<string, preflight.Limit> the values of --at-most by measure, without defaults
+---@field seeds integer[] in ascending order
+---@field only? string[] the names of --only
+---@field out? string the directory of --out without a trailing slash; during the search, a temporary one by default
+---@field no_fixes boolean --no-fixes was given
+---@field is_exact boolean --exact was given
+---@field fail_on "all"|"manifests"
+---@field is_strict boolean --strict was given
+---@field accepted table<string, true> the names of --accept
+---@field known? preflight.Baseline that of --baseline, or of the manifests of --from
+---@field warnings string[] sentences about the check itself
+---@field baseline? {path: string, inherited: string[], conflicts: string[]?} the options that it supplied, and those
+--- with which it was not made
+---@field unjudged import.Unjudged[] what the check did not judge, besides that which the models list
+---@field list_lost_safeguards? fun(context: preflight.Context): preflight.Symptom[] compares with the baseline
+---@field baseline_counts? table<string, integer> the `counts` of the baseline, if there is one
+
+---@class preflight.Request the command line, from cmd_check.c
+---@field model table the importer's document
+---@field target? table
+---@field is_change boolean `model` has the manifests of --from, and `target` the checked ones
+---@field load table<string, string>
+---@field limits table<string, preflight.Limit>
+---@field first_seed? integer absent without --seeds
+---@field last_seed? integer
+---@field only string[] each may list several names, separated by commas
+---@field out? string
+---@field baseline? {path: string, document: any, remake_arguments: string} the last replaces --baseline with --json
+---@field arguments string
+---@field no_fixes boolean
+---@field is_exact boolean
+---@field fail_on? string
+---@field is_strict boolean
+---@field accept string[] each may list several names, separated by commas
+---@field is_verbose boolean
+
+---@class preflight.Response has either a refusal or all other members
+---@field refusal? string
+---@field document? table for the views
+---@field json? table for --json
+---@field files? {name: string, text: string}[] the scenarios and patches
+
+local main = {}
+
+--- Returns the names of --only, which are nil without that option; or false and a message.
+local function parse_only(request)
+  if #request.only == 0 then return nil end
+  local is_known, names, has_upgrade = {}, {}, false
+  for _, name in ipairs(operations.NAMES) do is_known[name] = true end
+  for name in (table.concat(request.only, ",") .. ","):gmatch("%s*(.-)%s*,") do
+    names[#names + 1] = name:lower():gsub("[ _]", "-")
+    if not is_known[names[#names]] then
+      return false, ('--only: "%s" is not an operation; choose from %s'):format(name,
+        table.concat(operations.NAMES, ", "))
+    elseif operations.IS_UPGRADE[names[#names]] and not request.target then
+      return false, ("--only %s needs the new manifests: --to NEW..."):format(names[#names])
+    end
+    has_upgrade = has_upgrade or operations.IS_UPGRADE[names[#names]]
+  end
+  -- The other operations of --to begin with the upgrade, whose findings they would otherwise report as their own.
+  has_upgrade = has_upgrade or request.is_change
+  names[#names + 1] = has_upgrade and "upgrade" or nil
+  if request.target and not has_upgrade then
+    return false, "--to: only the operation upgrade checks the new manifests; add it to --only"
+  end
+  return names
+end
+
+local function each_accepted(request) return table.concat(request.accept, ","):gmatch("[^,%s]+") end
+
+--- With --from, returns the context of the old manifests, or of the new ones once the old are `known`.
+---@param request preflight.Request
+---@param known? preflight.Baseline
+---@return preflight.Context?, string?
+local function make_context(request, known)
+  local only, cause = parse_only(request)
+  if only == false then return nil, cause end
+  local context = {
+    model = native.complete_model(request.is_change and known and request.target or request.model),
+    target = not request.is_change and request.target and native.complete_model(request.target)
+      or nil,
+    limits = request.limits, seeds = {}, only = only, no_fixes = request.no_fixes,
+    is_exact = request.is_exact, fail_on = request.fail_on or "all",
+    is_strict = request.is_strict, accepted = {}, unjudged = {}, warnings = {},
+    out = request.out and request.out:match("^(.+[^/])/*$") or request.out,
+  }
+  for name in each_accepted(request) do context.accepted[name] = true end
+  if known then baseline.follow_renames(known, context.model) end
+  cause = conditions.choose(context, request, known)
+  if cause then return nil, cause end
+  context.list_lost_safeguards = known and safeguards.inspector(known.missing_safeguards)
+  context.unjudged = operations.list_single_pods(context)
+  safeguards.note_short_grace(context)
+  return context
+end
+
+local function warn_of_unused_names(context, request)
+  local is_seen = {}
+  for _, item in ipairs(verdict.list_unjudged(context)) do is_seen[item.name] = true end
+  for name in each_accepted(request) do
+    if not is_seen[name] then
+      is_seen[name] = true
+      table.insert(context.warnings,
+        ("--accept %s matches nothing that was not judged. Correct or remove it."):format(name))
+    end
+  end
+end
+
+--- Returns a message if the check ran nothing and has no new finding, since it must not pass then.
+local function explain_empty_check(context, outcomes)
+  local reasons = {}
+  for _, outcome in ipairs(outcomes) do
+    if #outcome.seeds > 0 then return nil end
+    reasons[#reasons + 1] = outcome.reason and ("\n  %s: %s"):format(outcome.name, outcome.reason)
+  end
+  for _, outcome in ipairs(outcomes) do
+    if verdict.of_operation(context, outcome) == "fail" then return nil end
+  end
+  return "no operation applies to these manifests" .. table.concat(reasons)
+end
+
+local function has_failure_or_error(outcomes)
+  for _, outcome in ipairs(outcomes) do
+    if outcome.verdict == "fail" or outcome.verdict == "error" or outcome.verdict == "one_way"
+      or outcome.exploration and outcome.exploration.is_reported then
+      return true
+    end
+  end
+  return false
+end
+
+local function add_scenarios(files, outcomes)
+  local function add(stem, outcome)
+    local text, exploration = outcome.operation.text, outcome.exploration
+    files[#files + 1] = text and { name = stem .. ".lua", text = text }
+    files[#files + 1] = exploration and exploration.is_reported
+      and { name = stem .. report.SMALL_SUFFIX .. ".lua", text = exploration.text }
+  end
+  for _, outcome in ipairs(outcomes) do
+    add(outcome.name, outcome)
+    if outcome.with_fixes then add(outcome.name .. report.FIXED_SUFFIX, outcome.with_fixes) end
+  end
+  return files
+end
+
+---@param request preflight.Request
+---@return preflight.Response
+function main.check(request)
+  local known, cause, old, context, plan
+  if request.baseline then
+    known, cause = stored.read(request.baseline.document)
+    if not known then
+      return { refusal = ("--baseline %s: %s"):format(request.baseline.path, cause) }
+    end
+  elseif request.is_change then
+    old, cause = make_context(request)
+    if not old then return { refusal = cause } end
+    known = gate.as_baseline(old, {})
+  end
+  context, cause = make_context(request, known)
+  if context then plan, cause = operations.plan(context) end
+  if not (context and plan) then return { refusal = cause } end
+
+  for _, text in ipairs(load.list_warnings(context.load)) do
+    table.insert(context.warnings, text)
+  end
+  local outcomes = old and gate.run(context, old, plan) or explore.run(context, plan)
+  local undecided = known and not old and baseline.accept(context, known, outcomes)
+  cause = undecided and conditions.explain_conflict(context, request, undecided)
+    or not old and explain_empty_check(context, outcomes) or nil
+  if cause then return { refusal = cause } end
+  -- The commands that reproduce and fix a finding need files, even without --out.
+  if not context.out and (request.is_verbose or has_failure_or_error(outcomes)) then
+    context.out = native.make_folder()
+  end
+  local findings = (old and gate or upgrade).list_findings(context, outcomes)
+  outlook.add(context, outcomes, findings)
+  local files = add_scenarios(delivery.prepare(context, findings), outcomes)
+  warn_of_unused_names(context, request)
+  ---@type preflight.Report
+  local result = {
+    verdict = verdict.of_check(context, outcomes), context = context, outcomes = outcomes,
+    findings = findings, arguments = request.arguments, folder = context.out,
+    is_verbose = request.is_verbose,
+  }
+  return { document = report.document(result), json = report.json(result), files = files }
+end
+
+return main

@@ -1,0 +1,151 @@
+-- Lists the edits that turn one set of manifests into another, and undoes single ones.
+local json = require "sim.base.lua.json"
+local list = require "sim.base.lua.list"
+local native = require "sim.tools.check.model.native"
+local patch = require "sim.tools.check.model.patch"
+
+local edits = {}
+
+---@class preflight.Edit
+---@field kind string that of the object
+---@field name string
+---@field path string such as "spec.template.spec.containers[db].image"; "" for the whole object
+---@field action "added"|"removed"|"changed"
+---@field before? string the old value, if it is safe to print
+---@field after? string
+---@field file string the place in the new manifests, or that of a removed object in the old ones
+---@field line integer
+---@field keys any[] lead from the list of the new objects to the value
+---@field old any
+
+--- These fields hold no credentials. Of any other, only booleans are printed.
+local PUBLIC = { "Seconds$", "Threshold$", "[rR]eplicas$", "%.minAvailable$", "%.maxUnavailable$",
+  "[pP]ort$", "Policy$", "%.image$", "%.storage$", "%.cpu$", "%.memory$", "%.mountPath$",
+  "%.serviceName$", "%.topologyKey$" }
+
+local function show(edit, member)
+  local text = type(member) ~= "table" and member ~= nil and edit.kind ~= "Secret"
+    and tostring(member)
+  for _, pattern in ipairs(edit.path:find("^spec%.") and PUBLIC or {}) do
+    if text and edit.path:find(pattern) then return text end
+  end
+  return (text == "true" or text == "false") and text or nil
+end
+
+local function name_of(member)
+  if not patch.is_map(member) then return nil end
+  local name = member.name or patch.is_map(member.metadata) and member.metadata.name
+  return type(name) == "string" and name or nil
+end
+
+--- Returns "KIND/NAME". Manifests may omit the namespace, so it is not a part of this key.
+---@param object preflight.Object
+---@return string
+function edits.key(object) return ("%s/%s"):format(object.value.kind, name_of(object.value)) end
+
+--- Returns the objects of a model by edits.key. Those in the namespace of its pods override others.
+---@param model preflight.Model
+---@return table<string, preflight.Object>
+function edits.by_key(model)
+  local objects = {}
+  for _, object in ipairs(model.objects) do
+    local key, metadata = edits.key(object), object.value.metadata
+    local is_own = patch.is_map(metadata) and metadata.namespace == model.workloads[1].namespace
+    objects[key] = not is_own and objects[key] or object
+  end
+  return objects
+end
+
+--- Returns the position of each element by its name, or nil unless all have different names.
+local function index_names(elements)
+  local positions = {}
+  for index, element in ipairs(elements) do
+    local name = name_of(element)
+    if not name or positions[name] then return nil end
+    positions[name] = index
+  end
+  return positions
+end
+
+local function add(found, object, keys, path, old, new)
+  local edit = { kind = object.value.kind, name = name_of(object.value) or "", path = path,
+    action = old == nil and "added" or new == nil and "removed" or "changed", keys = keys,
+    old = old, file = object.file, line = native.line_of(object, table.concat(keys, ".", 3)) }
+  edit.before, edit.after = show(edit, old), show(edit, new)
+  found[#found + 1] = edit
+end
+
+local function compare(found, object, keys, path, old, new)
+  if patch.are_equal(old, new) then return end
+  local count = #found
+  local function descend(key, suffix, before, after)
+    compare(found, object, table.move({ key }, 1, 1, #keys + 1, { table.unpack(keys) }),
+      (path .. suffix):gsub("^%.", ""), before, after)
+  end
+  if patch.is_map(old) and patch.is_map(new) then
+    for key, member in json.pairs(new) do descend(key, "." .. key, old[key], member) end
+    for key, member in json.pairs(old) do
+      if new[key] == nil then descend(key, "." .. key, member, nil) end
+    end
+  elseif patch.is_list(old) and patch.is_list(new) then
+    local before, after = index_names(old), index_names(new)
+    if before and after then
+      for name, at in pairs(after) do
+        descend(at, "[" .. name .. "]", old[before[name]], new[at])
+      end
+      for name, at in pairs(before) do
+        if not after[name] then
+          descend(math.min(at, #new + 1), "[" .. name .. "]", old[at], nil)
+        end
+      end
+    elseif #old == #new then
+      for at = 1, #new do descend(at, ("[%d]"):format(at - 1), old[at], new[at]) end
+    end
+  end
+  if #found == count then add(found, object, keys, path, old, new) end
+end
+
+---@param old preflight.Model
+---@param new preflight.Model
+---@return preflight.Edit[]
+function edits.between(old, new)
+  local found, before, after = {}, edits.by_key(old), edits.by_key(new)
+  for index, object in ipairs(new.objects) do
+    local key = edits.key(object)
+    if not before[key] then
+      add(found, object, { index }, "", nil, object)
+    elseif after[key] == object then
+      compare(found, object, { index, "value" }, "", before[key].value, object.value)
+    end
+  end
+  for key, object in pairs(before) do
+    if not after[key] then add(found, object, { #new.objects + 1 }, "", object, nil) end
+  end
+  return found
+end
+
+local function restore(holder, edit, depth)
+  local key, copy = edit.keys[depth], {}
+  for own, member in next, holder do copy[own] = member end
+  if edit.keys[depth + 1] then
+    copy[key] = restore(holder[key], edit, depth + 1)
+  elseif type(key) == "string" or edit.action == "changed" then
+    copy[key] = edit.old
+  elseif edit.action == "added" then
+    table.remove(copy, key)
+  else
+    table.insert(copy, key, edit.old)
+  end
+  if type(key) ~= "string" then return copy end
+  local keys = list.filter(json.keys(holder), function(own) return copy[own] ~= nil end)
+  keys[#keys + 1] = holder[key] == nil and key or nil
+  return setmetatable(copy, keys)
+end
+
+--- Returns the objects of the new manifests without one edit.
+---@param new preflight.Model
+---@param edit preflight.Edit
+---@return preflight.Object[]
+function edits.undo(new, edit) return restore(new.objects, edit, 1) end
+
+return edits

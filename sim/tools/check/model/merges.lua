@@ -1,0 +1,73 @@
+-- Decides which pods merge files, and for how long a new file stays unmerged.
+local list = require "sim.base.lua.list"
+local patch = require "sim.tools.check.model.patch"
+
+local merges = {}
+
+local HOUR_S, DAY_S = 3600, 86400
+local DAILY_WAIT_S = 51 * HOUR_S -- The daily tier takes days that ended 24 h ago, at 03:00.
+
+---@class preflight.Merges
+---@field role? "compactor"|"writer" that of the pods that merge; absent if none does
+---@field is_simulated boolean their merges reach other pods
+---@field wait_s number the age of the oldest unmerged files; a day if nobody merges
+---@field obstacle? string why nobody merges in a cluster of Arc
+
+local function text_of(workload, variable)
+  local setting = workload.settings[variable] or {}
+  return setting.value or setting.private_value
+end
+
+local function is_on(workload, variable, default)
+  return (text_of(workload, variable) or default):find("^[tT1]") ~= nil
+end
+
+local function role_of(workload)
+  return patch.find(workload.pods, "role", "compactor") and "compactor"
+    or patch.find(workload.pods, "role", "writer") and "writer" or "reader"
+end
+
+--- Returns the workloads that Arc's compactionClusterGate lets merge, the compactors first. With failover, a lease goes
+--- to a compactor or else to a writer, which needs replication to act on it. Without, the role standalone merges too.
+local function list_allowed(model)
+  local has_compactor = model.counts.compactors > 0
+  return list.sort_by(list.filter(model.workloads, function(workload)
+    if role_of(workload) ~= "writer" then return role_of(workload) == "compactor" end
+    local has_lease = is_on(workload, "ARC_CLUSTER_FAILOVER_ENABLED", "false")
+    local is_standalone = not workload.settings.ARC_CLUSTER_ROLE
+      or text_of(workload, "ARC_CLUSTER_ROLE") == "standalone"
+    return not is_on(workload, "ARC_CLUSTER_ENABLED", "true") or not (has_lease and has_compactor)
+      and (is_standalone or has_lease and workload.is_replicating)
+  end), role_of)
+end
+
+--- Returns the longest time until the workload merges a new file, or nil if it never does. A partition must have its
+--- minimum age, and then waits for the next cycle.
+local function longest_wait_s(workload)
+  if not is_on(workload, "ARC_COMPACTION_ENABLED", "true") then return nil end
+  local daily_s = is_on(workload, "ARC_COMPACTION_DAILY_ENABLED", "true") and DAILY_WAIT_S or nil
+  if not is_on(workload, "ARC_COMPACTION_HOURLY_ENABLED", "true") then return daily_s end
+  local hours = tonumber(text_of(workload, "ARC_COMPACTION_HOURLY_MIN_AGE_HOURS") or "") or 1
+  return math.min((math.max(hours, 1) + 1.0) * HOUR_S, daily_s or math.huge)
+end
+
+---@param model preflight.Model
+---@return preflight.Merges
+function merges.of(model)
+  local has_compactor = model.counts.compactors > 0
+  if not model.is_arc then
+    return { role = has_compactor and "compactor" or nil, is_simulated = has_compactor, wait_s = 0 }
+  end
+  local allowed = list_allowed(model)
+  local merger = list.filter(allowed, longest_wait_s)[1]
+  if not merger then
+    return { is_simulated = false, wait_s = DAY_S, obstacle = allowed[1]
+      and "compaction is switched off in " .. allowed[1].name
+      or ("there is no compactor, and %s is off")
+        :format(model.workloads[1].is_replicating and "cluster.failover_enabled" or "replication") }
+  end
+  return { role = role_of(merger), wait_s = longest_wait_s(merger),
+    is_simulated = has_compactor or merger.is_replicating and model.pod_count > 1 }
+end
+
+return merges

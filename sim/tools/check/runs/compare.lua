@@ -1,0 +1,155 @@
+-- Decides whether a change to the manifests made a symptom worse, by running the scenarios from before and after it.
+--
+-- Any change to a scenario redraws its timing, so rare and borderline symptoms come and go. Both scenarios therefore
+-- run with further seeds, until effect.test rules out luck or no difference is left to test. The seeds cover all pods,
+-- because a seed may hit another pod after the change.
+local effect = require "sim.tools.check.runs.effect"
+local judge = require "sim.tools.check.runs.judge"
+local list = require "sim.base.lua.list"
+local native = require "sim.tools.check.model.native"
+
+local compare = {}
+
+--- The size of a symptom in one run, or its mean or total over several.
+---@class preflight.Amounts
+---@field failures number 1 for a run that fails by it
+---@field seconds number
+---@field files number
+
+---@class preflight.Comparison
+---@field symptom preflight.Symptom
+---@field operation preflight.Operation
+---@field new_text string
+---@field old_text? string
+---@field old_amounts? preflight.Amounts stands for every run from before the change, if there is no `old_text`
+---@field is_listed boolean the symptom is known to have failed before the change
+---@field seeds? integer compare.run sets this number and the following fields
+---@field before? preflight.Amounts the number of failures, and the largest sizes
+---@field after? preflight.Amounts
+---@field grown_by? "failures"|"seconds"|"files" absent unless the symptom is clearly worse
+---@field is_open? boolean more seeds might have shown that it is worse
+---@field has_error? boolean a run from before the change could not be judged, so nothing was decided
+
+local ROUNDS = { 12, 24, 48, 96, 192 } -- The seeds so far. They hit 2, 3, 4 or 6 pods equally often.
+local SEEDS_PER_LEAD = 24 -- A further round needs one more worse seed than better ones in this many.
+local MEASURES = { "seconds", "files", "failures" }
+local SUSPECT_FACTOR, CLEAR_FACTOR = 1.5, 2
+local MISSING_FILES_MIN = 20 -- The number of files that queries miss varies by this many with the timing alone.
+local NONE = { failures = 0, seconds = 0, files = 0 }
+
+--- Returns true if the symptom is larger in `new` by enough to matter.
+local function exceeds(symptom, measure, new, old)
+  local margin = measure == "seconds" and (symptom.limit_s or 0) / 2
+    or measure == "files" and symptom.kind == "incomplete" and MISSING_FILES_MIN / 2 or 0
+  return new > SUSPECT_FACTOR * old and new > old + margin
+end
+
+--- Returns true if the means of two checks differ by enough to be worth a comparison.
+---@param symptom preflight.Symptom
+---@param old_mean preflight.Amounts
+---@return boolean
+function compare.is_suspect(symptom, old_mean)
+  local mean = assert(symptom.mean)
+  return #list.filter(MEASURES, function(measure)
+    return mean[measure] > SUSPECT_FACTOR * old_mean[measure]
+      and (measure == "failures"
+        or exceeds(symptom, measure, symptom.largest[measure], old_mean[measure]))
+  end) > 0
+end
+
+--- Returns the amounts of each run by the id of the symptom, or false for a run that cannot be judged. The scenario
+--- may come from a file, so its result need not fit the manifests.
+local function measure_run(context, operation, result)
+  local is_judged, outcome = pcall(judge.judge, context, operation, { result })
+  if not is_judged or outcome.verdict == "error" then return false end
+  local amounts = {}
+  for _, symptom in ipairs(outcome.symptoms) do
+    amounts[symptom.id:gsub("[^/]+", context.known.renamed)] = symptom.mean
+  end
+  return amounts
+end
+
+--- Runs the seeds that `runs`, which is indexed by scenario and then by position, does not have yet.
+local function run_round(context, comparisons, count, runs)
+  local tasks = {}
+  for _, comparison in ipairs(comparisons) do
+    for _, text in ipairs { comparison.new_text, comparison.old_text } do
+      runs[text] = runs[text] or {}
+      for index = #runs[text] + 1, count do
+        runs[text][index] = false
+        tasks[#tasks + 1] = { name = comparison.operation.name, text = text, index = index,
+          seed = context.seeds[#context.seeds] + index, operation = comparison.operation,
+          skips_guarantees = context.model.is_arc and not context.is_exact }
+      end
+    end
+  end
+  for position, result in ipairs(native.run(tasks, "comparing with the old manifests")) do
+    local task = tasks[position]
+    result.seed = task.seed
+    runs[task.text][task.index] = measure_run(context, task.operation, result)
+  end
+end
+
+local function summarize(series)
+  local summary = { failures = 0, seconds = 0, files = 0 }
+  for _, amounts in ipairs(series) do
+    summary.failures = summary.failures + amounts.failures
+    summary.seconds = math.max(summary.seconds, amounts.seconds)
+    summary.files = math.max(summary.files, amounts.files)
+  end
+  return summary
+end
+
+--- Returns whether the measure has clearly grown, and whether more seeds could show that.
+local function test(symptom, measure, before, after)
+  local function amount_of(amounts) return amounts[measure] end
+  local found = effect.test(list.map(after, amount_of), list.map(before, amount_of), CLEAR_FACTOR,
+    function(new, old) return exceeds(symptom, measure, new, old) end)
+  local lead = found.wins - found.losses
+  local factor = #before < ROUNDS[3] and SUSPECT_FACTOR or CLEAR_FACTOR
+  -- The first round is too short to clear a symptom, unless more seeds got better than worse.
+  return found.is_clear, #before == ROUNDS[1] and found.wins > 0 and lead >= 0
+    or lead * SEEDS_PER_LEAD >= #before and found.first_sum >= factor * found.second_sum
+end
+
+--- Sets the results of a comparison. Returns true if it needs another round.
+local function evaluate(comparison, count, runs)
+  local symptom, before, after, is_open = comparison.symptom, {}, {}, false
+  for index = 1, count do
+    local old, new = comparison.old_text and runs[comparison.old_text][index],
+      runs[comparison.new_text][index]
+    comparison.has_error = comparison.has_error or old == false
+    before[index] = comparison.old_amounts or old and old[symptom.id] or NONE
+    -- An error after the change counts as the worst run, so that it cannot excuse the symptom.
+    after[index] = not new and symptom.largest or new[symptom.id] or NONE
+  end
+  comparison.seeds, comparison.before, comparison.after = count, summarize(before), summarize(after)
+  for _, measure in ipairs(MEASURES) do
+    local is_clear, is_possible = test(symptom, measure, before, after)
+    -- Sizes within the limit may grow, as long as failures remain the exception.
+    is_clear = is_clear and comparison.after.failures * SEEDS_PER_LEAD > count
+    comparison.grown_by = comparison.grown_by or is_clear and measure or nil
+    is_open = is_open or is_possible
+  end
+  if not comparison.old_text then return count < ROUNDS[2] end
+  comparison.is_open = is_open and count < ROUNDS[#ROUNDS]
+  local is_unexplained = not comparison.is_listed and comparison.before.failures == 0
+  return not (comparison.grown_by or comparison.has_error)
+    and (is_open or is_unexplained and count == ROUNDS[1])
+end
+
+--- Runs the comparisons, and sets their results. Once one symptom is clearly worse, the verdict is known, so the others
+--- get at most two rounds.
+---@param context preflight.Context
+---@param comparisons preflight.Comparison[]
+function compare.run(context, comparisons)
+  local runs, open = {}, comparisons
+  for round, count in ipairs(ROUNDS) do
+    local worse = list.filter(comparisons, function(each) return each.grown_by end)
+    if not open[1] or worse[1] and round > 2 then break end
+    run_round(context, open, count, runs)
+    open = list.filter(open, function(each) return evaluate(each, count, runs) end)
+  end
+end
+
+return compare

@@ -1,0 +1,196 @@
+-- Runs the operations for the table of a check. Where it saves time, all seeds first run with less data, and
+-- selection.lua then chooses those that run at full size. The metrics of an outcome come from those alone.
+--
+-- A small run has fewer old files of the same size, so it is a cluster that could exist. Larger files would keep the
+-- time of a refill, but would exceed timeouts, hold up the pull workers and lengthen merges.
+--
+-- A failure of a small run counts even if no seed shows it at full size. Most failures depend on timing, which differs
+-- between the sizes, so a rare one would otherwise have to occur twice to be reported.
+local flushes = require "sim.tools.check.model.flushes"
+local judge = require "sim.tools.check.runs.judge"
+local list = require "sim.base.lua.list"
+local native = require "sim.tools.check.model.native"
+local scenario = require "sim.tools.check.runs.scenario"
+local selection = require "sim.tools.check.runs.selection"
+local steps = require "sim.tools.import.manifest.steps"
+
+local explore = {}
+
+---@class preflight.Exploration the runs of an operation with less data
+---@field file_count integer
+---@field text string their scenario
+---@field seeds integer[]
+---@field error? {reason: string, seed: integer} an error that only these runs have
+---@field is_reported? boolean an error or a symptom needs their scenario to be reproduced
+
+---@class preflight.Series the runs of one operation
+---@field operation preflight.Operation
+---@field exploration? preflight.Exploration
+---@field results {small: table<integer, table>, full: table<integer, table>} by seed
+---@field samples preflight.Samples
+---@field skips_guarantees boolean see preflight.Task
+---@field pending_count integer the runs that have not ended
+
+local TRIAL_SEEDS = 3 -- An operation that `is_trial` provokes what it looks for, so few runs suffice.
+local RUN_MAX_S = 30 * 24 * 3600 -- the `limit` of the scenarios
+local FILES_MIN = 64 -- enough for the merges of all steps
+-- A small refill still outlasts the limits and the restart of a pod, and still overflows the pull queue.
+local REFILL_MIN_S, QUEUE_FACTOR, QUEUE_SIZE_DEFAULT = 180, 1.25, 1024
+-- A run without old files costs as much as this many files that stay in place, or that are copied.
+local BASE_FILES, BASE_COPIED_FILES = 1000, 300
+local BASE_FILES_PER_S = 4 -- This rate of new files doubles that cost.
+local EXTRA_SEEDS = 1 -- About this many seeds run at full size, besides one for each target.
+-- An operation is explored only if that saves a fifth of its cost, and if the data has enough files for that to matter.
+local COST_SHARE_MAX, FULL_FILES_MIN = 0.8, 2000
+
+local function count_small_files(context, operation)
+  local load, count = context.load, FILES_MIN
+  if not operation.reads_all_data then return count end
+  local bytes_per_s = load.copy_bytes_per_s
+  count = math.max(count, REFILL_MIN_S * bytes_per_s / load.file_bytes)
+  for _, model in ipairs { context.model, context.target } do
+    for _, workload in ipairs(model.workloads) do
+      local size = tonumber(steps.setting(workload, "ARC_CLUSTER_REPLICATION_QUEUE_SIZE")) or 0
+      size = size > 0 and size or QUEUE_SIZE_DEFAULT
+      -- A queue that the full size cannot fill either need not overflow.
+      count = math.max(count, size < 2 * load.file_count and size * QUEUE_FACTOR or 0)
+    end
+  end
+  return math.ceil(count)
+end
+
+--- Returns nil if all seeds are to run at full size.
+local function plan_exploration(context, operation)
+  if context.is_exact or not operation.text or operation.is_trial
+    or context.load.file_count < FULL_FILES_MIN then
+    return nil
+  end
+  local count, seed_count = count_small_files(context, operation), #context.seeds
+  local base = operation.reads_all_data and BASE_COPIED_FILES or BASE_FILES
+  base = base * (1 + flushes.during(context, operation.is_upgrade).files_per_s // BASE_FILES_PER_S)
+  local small_cost, full_cost = base + count, base + context.load.file_count
+  local cost = seed_count * small_cost + (operation.variants + EXTRA_SEEDS) * full_cost
+  if cost > COST_SHARE_MAX * seed_count * full_cost then return nil end
+  return { file_count = count, seeds = context.seeds,
+    text = scenario.write(context, operation, operation.draft, count) }
+end
+
+--- Returns the preflight.Sample of a run.
+local function take_sample(context, operation, result)
+  local outcome, measures = judge.judge(context, operation, { result }), {}
+  local function add_duration(key, seconds)
+    local limit_s = operation.limits[key]
+    measures[key] = { amount = seconds, is_duration = true, limit = limit_s,
+      is_failure = seconds > (limit_s or math.huge) }
+  end
+  for _, symptom in ipairs(outcome.symptoms) do
+    measures[symptom.id] = symptom.seed and {
+      amount = symptom.seconds or symptom.files or 0, is_duration = not not symptom.seconds,
+      is_failure = symptom.is_failure,
+      limit = symptom.limit_s or operation.file_limits[symptom.kind],
+    }
+  end
+  add_duration("takes", outcome.takes_s or 0)
+  add_duration("incomplete", outcome.incomplete_s) -- The limit is on the total of all workloads.
+  for percentile, seconds in pairs(outcome.visible_s) do
+    local key = "visible." .. percentile
+    if seconds and operation.limits[key] then add_duration(key, seconds) end
+  end
+  -- The seed that closes the way back first must run at full size, so an earlier time is a larger amount.
+  for _, key in ipairs { "locked_out_s", operation.name == "upgrade" and "last_stop_s" or nil,
+    operation.name == "upgrade" and "staging_s" or nil } do
+    local at_s = (outcome.milestones[1] or {})[key]
+    measures[key] =
+      at_s and { amount = RUN_MAX_S - at_s, slack = 1, is_duration = false, is_failure = false }
+  end
+  local stuck = list.filter(outcome.symptoms,
+    function(symptom) return symptom.kind == "stuck" or symptom.kind == "locked_out" end)
+  return { is_error = outcome.verdict == "error", is_stuck = stuck[1] ~= nil, measures = measures }
+end
+
+local function add_tasks(tasks, series, size, seeds)
+  local text = size == "small" and series.exploration.text or series.operation.text
+  for _, seed in ipairs(seeds) do
+    tasks[#tasks + 1] = { name = series.operation.name, text = text, seed = seed, series = series,
+      size = size, skips_guarantees = series.skips_guarantees }
+  end
+  series.pending_count = #seeds
+end
+
+--- Sorts the tasks that have not started. The longest runs come first, each after the small runs that choose them.
+local function sort_waiting(tasks, started_count)
+  local waiting = table.move(tasks, started_count + 1, #tasks, 1, {})
+  list.sort_by(waiting, function(task)
+    return task.series.operation.reads_all_data and 0 or 1, task.size == "small" and 0 or 1
+  end)
+  table.move(waiting, 1, #waiting, started_count + 1, tasks)
+end
+
+local function judge_size(context, series, size)
+  return judge.judge(context, series.operation,
+    list.map(context.seeds, function(seed) return series.results[size][seed] end))
+end
+
+--- Adds what the small runs showed to the outcome of the full-size runs.
+local function add_exploration(outcome, exploration, small)
+  local symptoms, index_of = outcome.symptoms, {}
+  outcome.exploration = exploration
+  for index, symptom in ipairs(symptoms) do
+    index_of[symptom.id], symptom.small_failed_seeds = index, symptom.seed and {}
+  end
+  for _, symptom in ipairs(small.symptoms) do
+    local full = symptoms[index_of[symptom.id]]
+    if symptom.seed and full and full.is_failure == symptom.is_failure then
+      full.small_failed_seeds = symptom.failed_seeds
+    elseif symptom.seed and symptom.is_failure and outcome.verdict ~= "error" then
+      symptom.is_small_only, exploration.is_reported, outcome.verdict = true, true, "fail"
+      symptom.small_failed_seeds, symptom.failed_seeds = symptom.failed_seeds, {}
+      symptoms[index_of[symptom.id] or #symptoms + 1] = symptom
+    end
+  end
+  list.sort_by(symptoms, function(symptom) return symptom.is_failure and 0 or 1 end)
+  if small.error_seed and not outcome.error_seed then
+    exploration.error = { reason = small.reason, seed = small.error_seed }
+    exploration.is_reported = true
+  end
+end
+
+--- Runs and judges the operations. The outcomes do not depend on the order in which the runs end.
+---@param context preflight.Context
+---@param plan preflight.Operation[]
+---@param title? string labels the progress
+---@return preflight.Outcome[]
+function explore.run(context, plan, title)
+  local tasks = {}
+  local all_series = list.map(plan, function(operation)
+    ---@type preflight.Series
+    local series = { operation = operation, exploration = plan_exploration(context, operation),
+      results = { small = {}, full = {} }, pending_count = 0,
+      skips_guarantees = context.model.is_arc,
+      samples = { seeds = context.seeds, variants = operation.variants, small = {}, full = {} } }
+    add_tasks(tasks, series, series.exploration and "small" or "full",
+      operation.is_trial and list.head(context.seeds, TRIAL_SEEDS)
+        or operation.text and context.seeds or {})
+    return series
+  end)
+  sort_waiting(tasks, 0)
+  native.run(tasks, title or "operations", function(task, result, started_count)
+    local series = task.series
+    result.seed, series.results[task.size][task.seed] = task.seed, result
+    if not series.exploration then return end
+    series.samples[task.size][task.seed] = take_sample(context, series.operation, result)
+    series.pending_count = series.pending_count - 1
+    if series.pending_count > 0 then return end
+    add_tasks(tasks, series, "full", selection.choose(series.samples))
+    sort_waiting(tasks, started_count)
+  end)
+  return list.map(all_series, function(series)
+    local outcome = judge_size(context, series, "full")
+    if series.exploration then
+      add_exploration(outcome, series.exploration, judge_size(context, series, "small"))
+    end
+    return outcome
+  end)
+end
+
+return explore

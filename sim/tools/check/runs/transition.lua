@@ -1,0 +1,260 @@
+-- Finds what goes wrong between two sets of manifests, although each may be sound and no run shows it.
+local edits = require "sim.tools.check.model.edits"
+local list = require "sim.base.lua.list"
+local native = require "sim.tools.check.model.native"
+local patch = require "sim.tools.check.model.patch"
+local rollout = require "sim.tools.check.runs.rollout"
+local value = require "sim.tools.import.value"
+
+local transition = {}
+
+local SELECTING_KINDS = value.set_of "Service NetworkPolicy"
+local SOURCE_KINDS = value.set_of "ConfigMap Secret"
+local MIXTURES_MAX = 4
+local REFERENCES = { secretKeyRef = "Secret", secretRef = "Secret", secret = "Secret",
+  configMapKeyRef = "ConfigMap", configMapRef = "ConfigMap", configMap = "ConfigMap",
+  persistentVolumeClaim = "PersistentVolumeClaim" }
+
+--- A change of a setting that the importer reads but does not simulate is not judged, except for these. They concern
+--- only the pod that has them, or rollout.lua and the scenario cover them.
+local FREE_SETTINGS = value.set_of [[
+  ARC_LICENSE_KEY ARC_LICENSE_FILE_PATH ARC_DATABASE_MEMORY_LIMIT ARC_SERVER_HOST ARC_CLUSTER_SEEDS
+  ARC_CLUSTER_RAFT_BOOTSTRAP ARC_CLUSTER_ROLE ARC_CLUSTER_CLUSTER_NAME ARC_CLUSTER_TLS_ENABLED
+  ARC_CLUSTER_SHARED_SECRET ARC_STORAGE_LOCAL_PATH ARC_CLUSTER_RAFT_DATA_DIR ARC_STORAGE_BACKEND
+  ARC_CLUSTER_SHARED_STORAGE_MODE ARC_WAL_DIRECTORY ARC_COMPACTION_HOURLY_MIN_AGE_HOURS]]
+--- Switching these on is not in doubt either.
+local SWITCHES = value.set_of [[ARC_CLUSTER_FAILOVER_ENABLED ARC_COMPACTION_ENABLED
+  ARC_COMPACTION_HOURLY_ENABLED ARC_COMPACTION_DAILY_ENABLED]]
+local DEFAULTS = { ARC_SERVER_PORT = "8000", ARC_SERVER_TLS_ENABLED = "false",
+  ARC_CLUSTER_COORDINATOR_ADDR = ":9100", ARC_CLUSTER_RAFT_BIND_ADDR = ":9200" }
+
+local function find_workload(model, name)
+  return select(2, patch.find(model.workloads, "name", name))
+end
+
+local function template_of(model, workload)
+  return model.objects[workload.object].value.spec.template
+end
+
+local function new_symptom(kind, workload, subject, symptom)
+  symptom.id = ("upgrade/%s/%s/%s"):format(kind, workload, subject)
+  symptom.operation, symptom.kind, symptom.workload = "upgrade", kind, workload
+  symptom.is_failure, symptom.failed_seeds = true, {}
+  return symptom
+end
+
+-- ---- New selectors and old pods -----------------------------------------------------------------
+
+--- Returns the workloads whose pod template a Service selects.
+local function list_selected(service, model)
+  local selector = value.map(service.value, "spec.selector")
+  return list.filter(next(selector) and model.workloads or {}, function(workload)
+    local labels = value.map(template_of(model, workload), "metadata.labels")
+    for key, label in pairs(selector) do
+      if labels[key] ~= label and not key:find("kubernetes.io/pod-", 1, true) then return false end
+    end
+    return workload.replicas > 0
+  end)
+end
+
+--- Returns the model of a moment in the rollout: all objects are new, but only the pods of `replaced` are. Old pods
+--- have read the old ConfigMaps and Secrets.
+local function import_mixture(context, before, replaced)
+  local objects, is_old = {}, {}
+  for _, workload in ipairs(context.target.workloads) do
+    is_old[workload.object] = workload ~= replaced
+  end
+  for index, object in ipairs(context.target.objects) do
+    objects[index] = (is_old[index] or SOURCE_KINDS[object.value.kind])
+      and before[edits.key(object)] or object
+  end
+  return native.import(objects, true)
+end
+
+local function add_mixed_problems(context, before, symptoms)
+  local is_seen = {}
+  local function is_first(problem)
+    local key = problem.workload .. "/" .. problem.full_id
+    local was_seen = is_seen[key]
+    is_seen[key] = true
+    return not was_seen
+  end
+  for _, model in ipairs { context.model, context.target } do
+    list.filter(model.problems, is_first)
+  end
+  for index = 0, math.min(#context.target.workloads, MIXTURES_MAX) do
+    local mixture = import_mixture(context, before, context.target.workloads[index]) or {}
+    for _, problem in ipairs(mixture.problems or {}) do
+      local object = mixture.objects[problem.object]
+      local kind = object and object.value.kind
+      -- A new Service has no clients yet.
+      if (kind == "NetworkPolicy" or kind == "Service" and before[edits.key(object)])
+        and problem.field ~= "spec.selector" and is_first(problem) then
+        symptoms[#symptoms + 1] = new_symptom("cannot_start", problem.workload, problem.id, {
+          sentence = ("The new %s does not fit the old pods, which run until they are replaced.")
+            :format(kind), cause = problem.text, file = problem.file, line = problem.line,
+          advice = "Let it fit both old and new pods until the rollout has ended." })
+      end
+    end
+  end
+end
+
+--- Returns the symptoms of Services and NetworkPolicies, which change at once while the old pods still run.
+---@param context preflight.Context
+---@return preflight.Symptom[]
+function transition.list_mismatches(context)
+  local before, symptoms, has_change = edits.by_key(context.model), {}, false
+  for _, object in ipairs(context.target.objects) do
+    local kind = object.value.kind
+    local old = SELECTING_KINDS[kind] and before[edits.key(object)]
+    has_change = has_change
+      or SELECTING_KINDS[kind] and not (old and patch.are_equal(old.value.spec, object.value.spec))
+    local served = old and kind == "Service" and list_selected(old, context.model)[1]
+    if served and list_selected(object, context.target)[1]
+      and not list_selected(object, context.model)[1] then
+      local name = value.text(object.value, "metadata.name")
+      symptoms[#symptoms + 1] = new_symptom(served.role == "writer" and "no_writer" or "no_reader",
+        served.name, "selector-" .. name, {
+          sentence = ("Service %s has no endpoint until the first new pod is ready."):format(name),
+          cause = "Its new selector applies at once, and matches none of the old pods.",
+          advice = "Select only by labels that both the old and the new pods have.",
+          file = object.file, line = native.line_of(object, "spec.selector") })
+    end
+  end
+  if has_change then add_mixed_problems(context, before, symptoms) end
+  return symptoms
+end
+
+-- ---- Changes that no rollout can make -----------------------------------------------------------
+
+--- Returns the new workload that takes the place of one that the new manifests lack.
+local function find_successor(context, old)
+  if find_workload(context.target, old.name) then return nil end
+  return list.filter(context.target.workloads,
+    function(new) return new.role == old.role and not find_workload(context.model, new.name) end)[1]
+end
+
+--- Returns a symptom for each change that --to refuses to simulate, and for each workload that loses its claims.
+---@param context preflight.Context
+---@return preflight.Symptom[]
+function transition.list_obstacles(context)
+  return list.map(context.model.workloads, function(old)
+    local new, successor = find_workload(context.target, old.name), find_successor(context, old)
+    local obstacle = new and rollout.find_obstacle(context, old, new)
+      or successor and old.volume.kind == "volumeClaimTemplate" and { what = "name", kind = "lost",
+        effect = ("the pods of %s get new, empty volume claims"):format(successor.name) }
+    if not obstacle then return nil end
+    local object = context.target.objects[assert(new or successor).object]
+    return new_symptom(obstacle.kind, old.name, obstacle.what:lower():gsub("%W", "-"), {
+      sentence = ("The %s of %s changes, so %s."):format(obstacle.what, old.name, obstacle.effect),
+      cause = "No rolling update can make this change safely.", advice = obstacle.advice,
+      file = object.file, line = object.line })
+  end)
+end
+
+-- ---- Changes that are not judged ----------------------------------------------------------------
+
+--- Adds the required references to objects that the input lacks, as "KIND/NAME" or "KIND/NAME/KEY".
+local function add_absent(model, member, absent)
+  for key, child in next, type(member) == "table" and member or {} do
+    local name = REFERENCES[key] and value.at(child, "optional") ~= true and REFERENCES[key] .. "/"
+      .. value.text(child, "name") .. value.text(child, "secretName")
+      .. value.text(child, "claimName")
+    if name and not model.provided[name] then
+      absent[name .. value.text(child, "key"):gsub("^.", "/%0")] = true
+    end
+    add_absent(model, child, absent)
+  end
+  return absent
+end
+
+local function list_absent(model)
+  return add_absent(model,
+    list.map(model.workloads, function(workload) return template_of(model, workload) end), {})
+end
+
+--- Two DNS names of one pod are the same address.
+local function unsimulated_text(workload, variable)
+  local text = (workload.settings[variable] or {}).private_text or DEFAULTS[variable] or ""
+  return variable:find("ADVERTISE_ADDR$") and text:gsub("^([^.]*%.[^.]*)%.[^:]*%.svc[^:]*", "%1")
+    or text
+end
+
+local function is_subset(names, others)
+  return not others or names ~= nil and not list.filter(names, function(name)
+    return not list.filter(others, function(other) return other == name end)[1]
+  end)[1]
+end
+
+local function doubt_workload(old, new, old_problems, add)
+  local was_wrong = {}
+  for _, problem in ipairs(old_problems) do
+    if problem.workload == old.name then was_wrong[problem.variable or ""] = true end
+  end
+  for variable in pairs(patch.merge(old.settings, new.settings)) do
+    if not (FREE_SETTINGS[variable] or was_wrong[variable] or (old.settings[variable] or {}).pair
+      or (new.settings[variable] or {}).pair
+      or SWITCHES[variable] and unsimulated_text(new, variable) == "true")
+      and unsimulated_text(old, variable) ~= unsimulated_text(new, variable) then
+      add(variable, "%s changes %s. Peers, clients or stored data may depend on the old value.")
+    end
+  end
+  if not old.volume.kind:find("Claim") then return end
+  if old.role == "writer" and not old.wal and old.volume.places.wal ~= new.volume.places.wal then
+    add("wal.directory", "%s moves %s, so a new pod does not replay the log of the old one.")
+  end
+  if not (is_subset(old.placement.nodes, new.placement.nodes)
+    and is_subset(old.placement.zones, new.placement.zones)) then
+    add("placement", "%s narrows its %s. A pod stays Pending if its volume is bound elsewhere.")
+  end
+end
+
+--- Returns the ways in which clients reach a Service.
+local function list_addresses(service)
+  local spec = value.map((service or {}).value, "spec")
+  if spec.clusterIP == "None" then return { "headless" } end
+  local addresses = list.map(value.list(spec, "ports"),
+    function(port) return value.at(port, "port") end)
+  addresses[#addresses + 1] = spec.type ~= "ClusterIP" and spec.type or nil
+  return addresses
+end
+
+--- Returns the items for what the change takes away or newly relies on, if the input does not show who depends on it.
+---@param context preflight.Context
+---@return import.Unjudged[]
+function transition.list_unjudged(context)
+  local old, new, found = context.model, assert(context.target), {}
+  local function add(name, object, text)
+    found[#found + 1] = { name = "change/" .. name:gsub("[^%w/._-]", "_"), text = text,
+      file = object.file, line = object.line }
+  end
+  for _, before in ipairs(old.workloads) do
+    local name, after = before.name, find_workload(new, before.name)
+    if after then
+      doubt_workload(before, after, old.problems, function(subject, template)
+        add(name .. "/" .. subject, new.objects[after.object], template:format(name, subject))
+      end)
+    elseif before.replicas > 0 and not find_successor(context, before) then
+      add(name, old.objects[before.object], name .. " is removed. It is simulated as scaled to 0.")
+    end
+  end
+  local objects, was_absent = edits.by_key(new), list_absent(old)
+  for key, object in pairs(edits.by_key(old)) do
+    if object.value.kind == "Service" and list_selected(object, old)[1]
+      and not is_subset(list_addresses(object), list_addresses(objects[key])) then
+      add(key, objects[key] or object, key .. " loses a name, port or type that clients may use.")
+    end
+  end
+  for name in pairs(list_absent(new)) do
+    if not was_absent[name] then
+      add(name, {},
+        ("The new pods start only if %s exists, which is not in the input."):format(name))
+    end
+  end
+  if old.placement.zones and not new.placement.zones then
+    add("zones", {}, "The manifests no longer mention zones, so all pods may run in one.")
+  end
+  return found
+end
+
+return transition

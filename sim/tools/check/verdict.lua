@@ -1,0 +1,69 @@
+-- Decides what fails a check, from the baseline, --fail-on, --strict and --accept.
+local items = require "sim.tools.check.model.items"
+local list = require "sim.base.lua.list"
+
+local verdict = {}
+
+--- Returns true if the symptom makes the exit code 1.
+---@param context preflight.Context
+---@param symptom preflight.Symptom
+---@return boolean
+function verdict.is_failing(context, symptom)
+  return symptom.is_failure and not symptom.is_accepted
+    and not (context.fail_on == "manifests" and symptom.part == "release")
+end
+
+--- Returns the verdict of an operation. If it has failures but none fails the check, the verdict is "accepted" if the
+--- baseline has them all, and otherwise "release".
+---@param context preflight.Context
+---@param outcome preflight.Outcome
+---@return "pass"|"fail"|"error"|"skipped"|"one_way"|"accepted"|"release"
+function verdict.of_operation(context, outcome)
+  if outcome.verdict ~= "fail" then return outcome.verdict end
+  local result
+  for _, symptom in ipairs(outcome.symptoms) do
+    if verdict.is_failing(context, symptom) then return "fail" end
+    if symptom.is_failure and result ~= "release" then
+      result = symptom.is_accepted and "accepted" or "release"
+    end
+  end
+  return result or "fail"
+end
+
+--- Returns what the check did not judge, each name once, with `is_accepted` set. An item that is reported as a finding
+--- is omitted. Of two with one name, that of the new manifests counts.
+---@param context preflight.Context
+---@return import.Unjudged[]
+function verdict.list_unjudged(context)
+  local found, position_of, is_checked = {}, {}, {}
+  for _, name in ipairs(context.only or {}) do is_checked[name] = true end
+  for _, source in ipairs { context, context.model, context.target } do
+    for _, item in ipairs(source.unjudged) do
+      local operation = (item.failure or {}).operation
+      item.is_accepted = context.accepted[item.name] or items.is_known(context.known, item)
+      if not (operation == "start"
+        or operation and source == context.model and (is_checked[operation] or not context.only))
+      then
+        position_of[item.name] = position_of[item.name] or #found + 1
+        found[position_of[item.name]] = item
+      end
+    end
+  end
+  return found
+end
+
+--- Returns the verdict of a check. One that ran no operation passes only with --from.
+---@param context preflight.Context
+---@param outcomes preflight.Outcome[]
+---@return "pass"|"fail"|"error"
+function verdict.of_check(context, outcomes)
+  local has = {}
+  for _, outcome in ipairs(outcomes) do has[verdict.of_operation(context, outcome)] = true end
+  local open = list.filter(context.is_strict and verdict.list_unjudged(context) or {},
+    function(item) return not item.is_accepted end)
+  if has.error then return "error" end
+  if has.fail or open[1] then return "fail" end
+  return (has.pass or has.accepted or has.release or context.change) and "pass" or "error"
+end
+
+return verdict

@@ -1,0 +1,236 @@
+-- The rules for what runs in a pod besides the node: init containers, sidecars, hooks and the commands of probes.
+--
+-- Nothing is known about other images, and a container that fails keeps the whole pod from being ready. A container is
+-- therefore harmless only if it runs a shell script in a base image, and every command of that script is harmless.
+local Setup = require "sim.tools.import.workload.setup"
+local container = require "sim.tools.import.workload.container"
+local image = require "sim.tools.import.workload.image"
+local job = require "sim.tools.import.job"
+local list = require "sim.base.lua.list"
+local native = require "sim.tools.import.native"
+local probe = require "sim.tools.import.workload.probe"
+local rules = require "sim.tools.import.fields.rules"
+local shell = require "sim.tools.import.workload.shell"
+local value = require "sim.tools.import.value"
+
+local containers = {}
+
+local JUDGED, HARMLESS, UNJUDGED = rules.JUDGED, rules.HARMLESS, rules.UNJUDGED
+local starts_with = value.starts_with
+
+-- These images have a shell and no entry point.
+local BASE_IMAGES = value.set_of "busybox alpine debian ubuntu"
+-- A container with any other field may fail, or interfere with the node.
+local PLAIN_FIELDS = value.set_of [[
+  name image imagePullPolicy command args env resources securityContext volumeMounts restartPolicy
+  terminationMessagePath terminationMessagePolicy]]
+local MEMORY_MIN_BYTES = 16 << 20
+
+--- Returns a setup in which paths are resolved as the container sees them.
+local function view_of(setup, spec)
+  return spec == setup.container and setup
+    or setmetatable({ container = spec }, { __index = setup })
+end
+
+--- Returns the name of the volume that holds a path, the path within that volume, and the mount.
+local function locate(view, path)
+  local mount = path:find("^/") and container.find_mount(view, Setup.clean_path(path))
+  if not mount or value.has(mount, "subPathExpr") then return nil end
+  local inner = Setup.clean_path(path):sub(#Setup.clean_path(value.text(mount, "mountPath")) + 2)
+  return value.text(mount, "name"), Setup.clean_path(inner, value.text(mount, "subPath")), mount
+end
+
+--- Returns true if the trace deletes the node's files, consensus log or write-ahead log from a lasting volume.
+local function deletes_data(controller, view, trace)
+  local setup, kind = controller.setup, controller.volume.kind
+  if not setup:knows_data_directory() or not (kind:find("Claim") or kind == "hostPath") then
+    return false
+  end
+  local kept = { setup:data_directory(),
+    setup:absolute_path(setup:value("ARC_CLUSTER_RAFT_DATA_DIR", "./data/raft")),
+    setup:is_on("ARC_WAL_ENABLED")
+      and setup:absolute_path(setup:value("ARC_WAL_DIRECTORY", "./data/wal")) or nil }
+  for _, target in ipairs(shell.deleted_directories(trace)) do
+    local volume, inner, mount = locate(view, target)
+    for _, directory in ipairs(mount and mount.readOnly ~= true and kept or {}) do
+      local own_volume, own_inner = locate(setup, directory)
+      if volume == own_volume and starts_with(own_inner .. "/", inner .. "/") then return true end
+    end
+  end
+  return false
+end
+
+--- Returns true for `chown [-R] USER[:GROUP] PATH` by root, with the node's user and the path of a writable mount.
+local function gives_volume_to_node(setup, view, command)
+  local words = list.filter(command.words, function(word) return word ~= "-R" end)
+  local _, inner, mount = locate(view, words[3] or "")
+  return command.name == "chown" and #words == 3 and inner == ""
+    and value.at(mount, "readOnly") ~= true
+    and tonumber(words[2]:match("^(%d+):?%d*$") or "")
+      == (rules.security(setup, setup.container, "runAsUser") or false)
+    and (rules.security(setup, view.container, "runAsUser") or 0) == 0
+    and not rules.security(setup, view.container, "runAsNonRoot")
+    and not value.has(view.container, "securityContext.capabilities")
+end
+
+local function has_only_harmless_commands(setup, view, trace)
+  for _, command in ipairs(trace.commands) do
+    if not (shell.is_harmless(command) or trace.is_endless and shell.is_waiting(command)
+      or gives_volume_to_node(setup, view, command)) then
+      return false
+    end
+  end
+  return trace.is_complete and not trace.has_failed
+end
+
+local function is_plain(spec)
+  for key in pairs(spec) do
+    if not PLAIN_FIELDS[key] then return false end
+  end
+  for key, amount in pairs(value.map(spec, "resources.requests")) do
+    if (value.parse_quantity(value.scalar(amount)) or 0) > (key == "cpu" and 1 or 1 << 30) then
+      return false
+    end
+  end
+  local memory = value.parse_quantity(value.scalar(value.at(spec, "resources.limits.memory")))
+  return spec.imagePullPolicy ~= "Never" and (memory or MEMORY_MIN_BYTES) >= MEMORY_MIN_BYTES
+end
+
+local function run(view, words, variables)
+  return shell.run(words, variables, value.text(view.container, "workingDir"),
+    function(path) return container.read_file(view, path) end)
+end
+
+--- Returns the trace of another container's command, and whether its image is a base image.
+local function follow(view)
+  local spec, variables = view.container, {}
+  for _, entry in ipairs(value.list(spec, "env")) do
+    variables[value.text(entry, "name")] =
+      value.has(entry, "valueFrom") and Setup.UNKNOWN or value.text(entry, "value")
+  end
+  local is_base = BASE_IMAGES[image.name(value.text(spec, "image"))]
+  local words = container.command_words(spec, variables)
+  if not value.list(spec, "command")[1] and not is_base then words = { Setup.UNKNOWN } end
+  -- The default command is a shell, which exits unless it has an input.
+  if #words == 0 then words = { spec.stdin == true and Setup.UNKNOWN or "true" } end
+  return run(view, words, variables), is_base
+end
+
+--- Returns true if the script gives each pod a value that the simulation gives it too.
+local function is_simulated_by_pod(setup, variable, texts)
+  for index, node in ipairs(variable == "ARC_CLUSTER_ROLE" and setup.nodes or {}) do
+    if texts[index] ~= node.role then return false end
+  end
+  return variable == "ARC_CLUSTER_ROLE" or variable == "ARC_CLUSTER_RAFT_BOOTSTRAP"
+    or not variable:find("^ARC_")
+end
+
+--- Judges `command` and `args` of the node's container together.
+local function judge_command(field, controller)
+  local setup, trace = controller.setup, controller.setup.start.trace
+  if setup.start.is_followed then
+    for variable, texts in pairs(setup.start.by_pod) do
+      if not is_simulated_by_pod(setup, variable, texts) then
+        job.tie(setup:doubt("script", nil, "the command gives the pods different values of %s, \z
+          which is not simulated.", native.printable(variable)), setup.command)
+      end
+    end
+  elseif deletes_data(controller, setup, trace) then
+    rules.report(field, controller, "deletes_data", { runner = "start-script", name = "" })
+  elseif setup.program and (shell.exits(trace)
+    or trace.is_endless and has_only_harmless_commands(setup, setup, trace)) then
+    rules.report(field, controller, "node_never_starts", {})
+  elseif setup.program or setup.command ~= "" then
+    local text = "replisim cannot follow the command and arguments of the node's container. They \z
+      can change its settings or files, or keep it from starting."
+    setup:note("ignored", text)
+    local item = job.leave_unjudged({ "script", controller.name }, field:place(), text)
+    job.tie(item,
+      { setup.command, list.map(trace.tokens or {}, function(token) return token.text end) })
+    local last = trace.commands[#trace.commands]
+    item.failure = trace.is_complete and last and last.words[1] == "arc"
+      and not setup.variables.PATH
+      and value.contains(value.text(setup.container, "image"), "basekick")
+      and setup:failure("Write /app/arc, because /app is not on the image's PATH.") or nil
+  end
+end
+
+--- Judges an element of `containers` or `initContainers`.
+---@type import.Rule
+function containers.judge(field, controller)
+  local setup, spec = controller.setup, field.value
+  if spec == setup.container then
+    judge_command(field:child(spec.command and "command" or spec.args and "args" or "name"),
+      controller)
+    return rules.PARTS
+  end
+  local view, name = view_of(setup, spec), value.shown(spec, "name")
+  local is_sidecar = field.parent.key == "containers" or spec.restartPolicy == "Always"
+  local runner = is_sidecar and "sidecar" or "init-container"
+  local trace, is_base = follow(view)
+  local code = deletes_data(controller, view, trace) and "deletes_data"
+    or is_sidecar and shell.exits(trace) and "sidecar_exits"
+    or not is_sidecar and (trace.is_endless or trace.has_failed) and "init_never_succeeds"
+  if code then
+    return rules.report(field:child("name"), controller, code,
+      { runner = runner, name = name })
+  end
+  local runs_as_root = not rules.security(setup, spec, "runAsUser")
+  if is_base and is_plain(spec) and has_only_harmless_commands(setup, view, trace)
+    and not (runs_as_root and rules.security(setup, spec, "runAsNonRoot")) then
+    return HARMLESS, "Every command of its script is harmless."
+  end
+  local mount = value.find(value.list(spec, "volumeMounts"), "name", controller.volume.name or "")
+  local effect = (is_sidecar and "The pod is not ready while this sidecar fails."
+    or "The node does not start until this init container succeeds.")
+    .. (mount and mount.readOnly ~= true and " It can also change the node's files." or "")
+  return UNJUDGED, effect, { runner, controller.name, name }
+end
+
+local function exec_words(handler)
+  return list.map(value.list(handler, "exec.command"), value.scalar)
+end
+
+--- Judges postStart or preStop of the node's container.
+---@type import.Rule
+function containers.hook(field, controller)
+  local setup, is_stop = controller.setup, field.key == "preStop"
+  if is_stop and probe.pre_stop_sleep_s(setup.container) or not next(field.value) then
+    return JUDGED
+  end
+  local trace = value.has(field.value, "exec")
+    and run(setup, exec_words(field.value), setup.variables)
+  if trace and deletes_data(controller, setup, trace) then
+    return rules.report(field, controller, "deletes_data", { runner = "hook", name = field.key })
+  elseif trace and not is_stop and (trace.has_failed or trace.is_endless) then
+    return rules.report(field, controller, "init_never_succeeds",
+      { runner = "hook", name = field.key })
+  elseif trace and not trace.is_endless and has_only_harmless_commands(setup, setup, trace) then
+    return HARMLESS, "Every command of its script is harmless."
+  end
+  return UNJUDGED, is_stop
+    and "It uses a part of the grace period, and can change or stop the node."
+    or "The pod is not ready until it ends, and the container is killed if it fails.",
+    { "hook", controller.name, field.key }
+end
+
+--- Returns true for `curl -f URL` in Arc's image, with Arc's own port. It does what the simulated probe does.
+local function requests_only(setup, handler)
+  local words = list.map(value.list(handler, "command"), value.scalar)
+  local trace = run(setup, words, setup.variables)
+  local line = #trace.commands == 1 and table.concat(trace.commands[1].words, ",") or ""
+  local host, port = line:match("^curl,%-[sS]*f[sS]*,http://([%w.]+):(%d+)/%l+$")
+  return trace.is_complete and (host == "localhost" or host == "127.0.0.1")
+    and port == setup:value("ARC_SERVER_PORT", "8000") and not setup:is_on("ARC_SERVER_TLS_ENABLED")
+    and image.program(value.text(setup.container, "image")) == "arc"
+end
+
+--- Judges `exec` or `grpc` of a probe. The simulation replaces both by an HTTP probe.
+---@type import.Rule
+function containers.probe(field, controller)
+  if requests_only(controller.setup, field.value) then return JUDGED end
+  return UNJUDGED, "It is simulated as an HTTP probe, and may fail or succeed at other times.",
+    { "probe", controller.name, field.parent.key }
+end
+
+return containers

@@ -1,0 +1,163 @@
+-- Converts the manifests to the preflight.Model of sim/tools/check/model/native.lua.
+local Setup = require "sim.tools.import.workload.setup"
+local cluster = require "sim.tools.import.workload.cluster"
+local container = require "sim.tools.import.workload.container"
+local job = require "sim.tools.import.job"
+local json = require "sim.base.lua.json"
+local list = require "sim.base.lua.list"
+local native = require "sim.tools.import.native"
+local problems = require "sim.tools.import.problems"
+local read = require "sim.tools.import.manifest.read"
+local roles = require "sim.tools.import.workload.roles"
+local value = require "sim.tools.import.value"
+
+local model = {}
+
+-- These settings are not simulated, but their values are no credentials and help to explain a finding.
+local PUBLIC_SETTINGS = value.set_of [[
+  ARC_CLUSTER_ENABLED ARC_CLUSTER_ROLE ARC_CLUSTER_SEEDS ARC_CLUSTER_RAFT_BOOTSTRAP ARC_SERVER_PORT
+  ARC_CLUSTER_COORDINATOR_ADDR ARC_CLUSTER_ADVERTISE_ADDR ARC_STORAGE_LOCAL_PATH
+  ARC_CLUSTER_CONTROL_ADDR ARC_CLUSTER_RAFT_BIND_ADDR]]
+
+--- Adds the line of each key below `member` to `lines`. A list element has the line of its first key.
+local function add_lines(document, member, prefix, lines)
+  local function line_of(object, key)
+    return (getmetatable(object).lines or {})[key] or document.line
+  end
+  for key, child in pairs(type(member) == "table" and member or {}) do
+    local first_key = json.is_object(child) and json.keys(child)[1]
+    local line = json.is_object(member) and line_of(member, key)
+      or first_key and line_of(child, first_key)
+    if line then
+      value.put(lines, prefix .. key, line)
+      add_lines(document, child, prefix .. key .. ".", lines)
+    end
+  end
+  return lines
+end
+
+--- Returns and numbers the objects that a second import needs.
+local function list_objects(documents)
+  local objects = {}
+  for _, document in ipairs(documents) do
+    local is_source = document.kind == "ConfigMap" or document.kind == "Secret"
+    local object = document.value or document.unread_value
+    if object and not document.is_replaced
+      and (not is_source or container.is_source_used(document.kind, document.name)) then
+      document.number = #objects + 1
+      objects[document.number] = { value = object, file = document.file,
+        template = document.template,
+        line = document.line, lines = add_lines(document, object, "", value.new_map()) }
+    end
+  end
+  return objects
+end
+
+local function describe_settings(setup)
+  local settings = value.new_map()
+  for variable, setting in pairs(setup.settings) do
+    local lua = cluster.setting_as_lua(setting)
+    local is_public = not setting.is_secret and (lua or PUBLIC_SETTINGS[variable])
+    value.put(settings, variable, {
+      [is_public and "value" or "private_value"] = setup:value(variable),
+      pair = lua, private_text = setting.text, is_from_image = setting.is_from_image,
+      is_variable = setting.is_variable or false,
+      is_in_command = setting.is_in_command or setting.is_option or false,
+    })
+  end
+  return settings
+end
+
+--- Returns what identifies a directory whatever its mount path is: the volume, and the path within that.
+local function locate(setup, variable, default)
+  local path = setup:absolute_path((setup:nonempty(variable) or { text = default }).text)
+  local mount = container.find_mount(setup, path)
+  local volume = container.find_volume(setup, mount)
+  local source = value.text(volume, "persistentVolumeClaim.claimName")
+    .. value.text(volume, "hostPath.path")
+  return mount and (source ~= "" and source or value.text(mount, "name"))
+    .. Setup.clean_path(path:sub(#Setup.clean_path(value.text(mount, "mountPath")) + 2),
+      value.text(mount, "subPath") .. value.text(mount, "subPathExpr")) or ""
+end
+
+--- Returns the set of "KIND/NAME" of all objects, and of the Secrets that operators create from them.
+local function list_provided(documents)
+  local provided = {}
+  for _, document in ipairs(documents) do
+    local spec = value.at(document.unread_value, "spec")
+    local name = value.text(spec, "target.name") .. value.text(spec, "secretName")
+    provided[document.kind .. "/" .. document.name] = true
+    if document.kind:find("Secret$") or document.kind == "Certificate" then
+      provided["Secret/" .. (name ~= "" and name or document.name)] = true
+    end
+  end
+  return provided
+end
+
+--- Call this after read.cluster.
+---@param controller table
+---@return preflight.Workload
+function model.describe_workload(controller)
+  local setup = controller.setup
+  local path = setup.settings.ARC_STORAGE_LOCAL_PATH
+  if setup:knows_data_directory() and not (path and path.is_secret) then
+    controller.volume.directory = setup:data_directory()
+  end
+  controller.volume.places = { files = locate(setup, "ARC_STORAGE_LOCAL_PATH", "./data/arc"),
+    raft = locate(setup, "ARC_CLUSTER_RAFT_DATA_DIR", "./data/raft"),
+    wal = locate(setup, "ARC_WAL_DIRECTORY", "./data/wal") }
+  return {
+    kind = controller.kind, name = controller.name, namespace = controller.namespace,
+    object = controller.document.number,
+    container = value.text(setup.container, "name"), container_index = controller.container_index,
+    image = value.text(setup.container, "image"), release = setup.release, version = setup.version,
+    exact_release = setup.exact_release,
+    write_routes = controller.write_routes, query_routes = controller.query_routes,
+    wal = controller.wal,
+    replicas = controller.replicas, role = controller.new_pod.role, node_ids = controller.node_ids,
+    pods = list.map(setup.nodes,
+      function(node) return { name = node.name, id = node.id, role = node.role } end),
+    pairs = controller.arguments, config = setup.lua_config, settings = describe_settings(setup),
+    is_on_delete = controller.is_on_delete, replacement_s = controller.replacement_s,
+    partition = controller.partition or 0, volume = controller.volume,
+    placement = controller.placement,
+    is_replicating = not setup:is_off("ARC_CLUSTER_REPLICATION_ENABLED"),
+    autoscaler = controller.autoscaler and controller.autoscaler.number,
+    headless_service = controller.headless_service and controller.headless_service.number,
+    budgets = list.map(controller.budgets, function(budget) return budget.number end),
+  }
+end
+
+local function describe(controllers, objects)
+  local combined = read.cluster(controllers)
+  local counts, declared = combined.counts, {}
+  for role, count in pairs(counts) do declared[role .. "s"] = count end
+  for _, controller in ipairs(controllers) do
+    local key = controller.new_pod.role .. "s"
+    declared[key] = declared[key] + controller.declared_replicas - controller.replicas
+  end
+  return {
+    objects = objects, files = native.options.files,
+    provided = list_provided(controllers[1].documents),
+    application = roles.application_name(controllers[1].name),
+    counts = { writers = counts.writer, readers = counts.reader, compactors = counts.compactor },
+    declared_counts = declared,
+    configs = combined.configs, cluster_keys = combined.keys,
+    seeds = combined.seeds, bootstrap = combined.bootstrap, placement = combined.placement,
+    notes = job.notes, problems = problems.certain, unjudged = job.unjudged,
+    workloads = list.map(controllers, model.describe_workload),
+  }
+end
+
+--- The model includes the ConfigMaps and Secrets that are used, so that its objects can be imported again.
+---@return table
+function model.of_files()
+  local controllers, documents = read.controllers(true)
+  return describe(controllers, list_objects(documents))
+end
+
+--- The model lacks `objects`, which the caller has.
+---@return table
+function model.of_objects() return describe((read.controllers())) end
+
+return model

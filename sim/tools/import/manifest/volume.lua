@@ -1,0 +1,156 @@
+-- A simulated node has one volume. This module reads the one that is the most likely to hold its files.
+local Field = require "sim.tools.import.manifest.field"
+local container = require "sim.tools.import.workload.container"
+local job = require "sim.tools.import.job"
+local json = require "sim.base.lua.json"
+local native = require "sim.tools.import.native"
+local problems = require "sim.tools.import.problems"
+local related = require "sim.tools.import.manifest.related"
+local scenario = require "sim.tools.import.workload.scenario"
+local value = require "sim.tools.import.value"
+
+local volume = {}
+
+local add = scenario.add
+
+local function add_claim(controller, size, is_pinned)
+  local arguments = {}
+  controller.volume.is_pinned = is_pinned
+  add(arguments, "storage", size)
+  add(arguments, "pinned", is_pinned or nil)
+  add(controller.arguments,
+    controller.kind == "StatefulSet" and "volumeClaimTemplates" or "persistentVolumeClaim",
+    scenario.table(arguments) or "{}")
+end
+
+local function is_local(class) return value.contains(value.string(class), "local") end
+
+--- Any local claim ties the pod to its Node, such as one for the write-ahead log.
+local function has_local_template(controller)
+  for _, template in ipairs(controller.claims) do
+    if is_local(value.text(template, "spec.storageClassName")) then return true end
+  end
+  return false
+end
+
+--- `claim` is a PersistentVolumeClaim or a template of one.
+local function read_claim(controller, claim)
+  local modes, class = claim:at("spec.accessModes"), claim:at("spec.storageClassName")
+  local is_pinned = controller.kind == "StatefulSet" and is_local(class.value)
+  if is_pinned then
+    class:use()
+    job.note("assumed", "%s: the name of the storage class suggests local volumes, which tie pods "
+      .. "to Nodes", controller.name)
+  elseif has_local_template(controller) then
+    is_pinned = true
+    job.note("assumed", "%s: another claim seems to be a local volume, which ties the pod to its "
+      .. "Node. All its volumes are simulated as lost with the Node", controller.name)
+  end
+  if #modes:list() == 1 and value.string(modes.value[1]):find("^ReadWriteOnce") then modes:use() end
+  if #modes:list() == 1 and modes.value[1] == "ReadOnlyMany" then
+    controller.setup:note("warning", "the data volume is ReadOnlyMany, so it may be mounted "
+      .. "read-only. The simulation assumes that the node can write.")
+  end
+  for _, path in ipairs { "apiVersion", "kind", "metadata.name" } do claim:at(path):use() end
+  local bytes, size = claim:at("spec.resources.requests.storage"):size()
+  controller.volume.bytes = bytes
+  add_claim(controller, size, is_pinned)
+end
+
+local function read_named_claim(controller, field)
+  local name = native.printable(value.string(field:use()))
+  local document = related.find(controller, "PersistentVolumeClaim", name)[1]
+  if document then return read_claim(controller, Field.root(document)) end
+  job.note("assumed", "%s: the claim %s is not among the manifests, and has the default size",
+    controller.name, name)
+  add_claim(controller, nil, false)
+end
+
+--- The files on a volume that is deleted with its pod survive only if replication copies them in time.
+local function warn_of_ephemeral_volume(controller)
+  -- A strict import is simulated with the user's amount of data.
+  if native.options.is_strict then return end
+  job.note("warning", "%s: the files are deleted with each pod, so the verdict holds only for this "
+    .. "amount of data. Give yours with --set files=, bytes= and every=.", controller.name)
+end
+
+local function read_empty_dir(controller, field)
+  local bytes, size = field:size()
+  warn_of_ephemeral_volume(controller)
+  controller.volume.bytes = bytes
+  add(controller.arguments, "emptyDir", size and "{ sizeLimit = " .. size .. " }" or "{}")
+end
+
+--- Returns the kind of an entry of `volumes`, or nil if it cannot be simulated. One with only a name is an emptyDir.
+local function read_entry(controller, entry)
+  local claim = entry:at("persistentVolumeClaim.claimName")
+  if claim.value ~= nil and controller.replicas == 1 then
+    read_named_claim(controller, claim)
+    return "persistentVolumeClaim"
+  elseif value.has(entry.value, "hostPath") and controller.kind == "StatefulSet" then
+    entry:at("hostPath"):use()
+    job.note("assumed", "%s: the hostPath is a local volume", controller.name)
+    add_claim(controller, nil, true)
+    return "hostPath"
+  elseif value.has(entry.value, "ephemeral") then
+    local spec = entry:at("ephemeral.volumeClaimTemplate.spec")
+    read_empty_dir(controller, spec:at("resources.requests.storage"))
+    return "ephemeral"
+  elseif value.has_key(entry.value, "emptyDir") or #json.keys(entry.value or {}) == 1 then
+    read_empty_dir(controller, entry:at("emptyDir.sizeLimit"))
+    return "emptyDir"
+  end
+end
+
+--- Returns false if the volume is replaced by an emptyDir.
+local function read_pod_volume(controller, index)
+  local entry = controller.pod_spec:at("volumes"):element(index)
+  local kind = read_entry(controller, entry)
+  if kind then
+    controller.volume.kind, controller.volume.name = kind, value.shown(entry.value, "name")
+    entry:at("name"):use()
+  elseif native.options.is_strict and controller.replicas > 0 then
+    entry:refuse("holds the files, and is shared between pods or of a type that is not simulated. "
+      .. "Replication needs a volume for each pod, such as one of volumeClaimTemplates")
+  else
+    problems.report("shared_volume", { name = controller.name })
+  end
+  return kind ~= nil
+end
+
+--- Sets `controller.claims` to the volumeClaimTemplates, and `controller.volume` to a preflight.Volume.
+---@param controller table
+function volume.read(controller)
+  local setup, templates = controller.setup, controller.spec:at("volumeClaimTemplates")
+  local claims = templates:list()
+  if controller.kind ~= "StatefulSet" then claims = {} end
+  controller.claims, controller.volume = claims, { kind = "none", is_pinned = false }
+  local mount, mount_index = container.find_data_mount(setup, claims)
+  local _, claim_index, volume_index
+  if mount and setup:may_use_default_directory()
+    and mount ~= container.find_mount(setup, setup:data_directory()) then
+    setup:note("warning", "the simulation assumes that %s sets ARC_STORAGE_LOCAL_PATH to a "
+      .. "directory on the data volume. Otherwise Arc writes to %s, which is not on that volume.",
+      setup.unread_source, native.printable(setup:data_directory()))
+  end
+  if mount then
+    _, claim_index = value.find(claims, "metadata.name", value.text(mount, "name"))
+    _, volume_index = container.find_volume(setup, mount)
+  end
+  local may_use_any_claim = setup.program ~= "arc" and not setup:knows_data_directory()
+  if claim_index or #claims > 0 and not volume_index and may_use_any_claim then
+    local claim = templates:element(claim_index or 1)
+    controller.volume.kind = "volumeClaimTemplate"
+    controller.volume.name = value.shown(claim.value, "metadata.name")
+    read_claim(controller, claim)
+  elseif not volume_index then
+    job.note("assumed", "%s: it mounts no volume for files, so they are deleted with the pod",
+      controller.name)
+    warn_of_ephemeral_volume(controller)
+  elseif not read_pod_volume(controller, volume_index) then
+    return
+  end
+  if mount then controller.container:at("volumeMounts"):element(mount_index):use() end
+end
+
+return volume

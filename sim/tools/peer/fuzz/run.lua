@@ -1,0 +1,184 @@
+-- What both sides of `replisim fuzz --peer` share: the limits of a run, its counters, its findings and their reduction.
+-- A process has one run.
+local answer = require("sim.tools.peer.answer")
+local client = require("sim.tools.peer.client")
+local native = require("sim.tools.peer.native")
+local request = require("sim.tools.peer.request")
+local rules = require("sim.tools.peer.rules")
+
+collectgarbage("generational") -- Nearly all objects die with their case.
+
+-- All work ends this long after --time. A node's timeouts and the confirmation of a leak need the longer span.
+local LONG_OVERTIME_S = 120
+local OVERTIME_S = native.options.listen and LONG_OVERTIME_S or 40
+local EXTRA_NS_MAX = 10 * client.SECOND
+
+local options = native.options
+local began_ns, elapsed_ns = native.now_ns(), 0
+
+local run = {
+  LONG_OVERTIME_S = LONG_OVERTIME_S,
+  cases = 0, requests = 0,
+  extra_ns = 0, -- the time of leak checks, of which EXTRA_NS_MAX do not count towards --time
+  unconfirmed = 0, -- cases that went wrong, but could not be confirmed
+  findings = {}, -- those that fail the run, worst first
+  known = {}, -- those that --baseline accepts
+  differences = {}, -- without --strict
+  skipped = {}, notes = {},
+}
+local listed = {} -- the set of the ids in the three lists
+local renamed = {} -- the set of their former ids
+local baseline = options.baseline or { ids = {}, skipped = {} }
+
+---@class fuzz.Outcome how a case went wrong
+---@field kind "died"|"hang"|"leak"|"bytes"|"differs"
+---@field expected string
+---@field observed string
+---@field rule? string a name in rules.lua. Without one, the outcome is a difference.
+---@field section? string the section of wire.md that permits a difference, or that overrides the rule's
+---@field detail? string tells the findings of one rule or section apart
+---@field former_id? string the id that baselines of earlier versions have for it
+---@field flaw? string see fuzz.Judgement
+---@field gain? integer see fuzz.Judgement
+---@field exit? string how the node's process ended
+---@field output? string its last output
+
+--- Returns the id of a finding. It is the same in all runs, so it has nothing of the case or of a message.
+---@param outcome fuzz.Outcome
+---@return string
+function run.id(outcome)
+  local detail = (outcome.detail or "") ~= "" and "/" .. outcome.detail or ""
+  local side = options.is_client and "client" or options.listen and "puller" or "server"
+  return ("%s/%s%s"):format(side, outcome.rule or ("difference/" .. outcome.section), detail)
+end
+
+--- Returns the position of the outcome's rank, from the worst. Differences come last.
+---@param outcome { rule: string? }
+---@return integer
+function run.order(outcome)
+  return outcome.rule and rules.BY_NAME[outcome.rule].order or #rules.RANKS + 1
+end
+
+---@param id string
+---@return boolean
+function run.is_listed(id) return listed[id] == true end
+
+--- Returns true once --time and this many more seconds have passed. The default is OVERTIME_S.
+---@param overtime_s? number
+---@return boolean
+function run.is_overdue(overtime_s)
+  return not options.replay and options.seconds > 0
+    and (native.now_ns() - began_ns) / 1e9 >= options.seconds + (overtime_s or OVERTIME_S)
+end
+
+--- Reports progress. Returns false if the run must not start another case.
+---@param keeps_going? boolean as with --keep-going
+---@return boolean
+function run.continues(keeps_going)
+  local previous_s = elapsed_ns // client.SECOND
+  elapsed_ns = native.now_ns() - began_ns
+  local seconds = elapsed_ns // client.SECOND
+  if seconds ~= previous_s then
+    native.progress({ requests = run.requests, seconds = seconds, findings = #run.findings })
+  end
+  keeps_going = keeps_going or options.keeps_going
+  if native.is_interrupted() or #run.findings > 0 and not keeps_going then return false end
+  if run.cases == 0 then return true end
+  return not options.replay and run.cases < options.cases_max
+    and not run.is_overdue(math.min(run.extra_ns, EXTRA_NS_MAX) / 1e9)
+end
+
+local FINDING_KEYS = { "id", "rule", "section", "rank", "kind", "expected", "observed",
+  "reproduced", "case", "steps", "exit", "output" }
+
+--- Lists a violation or a difference, unless its id is listed already.
+---@param outcome fuzz.Outcome
+---@param list string[] the steps
+---@param is_reproduced boolean the steps alone caused the finding again
+function run.add_finding(outcome, list, is_reproduced)
+  local id, rule = run.id(outcome), rules.BY_NAME[outcome.rule] or {}
+  if listed[id] then return end
+  listed[id] = true
+  if outcome.former_id then renamed[outcome.former_id] = true end
+  local target = not (outcome.rule or options.is_strict) and run.differences
+    or (baseline.ids[id] or baseline.ids[outcome.former_id]) and run.known or run.findings
+  local position = #target + 1
+  while position > 1 and run.order(target[position - 1]) > run.order(outcome) do
+    position = position - 1
+  end
+  table.insert(target, position, setmetatable({
+    id = id, rule = outcome.rule, section = outcome.section or rule.section, rank = rule.rank,
+    kind = outcome.kind, expected = outcome.expected, observed = outcome.observed,
+    reproduced = is_reproduced, case = run.cases, steps = list, exit = outcome.exit,
+    output = outcome.output,
+  }, FINDING_KEYS))
+end
+
+--- Returns the list without each element that `still_fails` does not need. The result is not empty.
+---@generic T
+---@param list T[]
+---@param still_fails fun(shorter: T[]): boolean
+---@return T[]
+function run.reduce(list, still_fails)
+  repeat
+    local count = #list
+    for index = count, 1, -1 do
+      local shorter = table.move(list, 1, #list, 1, {})
+      table.remove(shorter, index)
+      if #shorter > 0 and still_fails(shorter) then list = shorter end
+    end
+  until #list == count
+  return list
+end
+
+--- Prints why the run ends early, and returns the status.
+---@param status peer.Status
+---@param reason string
+---@return peer.Status
+function run.stop(status, reason)
+  native.warn(reason)
+  return status
+end
+
+local REPORT_KEYS = { "seconds", "cases", "requests", "unconfirmed", "notes", "findings", "known",
+  "differences", "skipped", "fails_for_skipped", "resolved" }
+
+-- A replay tries one case, so it says nothing about other messages and findings.
+local function compare_with_baseline(report, status)
+  report.resolved, report.fails_for_skipped = {}, false
+  if options.replay then return end
+  for _, name in ipairs(run.skipped) do
+    if options.is_strict and not baseline.skipped[name] then report.fails_for_skipped = true end
+  end
+  if status ~= "ok" or #run.findings > 0 or native.is_interrupted() then return end
+  for id in pairs(baseline.ids) do
+    if not (listed[id] or renamed[id]) then table.insert(report.resolved, id) end
+  end
+  table.sort(report.resolved)
+end
+
+--- Returns the result for the command.
+---@param status peer.Status
+---@return { status: peer.Status, report: table }
+function run.result(status)
+  local report = { seconds = (native.now_ns() - began_ns) / 1e9 }
+  for _, key in ipairs(REPORT_KEYS) do report[key] = report[key] or run[key] end
+  compare_with_baseline(report, status)
+  return {
+    status = native.is_interrupted() and "interrupted" or status,
+    report = setmetatable(report, REPORT_KEYS),
+  }
+end
+
+--- Returns the usage and the effect of each step, for `fuzz --steps`.
+---@return table<"server"|"puller", string[][]>
+function run.list_steps()
+  local sides = { server = request.STEPS, puller = answer.STEPS }
+  for side, kinds in pairs(sides) do
+    sides[side] = {}
+    for index, kind in ipairs(kinds) do sides[side][index] = { kind[1], kind[2] } end
+  end
+  return sides
+end
+
+return run

@@ -1,0 +1,357 @@
+#include "sim/tools/search/fuzz.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "sim/base/failure.h"
+#include "sim/base/process/spawn.h"
+#include "sim/base/process/atomic_file.h"
+
+#define LINE_BYTES_MAX 4096
+#define POLL_MS        200
+
+const struct fuzz_target fuzz_targets[] = {
+    {"api", "random valid and invalid calls of the scenario API, on small clusters"},
+    {"auth", "authentication of requests: MACs, timestamps, replays"},
+    {"cluster", "a whole small cluster, with random events"},
+    {"command", "log entries applied to a manifest, in every release"},
+    {"config", "configuration files: read, written, and read again"},
+    {"fetch_client", "a node that fetches a file from a server with arbitrary responses"},
+    {"fetch_server", "a node that serves files to clients with arbitrary requests"},
+    {"forward", "commands forwarded to the leader, with an unauthenticated peer on the connection"},
+    {"frame", "frames, received in pieces of any size"},
+    {"http", "unauthenticated requests to the control endpoint of a real node"},
+    {"json", "JSON in messages: read, written, and compared with Jansson"},
+    {"message", "every type of message in every release, read and written"},
+    {"path", "file paths: accepted ones must be safe to use"},
+    {"raft_message", "messages between the members of the consensus group"},
+    {"snapshot", "snapshots of the file manifest, read from arbitrary bytes"},
+    {NULL, NULL},
+};
+
+/* ---- Output of libFuzzer --------------------------------------------------------------------- */
+
+/* Reads the number that follows `label`, if the line has both. */
+static void parse_number_after_label(const char *line, const char *label,
+                                     unsigned long long *number_out)
+{
+    const char *at = strstr(line, label);
+    char *end = NULL;
+    unsigned long long number = at == NULL ? 0 : strtoull(at + strlen(label), &end, 10);
+    if (at != NULL && end != at + strlen(label)) {
+        *number_out = number;
+    }
+}
+
+/* Counts a line such as "COVERED_FUNC: hits: 5 edges: 2/11 refuse protocol/replication/fetch_server.c:252". */
+static void count_function(struct fuzz_run *run, const char *line)
+{
+    for (size_t i = 0; i < run->modules.count; i++) {
+        const char *at = strstr(line, run->modules.items[i]);
+        if (at != NULL && strspn(at + strlen(run->modules.items[i]), ":/") > 0) {
+            run->functions_total += 1;
+            run->functions += line[0] == 'C';
+            return;
+        }
+    }
+}
+
+static void parse_libfuzzer_line(struct fuzz_run *run, const char *line)
+{
+    static const char *const causes[] = {
+        "assertion failed:", "runtime error:", "ERROR: AddressSanitizer:", "ERROR: LeakSanitizer:",
+        "ERROR: libFuzzer:"};
+    static const char written[] = "Test unit written to ";
+    if (line[0] == '#' && line[1] >= '0' && line[1] <= '9' && strstr(line, "cov: ") != NULL) {
+        parse_number_after_label(line, "#", &run->executions);
+        parse_number_after_label(line, "cov: ", &run->edges);
+        parse_number_after_label(line, "ft: ", &run->features);
+        parse_number_after_label(line, "corp: ", &run->inputs);
+        parse_number_after_label(line, "exec/s: ", &run->per_second);
+    }
+    if (strstr(line, "COVERED_FUNC: ") != NULL) {
+        count_function(run, line);
+    }
+    parse_number_after_label(line, "PC tables (", &run->edges_total);
+    parse_number_after_label(line, "stat::number_of_executed_units:", &run->executions);
+    parse_number_after_label(line, "stat::average_exec_per_sec:", &run->per_second);
+    /* The first error is the cause, and later ones are its consequences. */
+    for (size_t i = 0; i < sizeof causes / sizeof causes[0] && run->cause[0] == '\0'; i++) {
+        if (strstr(line, causes[i]) != NULL) {
+            (void)snprintf(run->cause, sizeof run->cause, "%.511s", line);
+        }
+    }
+    const char *path = strstr(line, written);
+    if (path != NULL) {
+        (void)snprintf(run->written, sizeof run->written, "%.511s", path + sizeof written - 1);
+    }
+}
+
+/* ---- Child processes ------------------------------------------------------------------------- */
+
+struct child_process {
+    struct process_spec spec;
+    void (*on_line)(struct fuzz_run *run, const char *line); /* may be NULL */
+    pid_t process;
+    sigset_t stop_signals; /* blocked while the child runs */
+    bool is_interrupted;
+    int code; /* the exit code, or -1 after a signal */
+};
+
+static void forward_interrupt(struct child_process *child)
+{
+    while (sigtimedwait(&child->stop_signals, NULL, &(struct timespec){0}) > 0) {
+        if (!child->is_interrupted && child->process > 0) {
+            (void)kill(child->process, SIGTERM);
+        }
+        child->is_interrupted = true;
+    }
+}
+
+static void handle_output_line(struct fuzz_run *run, const struct child_process *child, char *line,
+                               size_t length)
+{
+    line[length] = '\0';
+    (void)snprintf(run->tail[run->line_count++ % FUZZ_TAIL_LINES], sizeof run->tail[0], "%.255s",
+                   line);
+    if (child->on_line != NULL) {
+        child->on_line(run, line);
+    }
+}
+
+/* Reads until the child closes its output. A long line is split. */
+static void read_output(struct fuzz_run *run, struct child_process *child, int output)
+{
+    char piece[LINE_BYTES_MAX], line[LINE_BYTES_MAX];
+    size_t length = 0;
+    for (bool is_open = true; is_open;) {
+        forward_interrupt(child);
+        if (child->on_line != NULL) {
+            run->on_progress(run);
+        }
+        if (poll(&(struct pollfd){.fd = output, .events = POLLIN}, 1, POLL_MS) <= 0) {
+            continue;
+        }
+        ssize_t count = read(output, piece, sizeof piece);
+        is_open = count > 0 || (count < 0 && errno == EINTR);
+        for (ssize_t i = 0; i < count; i++) {
+            line[length] = piece[i];
+            length += piece[i] != '\n';
+            if (piece[i] == '\n' || length == sizeof line - 1) {
+                handle_output_line(run, child, line, length);
+                length = 0;
+            }
+        }
+    }
+    if (length > 0) {
+        handle_output_line(run, child, line, length);
+    }
+}
+
+/* Runs the child to its end. Returns false if it could not be started. */
+static bool run_child_to_exit(struct fuzz_run *run, struct child_process *child)
+{
+    int ends[2], status = 0;
+    run->line_count = 0;
+    if (!process_create_pipe(ends)) {
+        return sim_fail(&run->error, "the target cannot be started: %s", strerror(errno));
+    }
+    (void)sigemptyset(&child->stop_signals);
+    (void)sigaddset(&child->stop_signals, SIGINT);
+    (void)sigaddset(&child->stop_signals, SIGTERM);
+    (void)sigprocmask(SIG_BLOCK, &child->stop_signals, NULL);
+    child->spec.output = child->spec.errors = ends[1];
+    child->process = process_spawn(&child->spec);
+    bool is_started = child->process > 0 || sim_fail(&run->error, "cannot start %s: %s",
+                                                     child->spec.arguments[0], strerror(errno));
+    (void)close(ends[1]);
+    read_output(run, child, ends[0]);
+    (void)close(ends[0]);
+    while (is_started && waitpid(child->process, &status, 0) < 0 && errno == EINTR) {
+    }
+    child->process = 0;
+    child->code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+    forward_interrupt(child); /* A signal that is still pending must not end this process. */
+    (void)sigprocmask(SIG_UNBLOCK, &child->stop_signals, NULL);
+    return is_started;
+}
+
+/* ---- Building and running -------------------------------------------------------------------- */
+
+/* Formats a string that lives as long as the run. */
+#define FORMAT(run, ...) keep(run, sim_format(__VA_ARGS__))
+
+static const char *keep(struct fuzz_run *run, char *text)
+{
+    return *SIM_APPEND(run->texts) = text;
+}
+
+static bool is_installed(struct fuzz_run *run, const char *program)
+{
+    for (const char *at = getenv("PATH"); at != NULL && *at != '\0';) {
+        const size_t length = strcspn(at, ":");
+        if (access(FORMAT(run, "%.*s/%s", (int)length, at, program), X_OK) == 0) {
+            return true;
+        }
+        at += length + (at[length] == ':');
+    }
+    return sim_fail(&run->error,
+                    "%s is not installed; the targets need cmake and clang with "
+                    "libFuzzer (Debian: cmake ninja-build clang libclang-rt-14-dev)",
+                    program);
+}
+
+static bool has_file(struct fuzz_run *run, const char *name)
+{
+    return access(FORMAT(run, "%s/%s", run->data, name), R_OK) == 0;
+}
+
+static enum fuzz_result run_build_command(struct fuzz_run *run, const char *const *arguments,
+                                          const char *what)
+{
+    struct child_process child = {.spec = {.arguments = arguments, .folder = run->data}};
+    if (!run_child_to_exit(run, &child)) {
+        return FUZZ_NOT_RUN;
+    }
+    if (child.code != 0 && !child.is_interrupted) {
+        sim_builder_format(&run->error, "%s failed:", what);
+        return FUZZ_NOT_BUILT;
+    }
+    return child.is_interrupted ? FUZZ_INTERRUPTED : FUZZ_DONE;
+}
+
+/* Builds the target in a checkout. This is quick if the build is up to date. */
+static enum fuzz_result build_fuzz_target(struct fuzz_run *run)
+{
+    const char *name = FORMAT(run, "fuzz_%s", run->target),
+               *file = FORMAT(run, "tests/fuzz/%s.c", name);
+    const char *const configure[] = {"cmake", "--preset", "fuzz", NULL};
+    const char *const compile[] = {"cmake", "--build", "--preset", "fuzz", "--target", name, NULL};
+    if (!has_file(run, "CMakePresets.json") || !has_file(run, file)) {
+        sim_fail(
+            &run->error,
+            "%s does not contain the sources (%s is missing); name their folder with --source DIR",
+            run->data, file);
+        return FUZZ_NOT_BUILT;
+    }
+    if (!is_installed(run, "clang") || !is_installed(run, "cmake")) {
+        return FUZZ_NOT_BUILT;
+    }
+    run->on_build(run);
+    const enum fuzz_result result = run_build_command(run, configure, "cmake --preset fuzz");
+    return result == FUZZ_DONE ? run_build_command(run, compile, "the build") : result;
+}
+
+/* Uses `fallback` if the user named no corpus. */
+static enum fuzz_result create_corpus_folder(struct fuzz_run *run, const char *fallback)
+{
+    size_t existing_length = 0;
+    run->line_count = 0; /* An error must not be followed by the output of the build. */
+    run->corpus = run->corpus != NULL ? run->corpus : fallback;
+    const bool is_made =
+        run->corpus != NULL
+            ? atomic_folder_make(run->corpus, &existing_length, &run->error)
+            : sim_fail(&run->error, "HOME is not set; name a folder with --corpus DIR");
+    return is_made ? FUZZ_DONE : FUZZ_NOT_BUILT;
+}
+
+/* An installation may be read-only, so its corpus is in the user's cache. Returns NULL if there is none. */
+static const char *cache_corpus_folder(struct fuzz_run *run)
+{
+    const char *cache = getenv("XDG_CACHE_HOME"), *home = getenv("HOME");
+    if (cache != NULL && cache[0] == '/') {
+        return FORMAT(run, "%s/replisim/corpus/%s", cache, run->target);
+    }
+    return home != NULL && home[0] != '\0'
+               ? FORMAT(run, "%s/.cache/replisim/corpus/%s", home, run->target)
+               : NULL;
+}
+
+enum fuzz_result fuzz_prepare(struct fuzz_run *run, const char *installed, const char *data,
+                              const char *source, const char *corpus)
+{
+    char here[PATH_MAX];
+    /* The paths are printed for later use, so they are absolute. */
+    const bool is_relative =
+        source != NULL && source[0] != '/' && getcwd(here, sizeof here) != NULL;
+    run->data = is_relative ? FORMAT(run, "%s/%s", here, source) : source != NULL ? source : data;
+    run->corpus = corpus;
+    if (source == NULL && access(installed, F_OK) == 0) {
+        run->binary = installed;
+        return create_corpus_folder(run, cache_corpus_folder(run));
+    }
+    if (source != NULL || has_file(run, "CMakePresets.json")) {
+        run->binary = FORMAT(run, "%s/build/fuzz/tests/fuzz/fuzz_%s", run->data, run->target);
+        const char *fallback = FORMAT(run, "%s/build/fuzz/corpus/%s", run->data, run->target);
+        const enum fuzz_result result = build_fuzz_target(run);
+        return result == FUZZ_DONE ? create_corpus_folder(run, fallback) : result;
+    }
+    sim_fail(&run->error,
+             "replisim was installed without the fuzz targets (%s is missing).\n"
+             "They are built from a checkout, with clang. To install them, run there:\n"
+             "  cmake --preset package && cmake --build build/package\n"
+             "  cmake --install build/package --prefix PREFIX\n"
+             "The packages of sim/package/make.sh contain them. To fuzz without installing:\n"
+             "  replisim fuzz %s --source CHECKOUT\n"
+             "To fuzz a running node instead, use --peer HOST:PORT.",
+             installed, run->target);
+    return FUZZ_NOT_BUILT;
+}
+
+static void read_modules(struct fuzz_run *run)
+{
+    FILE *file = fopen(FORMAT(run, "%s/tests/fuzz/modules.txt", run->data), "re");
+    if (file == NULL) {
+        return;
+    }
+    for (char line[256], target[32], path[200]; fgets(line, sizeof line, file) != NULL;) {
+        if (sscanf(line, "%31s %199s", target, path) == 2 && strcmp(target, run->target) == 0) {
+            *SIM_APPEND(run->modules) = sim_copy_text(path);
+        }
+    }
+    (void)fclose(file);
+}
+
+enum fuzz_result fuzz_run(struct fuzz_run *run)
+{
+    const char *seconds =
+        FORMAT(run, "-max_total_time=%.0f", run->seconds < 1 ? 1.0 : run->seconds);
+    const char *prefix = FORMAT(run, "-artifact_prefix=fuzz-%s-", run->target);
+    const char *dictionary = FORMAT(run, "%s/tests/fuzz/%s.dict", run->data, run->target);
+    const char *seeds = FORMAT(run, "%s/tests/fuzz/corpus/%s", run->data, run->target);
+    /* An input that needs more time or memory than this is a finding. */
+    const char *arguments[12] = {run->binary,
+                                 seconds,
+                                 prefix,
+                                 "-print_final_stats=1",
+                                 "-timeout=25",
+                                 "-malloc_limit_mb=1024",
+                                 "-rss_limit_mb=2048"};
+    size_t count = 7;
+    read_modules(run);
+    if (run->modules.count > 0) {
+        arguments[count++] = "-print_coverage=1";
+    }
+    if (access(dictionary, R_OK) == 0) {
+        arguments[count++] = FORMAT(run, "-dict=%s", dictionary);
+    }
+    arguments[count++] = run->corpus;
+    arguments[count] = path_is_folder(seeds) ? seeds : NULL;
+    struct child_process child = {.spec = {.arguments = arguments},
+                                  .on_line = parse_libfuzzer_line};
+    if (!run_child_to_exit(run, &child)) {
+        return FUZZ_NOT_RUN;
+    }
+    if (run->cause[0] == '\0' && child.code != 0 && !child.is_interrupted) {
+        sim_builder_format(&run->error, "%s exited with code %d:", run->binary, child.code);
+        return FUZZ_NOT_RUN;
+    }
+    return child.is_interrupted ? FUZZ_INTERRUPTED : FUZZ_DONE;
+}

@@ -1,0 +1,191 @@
+#include "sim/tools/search/sweep/runner.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/memory.h"
+
+/* A world that was told to stop does so at its next event; one that has not by then never will. */
+#define GRACE_S 2.0
+#define TICK_S  0.1
+
+struct drive {
+    const struct sweep_drive_spec *spec; /* borrowed */
+    struct process_pool *pool;           /* owned */
+    struct sweep_task *tasks;            /* owned; one for each worker, all zero while it is free */
+    const char **sets;                   /* owned; holds the list of sets of each task */
+    struct sweep_seen seen;              /* states of this sitting's runs */
+    struct sweep_cursor cursor;
+    bool has_next; /* `next` is a run that is to be started */
+    struct sweep_item next;
+    struct sweep_state state;
+    char *note; /* borrowed */
+};
+
+/* ---- What to run ------------------------------------------------------------------------------------ */
+
+static void find_next(struct drive *drive)
+{
+    const struct sweep_drive_spec *spec = drive->spec;
+    if (spec->explore != NULL) {
+        /* The pick waits for a free worker, so that it can learn from the most results. */
+        if (!drive->has_next && process_pool_has_room(drive->pool) &&
+            !spec->clockwork->is_interrupted()) {
+            drive->has_next = sweep_explore_next(
+                spec->explore, spec->is_resumed ? sweep_db_has : NULL, spec->db, &drive->next);
+        }
+        return;
+    }
+    struct sweep_item *item = &drive->next;
+    while (!drive->has_next && !spec->clockwork->is_interrupted() &&
+           sweep_plan_next(spec->plan, &drive->cursor, item)) {
+        drive->has_next = !spec->is_resumed || !sweep_db_has(spec->db, item->key, item->seed);
+        drive->state.found += !drive->has_next;
+    }
+}
+
+static size_t sets_per_task(const struct sweep_drive_spec *spec)
+{
+    return spec->script.set_count + SWEEP_VARIED_MAX;
+}
+
+void sweep_add_sets(struct script_options *options, const json_t *own, const char **room)
+{
+    RP_ASSERT(json_array_size(own) <= SWEEP_VARIED_MAX);
+    for (size_t index = 0; index < options->set_count; index++) {
+        room[index] = options->sets[index];
+    }
+    for (size_t index = 0; index < json_array_size(own); index++) {
+        room[options->set_count++] = json_string_value(json_array_get(own, index));
+    }
+    options->sets = room;
+}
+
+static void start_next(struct drive *drive)
+{
+    const struct sweep_drive_spec *spec = drive->spec;
+    const struct sweep_item item = drive->next;
+    struct sweep_task *task = drive->tasks;
+    while (task->scenario != NULL) {
+        task += 1;
+    }
+    RP_ASSERT(task < drive->tasks + spec->jobs);
+    *task = (struct sweep_task){
+        .script = spec->script,
+        .scenario = spec->plan->scenarios[item.scenario].name,
+        .key = item.key,
+        .timeout_s = spec->timeout_s,
+        .memory_bytes = spec->memory_bytes,
+        .seen = &drive->seen,
+    };
+    task->script.path = spec->sources[item.scenario].path;
+    task->script.text = spec->sources[item.scenario].text;
+    task->script.seed = item.seed;
+    sweep_add_sets(&task->script, item.sets,
+                   drive->sets + (size_t)(task - drive->tasks) * sets_per_task(spec));
+    drive->has_next = false;
+    if (process_pool_start(drive->pool, task, drive->note) != 0) {
+        drive->state.stop = SWEEP_STOP_BROKEN;
+    }
+}
+
+/* ---- What became of it ------------------------------------------------------------------------------ */
+
+static int work(void *context, void *job, int result_file)
+{
+    const struct drive *drive = context;
+    return sweep_worker_run(job, drive->spec->clockwork, result_file);
+}
+
+static bool ended(void *context, const struct process_ended *ended)
+{
+    struct drive *drive = context;
+    const struct sweep_drive_spec *spec = drive->spec;
+    struct sweep_task *task = ended->job;
+    struct sweep_gathered gathered;
+    sweep_gather(ended, task, &gathered);
+    if (sweep_seen_take(&drive->seen, gathered.extra)) {
+        gathered.run.extra_line = NULL;
+    }
+    if (spec->explore != NULL) {
+        sweep_explore_ran(spec->explore, &gathered.run);
+    }
+    if (spec->db != NULL && sweep_db_add(spec->db, &gathered.run, drive->note) != SWEEP_OK) {
+        drive->state.stop = SWEEP_STOP_BROKEN;
+    } else {
+        drive->state.ran += 1;
+        drive->state.bad += gathered.run.end != SWEEP_END_PASS;
+        spec->ran(spec->context, &gathered.run);
+        if (spec->is_fail_fast && gathered.run.end != SWEEP_END_PASS) {
+            drive->state.stop = SWEEP_STOP_FAIL_FAST;
+        }
+    }
+    memset(task, 0, sizeof *task);
+    sweep_gathered_clear(&gathered);
+    return drive->state.stop == SWEEP_STOP_COMPLETE;
+}
+
+/* ---- The sitting ------------------------------------------------------------------------------------ */
+
+static void drive_on(struct drive *drive, double began_s)
+{
+    const struct sweep_drive_spec *spec = drive->spec;
+    struct sweep_state *state = &drive->state;
+    while (state->stop == SWEEP_STOP_COMPLETE) {
+        find_next(drive);
+        state->elapsed_s = spec->clockwork->now() - began_s;
+        const double left_s = spec->budget_s - state->elapsed_s;
+        if (spec->clockwork->is_interrupted()) {
+            state->stop = SWEEP_STOP_INTERRUPTED;
+        } else if (!drive->has_next && process_pool_running(drive->pool) == 0) {
+            return;
+        } else if (left_s <= 0) {
+            state->stop = SWEEP_STOP_BUDGET;
+        } else if (drive->has_next && process_pool_has_room(drive->pool)) {
+            start_next(drive);
+        } else {
+            spec->tick(state);
+            (void)process_pool_wait(drive->pool, left_s < TICK_S ? left_s : TICK_S);
+        }
+    }
+}
+
+/* What earlier sittings learnt, the explorer learns from their results. */
+static bool remember(void *context, const struct sweep_run *run)
+{
+    struct drive *drive = context;
+    drive->state.found += 1;
+    sweep_explore_ran(drive->spec->explore, run);
+    sweep_seen_add(&drive->seen, run->extra);
+    return true;
+}
+
+struct sweep_state sweep_drive(const struct sweep_drive_spec *spec, char note_out[SWEEP_NOTE_BYTES])
+{
+    struct drive drive = {.spec = spec, .note = note_out};
+    struct process_pool_spec pool = {
+        .jobs = spec->jobs,
+        .kill_after_s = spec->timeout_s > 0 ? spec->timeout_s + GRACE_S : 0,
+        .memory_bytes = spec->memory_bytes,
+        .now = spec->clockwork->now,
+        .work = work,
+        .ended = ended,
+        .context = &drive,
+    };
+    const double began_s = spec->clockwork->now();
+    drive.state.planned = spec->explore != NULL ? UINT64_MAX : sweep_plan_count(spec->plan);
+    drive.tasks = sim_calloc(spec->jobs, sizeof *drive.tasks);
+    drive.sets = sim_calloc(spec->jobs * sets_per_task(spec), sizeof *drive.sets);
+    drive.pool = process_pool_new(&pool);
+    if (spec->explore != NULL && spec->is_resumed &&
+        sweep_db_each(spec->db, remember, &drive, note_out) != SWEEP_OK) {
+        drive.state.stop = SWEEP_STOP_BROKEN;
+    }
+    drive_on(&drive, began_s);
+    drive.state.elapsed_s = spec->clockwork->now() - began_s;
+    process_pool_free(drive.pool);
+    free(drive.tasks);
+    free(drive.sets);
+    sweep_seen_clear(&drive.seen);
+    return drive.state;
+}

@@ -1,0 +1,68 @@
+-- Groups the failures of a sweep by cause.
+--
+-- The cause of a violation is its property and place (docs/results.md). A scenario's own checks share a few places, so
+-- their cause includes the scenario and the message. The cause of any other failure is how the run ended, and the first
+-- line of its error without numbers. A run belongs to the group of each of its causes, so that one defect does not hide
+-- another.
+local json = require "sim.base.lua.json"
+local runs = require "sim.tools.search.sweep.summary.runs"
+
+local groups = {}
+
+--- Compares two lists item by item.
+local function precedes(left, right)
+  for index, value in ipairs(left) do
+    if value ~= right[index] then return value < right[index] end
+  end
+  return false
+end
+
+--- Counts the run. A group's example is a run that begins with its cause, if there is one, and then the shortest. Real
+--- time is not compared, because it varies. In a tie, the earlier run stays.
+local function count_run(by_key, path, run, cause, is_first)
+  local key = table.concat({ run["end"], cause.property, cause.place, cause.message,
+    cause.is_own_check and run.base_name or "" }, "\0")
+  local group = by_key[key] or { runs = 0, first = 0, scenarios = {} }
+  by_key[key], group.scenarios[run.scenario] = group, true
+  group.runs, group.first = group.runs + 1, group.first + (is_first and 1 or 0)
+  local size = { is_first and 0 or 1, run.events > 0 and run.events or math.huge, run.virtual_s }
+  if not group.size or precedes(size, group.size) then
+    group.size, group.path, group.run, group.cause = size, path, run, cause
+  end
+end
+
+--- Adds a run that did not pass. Runs must come in the order of their paths and seeds.
+---@param by_key table<string, table>
+---@param path string
+---@param run summary.Run
+function groups.add(by_key, path, run)
+  local causes = runs.causes(run)
+  causes[1] = causes[1] or {
+    property = "", place = run.error_kind, message = "", node = "", detail = run.error,
+    time_s = 0.0, final_checks = false,
+  }
+  for index, cause in ipairs(causes) do count_run(by_key, path, run, cause, index == 1) end
+end
+
+--- Returns the groups: those with the worst exit code first, then those that most runs begin with, then the largest.
+---@param by_key table<string, table>
+---@return table[]
+function groups.sorted(by_key)
+  local rows, order = {}, {}
+  for _, group in pairs(by_key) do
+    local run, cause = group.run, group.cause
+    local row = {
+      runs = group.runs, first = group.first, scenarios = json.keys(group.scenarios),
+      path = group.path, scenario = run.scenario, seed = run.seed, ["end"] = run["end"],
+      ["repeat"] = run["repeat"], arguments = run.arguments,
+    }
+    for key, value in pairs(cause) do row[key] = value end
+    rows[#rows + 1] = row
+    order[row] = { -runs.GRAVITY[run.exit_code], -group.first, -group.runs, run.end_number,
+      cause.property, cause.place, cause.wait or "", cause.message, run.scenario }
+  end
+  table.sort(rows, function(left, right) return precedes(order[left], order[right]) end)
+  return rows
+end
+
+return groups
