@@ -59,6 +59,7 @@ int store_append_disk_name(const struct real_store *store, struct rp_view path,
 
 static void append_hex(char *text, struct rp_mixer mixer)
 {
+    rp_mixer_finish(&mixer);
     (void)snprintf(text, 33, "%016llx%016llx", (unsigned long long)mixer.low,
                    (unsigned long long)mixer.high);
 }
@@ -69,12 +70,8 @@ void store_staging_file_name(const char *name, struct rp_view sha256,
     struct rp_mixer mixer;
     rp_mixer_begin(&mixer);
     rp_mixer_view(&mixer, rp_view_text(name));
-    rp_mixer_finish(&mixer);
     append_hex(text_out, mixer);
     text_out[STAGE_OWNER_BYTES] = '-';
-    rp_mixer_begin(&mixer);
-    rp_mixer_view(&mixer, rp_view_text(name));
     rp_mixer_view(&mixer, sha256);
-    rp_mixer_finish(&mixer);
     append_hex(text_out + STAGE_OWNER_BYTES + 1, mixer);
 }
