@@ -25,3 +25,4 @@ endif()
 add_test(NAME uv.net_limits COMMAND test_uv_net slow) # waits for ten-second timeouts
 set_tests_properties(uv.net_limits PROPERTIES LABELS slow TIMEOUT 120 ENVIRONMENT "CK_TIMEOUT_MULTIPLIER=10")
 set_tests_properties(uv.net uv.net_limits PROPERTIES SKIP_RETURN_CODE 77)
+add_subdirectory(durability)
