@@ -150,7 +150,6 @@ void disk_stat_fd(int fd, struct rp_store_stat *stat_out)
         (int64_t)found.st_mtim.tv_sec * (int64_t)RP_NS_PER_S + found.st_mtim.tv_nsec;
 }
 
-/* Returns true if the errno means that no file of that name can exist. */
 bool disk_errno_means_absent(int error)
 {
     return error == ENOENT || error == ENOTDIR || error == ELOOP || error == ENAMETOOLONG ||
@@ -225,7 +224,8 @@ int disk_remove(const struct disk *disk, const char *name)
         return disk_errno_means_absent(error) ? ENOENT : error;
     }
     if (fstatat(folder_fd, base, &found, AT_SYMLINK_NOFOLLOW) != 0) {
-        error = disk_errno_means_absent(errno) ? ENOENT : errno;
+        /* An earlier call may have unlinked the file, and failed to sync the folder. */
+        error = disk_errno_means_absent(errno) && fsync(folder_fd) == 0 ? ENOENT : errno;
     } else if (!S_ISREG(found.st_mode)) {
         error = ENOENT;
     } else if (unlinkat(folder_fd, base, 0) != 0 || fsync(folder_fd) != 0) {
@@ -283,19 +283,16 @@ int disk_read(int fd, uint64_t offset_bytes, uint8_t *bytes, size_t length_bytes
 
 /* ---- The data folder -------------------------------------------------------------------------- */
 
-/* Syncs the parent of a new folder. On failure the new folder is removed, so that the next start does not assume it is
- * durable. A parent without read permission cannot be synced, and is skipped. */
-static int sync_parent(const char *folder)
+/* Syncs the parent of a folder, which a killed process may have created. Skips a parent that cannot be synced: one
+ * without read permission, or that of an existing folder on a read-only file system. */
+static int sync_parent(const char *folder, bool is_new)
 {
     char parent[PATH_MAX + 4];
     (void)snprintf(parent, sizeof parent, "%s/..", folder);
     int fd = open(parent, FOLDER_FLAGS);
     int error = (fd < 0 ? errno == EACCES : fsync(fd) == 0) ? 0 : errno;
     disk_close_fd(&fd);
-    if (error != 0) {
-        (void)rmdir(folder);
-    }
-    return error;
+    return !is_new && (error == EROFS || error == EINVAL) ? 0 : error;
 }
 
 int disk_make_folders(const char *folder)
@@ -307,8 +304,9 @@ int disk_make_folders(const char *folder)
     }
     for (char *slash = strchr(path + 1, '/'); slash != NULL; slash = strchr(slash + 1, '/')) {
         *slash = 0;
-        int error = mkdir(path, 0777) == 0 ? sync_parent(path) : errno;
-        if (error != 0 && error != EEXIST) {
+        const bool is_new = mkdir(path, 0777) == 0;
+        int error = is_new || errno == EEXIST ? sync_parent(path, is_new) : errno;
+        if (error != 0) {
             return error;
         }
         *slash = '/';
@@ -325,6 +323,7 @@ int disk_open(const char *folder, struct disk *disk_out)
     if (disk_out->root_fd < 0) {
         return error != 0 ? error : errno;
     }
+    const bool is_new = faccessat(disk_out->root_fd, DISK_PRIVATE, F_OK, 0) != 0 && errno == ENOENT;
     disk_out->durable = calloc(1, sizeof *disk_out->durable);
     error = disk_out->durable == NULL
                 ? ENOMEM
@@ -332,6 +331,8 @@ int disk_open(const char *folder, struct disk *disk_out)
     /* Some network file systems cannot lock folders. */
     if (error == 0 && flock(disk_out->stage_fd, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
         error = EWOULDBLOCK;
+    } else if (error == 0 && !is_new && syncfs(disk_out->root_fd) != 0) {
+        error = errno; /* a killed process may have left unsynced renames in any folder */
     }
     disk_out->is_memory = fstatfs(disk_out->root_fd, &system) == 0 && system.f_type == TMPFS_MAGIC;
     if (error != 0) {
