@@ -80,13 +80,17 @@ static bool is_out_of_space(int error)
     return error == ENOSPC || error == EDQUOT;
 }
 
-/* Writes the raft id and session number to the file `member`. An existing file is overwritten in place, which needs no
+/* Writes the file `member`, with a new raft id if that is 0. Otherwise the file is overwritten in place, which needs no
  * free space. If that fails on a full copy-on-write volume, only the wall clock keeps session numbers increasing. */
-static int write_member_file(struct real_raft_folder *folder)
+static int write_member_file(struct real_raft_folder *folder, struct rp_random_port random)
 {
+    const bool is_new = folder->raft_id == 0;
+    while (folder->raft_id == 0) {
+        random.fill(random.state, RP_RANDOM_NONCE, (uint8_t *)&folder->raft_id,
+                    sizeof folder->raft_id);
+    }
     char text[MEMBER_BYTES];
     (void)snprintf(text, sizeof text, MEMBER_FORMAT, folder->raft_id, folder->session);
-    const bool is_new = !has_file(folder, "member");
     int fd = is_new ? open_file(folder, "member.new", O_WRONLY | O_CREAT | O_TRUNC)
                     : open_file(folder, "member", O_WRONLY);
     bool is_written = fd >= 0 && (write_durably(fd, text) || (!is_new && is_out_of_space(errno)));
@@ -96,7 +100,7 @@ static int write_member_file(struct real_raft_folder *folder)
     if (!is_written || (is_new && renameat(folder->fd, "member.new", folder->fd, "member") != 0)) {
         return set_syscall_error(folder, "write", "member");
     }
-    return is_new ? sync_folder(folder) : 0;
+    return sync_folder(folder); /* an earlier process may have ended right after its rename */
 }
 
 /* Returns false only if the folder is known to have neither a log segment nor a snapshot. */
@@ -144,7 +148,7 @@ static int parse_member_file(struct real_raft_folder *folder, int fd)
     return 0;
 }
 
-static int load_or_create_raft_id(struct real_raft_folder *folder, struct rp_random_port random)
+static int load_raft_id(struct real_raft_folder *folder)
 {
     int fd = open_file(folder, "member", O_RDONLY);
     if (fd >= 0) {
@@ -165,10 +169,6 @@ static int load_or_create_raft_id(struct real_raft_folder *folder, struct rp_ran
     } else if (has_file(folder, "metadata1") || has_file(folder, "metadata2")) {
         return fail(folder, "%s/member is missing, but there is a log. " REMEDY, folder->path,
                     folder->path);
-    }
-    while (folder->raft_id == 0) {
-        random.fill(random.state, RP_RANDOM_NONCE, (uint8_t *)&folder->raft_id,
-                    sizeof folder->raft_id);
     }
     return 0;
 }
@@ -297,12 +297,14 @@ int real_raft_folder_remove_old_segments(struct real_raft_folder *folder, uint64
         return set_syscall_error(folder, "list", ".");
     }
     int error = 0;
+    errno = 0;
     for (const struct dirent *item; error == 0 && (item = readdir(listing)) != NULL;) {
         if (segment_ends_before(item->d_name, snapshot_index) &&
             unlinkat(dirfd(listing), item->d_name, 0) != 0) {
             error = set_syscall_error(folder, "remove", item->d_name);
         }
     }
+    error = error == 0 && errno != 0 ? set_syscall_error(folder, "list", ".") : error;
     closedir(listing);
     return error != 0 ? error : sync_folder(folder);
 }
@@ -336,11 +338,11 @@ int real_raft_folder_open(struct real_raft_folder *folder, const char *path,
         error = read_synced_index(folder);
     }
     if (error == 0) {
-        error = load_or_create_raft_id(folder, random);
+        error = load_raft_id(folder);
     }
     if (error == 0) {
         folder->session = next_session_number(folder->session);
-        error = write_member_file(folder);
+        error = write_member_file(folder, random);
     }
     if (error != 0) {
         real_raft_folder_close(folder);
