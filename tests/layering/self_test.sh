@@ -66,6 +66,7 @@ reports/lag/a.c|#include "sim/tools/search/sweep/db.h"|sim/tools/search/sweep/db
 sim/engine/a.c|#include <pthread.h>|pthread.h
 sim/engine/a.c|#include <lua.h>|lua.h
 sim/script/a.c|#include <lua.h>|-
+sim/script/a.c|#include "sim/tools/import/import.h"|import.h
 sim/cli/a.c|#include "reports/run/report.h"|-
 reports/run/a.c|#include "sim/base/csv.h"|-
 reports/run/a.c|#include "sim/result/result.h"|sim/result/result.h
