@@ -40,6 +40,11 @@ if(REPLISIM_TESTS)
     if(REPLISIM_MOLD)
         add_link_options(-fuse-ld=mold)
     endif()
+    # In its depend mode, ccache does not run the preprocessor a second time when the cache is empty.
+    find_program(REPLISIM_CCACHE ccache)
+    if(REPLISIM_CCACHE AND NOT DEFINED CMAKE_C_COMPILER_LAUNCHER)
+        set(CMAKE_C_COMPILER_LAUNCHER env CCACHE_DEPEND=1 ${REPLISIM_CCACHE})
+    endif()
 endif()
 
 # All targets share these settings: the language, the warnings and the include root.

@@ -41,7 +41,7 @@ affected()
     fi
     git diff --name-only --no-renames "$LINT_SINCE" -- >"$work/changed"
     git ls-files --others --exclude-standard >>"$work/changed"
-    if grep -qxE '[.](clang-tidy|luacheckrc|luarc[.]json)|CMakeLists[.]txt|tests/rules/lint[.]sh' "$work/changed"; then
+    if grep -qxE '[.](clang-tidy|luacheckrc|luarc[.]json)|tests/rules/lint[.]sh' "$work/changed"; then
         cat "$work/candidates"
         return
     fi

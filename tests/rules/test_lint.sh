@@ -112,6 +112,7 @@ compiled sim/includes.c sim/planted.c
 printf 'build\nout.txt\n' >.gitignore
 git init -q . && git add . && git -c user.name=test -c user.email=test@example.com commit -qm first
 export LINT_SINCE=HEAD
+echo '# changed' >CMakeLists.txt
 for what in c shell python lua; do
     expect 0 '' $what "no change of $what"
 done

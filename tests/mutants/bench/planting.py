@@ -141,8 +141,9 @@ class Planted:
         """Patched headers shadow the originals, and a defect may leave something unused."""
         self._instead[output + ".d"] = str(self._scratch / "unused.d")
         at = next(at for at, word in enumerate(words) if word.startswith("-I"))
-        return [*words[:at], f"-I{self._sources}", *words[at:], "-w", f"-ffile-prefix-map={self._sources}=.",
-                *self._build.planted_flags]
+        # ccache does not notice a header that newly shadows another.
+        return ["env", "CCACHE_DISABLE=1", *words[:at], f"-I{self._sources}", *words[at:], "-w",
+                f"-ffile-prefix-map={self._sources}=.", *self._build.planted_flags]
 
 
 def apply(defect: Defect, sources: Path) -> None:
