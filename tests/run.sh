@@ -2,11 +2,12 @@
 # Installs what is missing, builds with warnings as errors and runs the quick tests: do this before a commit.
 #
 # usage: sh tests/run.sh [--slow] [--lint] [CTEST OPTION...]
-#        sh tests/run.sh --sanitize | --clang | --bench | --long [CTEST OPTION...]
+#        sh tests/run.sh --all | --sanitize | --clang | --bench | --long [CTEST OPTION...]
 #        sh tests/run.sh --sanitize-share NUMBER [CTEST OPTION...]
 #        sh tests/run.sh --nemesis [RUNS [FIRST_SEED [SCENARIO.lua...]]]
 #   --slow      instead, the slow and heavy tests, such as those of real processes
 #   --lint      instead, the linters and type checkers; with LINT_SINCE=COMMIT, only on what changed since
+#   --all       the quick tests, the slow ones and the linters, in one queue
 #   --sanitize  the quick and heavy tests, under AddressSanitizer and UndefinedBehaviorSanitizer
 #   --sanitize-share  likewise, but only unit tests, corpora, tests of input, and the share of the other quick tests
 #               that NUMBER selects
@@ -14,6 +15,8 @@
 #   --bench     instead, the benchmarks, which need an idle host
 #   --long      instead, every scenario with twenty seeds, planted defects, and other long tests
 #   --nemesis   instead, random faults over many seeds: tests/scenarios/soak.sh
+#   --strict    a skipped test fails, unless tests/rules/may_skip.txt gives a reason
+#   --no-run    only installs and builds what the selected tests need
 # "-R PATTERN" also selects slow tests and linters. The last line says "N passed, N failed"; the exit code is 0
 # only if none failed.
 set -eu
@@ -25,6 +28,9 @@ cd "$root"
 preset=check
 only=
 share=
+is_all=
+is_strict=
+is_build_only=
 left_out='^$'
 while :; do
     case ${1:-} in
@@ -40,9 +46,12 @@ while :; do
     --clang) preset=clang ;;
     --slow) only="${only:+$only|}slow|heavy" ;;
     --lint) only="${only:+$only|}lint" ;;
+    --all) is_all=yes ;;
+    --strict) is_strict=yes ;;
+    --no-run) is_build_only=yes ;;
     --bench | --long | --nemesis) only=${1#--} ;;
     -h | --help)
-        sed -n '2,18s/^# \{0,1\}//p' "$0"
+        sed -n '2,21s/^# \{0,1\}//p' "$0"
         exit 0
         ;;
     *) break ;;
@@ -50,13 +59,22 @@ while :; do
     shift
 done
 
+needs=$only
+if [ -n "$is_all" ]; then
+    [ "$preset$only" = check ] || setup_fail "--all cannot be combined with another selection of tests"
+    needs='slow|lint'
+fi
+
 # shellcheck disable=SC2086 # lists of words
 setup_packages $setup_build_packages $setup_test_packages
-case $only in
-*slow*) setup_packages chromium fish zsh ;;
+case $needs in
+*slow*)
+    setup_packages chromium fish zsh
+    setup_conda_tool "$root/build/kubectl" kubectl kubernetes-client=1.34
+    ;;
 bench) setup_packages g++ libns3-dev python3-simpy3 time ;;
 esac
-case $only in
+case $needs in
 *lint*)
     setup_packages g++ libns3-dev # One benchmark's source needs these headers.
     setup_conda_tool "$root/build/tools" lua-language-server lua-language-server=3.17
@@ -84,6 +102,7 @@ if ! cmake --preset "$preset" || ! cmake --build --preset "$preset" -j "$jobs" $
     echo "0 passed, 1 failed"
     exit 1
 fi
+[ -z "$is_build_only" ] || exit 0
 
 # faketime, locale and settings of the user must not decide what the tests see.
 unset NO_COLOR REPLISIM_SHARDS JOB_COMPLETION_INDEX LD_PRELOAD ARC_CLUSTER_SHARED_SECRET
@@ -100,7 +119,9 @@ fi
 
 # docs/testing.md describes the labels. A second -LE would not add to the first: ctest skips only the tests that
 # match all of them.
-if [ -z "$only" ] && [ "$preset" != check ]; then
+if [ -n "$is_all" ]; then
+    left_out='bench|long'
+elif [ -z "$only" ] && [ "$preset" != check ]; then
     left_out='source|lint|slow|bench|long'
 elif [ -z "$only" ]; then
     case " $* " in
@@ -124,23 +145,6 @@ if [ "$only" = bench ] && [ -f "$log" ]; then
         is_output && !/^-+$/ { print "  " $0 } /^Output:$/ { is_output = 1; print name }' "$log"
 fi
 
-count()
-{
-    sed -n "s/.*<testsuite.*//;s/^[[:space:]]*$1=\"\([0-9]*\)\".*/\1/p" "$report" | head -n 1
-}
-if [ -f "$report" ]; then
-    echo "The slowest tests:"
-    sed -n 's/.*<testcase name="\([^"]*\)".* time="\([0-9.]*\)".*/\2 \1/p' "$report" | sort -rn |
-        awk 'NR <= 10 { printf "%8.1f s  %s\n", $1, $2 }'
-    total=$(count tests)
-    failed=$(count failures)
-    skipped=$(($(count skipped) + $(count disabled)))
-    if [ "$skipped" -gt 0 ]; then
-        echo "$skipped skipped"
-    fi
-    echo "$((total - failed - skipped)) passed, $failed failed"
-else
-    echo "0 passed, 1 failed"
+python3 tests/rules/summary.py "$report" ${is_strict:+--may-skip tests/rules/may_skip.txt} ||
     [ "$status" -ne 0 ] || status=1
-fi
 exit "$status"

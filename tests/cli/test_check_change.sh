@@ -132,7 +132,7 @@ try --baseline known/check.json --strict --only rolling-restart <<'END'
 END
 
 # The scripts pass through what kustomize would refuse, and remove the quotes of a port.
-command -v kubectl >/dev/null || { finish; exit; }
+command -v kubectl >/dev/null || { finish; echo "SKIPPED: no kubectl"; exit 77; }
 sed 's/port: 8000}}/port: "8000"}}/; s/^apiVersion/# Source: db.yaml\n&/' old.yaml >new.yaml
 object v1 ServiceAccount twice ''
 object v1 ServiceAccount twice ''

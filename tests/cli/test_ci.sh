@@ -88,7 +88,7 @@ grep -q 'not run: 1 shard is missing' out.txt || fail "a lost shard: $(cat out.t
 if ! command -v rsync >/dev/null 2>&1; then
     echo "no rsync: hosts are left out"
     finish
-    exit 0
+    exit 77
 fi
 rm "$odd/all.db"
 cat >ssh.sh <<END

@@ -64,7 +64,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, unsigned long size) { return dat
 if ! command -v clang >/dev/null || ! clang -fsanitize=fuzzer,address -o probe probe.c 2>/dev/null; then
     echo "clang with libFuzzer is not installed: the runs are left out"
     finish
-    exit 0
+    exit 77
 fi
 
 mv mini 'a b'

@@ -12,3 +12,4 @@ add_test(NAME determinism.builds
     COMMAND ${determinism} ${CMAKE_CURRENT_BINARY_DIR}/builds $<TARGET_FILE:replisim> every)
 set_tests_properties(determinism.runs PROPERTIES LABELS slow TIMEOUT 600)
 set_tests_properties(determinism.builds PROPERTIES LABELS long TIMEOUT 1800 FIXTURES_REQUIRED package)
+set_tests_properties(determinism.runs determinism.builds PROPERTIES SKIP_RETURN_CODE 77)

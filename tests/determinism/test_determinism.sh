@@ -154,3 +154,4 @@ done
 
 echo "$compared compared, $skipped skipped, $failures failed"
 [ "$failures" -eq 0 ]
+[ "$skipped" -eq 0 ] || exit 77

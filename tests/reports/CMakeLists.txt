@@ -10,5 +10,5 @@ replisim_add_test(reports.timeline SOURCES test_timeline.c LINK replisim_lua LAB
 add_test(NAME reports.interaction COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_interaction.py $<TARGET_FILE:replisim>)
 set_tests_properties(reports.interaction PROPERTIES LABELS slow TIMEOUT 120 SKIP_RETURN_CODE 77)
 add_test(NAME reports.pages COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_pages.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
-set_tests_properties(reports.pages PROPERTIES LABELS sim TIMEOUT 120)
+set_tests_properties(reports.pages PROPERTIES LABELS sim SKIP_RETURN_CODE 77 TIMEOUT 120)
 replisim_assign_shares()

@@ -9,7 +9,7 @@ palette=$sources/reports/run/palette.lua
 if grep -rEn '#[0-9a-fA-F]{3}([0-9a-fA-F]{3})?\b|0x[0-9a-fA-F]{6}\b|rgba?\([0-9 ]' "$sources/reports" | grep -v "^$palette:"; then
     fail "these colours are not in the palette"
 fi
-command -v gnuplot >/dev/null 2>&1 || { finish && exit 0; }
+command -v gnuplot >/dev/null 2>&1 || { finish; echo "SKIPPED: no gnuplot"; exit 77; }
 
 # has FILE PATTERN...
 has()

@@ -10,18 +10,16 @@ cd "$scratch"
 export LC_ALL=C
 failures=0
 
-mkdir -p .ci sim tests/determinism bin listing
-cp "$sources/.ci/run" .ci
-cp "$sources/tests/run.sh" tests
-: >tests/determinism/compare.sh
-echo 'setup_build_packages=; setup_test_packages=; setup_packages() { :; }; setup_conda_tool() { :; }
-setup_jobs() { echo 1; }' >sim/setup.sh
+# shellcheck source=tests/rules/mock_checkout.sh
+. "$sources/tests/rules/mock_checkout.sh"
+mkdir listing
 echo "subdirs(\"$2\")" >listing/CTestTestfile.cmake
 ctest=$(command -v ctest)
-printf '#!/bin/sh\n' >bin/cmake
+# The mock of ctest writes no report, so the summary only checks that every run refuses skipped tests.
+echo 'import sys; assert "--may-skip" in sys.argv' >tests/rules/summary.py
 # shellcheck disable=SC2016 # for the mock
 printf '#!/bin/sh\n[ "$1" = rev-parse ] && echo "$COMMIT"\n' >bin/git
-# The mock lists each selection only once, and writes the empty reports that run.sh reads.
+# The mock lists each selection only once.
 cat >bin/ctest <<END
 #!/bin/sh
 preset=\${2#build/}
@@ -29,8 +27,6 @@ shift 2
 cached="$scratch/listing/\$(echo "\$*" | cksum)"
 [ -f "\$cached" ] || "$ctest" --test-dir "$scratch/listing" -N "\$@" >"\$cached"
 sed -n 's/^ *Test *#[0-9]*: //p' "\$cached" >>"$scratch/\$preset.txt"
-mkdir -p "build/\$preset"
-printf '%s="0"\\n' tests failures skipped disabled | tee "build/\$preset/tests.xml" >"build/\$preset/more_tests.xml"
 END
 chmod +x bin/*
 
@@ -89,4 +85,18 @@ covers asan "no part of the nightly workflow sanitizes" -LE 'source|lint|slow|be
 mv check.txt nightly.txt
 tier 0 release
 cmp -s check.txt nightly.txt || { echo "FAILED: the release tier differs from its parts" && failures=1; }
+
+rm check.txt asan.txt
+tier 0 all
+covers check "the tier all omits" -LE 'long|bench'
+covers asan "the tier all does not sanitize" -LE 'source|lint|slow|bench|long'
+for label in long bench; do
+    tier 0 $label
+    covers check "the tier $label omits" -L $label
+done
+
+if sed '/^#/d;s/ .*//' tests/rules/may_skip.txt | grep -vxFf check.txt; then
+    echo "FAILED: may_skip.txt names tests that do not exist"
+    failures=1
+fi
 exit "$failures"

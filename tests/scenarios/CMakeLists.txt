@@ -90,7 +90,8 @@ seeds_test(scenarios.rotation.stop_together.forty_seeds scenarios/rotation/stop_
 # Check what the scenarios claim about Arc's releases. Under sanitizers, sim.releases covers them instead.
 add_test(NAME scenarios.matrix COMMAND replisim matrix scenarios --jobs 2
     WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-set_tests_properties(scenarios.matrix PROPERTIES LABELS slow TIMEOUT 900)
+# This test is long, so it must not be the last to start.
+set_tests_properties(scenarios.matrix PROPERTIES LABELS slow COST 100 TIMEOUT 900)
 
 # The header of a Kubernetes scenario states the expected verdict of each release.
 foreach(scenario IN LISTS found)

@@ -1,0 +1,56 @@
+#!/bin/sh
+# A skipped test fails .ci/run unless may_skip.txt gives a reason. The real scripts and ctest run on made-up tests.
+# usage: test_skips.sh SOURCES
+set -eu
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT INT TERM
+cd "$scratch"
+failures=0
+
+# shellcheck source=tests/rules/mock_checkout.sh
+. "$1/tests/rules/mock_checkout.sh"
+PATH=$scratch/bin:$PATH
+mkdir -p build/check
+
+# given COMMAND [PROPERTY VALUE]: defines a test that passes, and the test `subject`.
+given()
+{
+    cat >build/check/CTestTestfile.cmake <<END
+add_test(sound true)
+add_test(subject $1)
+set_tests_properties(sound subject PROPERTIES LABELS long)
+set_tests_properties(subject PROPERTIES SKIP_RETURN_CODE 77 ${2:-} ${3:-})
+END
+}
+
+# expect CODE PATTERN COMMAND...
+expect()
+{
+    wanted=$1 pattern=$2 code=0
+    shift 2
+    "$@" >out.txt 2>&1 || code=$?
+    if [ "$code" -ne "$wanted" ] || ! grep -q "$pattern" out.txt; then
+        echo "FAILED: $*: expected exit code $wanted and \"$pattern\", but got $code and: $(cat out.txt)"
+        failures=1
+    fi
+}
+
+given true
+expect 0 '^2 passed, 0 failed$' bash .ci/run long
+expect 1 '^0 passed, 1 failed$' bash .ci/run bench
+given true DISABLED TRUE
+expect 1 '^FAILED: subject was skipped' bash .ci/run long
+given 'sh -c "echo no tool && exit 77"'
+expect 1 '^FAILED: subject was skipped.*no tool' bash .ci/run long
+expect 1 '^1 passed, 1 failed$' bash .ci/run release long
+expect 0 '^subject was skipped: no tool$' sh tests/run.sh --long
+
+echo 'subject' >tests/rules/may_skip.txt
+expect 1 'may_skip.txt:1: subject has no reason' bash .ci/run long
+echo 'subject  It needs a tape drive.' >tests/rules/may_skip.txt
+expect 0 '^subject was skipped: It needs a tape drive' bash .ci/run long
+for command in false no-such-program; do
+    given $command
+    expect 1 '^1 passed, 1 failed$' bash .ci/run long
+done
+exit "$failures"
