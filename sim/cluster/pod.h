@@ -28,8 +28,7 @@ struct rp_view sim_pod_goes_by(const struct sim_pod *pod);
 struct rp_view sim_pod_went_by(const struct sim_pod *pod, struct rp_view name);
 /* The pod that this one's node means by a name: of twins the one in its node table. NULL: none. */
 struct sim_pod *sim_pod_means(struct sim_pod *pod, struct rp_view name);
-/* its place in the network (sim/ports/net/net.h) */
-uint32_t sim_pod_site(const struct sim_pod *pod);
+uint32_t sim_pod_site(const struct sim_pod *pod); /* its place in the network (sim/ports/net) */
 struct rp_view sim_pod_role(const struct sim_pod *pod);
 struct rp_view sim_pod_zone(const struct sim_pod *pod);
 struct rp_view sim_pod_address(const struct sim_pod *pod); /* of the present or last life */

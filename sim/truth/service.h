@@ -10,7 +10,6 @@
 #include "sim/truth/rows.h"
 
 struct sim_service;
-struct sim_service_pod;
 
 /* The numbers of flushed files whose rows a query on one pod would miss or read twice. */
 struct sim_pod_answers {

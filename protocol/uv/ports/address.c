@@ -1,6 +1,5 @@
 #include "protocol/uv/ports/address.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "protocol/base/bytes.h"

@@ -1,5 +1,4 @@
--- Lays out --help, the manual page and docs/reference/commands.md from the tables of the commands
--- (sim/cli/common/options.h).
+-- Lays out --help, the manual page and commands.md from the tables of the commands (sim/cli/common/options.h).
 --
 -- Their texts have three kinds of lines. Unindented lines form paragraphs, which are wrapped. An indented line with a
 -- gap of two spaces defines a term, such as an exit code. Any other indented line is a command, and stays as it is.

@@ -6,7 +6,6 @@
 
 #include "protocol/base/quantity.h"
 #include "sim/base/walk_cost.h"
-#include "sim/base/json_value.h"
 #include "sim/base/lua/host.h"
 #include "sim/base/memory.h"
 

@@ -1,7 +1,6 @@
 #include "sim/tools/peer/host.h"
 
 #include <errno.h>
-#include <stdlib.h>
 
 #include "sim/base/lua/host.h"
 #include "sim/base/release_facts.h"

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "protocol/base/table.h"
-#include "sim/base/json_value.h"
 #include "sim/truth/recover.h"
 #include "sim/run/state.h"
 
