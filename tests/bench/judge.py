@@ -6,6 +6,9 @@ with a code other than 0 if a check of correctness fails, and with 77 if it is s
 A line `metric NAME VALUE s` gives a time in seconds, which is divided by the CPU time that SHA-256 needs for 1 GiB. The
 speed of a shared host can change by a factor of two within seconds, so that baseline is sampled while the benchmark
 runs, on the same CPU. SHA instructions are hidden from both, since they speed up little but the baseline.
+
+With REPLISIM_BENCH_TIMINGS=report, a metric of the kind `time` that exceeds its limit is printed as SLOWER, and does not
+fail. This is for hosts that are busy, or unlike the one that recorded the table. The default is `judge`.
 """
 
 import argparse
@@ -24,14 +27,16 @@ SKIPPED = 77
 WITHOUT_SHA_INSTRUCTIONS = {"OPENSSL_ia32cap": ":~0x20000000", "OPENSSL_armcap": "1"}
 SAMPLE_BYTES, SAMPLE_INTERVAL_S = 256 * 1024, 0.05
 TOLERANCE_MAX_PERCENT = 50  # A slowdown by a factor of two must fail even if noise hides a part of it.
-ROW = re.compile(r"(\w+\.\S+) +(\S+) +(\d+)% +(\S+) +(\S.*)")
-RECORDABLE_LINE = re.compile(r"^ *(?:ok|FAILED) +(\S+) = (\S+), recorded ", re.MULTILINE)
+TIMINGS_VARIABLE = "REPLISIM_BENCH_TIMINGS"
+ROW = re.compile(r"(\w+\.\S+) +(\S+) +(\d+)% +(\S+) +(time|size) +(\S.*)")
+RECORDABLE_LINE = re.compile(r"^ *(?:ok|SLOWER|FAILED) +(\S+) = (\S+), recorded ", re.MULTILINE)
 
 
 class Row(NamedTuple):
     recorded: float | None
     tolerance_percent: int
     aim: float | None
+    is_timing: bool
     description: str
 
 
@@ -42,13 +47,14 @@ def read_table(path: Path) -> dict[str, Row]:
             continue
         try:
             if not (match := ROW.fullmatch(line)) or match[1] in table:
-                raise ValueError("expected a new name, a recorded value, a tolerance, an aim and a description")
+                raise ValueError("expected a new name, a recorded value, a tolerance, an aim, "
+                                 "the kind `time` or `size`, and a description")
             if int(match[3]) > TOLERANCE_MAX_PERCENT:
                 raise ValueError(f"a tolerance may be at most {TOLERANCE_MAX_PERCENT}%")
             recorded, aim = (None if text == "-" else parse_value(text) for text in (match[2], match[4]))
         except ValueError as error:
             sys.exit(f"{path}:{number}: {error}")
-        table[match[1]] = Row(recorded, int(match[3]), aim, match[5])
+        table[match[1]] = Row(recorded, int(match[3]), aim, match[5] == "time", match[6])
     return table
 
 
@@ -104,29 +110,33 @@ def parse_metrics(benchmark: str, lines: list[str], baseline_s: float) -> dict[s
     return values
 
 
-def judge(name: str, value: float | None, row: Row | None, is_compared: bool) -> bool:
+def judge(name: str, value: float | None, row: Row | None, is_compared: bool, are_timings_judged: bool) -> bool:
     """Prints the result for one metric, and returns False if it fails."""
     if row is None or value is None:
         print(f"FAILED {name} is missing from the {'table' if row is None else 'output'}")
         return False
-    line, is_good = f"{name} = {value:g}", True
+    line, status = f"{name} = {value:g}", "ok"
     if is_compared and row.recorded is None:
-        line, is_good = f"{line}, recorded never", False
+        line, status = f"{line}, recorded never", "FAILED"
     elif is_compared and row.recorded is not None:
         factor = 1 + row.tolerance_percent / 100
-        is_good = value <= row.recorded * factor
+        if value > row.recorded * factor:
+            status = "SLOWER" if row.is_timing and not are_timings_judged else "FAILED"
         line += f", recorded {row.recorded:g}, limit {format_value(row.recorded * factor)}"
         line += ", IMPROVED (record it)" if value * factor < row.recorded else ""
     if row.aim is not None:
         line += f", {'aim' if value <= row.aim else 'MISSED AIM'} {row.aim:g}"
-    print(f"{'ok' if is_good else 'FAILED':6} {line}: {row.description}")
-    return is_good
+    print(f"{status:6} {line}: {row.description}")
+    return status != "FAILED"
 
 
 def run(options: argparse.Namespace) -> int:
     if not WITHOUT_SHA_INSTRUCTIONS.items() <= os.environ.items():
         # OpenSSL reads these variables when it is loaded.
         os.execve(sys.executable, sys.orig_argv, os.environ | WITHOUT_SHA_INSTRUCTIONS)
+    timings = os.environ.get(TIMINGS_VARIABLE) or "judge"
+    if timings not in ("judge", "report"):
+        sys.exit(f"{TIMINGS_VARIABLE} must be judge or report, not {timings}")
     rows = {name: row for name, row in read_table(options.table).items() if name.startswith(f"{options.benchmark}.")}
     if not rows:
         sys.exit(f"FAILED {options.benchmark} has no metric in the table")
@@ -140,7 +150,7 @@ def run(options: argparse.Namespace) -> int:
     print(f"{options.benchmark} took {times.children_user + times.children_system:.0f} s of CPU time; "
           f"SHA-256 of 1 GiB takes {baseline_s:.2f} s")
     values = parse_metrics(options.benchmark, lines, baseline_s)
-    results = [judge(name, values.get(name), rows.get(name), not options.aims_only)
+    results = [judge(name, values.get(name), rows.get(name), not options.aims_only, timings == "judge")
                for name in dict.fromkeys([*rows, *values])]
     return 0 if all(results) else 1
 

@@ -15,9 +15,9 @@ sys.dont_write_bytecode = True
 import judge
 
 TABLE = """# A comment.
-a.time       10  30%  12  a noisy metric
-a.count       3   0%   -  an exact metric
-ab.new        -  10%   1  a metric of another benchmark
+a.time       10  30%  12  time  a noisy metric
+a.count       3   0%   -  size  an exact metric
+ab.new        -  10%   1  time  a metric of another benchmark
 """
 
 
@@ -26,6 +26,7 @@ class JudgeTest(unittest.TestCase):
         self.table = Path(self.enterContext(tempfile.TemporaryDirectory())) / "metrics.txt"
         self.table.write_text(TABLE)
         self.environment = os.environ | judge.WITHOUT_SHA_INSTRUCTIONS  # This saves the judge a restart.
+        self.environment.pop(judge.TIMINGS_VARIABLE, None)
 
     def expect(self, code: int, pattern: str, *arguments: str) -> str:
         result = subprocess.run([sys.executable, "-S", judge.__file__, "--table", self.table, *arguments], text=True,
@@ -62,6 +63,24 @@ class JudgeTest(unittest.TestCase):
         self.expect_run(1, "b has no metric in the table", "", run="b")
         self.expect_run(1, "FAILED ab.new = 1, recorded never", "new 1", run="ab")
 
+    def test_reported_timing_passes_and_can_be_recorded(self) -> None:
+        self.environment["REPLISIM_BENCH_TIMINGS"] = "report"
+        self.expect_run(0, "ok +a.time = 10,", "time 10, count 3")
+        output = self.expect_run(0, "SLOWER a.time = 99, recorded 10, limit 13", "time 99, count 3")
+        self.expect_record(0, "2 of 3", output)
+
+    def test_everything_else_fails_while_timings_are_reported(self) -> None:
+        self.environment["REPLISIM_BENCH_TIMINGS"] = "report"
+        self.expect_run(1, "FAILED a.count = 4", "time 99, count 4")
+        self.expect_run(1, "a.time is missing from the output", "count 3")
+        self.expect_run(1, "FAILED metric time", "time nan, count 3")
+        self.expect_run(1, "FAILED ab.new = 1, recorded never", "new 1", run="ab")
+        self.expect_run(1, "code 3", "time 10, count 3", then="exit 3")
+
+    def test_unknown_mode_for_timings_fails(self) -> None:
+        self.environment["REPLISIM_BENCH_TIMINGS"] = "ignore"
+        self.expect_run(1, "must be judge or report", "time 10, count 3")
+
     def test_malformed_metric_fails(self) -> None:
         for metric in ("time nan", "time inf", "time -1", "time", "time 1 ms", "time 20, time 10"):
             self.expect_run(1, "FAILED metric time", f"{metric}, count 3")
@@ -83,8 +102,9 @@ class JudgeTest(unittest.TestCase):
         self.assertAlmostEqual(value * baseline_s, 1, delta=0.02)
 
     def test_bad_table_fails(self) -> None:
-        for row, pattern in (("a.wide 1 51% - text", "at most 50%"), ("a.time 1 5% - text", "a new name"),
-                             ("a.short 1 5% -", "a description"), ("a.endless inf 5% - text", "finite")):
+        for row, pattern in (("a.wide 1 51% - size text", "at most 50%"), ("a.time 1 5% - size text", "a new name"),
+                             ("a.short 1 5% - size", "a description"), ("a.endless inf 5% - size text", "finite"),
+                             ("a.unmarked 1 5% - some text", "the kind")):
             self.table.write_text(f"{TABLE}{row}\n")
             self.expect_run(1, f"metrics.txt:5: .*{pattern}", "time 10, count 3")
 
