@@ -61,6 +61,7 @@ function(replisim_assign_shares)
     endforeach()
 endfunction()
 
-foreach(part protocol uv fault sim reports cli bench layering rules mutants scenarios limits kubernetes sweep determinism)
+foreach(part protocol uv fault sim reports cli bench accuracy layering rules mutants scenarios limits kubernetes
+        sweep determinism)
     add_subdirectory(${part})
 endforeach()

@@ -54,9 +54,6 @@ replisim_add_bench(simpy COMMAND sh ${here}/other_queues.sh $<TARGET_FILE:bench_
 replisim_add_bench(report COMMAND sh ${here}/report.sh ${program})
 replisim_add_bench(throughput CPUS 2 COMMAND sh ${CMAKE_SOURCE_DIR}/tests/uv/throughput.sh ${program} --reduced)
 replisim_add_bench(production COMMAND python3 ${here}/production.py ${program} 30000)
-replisim_add_bench(pieces CPUS 2 COMMAND python3 ${CMAKE_SOURCE_DIR}/tests/sim/engine/compare_pieces.py ${program}
-    ${CMAKE_SOURCE_DIR}/tests/sim/stories/large_files.lua 8)
-replisim_add_bench(random_pieces CPUS 2 COMMAND python3 ${here}/random_pieces.py ${program} 1)
 
 set(check python3 ${here}/check.py ${program} --row)
 replisim_add_bench(check_cpu CPUS 2 COMMAND ${check} cpu --only pod-crash)
@@ -65,8 +62,7 @@ replisim_add_bench(check_terabyte CPUS 2 COMMAND ${check} terabyte --only node-d
 # Every fourth case, and the first ones with the two operations that those lack.
 replisim_add_bench(check_shortcuts CPUS 2 COMMAND ${check} shortcuts --only-cases 1 5 9 13 17 21 25 29 2 6)
 replisim_add_bench(check_objects COMMAND ${check} objects)
-replisim_add_bench(check_load CPUS 2 COMMAND python3 ${here}/check_load.py ${program} cost)
-replisim_add_bench(check_rates CPUS 2 COMMAND python3 ${here}/check_load.py --cases 6 ${program} exact)
+replisim_add_bench(check_load CPUS 2 COMMAND python3 ${here}/check_load.py ${program})
 
 add_test(NAME rules.benchmarks COMMAND python3 ${here}/test_judge.py ${benchmarks})
 set_tests_properties(rules.benchmarks PROPERTIES LABELS "unit;source" TIMEOUT 120)

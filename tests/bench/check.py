@@ -1,4 +1,4 @@
-"""Measures what `replisim check` costs at production size, and whether its shortcuts change its answers.
+"""Measures what `replisim check` costs at production size, and what its shortcuts save without changing its findings.
 
 Without options, every row runs at full size. The metrics are those of the sample manifests; the costs of further
 manifests are only printed.
@@ -20,7 +20,6 @@ from cost import Cost, measure, print_metric, print_seconds
 SOURCES = Path(__file__).resolve().parents[2]
 SAMPLES = SOURCES / "tests/data/check"
 OPERATIONS = ["rolling-restart", "pod-crash", "node-drain", "node-loss", "partition", "scale", "delete-all"]
-DURATIONS = ["incomplete_s", "no_reader_s", "no_writer_s", "no_leader_s", "takes_s"]
 RESCAN = "replication_reconciliation_interval_seconds"
 
 
@@ -100,7 +99,7 @@ class Bench:
         return [self.write(f"{number + 1}-{Path(path).name}", text), *arguments, "--only", only]
 
     def shortcuts(self) -> None:
-        rng, other_count, errors = random.Random(self.options.case_seed), 0, []
+        rng, other_count = random.Random(self.options.case_seed), 0
         exact_s = quick_s = 0.0
         cases = [self.draw_case(rng, number) for number in range(self.options.cases)]
         for arguments in [cases[number - 1] for number in self.options.only_cases or []] or cases:
@@ -112,17 +111,8 @@ class Bench:
                     other_count += 1
                     print(f"  only with --exact: {sorted(failing_ids(left) - failing_ids(right))}; "
                           f"only without: {sorted(failing_ids(right) - failing_ids(left))}")
-                for key in DURATIONS:
-                    wanted, got = left.get(key, 0), right.get(key, 0)
-                    if max(wanted, got) > 0:
-                        # The table shows whole seconds, so a shorter duration counts as 10 s.
-                        errors.append(abs(got - wanted) / max(wanted, 10))
-                        if errors[-1] > 0.1:
-                            print(f"  {left['name']} {key}: {got:.1f}; --exact: {wanted:.1f}")
-        print(f"{len(errors)} durations were compared")
-        print_metric("other_findings", other_count)
-        print_metric("other_durations", sum(error > 0.1 for error in errors))
-        print_metric("duration_error", 100 * max(errors))
+        if other_count > 0:
+            sys.exit(f"FAILED: the findings of {other_count} operations differ with --exact")
         print_metric("to_exact", quick_s / exact_s)
 
     def objects(self) -> None:

@@ -6,12 +6,12 @@ replisim_add_test(sim.chosen SOURCES workload/test_chosen.c LINK replisim_script
 replisim_add_test(sim.clock SOURCES engine/test_clock.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.clusters SOURCES cluster/test_clusters.c LINK replisim_script LABELS sim TIMEOUT 300)
 replisim_add_test(sim.coarse SOURCES engine/test_coarse.c LINK replisim_sim LABELS unit)
-# With one seed, the two kinds of run differ by chance too. bench.pieces has the real limit.
+# With one seed, the two kinds of run differ by chance too. accuracy.pieces has the real limit.
 add_test(NAME sim.pieces COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/engine/compare_pieces.py
     $<TARGET_FILE:replisim> ${CMAKE_CURRENT_SOURCE_DIR}/stories/large_files.lua 1 15)
 set_tests_properties(sim.pieces PROPERTIES LABELS slow TIMEOUT 300)
 add_test(NAME sim.pieces_saturated COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/engine/test_saturated.py
-    $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR}/tests/bench/random_load.lua)
+    $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR}/tests/accuracy/random_load.lua)
 set_tests_properties(sim.pieces_saturated PROPERTIES LABELS sim)
 add_test(NAME sim.pieces_warning COMMAND replisim run ${CMAKE_CURRENT_SOURCE_DIR}/stories/large_files.lua
     --set case=gigabytes --set cluster.files.count=130 --set storage.hash=2GB/s)

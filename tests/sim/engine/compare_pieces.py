@@ -1,14 +1,12 @@
 """Runs each case of large_files.lua with coarse and with fine pieces, and compares the results.
 
-usage: compare_pieces.py PROGRAM SCENARIO SEED_COUNT [TOLERANCE_PERCENT]
+usage: compare_pieces.py PROGRAM SCENARIO SEED_COUNT TOLERANCE_PERCENT
 
 Verdicts must be equal for each seed. Times are compared as means over the seeds, since the two kinds of run draw
-different latencies. With a tolerance, a larger difference fails. The differences are also printed as metrics for
-tests/bench/judge.py.
+different latencies. This is a quick test for gross errors; tests/accuracy/pieces.py measures the accuracy.
 """
 
 import json
-import math
 import os
 import re
 import statistics
@@ -43,9 +41,8 @@ def verdict(result: Result) -> tuple[str, int, list[str]]:
     return result["verdict"], result["lost"]["count"], [first["property"] for first in result["violations"][:1]]
 
 
-def compare(case: str, coarse: list[Result], fine: list[Result], tolerance_percent: float,
-            errors: dict[str, list[float]]) -> bool:
-    """Prints one case, adds its differences in percent to `errors`, and returns False if the case fails."""
+def compare(case: str, coarse: list[Result], fine: list[Result], tolerance_percent: float) -> bool:
+    """Prints one case, and returns False if the case fails."""
     problems = []
     if any(verdict(one) != verdict(other) or one["verdict"] == "error" for one, other in zip(coarse, fine)):
         problems.append("the verdicts differ")
@@ -56,7 +53,6 @@ def compare(case: str, coarse: list[Result], fine: list[Result], tolerance_perce
         coarse_s, fine_s = (statistics.mean(figures(result)[name] for result in runs) for runs in (coarse, fine))
         error_percent = 100 * (coarse_s / fine_s - 1)
         line += f"  {name} {fine_s:7.3f} s {error_percent:+5.1f} %"
-        errors.setdefault(name, []).append(abs(error_percent))
         if abs(error_percent) > tolerance_percent:
             problems.append(f"{name} differs")
     print(line + "".join(f"  FAILED: {problem}" for problem in problems), flush=True)
@@ -64,19 +60,14 @@ def compare(case: str, coarse: list[Result], fine: list[Result], tolerance_perce
 
 
 def main() -> int:
-    program, scenario, seed_count, *tolerance = sys.argv[1:]
-    tolerance_percent = float(tolerance[0]) if tolerance else math.inf
+    program, scenario, seed_count, tolerance_percent = sys.argv[1:]
     with open(scenario, encoding="utf-8") as file:
         cases = re.findall(r"^  (\w+) = \{", file.read().split("\nreturn {")[0], re.MULTILINE)
     assert len(cases) >= 10
-    errors: dict[str, list[float]] = {}
     is_good = True
     for case in cases:
         coarse, fine = (run_seeds(program, scenario, case, int(seed_count), pieces) for pieces in ("coarse", "fine"))
-        is_good = compare(case, coarse, fine, tolerance_percent, errors) and is_good
-    for name, values in errors.items():
-        print(f"metric {name.replace(' ', '_')}_error {max(values):g}")
-    print(f"metric large_errors {sum(value > 5 for values in errors.values() for value in values)}")
+        is_good = compare(case, coarse, fine, float(tolerance_percent)) and is_good
     return 0 if is_good else 1
 
 
