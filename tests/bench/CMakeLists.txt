@@ -64,5 +64,13 @@ replisim_add_bench(check_shortcuts CPUS 2 COMMAND ${check} shortcuts --only-case
 replisim_add_bench(check_objects COMMAND ${check} objects)
 replisim_add_bench(check_load CPUS 2 COMMAND python3 ${here}/check_load.py ${program})
 
+# Defects can be planted only in the build of the preset `check`. The table has their metrics in every build.
+if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/check")
+    replisim_add_bench(shrink COMMAND sh ${CMAKE_SOURCE_DIR}/tests/mutants/shrink.sh ${CMAKE_SOURCE_DIR})
+    set_tests_properties(bench.shrink PROPERTIES TIMEOUT 3600)
+else()
+    list(APPEND benchmarks shrink)
+endif()
+
 add_test(NAME rules.benchmarks COMMAND python3 ${here}/test_judge.py ${benchmarks})
 set_tests_properties(rules.benchmarks PROPERTIES LABELS "unit;source" TIMEOUT 120)
