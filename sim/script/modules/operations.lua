@@ -18,7 +18,7 @@ local JOIN_WAIT_S, PAUSE_ROUNDS = 15, 3
 ---@field c table the cluster
 ---@field sets table<string, table> the controllers by name; the scenario may add some
 ---@field options operations.Options
----@field began number
+---@field began number the start of the metric `takes`, which omits the waits that an exact run does not have
 ---@field clients? table
 ---@field pace? pace.Pace
 ---@field is_staged? boolean the cluster has turned staged compaction on; absent unless that is watched
@@ -214,7 +214,7 @@ end
 --- to make one.
 local function begin_step(self)
   local c, inputs = self.c, self.options.merge or 0
-  if self.pace then self.pace:prepare_step(BUFFER_WAIT_S) end
+  if self.pace then self.began = self.began + self.pace:prepare_step(BUFFER_WAIT_S) end
   local file_count, deadline = self.clients:status().files, c:now() + BUFFER_WAIT_S
   self.clients:write()
   while self.clients:status().files == file_count and c:now() < deadline do c:sleep("50ms") end

@@ -63,10 +63,12 @@ end
 
 --- Returns when the clients have written at their true rate for a while.
 ---@param delay_s number the longest time from then until the step
+---@return number waited_s
 function Pace:prepare_step(delay_s)
   self.busy_until_s = self.c:now() + LEAD_S + delay_s + QUIET_S
   adjust(self)
   self.c:sleep(LEAD_S)
+  return LEAD_S
 end
 
 ---@param c table
