@@ -6,7 +6,6 @@
 
 #include "protocol/base/bytes.h"
 #include "protocol/base/cron.h"
-#include "protocol/base/error.h"
 #include "protocol/base/quantity.h"
 
 #define ROWS(table)  (sizeof(table) / sizeof((table)[0]))

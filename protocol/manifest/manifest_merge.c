@@ -1,7 +1,5 @@
 #include "protocol/manifest/manifest_merge.h"
 
-#include "protocol/base/error.h"
-
 bool rp_merge_is_known(const struct rp_traits *traits)
 {
     return traits->merges == RP_MERGES_AS_A_WHOLE;

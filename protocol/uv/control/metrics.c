@@ -4,7 +4,6 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/limits.h"
 #include "protocol/raft/bridge.h"

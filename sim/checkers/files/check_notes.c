@@ -1,7 +1,6 @@
 /* Checks the notes that a process of `current` keeps on its disk for the next one (behaviour.md 2, 7.3, 12.2). Whenever a
  * note or its file changes, this asks what a restart would make of the disk, whether or not one follows. It must register
  * each pending flush as this process would, and must not register a merge's output. */
-#include "protocol/base/error.h"
 #include "protocol/maintenance/completion.h"
 #include "protocol/registration/flush_note.h"
 #include "protocol/registration/registrar.h"
