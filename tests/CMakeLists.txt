@@ -61,6 +61,8 @@ function(replisim_assign_shares)
     endforeach()
 endfunction()
 
+set(passes_and_prints sh ${CMAKE_CURRENT_SOURCE_DIR}/lib/passes_and_prints.sh)
+
 foreach(part protocol uv fault sim reports cli bench accuracy layering rules mutants scenarios limits kubernetes
         sweep determinism)
     add_subdirectory(${part})

@@ -17,9 +17,8 @@ fi
 
 # ---- The StatefulSet ----
 if ! python3 -c 'import yaml' 2>/dev/null; then
-    echo "SKIPPED: no yaml for python3 (Debian: python3-yaml)"
+    fail "no yaml for python3 (Debian: python3-yaml)"
     finish
-    exit 77
 fi
 check=$sources/tests/cli/pod_security.py
 python3 "$check" "$deploy/statefulset.yaml" "$sources"/docs/ci/*.yaml >out.txt || fail "Pod Security: $(cat out.txt)"
@@ -104,3 +103,4 @@ until_true 40 are_ready || fail "replisim-0 does not come back: $(cat replisim-0
 [ "$(wc -l <expected.txt)" -eq "$(wc -l <out.txt)" ] || fail "the writer had other files than were flushed"
 hashes replisim-0 | cmp -s expected.txt - || fail "replisim-0 came back without its files"
 finish
+command -v systemd-analyze >/dev/null || { echo "SKIPPED: no systemd-analyze to verify the unit"; exit 77; }

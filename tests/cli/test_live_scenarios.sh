@@ -18,6 +18,7 @@ for _ in 1 2; do
     [ "$(grep -o '<testcase ' junit.xml | wc -l)" -eq $# ] || fail "JUnit lacks a test case: $(cat junit.xml)"
     finish
     [ "$code" -ne 0 ] || exit 0
+    grep -o '"reason":"[^"]*"' out.txt || true
     for scenario; do
         shift
         ! grep -F "$scenario" out.txt | grep -q '"verdict":"inconclusive"' || set -- "$@" "$scenario"
@@ -25,5 +26,5 @@ for _ in 1 2; do
     [ $# -gt 0 ] || fail "exit code $code without an inconclusive run"
     finish
 done
-echo "skipped: the machine is overloaded"
+echo "skipped: the host is overloaded, and these runs are inconclusive: $*"
 exit 77

@@ -136,6 +136,7 @@ mkdir mounted
 code=0
 unshare -rm sh mounted.sh "$program" >out.txt 2>&1 || code=$?
 [ $code -eq 0 ] || grep -Eq 'unshare|mount:' out.txt || fail "--out of a mount point: $(cat out.txt)"
+mount_code=$code
 
 # What cannot be written is found before the run, and no report is promised.
 run run small.lua -o /proc/none/out
@@ -249,3 +250,4 @@ run run "$sources/scenarios/rotation/two_readers_one_name.lua" --out twins
 [ ! -f twins/staleness.svg ] || grep -Eq 'reader-[0-9]#2' twins/staleness.svg || fail "a twin's name in a plot"
 
 finish
+[ "$mount_code" -eq 0 ] || { echo "SKIPPED: --out of a mount point, because mounting is forbidden"; exit 77; }

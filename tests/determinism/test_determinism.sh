@@ -6,7 +6,7 @@
 #   FOLDER  for its files
 #   every   also builds the program in FOLDER, by gcc without optimisation and by clang with and without it (kept, so
 #           the second time is quick). It compares these and the profile-guided program of the preset `package`.
-# A variant whose tool is absent is skipped with a word.
+# Exits with 77 if all comparisons pass, but the host does not allow both kinds of address layout.
 set -eu
 
 sources=$1
@@ -101,7 +101,7 @@ variant()
     compiler=$2
     shift 2
     if ! has "$compiler"; then
-        skip "$name: there is no $compiler"
+        fail "$name: there is no $compiler"
     elif ! build "$name" -DCMAKE_C_COMPILER="$compiler" "$@"; then
         fail "$name: the build failed"
     else
@@ -128,7 +128,7 @@ if [ -n "$every" ]; then
 fi
 
 if ! has setarch; then
-    skip "no address randomisation: there is no setarch"
+    fail "no address randomisation: there is no setarch"
 elif ! setarch "$(uname -m)" -R true 2>/dev/null; then
     skip "no address randomisation: setarch -R is forbidden here"
 else
@@ -140,9 +140,9 @@ fi
 
 date='2031-02-03 04:05:06'
 if ! has faketime; then
-    skip "another date: there is no faketime"
+    fail "another date: there is no faketime"
 elif [ "$(faketime "$date" date +%Y 2>/dev/null)" != 2031 ]; then
-    skip "another date: faketime has no effect here"
+    fail "another date: faketime has no effect here"
 else
     compare "another date" faketime "$date" "$program"
 fi

@@ -37,7 +37,9 @@ def judge(test: ElementTree.Element, reasons: dict[str, str] | None) -> str:
     if reasons is not None and name not in reasons:
         print(f"FAILED: {name} was skipped, and is not in the list of allowed skips ({last_line})")
         return "failed"
-    print(f"{name} was skipped: {last_line if reasons is None else reasons[name]}")
+    print(f"{name} was skipped: {last_line}")
+    if reasons is not None:
+        print(f"  allowed: {reasons[name]}")
     return "skipped"
 
 

@@ -48,9 +48,14 @@ expect 0 '^subject was skipped: no tool$' sh tests/run.sh --long
 echo 'subject' >tests/rules/may_skip.txt
 expect 1 'may_skip.txt:1: subject has no reason' bash .ci/run long
 echo 'subject  It needs a tape drive.' >tests/rules/may_skip.txt
-expect 0 '^subject was skipped: It needs a tape drive' bash .ci/run long
+expect 0 'allowed: It needs a tape drive' bash .ci/run long
+expect 0 '^subject was skipped: no tool$' bash .ci/run long
 for command in false no-such-program; do
     given $command
     expect 1 '^1 passed, 1 failed$' bash .ci/run long
 done
+
+expect 0 right sh "$1/tests/lib/passes_and_prints.sh" right echo right
+expect 1 'no line matches' sh "$1/tests/lib/passes_and_prints.sh" right echo wrong
+expect 1 'exit code 77' sh "$1/tests/lib/passes_and_prints.sh" right sh -c 'echo right; exit 77'
 exit "$failures"

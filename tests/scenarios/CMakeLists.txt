@@ -50,9 +50,9 @@ endforeach()
 
 foreach(name rotation merge handover)
     add_test(NAME scenarios.steps.${name}.each_step
-        COMMAND replisim sweep ${CMAKE_SOURCE_DIR}/scenarios/steps/${name}.lua --each-step --jobs 1)
-    set_tests_properties(scenarios.steps.${name}.each_step PROPERTIES LABELS long TIMEOUT 600
-        PASS_REGULAR_EXPRESSION "No single fault at any of [0-9]+ steps violates a property")
+        COMMAND ${passes_and_prints} "No single fault at any of [0-9]+ steps violates a property"
+            $<TARGET_FILE:replisim> sweep ${CMAKE_SOURCE_DIR}/scenarios/steps/${name}.lua --each-step --jobs 1)
+    set_tests_properties(scenarios.steps.${name}.each_step PROPERTIES LABELS long TIMEOUT 600)
 endforeach()
 
 # In these scenarios a correct node looks faulty. No check may fail.
@@ -69,9 +69,9 @@ foreach(scenario IN LISTS regressions)
 endforeach()
 
 add_test(NAME scenarios.no_room_on_the_compactor
-    COMMAND replisim run ${CMAKE_CURRENT_SOURCE_DIR}/quiet/no_room_on_the_compactor.lua --seed 1)
-set_tests_properties(scenarios.no_room_on_the_compactor PROPERTIES LABELS sim TIMEOUT 120
-    PASS_REGULAR_EXPRESSION "PASS .*warning +A merge failed because the volume of compactor-1 has no room")
+    COMMAND ${passes_and_prints} "warning +A merge failed because the volume of compactor-1 has no room"
+        $<TARGET_FILE:replisim> run ${CMAKE_CURRENT_SOURCE_DIR}/quiet/no_room_on_the_compactor.lua --seed 1)
+set_tests_properties(scenarios.no_room_on_the_compactor PROPERTIES LABELS sim TIMEOUT 120)
 
 add_test(NAME scenarios.many_voters COMMAND replisim run ${CMAKE_CURRENT_SOURCE_DIR}/quiet/many_voters.lua --seed 1)
 set_tests_properties(scenarios.many_voters PROPERTIES LABELS sim TIMEOUT 300)

@@ -13,9 +13,10 @@ set_tests_properties(sim.pieces PROPERTIES LABELS slow TIMEOUT 300)
 add_test(NAME sim.pieces_saturated COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/engine/test_saturated.py
     $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR}/tests/accuracy/random_load.lua)
 set_tests_properties(sim.pieces_saturated PROPERTIES LABELS sim)
-add_test(NAME sim.pieces_warning COMMAND replisim run ${CMAKE_CURRENT_SOURCE_DIR}/stories/large_files.lua
+add_test(NAME sim.pieces_warning COMMAND ${passes_and_prints} "moved in fine pieces"
+    $<TARGET_FILE:replisim> run ${CMAKE_CURRENT_SOURCE_DIR}/stories/large_files.lua
     --set case=gigabytes --set cluster.files.count=130 --set storage.hash=2GB/s)
-set_tests_properties(sim.pieces_warning PROPERTIES LABELS slow PASS_REGULAR_EXPRESSION "moved in fine pieces")
+set_tests_properties(sim.pieces_warning PROPERTIES LABELS slow)
 # Random faults interrupt coarse pieces in every state. This test also runs with sanitizers.
 add_test(NAME sim.coarse_storm COMMAND replisim sweep ${CMAKE_SOURCE_DIR}/scenarios/nemesis/storm.lua
     --seeds 1..3 --jobs 1 --set bytes=1MiB..6MiB --set flush_every=3s)
