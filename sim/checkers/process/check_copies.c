@@ -554,12 +554,23 @@ static bool do_peers_know_it_is_stopping(const struct check_pod *pod)
            check_now(pod->checks) > stop_began_ns(pod) + NOTICE_NS;
 }
 
-/* Returns true if the pod has a merged file with the rows, even if a rewrite has just replaced that version. */
+/* Returns the version from which a chain of unregistered rewrites began, or `version` if it is not such a rewrite. */
+static const struct sim_version *skip_unregistered_rewrites(const struct sim_version *version)
+{
+    while (!version->was_registered && version->source_count > 0 &&
+           !sim_version_is_merge(version)) {
+        version = version->sources[0];
+    }
+    return version;
+}
+
+/* Returns true if the pod has any version of a registered merged file with the rows. That includes a version that a
+ * rewrite has just replaced, and the pod's own rewrite, which may lose to another. */
 static bool has_merged_file(struct check_pod *pod, const struct sim_rows *rows, struct rp_view path)
 {
     for (size_t row = 0; row < rows->holder_count; row += 1) {
         const struct sim_version *holder = rows->holders[row];
-        if (holder->source_count > 0 && holder->was_registered &&
+        if (holder->source_count > 0 && skip_unregistered_rewrites(holder)->was_registered &&
             !rp_view_equal(holder->path, path) && disk_has_version(pod, holder)) {
             return true;
         }
@@ -603,9 +614,7 @@ static void check_merge_source_removal(struct check_pod *pod, const struct sim_r
 static bool is_successor_damaged_unnoticed(struct check_pod *pod, struct rp_view path,
                                            const struct sim_version *source)
 {
-    while (!source->was_registered && source->source_count > 0 && !sim_version_is_merge(source)) {
-        source = source->sources[0];
-    }
+    source = skip_unregistered_rewrites(source);
     const struct sim_rows *rows = source->parts[0];
     for (const struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
         for (size_t row = rows->holder_count - 1; rows->holders[row] != source; row -= 1) {
