@@ -713,3 +713,9 @@ bool fault_disk_read_fails(struct fault_disk *disk)
 {
     return chance(disk, FAULT_DISK_READ_ERROR);
 }
+
+bool fault_disk_draw(struct fault_disk *disk, enum fault_disk_kind kind)
+{
+    RP_ASSERT(fault_disk_rows[kind].value == FAULT_VALUE_CHANCE);
+    return chance(disk, kind);
+}

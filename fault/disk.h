@@ -194,5 +194,7 @@ RP_MUST_USE int fault_disk_wait_turn(struct fault_disk *disk, void (*come)(void 
 /* Does a write and sync of its own fail; a read? Draws. */
 bool fault_disk_write_fails(struct fault_disk *disk);
 bool fault_disk_read_fails(struct fault_disk *disk);
+/* Draws whether a fault that is given as a probability acts now. */
+bool fault_disk_draw(struct fault_disk *disk, enum fault_disk_kind kind);
 
 #endif

@@ -47,6 +47,7 @@ struct rp_ingest_rules {
     bool registers_replay;     /* without a journal too, the files of the start are registered */
     bool keeps_wal_local;      /* otherwise a writer streams its WAL to the readers that have one */
     bool has_ack_mode;         /* unless `wal.ack_mode` is "queued", a write awaits the sync */
+    bool reserves_wal_space;   /* a nearly full volume refuses writes, but allows a start */
     bool registers_last_flush; /* otherwise that flush comes after consensus has stopped */
     bool honours_shutdown_timeout; /* otherwise a stop has 30 s */
     bool has_ready_write;          /* the HTTP path /ready/write exists */

@@ -23,10 +23,13 @@
     /* The remaining causes concern writes that were acknowledged and never reached a file. */     \
     X(SIM_LOSS_BUFFER, "buffer")               /* the process died without a write-ahead log */    \
     X(SIM_LOSS_SHUTDOWN, "shutdown")           /* a graceful stop omitted the last flush */        \
-    X(SIM_LOSS_FLUSH_FAILED, "flush-failed")   /* the flush failed, and no log had the rows */     \
+    X(SIM_LOSS_FLUSH_FAILED, "flush-failed")   /* the flush failed, and the log was off */         \
     X(SIM_LOSS_WAL_DISCARDED, "wal-discarded") /* recovery deleted the log */                      \
     X(SIM_LOSS_WAL_UNSYNCED, "wal-unsynced")   /* a power loss came before the log's sync */       \
-    X(SIM_LOSS_WAL_VOLUME, "wal-volume")       /* the log was lost with the volume */
+    X(SIM_LOSS_WAL_VOLUME, "wal-volume")       /* the log was lost with the volume */              \
+    X(SIM_LOSS_WAL_FAILED, "wal-failed")       /* the append to the log failed */                  \
+    X(SIM_LOSS_WAL_STALLED, "wal-stalled")     /* the process died before the append */            \
+    X(SIM_LOSS_WAL_UNREAD, "wal-unread")       /* recovery could not read the log */
 
 #define SIM_LOSS_ENUM(name, text) name,
 enum sim_loss_cause { SIM_LOSS_TABLE(SIM_LOSS_ENUM) };

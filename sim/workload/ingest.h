@@ -7,10 +7,10 @@
  *   into the buffers            measurement, which is flushed        registered         nobody registers it
  *                               at its age or size
  *
- * Not modelled: the time and space that the WAL takes, its settings other than `enabled`, `sync_mode` and `ack_mode`, a
- * WAL in a volume snapshot, the rows that a crash between a flush and its checkpoint doubles, writes that span partition
- * hours, and compaction's removal of duplicate rows. The WAL's delay is missing too, which favours Arc 27.01: there a
- * stalled disk delays `durable` writes and fails them after 30 s, and a kill or a full queue loses `queued` ones. */
+ * Not modelled: the time that the WAL takes on a healthy disk, the space that it takes from files, its settings other
+ * than `enabled`, `sync_mode` and `ack_mode`, a WAL in a volume snapshot, the rows that a crash between a flush and its
+ * checkpoint doubles, writes that span partition hours, and compaction's removal of duplicate rows.
+ * docs/arc-models.md says how each disk fault affects the WAL. */
 #ifndef REPLISIM_SIM_WORKLOAD_INGEST_H
 #define REPLISIM_SIM_WORKLOAD_INGEST_H
 
@@ -26,7 +26,8 @@ struct sim_ingest_write {
 /* Applies the model to the cluster's running and future processes. Further calls do nothing. */
 void sim_ingest_enable(struct sim_world *world);
 
-/* Acknowledges a write. The pod's release must have a buffer, and its HTTP port must be open. */
-void sim_ingest_accept(struct sim_pod *pod, const struct sim_ingest_write *write);
+/* Acknowledges a write, or returns false if the WAL refuses it. The pod's release must have a buffer, and its HTTP port
+ * must be open. */
+RP_MUST_USE bool sim_ingest_accept(struct sim_pod *pod, const struct sim_ingest_write *write);
 
 #endif

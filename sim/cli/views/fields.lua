@@ -158,7 +158,8 @@ lost.files.shutdown_timeout_s: present if that limit ended the handover of `curr
   could have taken the file
 lost.files.writes: the number of writes in a lost buffer, which counts as one file. Its `cause` is
   `buffer` (a crash without a write-ahead log), `shutdown` (no last flush), `flush-failed`,
-  `wal-discarded` (by recovery), `wal-unsynced` or `wal-volume`
+  `wal-discarded` (by recovery), `wal-unsynced`, `wal-volume`, `wal-failed` (the append failed),
+  `wal-stalled` (a crash before the append) or `wal-unread` (a read error in recovery)
 service: what clients of the pods saw, in runs with controllers or `c:clients`. Clients make each
   node without a controller a pod, whose `controller` is ""
 live: `{driver, stall_s, compared}`: the longest delay of a timer, and with `--compare` a list of

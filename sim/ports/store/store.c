@@ -144,8 +144,7 @@ uint64_t sim_store_capacity(const struct sim_store *store)
     return store->spec.capacity_bytes;
 }
 
-/* What the faults leave of the free space. */
-static uint64_t store_room_bytes(const struct sim_store *store)
+uint64_t sim_store_room_bytes(const struct sim_store *store)
 {
     return fault_disk_room(store->fault, store_free_bytes(store));
 }
@@ -372,12 +371,17 @@ int sim_store_wait_turn(struct sim_store *store, void (*come)(void *context), vo
 
 bool sim_store_log_write(struct sim_store *store, uint64_t more_bytes)
 {
-    return !fault_disk_write_fails(store->fault) && more_bytes <= store_room_bytes(store);
+    return !fault_disk_write_fails(store->fault) && more_bytes <= sim_store_room_bytes(store);
 }
 
 bool sim_store_log_read(struct sim_store *store)
 {
     return !fault_disk_read_fails(store->fault);
+}
+
+bool sim_store_draw_fault(struct sim_store *store, enum fault_disk_kind kind)
+{
+    return fault_disk_draw(store->fault, kind);
 }
 
 /* ---- Truth ------------------------------------------------------------------------------------- */
@@ -529,7 +533,7 @@ static struct store_object *shared_object(struct sim_store *store, struct store_
 int sim_store_put(struct sim_store *store, struct rp_view path, sim_body_key key,
                   uint64_t length_bytes, int64_t mtime_unix_ns)
 {
-    if (length_bytes > store_room_bytes(store)) {
+    if (length_bytes > sim_store_room_bytes(store)) {
         return RP_ERR_NO_SPACE;
     }
     struct store_record *record;

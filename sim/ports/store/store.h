@@ -177,7 +177,7 @@ rp_time_ns sim_store_longest_call(const struct sim_store *store);
 /* Estimates how long a stat takes under the present load, if several are in flight. */
 rp_time_ns sim_store_stat_ns(const struct sim_store *store);
 
-/* ---- The log of consensus, on the same volume ---------------------------------------------------- */
+/* ---- The Raft log and Arc's WAL, on the same volume ---------------------------------------------- */
 
 /* `come` runs when a call of the port made now would go on to the medium, maybe inside this call; never
  * after a detach. Errors: RP_ERR_NOMEM. */
@@ -187,6 +187,10 @@ RP_MUST_USE int sim_store_wait_turn(struct sim_store *store, void (*come)(void *
  * used. And does a read? Both draw. */
 bool sim_store_log_write(struct sim_store *store, uint64_t more_bytes);
 bool sim_store_log_read(struct sim_store *store);
+/* Draws whether a fault that is given as a probability acts now. */
+bool sim_store_draw_fault(struct sim_store *store, enum fault_disk_kind kind);
+/* Returns the free space that the faults leave. */
+uint64_t sim_store_room_bytes(const struct sim_store *store);
 
 /* ---- Truth, and hands behind the node's back; take no time -------------------------------------- */
 

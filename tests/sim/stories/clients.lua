@@ -25,13 +25,14 @@ local function write_to_all(clients)
   for _ = 1, 3 do clients:write() end
 end
 
--- Returns a writer, and a function that gives it one write. From Arc 27.01 on, only the primary keeps writes.
+-- Returns a writer, a function that gives it one write, and the clients.
+-- From Arc 27.01 on, only the primary keeps writes.
 local function choose_writer(c)
   local clients = manual_clients(c)
   if c:node("writer-3").release == "arc-27.01" then
-    return c:primary(), function() clients:write() end
+    return c:primary(), function() clients:write() end, clients
   end
-  return c:node("writer-3"), function() write_to_all(clients) end
+  return c:node("writer-3"), function() write_to_all(clients) end, clients
 end
 
 -- Returns the number of files on the node's disk that the manifest does not list.
@@ -212,6 +213,63 @@ function cases.full_disk(c)
   return #c:manifest()
 end
 
+-- Returns the disk faults that the parameter `fault` names.
+local function disk_faults(c)
+  local values = { full = true, lose_unsynced = true, lie_about_sync = true, free = 100,
+    stuck = "1m", slow = "100ms" }
+  return { [c.params.fault] = values[c.params.fault] or 1 }
+end
+
+-- A write meets a disk fault, and then a flush or a crash. Returns the number of refused writes.
+function cases.append(c)
+  local writer, write, clients = choose_writer(c)
+  writer:disk(disk_faults(c))
+  write()
+  c:sleep(c.params.after)
+  local crashes = c.params.how ~= "stay"
+  if crashes then writer:kill{ host = c.params.how == "power" } end
+  writer:disk{}
+  if crashes then writer:start() end
+  c:sleep(10)
+  return clients:status().refused
+end
+
+-- The disk fails after a write was logged. Returns the number of files that are flushed meanwhile.
+function cases.logged(c)
+  local writer, write, clients = choose_writer(c)
+  write()
+  c:sleep(1)
+  writer:disk(disk_faults(c))
+  if c.params.how == "process" then
+    writer:kill{ host = false }
+    writer:start()
+  end
+  c:sleep(10)
+  local count = clients:status().files
+  writer:disk{}
+  c:sleep(10)
+  return count
+end
+
+-- The first writer receives one write more than its volume holds. Returns the refused writes.
+function cases.capacity(c)
+  local clients = manual_clients(c, { bytes = "400KiB",
+    writes = statefulset(c, "writer", { nodes = { "writer-1" } }) })
+  for _ = 1, 3 do clients:write() end
+  c:sleep(20)
+  return clients:status().refused
+end
+
+function cases.stream_to_full_disk(c)
+  c:node("reader-1"):disk{ full = true }
+  write_to_all(manual_clients(c))
+  c:sleep(7)
+  c:node("reader-1"):disk{}
+  c:node("reader-1"):restart()
+  c:settle()
+  return c:node("reader-1"):query().duplicated
+end
+
 -- A version follows a pod through a rollout. Returns the number of files that the next stop leaves unregistered.
 function cases.rollout(c)
   local writers, clients = statefulset(c, "writer"), manual_clients(c)
@@ -245,7 +303,7 @@ end
 
 return {
   name = "clients",
-  params = { case = "files", how = "stay", after = 0, wal = "none" },
+  params = { case = "files", how = "stay", after = 0, wal = "none", fault = "full" },
   cluster = function(params)
     local configs = {}
     for _, id in ipairs { "writer-1", "writer-2", "writer-3", "reader-1" } do
@@ -253,6 +311,7 @@ return {
     end
     return {
       writers = 3, readers = 1, configs = configs, advertise = "name",
+      capacities = params.case == "capacity" and { ["writer-1"] = "1MiB" } or nil,
       seeds = { "writer-1", "writer-2", "writer-3" },
     }
   end,

@@ -13,7 +13,7 @@ sees()
     shift 4
     for setting in "$@"; do
         case $setting in
-        how=* | after=* | wal=*) options="$options --set $setting" ;;
+        how=* | after=* | wal=* | fault=*) options="$options --set $setting" ;;
         *) options="$options --config $setting" ;;
         esac
     done
@@ -24,6 +24,9 @@ sees()
     grep -q '"unflushed":0,' out.txt || fail "$label: a write is neither in a file nor lost"
     grep -Fq "\"lost_by_cause\":{$loss}" out.txt || fail "$label: $(grep -o '"lost_by_cause":[^}]*' out.txt)"
 }
+
+# warned TEXT: the last case printed this warning.
+warned() { grep -Fq "$1" out.txt || fail "$label: no warning says: $1"; }
 
 slow=ingest.max_buffer_age_ms=60000
 
@@ -93,7 +96,38 @@ sees 1 none crash 26.09.1 how=process wal=writer
 sees 0 wal-discarded crash 26.06.3 how=process wal=writer
 sees 1 none crash 26.06.3 how=process wal=writer after=3600
 sees 2 flush-failed full_disk arc-26.09
-sees 3 none full_disk arc-26.09 wal=writer
+
+# Disk faults under the write-ahead log
+sees 2 wal-failed full_disk arc-26.09 wal=writer
+warned 'log was on a faulty disk'
+sees 0 none append arc-26.09 wal=writer fault=full after=1
+sees 0 wal-failed append arc wal=writer fault=free after=1 how=process
+sees 0 wal-failed append arc-26.09 wal=writer fault=write_error after=7
+sees 0 none append arc-26.09 wal=writer fault=sync_error after=1 how=process
+sees 0 wal-unsynced append arc-26.09 wal=writer fault=sync_error after=1 how=power
+sees 0 wal-unsynced append arc-26.09 wal=writer fault=lose_unsynced how=process
+sees 0 wal-stalled append arc-26.09 wal=writer fault=stuck after=1 how=process
+warned 'log was on a slow or stuck disk'
+sees 0 none append arc-26.09 wal=writer fault=slow after=1 how=process
+sees 1 none append arc-27.01 wal=writer fault=full wal.ack_mode=queued
+sees 1 none append arc-27.01 wal=writer fault=write_error
+sees 1 none append arc-27.01 wal=writer fault=sync_error
+sees 0 wal-failed append arc-27.01 wal=writer fault=write_error after=7 wal.ack_mode=queued
+sees 0 wal-unsynced append arc-27.01 wal=writer fault=lie_about_sync after=1 how=power
+sees 1 none append current wal=writer fault=full after=7
+sees 2 none logged arc-26.09 wal=writer fault=full
+warned 'the model kept the rows'
+sees 2 wal-discarded logged 26.06.3 wal=writer fault=full
+sees 2 none logged arc-26.09 wal=writer fault=full how=process
+warned 'could not create its write-ahead log'
+sees 2 wal-discarded logged arc-26.09 wal=writer fault=free how=process
+sees 2 wal-unread logged arc-26.09 wal=writer fault=read_error how=process
+sees 2 wal-unread logged arc wal=writer fault=list_error how=process
+sees 0 none logged arc-27.01 wal=writer fault=full how=process
+sees 0 wal-failed capacity arc-26.09 wal=writer
+warned 'log outgrew the free space'
+sees 1 none capacity arc-27.01 wal=writer
+sees 0 none stream_to_full_disk arc-26.09 wal=all
 
 # Starts, probes and readers
 sees 0 none early_replay arc-26.09 wal=writer after=1

@@ -18,6 +18,10 @@ local BUFFER_CAUSES = {
   ["wal-unsynced"] = { "the write-ahead log was not synced",
     "Set ARC_WAL_SYNC_MODE=fdatasync in the writers." },
   ["wal-volume"] = { "the write-ahead log is lost with the volume" },
+  ["wal-failed"] = { "the volume has no room for the write-ahead log",
+    "Give the writers larger volumes." },
+  ["wal-stalled"] = { "the write-ahead log was waiting for the disk" },
+  ["wal-unread"] = { "the write-ahead log could not be read" },
   ["flush-failed"] = { "the flush failed, and the write-ahead log is off" },
 }
 local TURN_WAL_ON = "set ARC_WAL_ENABLED=true in the writers, with wal.directory on their data \z
