@@ -17,7 +17,8 @@ install(FILES ${CMAKE_CURRENT_BINARY_DIR}/changelog.gz copyright DESTINATION ${C
 # Install the manual and the files that it links to.
 install(DIRECTORY ${CMAKE_SOURCE_DIR}/docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR} PATTERN replisim.1 EXCLUDE
     PATTERN limits.md EXCLUDE)
-install(DIRECTORY ${CMAKE_SOURCE_DIR}/tests/limits DESTINATION ${CMAKE_INSTALL_DOCDIR} FILES_MATCHING PATTERN *.lua)
+install(DIRECTORY ${CMAKE_SOURCE_DIR}/tests/limits DESTINATION ${CMAKE_INSTALL_DOCDIR} FILES_MATCHING PATTERN *.lua
+    PATTERN README.md)
 # All these files are installed in one folder, so the links of two pages change.
 foreach(page README.md docs/limits.md)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/${page})

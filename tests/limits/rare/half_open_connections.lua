@@ -1,0 +1,19 @@
+-- A power failure does not close the writer's forwarding connection, so the leader keeps each one
+-- until its idle timeout of 30 s. The checker allows only one connection for each running peer.
+return {
+  name = "limit-half-open-connections",
+  about = "The checker takes connections that await their idle timeout for a leak.",
+  cluster = { writers = 1, readers = 2, leader = "reader-1",
+    config = { health_check_interval = 1 } },
+  closing = "short",
+  run = function(c)
+    local writer = c:node("writer-1")
+    for _ = 1, 6 do
+      writer:flush{ bytes = 100 }
+      c:sleep("1s")
+      writer:kill()
+      writer:start()
+      c:wait(function() return writer:ready() end)
+    end
+  end,
+}
