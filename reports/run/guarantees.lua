@@ -1,14 +1,16 @@
 -- Counts and describes the outcomes of the guarantees, for all summaries and pages. A result of an older version has no
 -- member `guarantees`, so it is not counted and gets no text.
+local caveats = require "reports.run.caveats"
 local list = require "sim.base.lua.list"
 
 local guarantees = {}
 
 ---@class guarantees.Count the runs in which one guarantee had one outcome, and the first of them
 ---@field name string
----@field status "broken"|"tolerated"|"held"|"not-judged"|"unmet" an unmet guarantee is also counted as not judged
----@field cause? string why it was not judged
----@field reason? string the same as text
+--- An unmet guarantee is also counted as not judged, and one with a caveat also as held.
+---@field status "broken"|"tolerated"|"caveat"|"held"|"not-judged"|"unmet"
+---@field cause? string why it was not judged, or the caveat
+---@field reason? string why it was not judged, as text
 ---@field runs integer
 ---@field scenario? string
 ---@field seed? integer|string
@@ -17,7 +19,8 @@ local guarantees = {}
 --- Maps the name of each guarantee to its position in lists.
 guarantees.ORDER = { kept = 1, readable = 2, ["nothing-else"] = 3, available = 4 }
 
-local STATUS_ORDER = { broken = 1, tolerated = 2, held = 3, ["not-judged"] = 4, unmet = 5 }
+local STATUS_ORDER =
+  { broken = 1, tolerated = 2, caveat = 3, held = 4, ["not-judged"] = 5, unmet = 6 }
 local LABELS = { tolerated = "broken but tolerated", ["not-judged"] = "not judged",
   unmet = "not judged and not met" }
 
@@ -34,7 +37,9 @@ function guarantees.merge(counts, count)
   end
   counts[#counts + 1] = list.copy(count)
   list.sort_by(counts, function(each)
-    return STATUS_ORDER[each.status], each.cause or "", guarantees.ORDER[each.name]
+    local place = guarantees.ORDER[each.name]
+    local severity = each.status == "caveat" and place or 0 -- A loss comes first.
+    return STATUS_ORDER[each.status], severity, each.cause or "", place
   end)
 end
 
@@ -50,16 +55,34 @@ function guarantees.add(counts, items, run)
   for _, item in ipairs(items) do
     add(item.name, item.tolerated and "tolerated" or item.status, item.cause, item.reason)
     if item.unmet then add(item.name, "unmet") end
+    if item.caveat then add(item.name, "caveat", item.caveat) end
   end
 end
 
---- Returns a line for each outcome. Guarantees share a line if the rest of its text is the same.
-local function describe(counts, describe_runs)
-  local function line(count, names)
-    return ("%s%s: %s%s"):format(LABELS[count.status] or count.status, describe_runs(count), names,
-      count.reason and ", because " .. count.reason or "")
+--- Returns a copy of the counts in which `held` has only the runs without a caveat.
+local function subtract_caveats(counts)
+  local runs = {}
+  for _, count in ipairs(counts) do
+    if count.status == "caveat" then runs[count.name] = (runs[count.name] or 0) + count.runs end
   end
-  return list.map(list.group(counts, function(count) return line(count, "") end), function(group)
+  return list.map(counts, function(count)
+    local copy = list.copy(count)
+    if count.status == "held" then copy.runs = count.runs - (runs[count.name] or 0) end
+    return copy.runs > 0 and copy
+  end)
+end
+
+--- Returns a line for each outcome. Guarantees share a line if the rest of its text is the same.
+---@param facts table<string, string> a text to append, by the name of the guarantee
+local function describe(counts, describe_runs, facts)
+  local function line(count, names)
+    local label = caveats.LABELS[count.cause] or LABELS[count.status] or count.status
+    local reason = count.reason and ", because " .. count.reason or ""
+    return ("%s%s: %s%s%s"):format(label, describe_runs(count), names, reason,
+      facts[count.name] and "; " .. facts[count.name] or "")
+  end
+  local groups = list.group(subtract_caveats(counts), function(count) return line(count, "") end)
+  return list.map(groups, function(group)
     local names = list.map(group, function(count) return count.name end)
     local is_brief = #names == 4 and group[1].reason -- The reason makes the line long.
     return line(group[1], is_brief and "all four" or table.concat(names, ", "))
@@ -72,8 +95,10 @@ end
 function guarantees.of_run(items)
   local counts = {}
   guarantees.add(counts, items, {})
+  local facts = {}
+  for _, item in ipairs(items) do facts[item.name] = item.caveat and caveats.describe(item) end
   local lines = describe(list.filter(counts, function(count) return count.status ~= "unmet" end),
-    function() return "" end)
+    function() return "" end, facts)
   local left_s = list.map(items, function(item) return item.left_model_s end)[1]
   lines[#lines + 1] = left_s and ("the run left the fault model at %.3f s"):format(left_s)
   for _, item in ipairs(items) do
@@ -93,7 +118,7 @@ function guarantees.of_runs(counts, names_scenario)
     if count.status == "held" then return runs end
     return ("%s (%s%sseed %s)"):format(runs, count.runs > 1 and "first: " or "",
       names_scenario and count.scenario .. ", " or "", count.seed)
-  end)
+  end, {})
 end
 
 return guarantees

@@ -41,6 +41,12 @@ bool sim_model_is_volume_fault(const struct sim_pod *pod)
     return !pod->was_stopped || pod->has_stop_run_out;
 }
 
+bool sim_model_is_out_of_time(const struct sim_pod *pod)
+{
+    const bool is_grace_over = pod->life_ended_ns >= rp_time_add(pod->stop_began_ns, pod->grace_ns);
+    return pod->has_stop_run_out || (!pod->was_stopped && pod->crashed_ns == 0 && is_grace_over);
+}
+
 static void add_violation(struct sim_pod *pod, const struct sim_breach *breach, const char *detail)
 {
     struct sim_run *run = pod->world->run;

@@ -12,6 +12,8 @@ void sim_model_leave(struct sim_world *world, enum sim_unjudged reason);
 void sim_model_judge_start(struct sim_pod *pod);
 /* Returns true if the volume of a pod that is down would count as lost by a fault, if it went now. */
 bool sim_model_is_volume_fault(const struct sim_pod *pod);
+/* Returns true if the pod's last stop used up its grace period or its `shutdown_timeout`. */
+bool sim_model_is_out_of_time(const struct sim_pod *pod);
 
 /* Reports a breach as a violation. It is only noted if it occurred outside the model, or if it is a state and
  * `has_time_passed` is false. */

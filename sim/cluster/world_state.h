@@ -222,8 +222,11 @@ struct sim_pod {
     bool has_stop_run_out;    /* the last process was still stopping at that time */
     bool is_volume_leaving;   /* the volume will be deleted when the process has ended */
     bool needs_scrub;         /* a fault has changed a file on the volume */
-    bool continues_start;     /* it has the volume of a pod that ended before it was ready */
     uint64_t ready_life;      /* the last incarnation that a probe found ready */
+    /* The first start on this volume since a process was ready, or 0 if there was none. */
+    rp_time_ns first_attempt_ns;
+    /* By index in the world: when a fault last kept this pod's start from fetching from that one (run_starts.c). */
+    SIM_ARRAY(rp_time_ns) cut_off_until;
 };
 
 /* Host addresses that pods have released, oldest first. */
@@ -333,6 +336,7 @@ struct sim_world {
     /* Why and when the cluster left the fault model; SIM_JUDGED while it is inside. */
     enum sim_unjudged outside_reason;
     rp_time_ns outside_since_ns;
+    bool has_sole_voter; /* when the scenario began */
     /* Identifies the Raft log history that the ground truth follows (protocol/raft/generation.h). */
     uint64_t history;
     /* The last log entry that any node has applied: now, and when a volume was last restored. */

@@ -43,6 +43,20 @@ bool sim_account_has_copy(const struct sim_account_write *write, uint64_t volume
     return holder != NULL;
 }
 
+bool sim_account_was_damaged(const struct sim_account_write *write, uint64_t volume,
+                             rp_time_ns since_ns)
+{
+    for (const struct sim_account_holder *each = write->holders; each != NULL; each = each->older) {
+        const struct sim_account_damage *damage = each->file->damages;
+        for (; damage != NULL && damage->at_ns >= since_ns; damage = damage->older) {
+            if (damage->volume == volume) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 const struct sim_account_file *sim_account_listed_holder(const struct sim_account_write *write)
 {
     const struct sim_account_holder *holder = write->holders;
@@ -75,8 +89,10 @@ bool sim_account_is_pending(const struct sim_account_file *file)
                (file->path->changed_ns < file->sent_ns ||
                 (winner != NULL && winner->copy_count == 0 && winner->removal.overwriter == file));
     }
-    /* A merge or a rewrite can take effect only in place of the files that it has read. */
-    bool is_pending = file->listed_ns == 0;
+    /* A merge or a rewrite can take effect only in place of the files that it has read. A merge also loses to a
+     * client's change of its own path. */
+    bool is_pending = file->listed_ns == 0 &&
+                      (file->kind == SIM_ACCOUNT_REWRITE || file->path->changed_ns < file->sent_ns);
     for (size_t index = 0; is_pending && index < file->source_count; index += 1) {
         is_pending = is_current_or_pending(file->sources[index]);
     }
@@ -88,10 +104,15 @@ bool sim_account_is_owed(const struct sim_account_write *write)
     if (write->is_void || write->is_deleted || write->origin == NULL) {
         return false;
     }
-    /* A later flush may win over a rewrite, even if it has the bytes that the rewrite has read. */
-    return write->registered_ns != 0 ||
-           (write->is_acknowledged && sim_account_is_pending(write->origin) &&
-            base_of(write->origin)->sent_ns <= write->origin->sent_ns);
+    if (write->registered_ns != 0) {
+        return true;
+    }
+    /* A later flush may win over a rewrite, even if it has the bytes that the rewrite has read. And a rewrite that has
+     * lost to another change is not repeated when that change is undone. */
+    const struct sim_account_file *base = base_of(write->origin);
+    return write->is_acknowledged && sim_account_is_pending(write->origin) &&
+           base->sent_ns <= write->origin->sent_ns &&
+           (base == write->origin || base->relisted_ns <= write->origin->sent_ns);
 }
 
 /* Decides whether the fault model allows the removal of a write's last copy. */
@@ -188,8 +209,12 @@ struct sim_account_file *sim_account_send(struct sim_account *account,
         file->own = add_write(account);
         hold(account, file, file->own);
     }
-    file->path->newest = file;
+    file->next = file->path->files;
+    file->path->newest = file->path->files = file;
     account->requested_ns = file->sent_ns;
+    if (file->kind == SIM_ACCOUNT_FLUSH && file->size_bytes > account->flush_bytes_max) {
+        account->flush_bytes_max = file->size_bytes;
+    }
     sim_dense_put(account->alloc, &account->files, account->file_count++, file);
     return file;
 }
@@ -336,6 +361,9 @@ void sim_account_list(struct sim_account_file *file, rp_time_ns now_ns)
         struct sim_account_write *write = file->writes[row];
         write->registered_ns = write->registered_ns == 0 ? now_ns : write->registered_ns;
     }
+    if (file->listed_ns != 0 && path->listed != file) {
+        file->relisted_ns = now_ns;
+    }
     file->is_outdated = false;
     file->listed_ns = now_ns;
     path->listed = path->last_listed = file;
@@ -379,8 +407,21 @@ void sim_account_remove_copy(struct sim_account_file *file, uint64_t volume,
     RP_ASSERT(removal->unaware_ns <= removal->at_ns);
     file->volume_bits[volume / 64] &= ~(UINT64_C(1) << (volume % 64));
     file->copy_count -= 1;
-    file->removal = *removal;
+    if (removal->at_ns >= file->removal.at_ns) {
+        file->removal = *removal;
+    }
     for (size_t row = 0; removal->is_fault && row < file->write_count; row += 1) {
-        file->writes[row]->fault_ns = removal->at_ns;
+        struct sim_account_write *write = file->writes[row];
+        write->fault_ns = removal->at_ns > write->fault_ns ? removal->at_ns : write->fault_ns;
+    }
+}
+
+void sim_account_damage(struct sim_account *account, struct sim_account_file *file, uint64_t volume,
+                        rp_time_ns now_ns)
+{
+    if (sim_account_is_stored(file, volume)) {
+        struct sim_account_damage *damage = sim_arena_allocate(&account->arena, sizeof *damage);
+        *damage = (struct sim_account_damage){volume, now_ns, file->damages};
+        file->damages = damage;
     }
 }

@@ -21,6 +21,7 @@ struct sim_account_path {
     struct sim_account_file *listed; /* the file that the cluster lists now, or NULL */
     struct sim_account_file *last_listed;
     struct sim_account_file *newest; /* the file that was sent last */
+    struct sim_account_file *files;  /* all files of this path, linked by `next` */
     rp_time_ns changed_ns;           /* when a client's change of this path last took effect */
 };
 
@@ -31,13 +32,23 @@ struct sim_account_removal {
     uint64_t node;
     /* The file that a client wrote over the copy, or NULL. */
     const struct sim_account_file *overwriter;
-    bool is_fault; /* damage, a removal, or a volume that counts as lost */
+    bool is_fault;       /* damage, a removal, or a volume that counts as lost */
+    bool is_out_of_time; /* that fault is a stop which ran out of time */
+    bool is_stranded;    /* the copy still exists, on a volume that no node will mount */
+};
+
+/* A fault has changed or removed one copy on a volume that remains in use. */
+struct sim_account_damage {
+    uint64_t volume;
+    rp_time_ns at_ns;
+    const struct sim_account_damage *older;
 };
 
 enum sim_account_kind { SIM_ACCOUNT_FLUSH, SIM_ACCOUNT_REWRITE, SIM_ACCOUNT_MERGE };
 
 struct sim_account_file {
     struct sim_account_path *path;
+    struct sim_account_file *next;
     const void *handle; /* the caller's record of the file */
     enum sim_account_kind kind;
     uint32_t pending_count; /* requests for this file that may still take effect */
@@ -47,11 +58,13 @@ struct sim_account_file {
     uint32_t source_count, write_count;
     struct sim_account_write *own; /* the write that this file adds, or NULL */
     rp_time_ns sent_ns;
-    rp_time_ns listed_ns; /* when it was last registered; 0 if it never was */
-    bool is_outdated;     /* a client has rewritten it, or has used its path for another file */
+    rp_time_ns listed_ns;   /* when it was last registered; 0 if it never was */
+    rp_time_ns relisted_ns; /* when it last returned to the list; 0 if it never did */
+    bool is_outdated;       /* a client has rewritten it, or has used its path for another file */
     uint32_t copy_count, word_count;
     uint64_t *volume_bits;
     struct sim_account_removal removal; /* the latest one */
+    const struct sim_account_damage *damages;
 };
 
 struct sim_account_holder {
@@ -88,6 +101,7 @@ struct sim_account {
     struct sim_dense paths, files, writes;
     size_t file_count, write_count;
     rp_time_ns requested_ns; /* when a file was last sent or deleted */
+    uint64_t flush_bytes_max;
 };
 
 /* The account has no destructor, so `alloc` must release all its blocks when the cluster ends. */
@@ -128,17 +142,23 @@ void sim_account_list(struct sim_account_file *file, rp_time_ns now_ns);
 /* Records that the cluster lists nothing under the path. Only a client's request deletes the rows. */
 void sim_account_unlist(struct sim_account *account, struct sim_account_path *path,
                         bool is_requested, rp_time_ns now_ns);
-/* These two functions do nothing if the account already agrees. */
+/* These two functions do nothing if the account already agrees. A removal may be recorded after later ones. */
 void sim_account_add_copy(struct sim_account *account, struct sim_account_file *file,
                           uint64_t volume);
 void sim_account_remove_copy(struct sim_account_file *file, uint64_t volume,
                              const struct sim_account_removal *removal);
+/* Records that a fault is about to take the volume's copy, if it has one. */
+void sim_account_damage(struct sim_account *account, struct sim_account_file *file, uint64_t volume,
+                        rp_time_ns now_ns);
 
 /* ---- Questions -------------------------------------------------------------------------------- */
 
 bool sim_account_is_stored(const struct sim_account_file *file, uint64_t volume);
 /* Returns true if the volume has an intact file that holds the write. */
 bool sim_account_has_copy(const struct sim_account_write *write, uint64_t volume);
+/* Returns true if a fault has damaged a copy of the write on the volume, at or after `since_ns`. */
+bool sim_account_was_damaged(const struct sim_account_write *write, uint64_t volume,
+                             rp_time_ns since_ns);
 /* Returns the listed file that holds the write, or NULL. */
 const struct sim_account_file *sim_account_listed_holder(const struct sim_account_write *write);
 /* Returns true if a client's request for the file has neither taken effect nor lost to an overlapping change. */

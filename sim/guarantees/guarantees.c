@@ -161,18 +161,35 @@ static const struct sim_probed_node *find_useless_copy(const struct sim_probed_c
     return found;
 }
 
+static void judge_loss(const struct sim_probed_cluster *cluster,
+                       const struct sim_account_loss *loss, struct sim_breaches *breaches,
+                       struct sim_exemptions *exemptions)
+{
+    const struct sim_account_removal *removal = &loss->removal;
+    if (removal->is_fault) {
+        exemptions->timed_out_count += removal->is_out_of_time;
+        exemptions->faulted_count += !removal->is_out_of_time;
+        return;
+    }
+    struct sim_breach breach = {SIM_BREACH_LOST_BUFFER, removal->node, rp_view_text(""),
+                                removal->at_ns != 0 ? removal->at_ns : cluster->now_ns};
+    if (loss->file != NULL) {
+        breach.kind = removal->is_stranded ? SIM_BREACH_STRANDED : SIM_BREACH_LOST;
+        breach.path = loss->file->path->text;
+    }
+    add_breach(breaches, breach);
+}
+
 /* Judges `kept` for one write, after all nodes were queried. Returns true if only waiting can save the write. */
 static bool judge_copies(const struct sim_probed_cluster *cluster, struct sim_account_write *write,
-                         size_t node_count, struct sim_breaches *breaches)
+                         size_t node_count, struct sim_breaches *breaches,
+                         struct sim_exemptions *exemptions)
 {
     struct sim_account_loss loss;
     write->is_unreturned = false;
-    if (sim_account_is_lost(write, &loss) && !loss.removal.is_fault) {
-        add_breach(breaches, (struct sim_breach){
-                                 loss.file == NULL ? SIM_BREACH_LOST_BUFFER : SIM_BREACH_LOST,
-                                 loss.removal.node,
-                                 loss.file == NULL ? rp_view_text("") : loss.file->path->text,
-                                 loss.removal.at_ns != 0 ? loss.removal.at_ns : cluster->now_ns});
+    const bool is_lost = sim_account_is_lost(write, &loss);
+    if (is_lost) {
+        judge_loss(cluster, &loss, breaches, exemptions);
     }
     if (!sim_account_is_owed(write)) {
         return false;
@@ -185,15 +202,43 @@ static bool judge_copies(const struct sim_probed_cluster *cluster, struct sim_ac
         add_breach(breaches, breach_of(SIM_BREACH_UNLISTED, useless, write));
     } else if (holder != NULL && node_count >= 2 && next_holder(cluster, write, holder) == NULL) {
         add_breach(breaches, breach_of(SIM_BREACH_ONE_COPY, holder, write));
+    } else if (holder == NULL && !is_lost) {
+        exemptions->down_count += 1;
     }
     return write->is_unreturned && holder != NULL;
 }
 
-bool sim_guarantees_judge(const struct sim_probed_cluster *cluster, struct sim_breaches *breaches)
+/* Judges whether a writer would accept a write. The probe stores nothing, so it cannot show a lack of room. */
+static void judge_writers(const struct sim_probed_cluster *cluster, uint64_t data_bytes,
+                          struct sim_breaches *breaches, struct sim_exemptions *exemptions)
+{
+    const struct sim_probed_node *judged = NULL;
+    bool has_writer = false, is_accepting = false, can_store = false;
+    for (size_t index = 0; index < cluster->node_count; index += 1) {
+        const struct sim_probed_node *node = &cluster->nodes[index];
+        if (node->is_running && node->is_writer) {
+            has_writer = true;
+            judged = judged == NULL && node->capacity_bytes >= data_bytes ? node : judged;
+            is_accepting |= node->accepts_writes;
+            can_store |=
+                node->accepts_writes &&
+                node->used_bytes + cluster->account->flush_bytes_max <= node->capacity_bytes;
+        }
+    }
+    if (!has_writer) {
+        exemptions->has_no_writer = true;
+    } else if (judged != NULL && !is_accepting) {
+        add_breach(breaches, (struct sim_breach){SIM_BREACH_REFUSING, .node = judged->number});
+    } else if (!can_store) {
+        exemptions->has_no_room = true;
+    }
+}
+
+bool sim_guarantees_judge(const struct sim_probed_cluster *cluster, struct sim_breaches *breaches,
+                          struct sim_exemptions *exemptions)
 {
     const uint64_t data_bytes = sim_guarantees_data_bytes(cluster->account);
-    const struct sim_probed_node *writer = NULL;
-    bool is_accepting = false, is_worth_waiting = false;
+    bool is_worth_waiting = false;
     size_t node_count = 0;
     struct sim_account_write *write;
     for (size_t index = 0; (write = write_at(cluster, index)) != NULL; index += 1) {
@@ -210,14 +255,11 @@ bool sim_guarantees_judge(const struct sim_probed_cluster *cluster, struct sim_b
             add_breach(breaches, (struct sim_breach){SIM_BREACH_UNREADY, .node = node->number});
         }
         node_count += has_room;
-        writer = writer == NULL && has_room && node->is_writer ? node : writer;
-        is_accepting |= node->accepts_writes;
+        exemptions->small_count += !has_room;
     }
-    if (writer != NULL && !is_accepting) {
-        add_breach(breaches, (struct sim_breach){SIM_BREACH_REFUSING, .node = writer->number});
-    }
+    judge_writers(cluster, data_bytes, breaches, exemptions);
     for (size_t index = 0; (write = write_at(cluster, index)) != NULL; index += 1) {
-        is_worth_waiting |= judge_copies(cluster, write, node_count, breaches);
+        is_worth_waiting |= judge_copies(cluster, write, node_count, breaches, exemptions);
     }
     return is_worth_waiting;
 }
@@ -248,39 +290,80 @@ bool sim_guarantees_is_discarded(const struct sim_account_file *file, uint64_t v
     return false;
 }
 
-/* Returns true if the write is old enough, and a node that has a copy has run since this one started. */
-static bool is_due_at_start(const struct sim_probed_cluster *cluster,
-                            const struct sim_probed_node *node,
-                            const struct sim_account_write *write)
+/* ---- Starts ----------------------------------------------------------------------------------- */
+
+/* Returns the time that lies `age_ns` in the past, or the node's start if that is later. */
+static rp_time_ns since_start(const struct sim_probed_cluster *cluster,
+                              const struct sim_probed_node *node, rp_time_ns age_ns)
 {
-    const rp_time_ns lag_max_ns =
-        cluster->now_ns - node->started_ns > LONG_START_NS ? LONG_START_NS : SIM_ACCOUNT_NOTICE_NS;
-    if (cluster->now_ns <= lag_max_ns || !is_settled(write, cluster->now_ns - lag_max_ns)) {
-        return false;
-    }
+    RP_ASSERT(node->started_ns <= cluster->now_ns);
+    return cluster->now_ns - node->started_ns > age_ns ? cluster->now_ns - age_ns
+                                                       : node->started_ns;
+}
+
+/* Returns true if the node has a copy, or has had time to notice that it can reach one. */
+static bool has_reachable_copy(const struct sim_probed_cluster *cluster,
+                               const struct sim_probed_node *node,
+                               const struct sim_account_write *write)
+{
+    const rp_time_ns noticed_ns = since_start(cluster, node, SIM_ACCOUNT_NOTICE_NS);
     const struct sim_probed_node *holder = next_holder(cluster, write, NULL);
-    while (holder != NULL && holder->started_ns > node->started_ns) {
+    while (holder != NULL && holder != node && holder->reachable_ns > noticed_ns) {
         holder = next_holder(cluster, write, holder);
     }
     return holder != NULL;
 }
 
-void sim_guarantees_judge_start(const struct sim_probed_cluster *cluster,
-                                const struct sim_probed_node *node, struct sim_breaches *breaches)
+/* Returns true if the node has stored a client's change of the write's path, which is not registered. If it overlapped
+ * the registered change, either may still win, so the node must not overwrite it. */
+static bool is_contested(const struct sim_probed_node *node, const struct sim_account_write *write)
 {
-    const struct sim_account_write *write;
-    RP_ASSERT(node->is_ready);
-    if (node->capacity_bytes < sim_guarantees_data_bytes(cluster->account)) {
-        return;
+    const struct sim_account_file *listed = sim_account_listed_holder(write);
+    const struct sim_account_file *file = listed == NULL ? NULL : listed->path->files;
+    while (file != NULL && !sim_account_is_stored(file, node->volume)) {
+        file = file->next;
     }
+    if (file == NULL || file == listed) {
+        return false;
+    }
+    return file->kind == SIM_ACCOUNT_FLUSH
+               ? file->pending_count > 0
+               : file->kind == SIM_ACCOUNT_REWRITE && file->listed_ns == 0;
+}
+
+enum sim_start sim_guarantees_judge_start(const struct sim_probed_cluster *cluster,
+                                          const struct sim_probed_node *node,
+                                          rp_time_ns first_attempt_ns,
+                                          struct sim_breaches *breaches)
+{
+    RP_ASSERT(node->is_ready);
+    RP_ASSERT(first_attempt_ns <= node->started_ns);
+    if (node->capacity_bytes < sim_guarantees_data_bytes(cluster->account)) {
+        return SIM_START_UNJUDGED;
+    }
+    const bool is_long = cluster->now_ns - node->started_ns > LONG_START_NS;
+    const rp_time_ns due_ns =
+        since_start(cluster, node, is_long ? LONG_START_NS : SIM_ACCOUNT_NOTICE_NS);
+    enum sim_start start = SIM_START_JUDGED;
+    const struct sim_account_write *write;
     (void)query_node(cluster, node);
     for (size_t index = 0; (write = write_at(cluster, index)) != NULL; index += 1) {
-        if (write->answer_count != 1 && is_due_at_start(cluster, node, write)) {
-            struct sim_breach breach = breach_of(
-                write->answer_count == 0 ? SIM_BREACH_EARLY : SIM_BREACH_DOUBLED, node, write);
-            breach.final_ns = cluster->now_ns;
-            add_breach(breaches, breach);
-            return;
+        if (write->answer_count == 1 || !is_settled(write, due_ns) || is_contested(node, write)) {
+            continue;
         }
+        if (write->answer_count == 0 &&
+            (!has_reachable_copy(cluster, node, write) ||
+             sim_account_was_damaged(write, node->volume, first_attempt_ns))) {
+            start = SIM_START_EXCUSED;
+            continue;
+        }
+        const enum sim_breach_kind missing =
+            write->registered_ns <= node->started_ns ? SIM_BREACH_INCOMPLETE : SIM_BREACH_EARLY;
+        struct sim_breach breach =
+            breach_of(write->answer_count == 0 ? missing : SIM_BREACH_DOUBLED, node, write);
+        breach.final_ns = cluster->now_ns;
+        add_breach(breaches, breach);
+        return SIM_START_JUDGED;
     }
+    return start;
 }

@@ -13,11 +13,15 @@ enum sim_guarantee { SIM_KEPT, SIM_READABLE, SIM_NOTHING_ELSE, SIM_AVAILABLE, SI
       " is gone, but not through damage or a lost volume")                                         \
     X(LOST_BUFFER, SIM_KEPT, "lost-buffer", "acknowledged writes were lost from a buffer", "")     \
     X(UNLISTED, SIM_KEPT, "lost-entry", "no client deleted ", ", but no query will return it")     \
+    X(STRANDED, SIM_KEPT, "stranded", "the pod was scaled in with the last copy of ",              \
+      ", so no query will return it")                                                              \
     X(ONE_COPY, SIM_KEPT, "one-copy", "no other node has a copy of ", "")                          \
     X(MISSING, SIM_READABLE, "missing", "queries miss ", ", although a running node has a copy")   \
     X(DOUBLED, SIM_READABLE, "doubled", "queries return the rows of ", " more than once")          \
     X(EARLY, SIM_READABLE, "ready-early", "the node became ready without ",                        \
       ", which was registered over 10 s earlier")                                                  \
+    X(INCOMPLETE, SIM_READABLE, "ready-early", "the node became ready without ",                   \
+      ", which was registered before it started")                                                  \
     X(DISCARDED, SIM_READABLE, "discarded", "the ready node removed ",                             \
       ", its only copy of rows that no client has deleted")                                        \
     X(REGISTERED, SIM_NOTHING_ELSE, "registered", "",                                              \
@@ -56,8 +60,10 @@ char *sim_breach_describe(const struct sim_breach *breach);
 
 /* What probes show of a node. */
 struct sim_probed_node {
-    uint64_t number, volume, capacity_bytes;
+    uint64_t number, volume, capacity_bytes, used_bytes;
     rp_time_ns started_ns;
+    /* Since when the node whose start is judged could have fetched from this one; RP_TIME_NEVER if it cannot now. */
+    rp_time_ns reachable_ns;
     bool is_running, is_ready, is_writer, accepts_writes;
     bool may_resume; /* it can take up its work once an operator has started the stopped nodes */
 };
@@ -83,13 +89,34 @@ struct sim_probed_cluster {
 /* Returns the size of the listed files. A node with a smaller volume is not judged. */
 uint64_t sim_guarantees_data_bytes(const struct sim_account *account);
 
-/* Appends everything that would break a guarantee if T had passed, and updates `is_unreturned` of each write. Returns
- * true if a running node has such a write, so that waiting could still save it. */
-bool sim_guarantees_judge(const struct sim_probed_cluster *cluster, struct sim_breaches *breaches);
+/* What a judgement excused, or could not decide. */
+struct sim_exemptions {
+    uint64_t faulted_count;   /* writes that were lost through a fault */
+    uint64_t timed_out_count; /* writes that were lost through a stop which ran out of time */
+    uint64_t down_count;      /* writes that only nodes which are down have */
+    uint64_t small_count;     /* running nodes without room for the data */
+    bool has_no_writer;
+    bool has_no_room; /* no running writer could store a file as large as the largest flush */
+};
 
-/* Judges a node that has just become ready, with no fault since its start. */
-void sim_guarantees_judge_start(const struct sim_probed_cluster *cluster,
-                                const struct sim_probed_node *node, struct sim_breaches *breaches);
+/* Appends everything that would break a guarantee if T had passed, adds to the exemptions, and updates `is_unreturned`
+ * of each write. Returns true if a running node has such a write, so that waiting could still save it. */
+bool sim_guarantees_judge(const struct sim_probed_cluster *cluster, struct sim_breaches *breaches,
+                          struct sim_exemptions *exemptions);
+
+enum sim_start {
+    SIM_START_JUDGED,
+    SIM_START_EXCUSED,  /* judged, but the node lacks a write that it could not have had */
+    SIM_START_UNJUDGED, /* the node has no room for the data */
+    SIM_START_KIND_COUNT
+};
+
+/* Judges a node that has just become ready. It may be unaware of damage to its disk since `first_attempt_ns`, the first
+ * start after it was last ready, because a start continues the work of an interrupted one. */
+enum sim_start sim_guarantees_judge_start(const struct sim_probed_cluster *cluster,
+                                          const struct sim_probed_node *node,
+                                          rp_time_ns first_attempt_ns,
+                                          struct sim_breaches *breaches);
 
 /* Returns true if a node has given up rows that its queries must return, by removing this file from its volume. */
 bool sim_guarantees_is_discarded(const struct sim_account_file *file, uint64_t volume);

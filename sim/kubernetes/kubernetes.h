@@ -29,6 +29,8 @@ struct sim_kubernetes *sim_kubernetes_get_or_create(struct sim_world *world);
 void sim_kubernetes_end(struct sim_world *world);
 /* Returns true if the node runs in a pod without a volume claim. */
 bool sim_kubernetes_has_empty_dir(const struct sim_pod *node);
+/* Returns true if the node is down, and has the retained claim of a replica that its controller no longer wants. */
+bool sim_kubernetes_is_scaled_in(const struct sim_pod *node);
 
 /* ---- The fields of a Kubernetes manifest ----------------------------------------------------- */
 

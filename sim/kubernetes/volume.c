@@ -34,6 +34,23 @@ bool sim_kubernetes_has_empty_dir(const struct sim_pod *node)
     return pod != NULL && !pod->controller->spec.has_claim;
 }
 
+bool sim_kubernetes_is_scaled_in(const struct sim_pod *node)
+{
+    if (node->world->kubernetes == NULL || !sim_pod_stays_down(node)) {
+        return false;
+    }
+    const struct sim_controller *controller = node->world->kubernetes->controllers;
+    for (; controller != NULL; controller = controller->next) {
+        for (size_t ordinal = controller->spec.replicas; ordinal < controller->member_count;
+             ordinal += 1) {
+            if (controller->members[ordinal]->node == node) {
+                return controller->spec.has_claim;
+            }
+        }
+    }
+    return false;
+}
+
 static bool loses_claim_on_scale_down(const struct kube_pod *pod)
 {
     const struct sim_controller_spec *spec = &pod->controller->spec;

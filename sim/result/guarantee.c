@@ -1,6 +1,7 @@
 #include "sim/result/guarantee.h"
 
 #include "sim/base/json_value.h"
+#include "sim/result/caveat.h"
 #include "sim/result/result.h"
 
 _Static_assert(SIM_PROP_KEPT == 0 && (int)SIM_PROP_AVAILABLE == (int)SIM_AVAILABLE,
@@ -36,7 +37,12 @@ static enum sim_unjudged reason_of(const struct sim_result *result, enum sim_gua
     if (result->is_without[sim_guarantee_property(guarantee)]) {
         return SIM_UNJUDGED_DISABLED;
     }
-    return result->guarantees.is_complete ? result->guarantees.reason : SIM_UNJUDGED_UNFINISHED;
+    const struct sim_guarantee_report *report = &result->guarantees;
+    if (!report->is_complete) {
+        return SIM_UNJUDGED_UNFINISHED;
+    }
+    const bool lacks_room = guarantee == SIM_AVAILABLE && report->exemptions.has_no_room;
+    return report->reason == SIM_JUDGED && lacks_room ? SIM_UNJUDGED_NO_ROOM : report->reason;
 }
 
 static json_t *make_guarantee(const struct sim_result *result, enum sim_guarantee guarantee)
@@ -50,7 +56,9 @@ static json_t *make_guarantee(const struct sim_result *result, enum sim_guarante
                          violation->is_tolerated || violation->is_awaited);
     }
     if (reason == SIM_JUDGED) {
-        return json_pack("{ss ss}", "name", name, "status", "held");
+        json_t *item = json_pack("{ss ss}", "name", name, "status", "held");
+        sim_caveat_add(result, guarantee, item);
+        return item;
     }
     return json_pack("{ss ss ss ss so* so*}", "name", name, "status", "not-judged", "cause",
                      REASONS[reason].code, "reason", REASONS[reason].text, "left_model_s",
@@ -63,6 +71,15 @@ json_t *sim_guarantees_json(const struct sim_result *result)
     json_t *list = json_array();
     for (enum sim_guarantee guarantee = 0; guarantee < SIM_GUARANTEE_COUNT; guarantee += 1) {
         json_array_append_new(list, make_guarantee(result, guarantee));
+    }
+    const uint64_t *starts = result->guarantees.start_counts;
+    if (!result->is_judged_from_outside && !result->is_without[SIM_PROP_READABLE]) {
+        json_object_set_new(
+            json_array_get(list, SIM_READABLE), "starts",
+            json_pack("{so so so}", "judged",
+                      sim_json_count(starts[SIM_START_JUDGED] + starts[SIM_START_EXCUSED]),
+                      "excused", sim_json_count(starts[SIM_START_EXCUSED]), "not_judged",
+                      sim_json_count(starts[SIM_START_UNJUDGED])));
     }
     return list;
 }

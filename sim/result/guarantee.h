@@ -14,8 +14,9 @@ struct sim_result;
     X(OUTSIDE, "outside-judge", "the answers to queries are not visible from outside a node")      \
     X(DISABLED, "disabled", "the check was turned off")                                            \
     X(NO_MAJORITY, "no-majority", "the run ended without a majority of the voters running")        \
+    X(NO_ROOM, "no-room", "no writer had room for another write")                                  \
     X(LOGS, "lost-logs", "half of the voters or more lost their logs")                             \
-    X(SOLE_VOTER, "sole-voter", "the cluster has a sole voter")                                    \
+    X(SOLE_VOTER, "sole-voter", "the sole voter lost its log")                                     \
     X(FORCED, "forced-cluster", "a new cluster was forced")                                        \
     X(RESTORED, "restored-volume", "a volume was restored or copied")                              \
     X(TWINS, "twins", "two processes had one identity")                                            \
@@ -35,6 +36,10 @@ struct sim_guarantee_report {
     double left_s; /* when the run left the fault model, if that is the reason */
     /* For each guarantee, the first breach that did not count for that reason, or NULL; owned. */
     char *unmet[SIM_GUARANTEE_COUNT];
+    uint64_t start_counts[SIM_START_KIND_COUNT]; /* of the processes that became ready */
+    struct sim_exemptions exemptions;            /* of the last judgement, over all clusters */
+    double judged_after_s; /* from the end of the scenario to the first final judgement */
+    bool has_no_reader;    /* no reader was ready at that time */
 };
 
 static inline enum sim_property sim_guarantee_property(enum sim_guarantee guarantee)

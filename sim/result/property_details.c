@@ -10,8 +10,9 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "run, it must have a second copy after T.",
     [SIM_PROP_READABLE] =
         "This guarantee must hold after the recovery time T (invariants.md). Two parts apply at "
-        "once. A node that starts and becomes ready with no fault in between must return the "
-        "writes that were registered over 10 s earlier. And a ready node must never remove its "
+        "once. A node that becomes ready must return the writes that were registered before it "
+        "started, or over 10 s earlier, unless no copy was reachable or a fault damaged its own. "
+        "And a ready node must never remove its "
         "only copy of undeleted rows.",
     [SIM_PROP_NOTHING_ELSE] =
         "Each registration and each stored file is checked at once. The answers of ready nodes are "

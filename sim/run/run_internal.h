@@ -40,6 +40,14 @@ void sim_run_close(struct sim_run *run);
 /* Returns the limit of the cluster's wait for quiescence in a simulated run. */
 rp_time_ns sim_run_rest_limit_ns(struct sim_world *world);
 
+/* Each depth includes the earlier ones. With the first, no node counts as running. */
+enum sim_probe_depth { SIM_PROBE_DISKS, SIM_PROBE_QUERIES, SIM_PROBE_WRITES };
+/* The caller frees `*nodes_out`, which is in the order of the world's pods. */
+struct sim_probed_cluster sim_run_probe(struct sim_world *world, enum sim_probe_depth depth,
+                                        struct sim_probed_node **nodes_out);
+/* Call this after each instant in which a fault or the state of a pod has changed. */
+void sim_run_sample_starts(struct sim_world *world, rp_time_ns instant_ns, bool has_fault);
+
 /* These functions judge the guarantees. Call the first when the scenario begins, the second once `probe_at_ns` has
  * passed, and the last before the lost files are listed. The third runs until the guarantees hold or T has passed. */
 void sim_run_begin_guarantees(struct sim_run *run);

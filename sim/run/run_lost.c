@@ -19,6 +19,7 @@ struct lost_file {
         *file; /* NULL if it was never registered, or if that was rolled back */
     const struct sim_version *version;    /* NULL if no flush made the file */
     const struct sim_lost_buffer *buffer; /* set if the rows never reached a file */
+    bool is_on_claim; /* the retained claim of a pod that was scaled in has the rows */
 };
 
 struct lost_file_list {
@@ -51,7 +52,17 @@ static void add_lost_file(struct lost_file_list *losses, struct sim_world *world
     const struct sim_truth_file *file = sim_truth_file(world->truth, version->path);
     struct lost_file lost = {world, &version->copies, version->path, version->length_bytes,
                              .version = version};
-    if (file != NULL && file->version == version && file->copies.cause != SIM_LOSS_NONE) {
+    if (loss->removal.is_stranded) {
+        const struct sim_pod *pod = world->run->pods[loss->removal.node];
+        struct sim_copies *copies = sim_world_hold(world, sizeof *copies);
+        *copies = (struct sim_copies){.cause = SIM_LOSS_STRANDED,
+                                      .lost_ns = loss->removal.at_ns,
+                                      .pod = pod,
+                                      .handover = pod->handover,
+                                      .fault_ns = pod->crashed_ns};
+        lost.copies = copies;
+        lost.is_on_claim = true;
+    } else if (file != NULL && file->version == version && file->copies.cause != SIM_LOSS_NONE) {
         lost.file = file;
         lost.copies = &file->copies;
     } else if (version->undoing.cause != SIM_LOSS_NONE) {
@@ -102,9 +113,10 @@ static void collect_lost_buffers(struct lost_file_list *losses, const struct sim
 {
     const struct sim_lost_buffer *buffer;
     for (size_t index = 0; (buffer = sim_ledger_lost_buffer(ledger, index)) != NULL; index += 1) {
-        *SIM_APPEND(*losses) =
-            (struct lost_file){buffer->loss.pod->world, &buffer->loss, rp_view_text(buffer->name),
-                               buffer->size_bytes, .buffer = buffer};
+        *SIM_APPEND(*losses) = (struct lost_file){
+            buffer->loss.pod->world,    &buffer->loss,
+            rp_view_text(buffer->name), buffer->size_bytes,
+            .buffer = buffer,           .is_on_claim = buffer->loss.cause == SIM_LOSS_WAL_STRANDED};
     }
 }
 
@@ -203,7 +215,7 @@ static void add_files_to_service(struct sim_run *run, const struct lost_file_lis
     json_t *lost_times = json_array(), *unregistered_times = json_array();
     for (size_t row = 0; row < losses->count; row += 1) {
         const struct lost_file *lost = &losses->items[row];
-        if (lost->world == world) {
+        if (lost->world == world && !lost->is_on_claim) {
             list_file(lost_times, lost->copies->pod,
                       sim_world_seconds(world, lost->copies->lost_ns));
         }
@@ -243,6 +255,7 @@ static struct sim_lost describe_loss(const struct lost_file *lost)
         .node = sim_copy_text(copies->pod == NULL ? "" : copies->pod->label),
         .cause = sim_loss_cause_name(copies->cause),
         .pod = pod_name == NULL ? NULL : sim_copy_text(pod_name),
+        .is_on_claim = lost->is_on_claim,
         .had_time = had_time_to_be_copied(lost),
         .is_timed_out = copies->handover.was_reached,
         .shutdown_timeout_s = (double)copies->handover.timeout_ns / 1e9,
@@ -264,6 +277,10 @@ static struct sim_lost describe_loss(const struct lost_file *lost)
             is_version_on_any_disk(lost->world, lost->version)
                 ? "a disk still has the file, but no query reads it"
                 : "no disk has it any more");
+    } else if (lost->is_on_claim) {
+        described.reason = sim_format(
+            "%s was scaled in; its claim has the file, but no query will return it%s",
+            described.node, described.is_timed_out ? "; shutdown_timeout ended the handover" : "");
     } else if (copies->cause == SIM_LOSS_STRANDED) {
         described.reason =
             sim_format("the disk of %s has the file, but no query will return it", described.node);
@@ -297,6 +314,10 @@ void sim_run_note_lost(struct sim_run *run)
     result->lost = sim_calloc(listed, sizeof *result->lost);
     for (size_t row = 0; row < losses.count; row += 1) {
         result->lost_bytes += losses.items[row].size_bytes;
+        if (losses.items[row].is_on_claim) {
+            result->on_claim_count += 1;
+            result->on_claim_bytes += losses.items[row].size_bytes;
+        }
         if (row < listed) {
             result->lost[row] = describe_loss(&losses.items[row]);
         }

@@ -239,9 +239,14 @@ void sim_ledger_lost(struct sim_pod *pod, const char *name, struct sim_write *co
                                             .lost_ns = sim_world_true_now(pod->world),
                                             .fault_ns = pod->crashed_ns,
                                             .pod = pod}};
-    const struct sim_account_removal removal = {
-        lost.loss.lost_ns, lost.loss.lost_ns, pod->number, NULL,
-        cause == SIM_LOSS_WAL_VOLUME && sim_model_is_volume_fault(pod)};
+    if (cause == SIM_LOSS_WAL_STRANDED) {
+        lost.loss.lost_ns = pod->life_ended_ns;
+    }
+    const bool is_of_volume = cause == SIM_LOSS_WAL_VOLUME || cause == SIM_LOSS_WAL_STRANDED;
+    const struct sim_account_removal removal = {lost.loss.lost_ns, lost.loss.lost_ns, pod->number,
+                                                .is_fault =
+                                                    is_of_volume && sim_model_is_volume_fault(pod),
+                                                .is_out_of_time = sim_model_is_out_of_time(pod)};
     RP_ASSERT(cause >= SIM_LOSS_BUFFER);
     for (size_t index = 0; index < count; index += 1) {
         if (!writes[index]->is_lost && !is_flushed(writes[index])) {

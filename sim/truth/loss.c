@@ -165,6 +165,7 @@ char *sim_loss_explain_buffer(const struct sim_copies *loss, uint64_t write_coun
         [SIM_LOSS_WAL_DISCARDED] = "its recovery deleted the write-ahead log",
         [SIM_LOSS_WAL_UNSYNCED] = "it lost power before the write-ahead log was synced",
         [SIM_LOSS_WAL_VOLUME] = "it lost the volume with its write-ahead log",
+        [SIM_LOSS_WAL_STRANDED] = "it was scaled in, and its write-ahead log stays on its claim",
         [SIM_LOSS_WAL_FAILED] =
             "its disk was full or failing, so the append to its write-ahead log failed",
         [SIM_LOSS_WAL_STALLED] = "it died while its write-ahead log was waiting for the disk",

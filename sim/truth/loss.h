@@ -27,6 +27,7 @@
     X(SIM_LOSS_WAL_DISCARDED, "wal-discarded") /* recovery deleted the log */                      \
     X(SIM_LOSS_WAL_UNSYNCED, "wal-unsynced")   /* a power loss came before the log's sync */       \
     X(SIM_LOSS_WAL_VOLUME, "wal-volume")       /* the log was lost with the volume */              \
+    X(SIM_LOSS_WAL_STRANDED, "wal-stranded")   /* the log is on a claim that no pod mounts */      \
     X(SIM_LOSS_WAL_FAILED, "wal-failed")       /* the append to the log failed */                  \
     X(SIM_LOSS_WAL_STALLED, "wal-stalled")     /* the process died before the append */            \
     X(SIM_LOSS_WAL_UNREAD, "wal-unread")       /* recovery could not read the log */

@@ -357,6 +357,19 @@ static bool is_partner(struct sim_world *world, const struct sim_pod *pod,
            !sim_net_is_attacked(world->net, pod->site, other->site);
 }
 
+bool sim_recover_is_cut_off(struct sim_world *world, const struct sim_pod *pod,
+                            const struct sim_pod *other)
+{
+    const struct fault_disk_spec disk = sim_store_faults(other->store);
+    const bool is_serving = other->state == SIM_POD_UP && !other->is_frozen && !other->is_hostile &&
+                            disk.stuck_ns == 0 && disk.read_error < FAULT_CHANCE_ALWAYS;
+    const bool is_accepted =
+        is_reachable(pod, other) && has_same_clock(pod, other) && !is_set_back(other);
+    return !is_serving || !is_accepted || sim_net_is_blocked(world->net, pod->site, other->site) ||
+           sim_net_is_blocked(world->net, other->site, pod->site) ||
+           sim_net_is_attacked(world->net, pod->site, other->site);
+}
+
 bool sim_recover_is_within_reach(struct sim_world *world, struct sim_pod *pod,
                                  const struct sim_truth_file *file, uint64_t *rate_out)
 {

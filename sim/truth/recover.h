@@ -72,6 +72,10 @@ bool sim_recover_has_joined_taker(struct sim_world *world, struct sim_pod *pod);
 bool sim_recover_could_serve(struct sim_world *world, const struct sim_pod *pod,
                              const struct sim_pod *other);
 
+/* Returns true if `other` is not running, or if a fault can make all of the pod's fetches from it fail. */
+bool sim_recover_is_cut_off(struct sim_world *world, const struct sim_pod *pod,
+                            const struct sim_pod *other);
+
 /* Returns true if a fault is active on the network or on a running node. A limit on bandwidth does not count. */
 bool sim_recover_has_fault(const struct sim_world *world, enum sim_net_distance distance);
 

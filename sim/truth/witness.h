@@ -23,5 +23,7 @@ void sim_witness_disk(struct sim_pod *pod, struct rp_view path, const struct sim
                       bool is_by_node);
 /* Records that the pod's volume has been wiped. */
 void sim_witness_volume_lost(struct sim_pod *pod);
+/* Records that no process will use the pod's volume again. Its copies count as gone since the last one ended. */
+void sim_witness_volume_abandoned(struct sim_pod *pod);
 
 #endif

@@ -15,6 +15,7 @@
 #define REPLISIM_SIM_WORKLOAD_INGEST_H
 
 #include "sim/cluster/pod.h"
+#include "sim/truth/loss.h"
 
 struct sim_ingest_write {
     const char *measurement; /* must live as long as the world */
@@ -29,5 +30,10 @@ void sim_ingest_enable(struct sim_world *world);
 /* Acknowledges a write, or returns false if the WAL refuses it. The pod's release must have a buffer, and its HTTP port
  * must be open. */
 RP_MUST_USE bool sim_ingest_accept(struct sim_pod *pod, const struct sim_ingest_write *write);
+/* Returns the free space below which the pod refuses writes for the sake of its WAL. */
+uint64_t sim_ingest_reserved_bytes(const struct sim_pod *pod);
+
+/* Reports the unflushed writes that the pod's earlier processes have left in the WAL as lost. */
+void sim_ingest_lose_wal(struct sim_pod *pod, enum sim_loss_cause cause);
 
 #endif

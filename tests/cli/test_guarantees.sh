@@ -34,7 +34,7 @@ sed -n 2p out.txt >line.txt
 has line.txt '  guarantees   held: kept, readable, nothing-else, available'
 run run case.lua --set kind=broken
 expect 1 '' "$title"
-has out.txt '  guarantees   broken: kept, readable' ' held: nothing-else, available' '  reason '
+has out.txt '  guarantees   broken: kept, readable' ' held: nothing-else' 'held after recovery: available' '  reason '
 run run case.lua --set kind=outside --without query-complete --out page
 expect 0 '' "outside the fault model"
 for file in out.txt page/index.html; do
@@ -57,7 +57,7 @@ run report all.db --out report
 GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary.md sweep --db all.db --resume
 for file in out.txt summary.md report/index.html; do
     has "$file" 'broken in 2 runs (first: case kind=broken, seed 1): kept, readable' 'broken but tolerated in 2 runs' \
-        'held in 6 runs: nothing-else, available' 'seed 1): all four, because a disk' 'not judged and not met in 2 runs'
+        'held in 6 runs: nothing-else' 'seed 1): all four, because a disk' 'not judged and not met in 2 runs'
 done
 sweep --db all.db --resume --json
 tail -n 1 out.txt >sweep.json

@@ -37,6 +37,10 @@ foreach(scenario IN LISTS found)
     endif()
 endforeach()
 
+# seeds.sh also compares each summary with its own measurements.
+seeds_test(scenarios.summaries scenarios/nemesis/everything.lua 1001 1040 slow)
+seeds_test(scenarios.summaries.five_hundred_seeds scenarios/nemesis/everything.lua 1041 1540 long)
+
 # Some planted defects are visible only to the sanitizers. Every submission runs the scenarios that find them there.
 file(GLOB patches ${CMAKE_SOURCE_DIR}/tests/mutants/*.patch)
 foreach(patch IN LISTS patches)

@@ -5,6 +5,7 @@
 #   --fingerprints  shows that of each run that passed, too
 #   without scenarios: all of scenarios/. The program is REPLISIM_PROGRAM, or the first that is built
 #   of build/release, build/check and build/dev.
+# A run also fails if its summary contradicts itself (summary.awk).
 # One run in fifty has --check-hashes, chosen by the name of its file and its seed.
 # Exit codes: 0 every run passed, 1 some did not, 2 the command is wrong.
 set -eu
@@ -63,6 +64,7 @@ for scenario in "$@"; do
         check=
         [ $((seed % 50)) -ne "$turn" ] || check=--check-hashes
         "$program" run "$scenario" --seed "$seed" ${check:+"$check"} >"$said" 2>&1 || code=$?
+        [ "$code" -ne 0 ] || awk -f "$root/tests/scenarios/summary.awk" "$said" || code=1
         if [ "$code" -eq 0 ]; then
             passed=$((passed + 1))
             [ -z "$shows_fingerprints" ] ||

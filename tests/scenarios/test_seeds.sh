@@ -48,4 +48,14 @@ chmod +x picky
 REPLISIM_PROGRAM=./picky
 seeds 1 '^49 runs passed, 1 failed$' "one in fifty" 1 50 good.lua
 
+# This program passes, and prints the summary in the file `said`.
+printf '#!/bin/sh\ncat said\n' >picky
+for harm in 'lost         2 files (2 B)' 'incomplete   queries had missing rows for 3 s' 'stale        1 of 2 nodes' \
+    'no writer    writes were refused for 2 min 00 s'; do
+    printf '%s\n' 'PASS  good' '  guarantees   held: kept, readable, nothing-else, available' "  $harm" >said
+    seeds 1 'held, beside' "$harm" 1 1 good.lua
+done
+printf '%s\n' 'PASS  good' '  guarantees   loss excused: kept; 1 file (1 B) was lost' '  lost         2 files (2 B)' >said
+seeds 1 'lacks "; 2 file"' "another number" 1 1 good.lua
+
 finish

@@ -41,11 +41,22 @@ guarantees: `{name, status}` for `kept`, `readable`, `nothing-else` and `availab
   `held`, `broken` or `not-judged`. A broken guarantee has `tolerated`, and is also a violation at
   the place `guarantee/CODE`
 guarantees.cause, guarantees.reason: why it was not judged, as a code and as text: `unfinished`,
-  `outside-judge`, `disabled`, `no-majority`, or outside the fault model `lost-logs`, `sole-voter`,
-  `forced-cluster`, `restored-volume`, `twins`, `ignored-syncs`, `forged-command`,
+  `outside-judge`, `disabled`, `no-majority`, `no-room`, or outside the fault model `lost-logs`,
+  `sole-voter`, `forced-cluster`, `restored-volume`, `twins`, `ignored-syncs`, `forged-command`,
   `replication-off`, `scrub-off` or `nodes-refuse`
 guarantees.left_model_s, guarantees.unmet: when the run left the fault model; what did not hold
   although the guarantee was not judged. Each is absent if it does not apply
+guarantees.caveat: `excused-loss`, `partly-judged` or `after-recovery`, if the guarantee held but
+  clients were affected. The fields of the next three rows give the facts, where they apply
+guarantees.lost: `{count, bytes, writes, by_fault, by_timeout}`: the lost files and buffers, the
+  writes in those buffers, and whether a fault, or a stop that ran out of time, excuses any of them
+guarantees.unjudged_writes, guarantees.unjudged_nodes, guarantees.lacks: the writes that only nodes
+  which are down have; the nodes without room; `copy`, `writer` or `reader` if none was running
+guarantees.incomplete, guarantees.no_writer, guarantees.no_reader, guarantees.behind_s: outages as
+  in `service`; the greatest staleness of a ready node. `violated` names a property that saw wrong
+  answers. If an outage outlasted the scenario, a check `held_after_s` later found it over
+guarantees.starts: for `readable`, `{judged, excused, not_judged}`: the processes that were judged
+  when they became ready, those of them that lacked an excused write, and the others
 violations: `{property, rank, time_s, final_checks, node, pod, place, detail, tolerated}`. `place`
   is equal for equal causes; `tolerated` ones do not fail the run. `detail` is for people; programs
   should read the following fields, which only some violations have
@@ -154,11 +165,14 @@ lost: acknowledged, undeleted files that no disk has, or that no query will retu
   `deleted` (by the node), `overwritten`, `absent` (gone before the commit), `undone` (by a forced
   or restored cluster), `unregistered`, or `stranded` (a disk has it; `time_s` is the end of the
   scenario)
+lost.files.on_claim, lost.on_claims: present if the claim of a pod that was scaled in has the rows,
+  in which case `time_s` is when that pod ended; `{count, bytes}` of all such entries
 lost.files.shutdown_timeout_s: present if that limit ended the handover of `current` although a peer
   could have taken the file
 lost.files.writes: the number of writes in a lost buffer, which counts as one file. Its `cause` is
   `buffer` (a crash without a write-ahead log), `shutdown` (no last flush), `flush-failed`,
-  `wal-discarded` (by recovery), `wal-unsynced`, `wal-volume`, `wal-failed` (the append failed),
+  `wal-discarded` (by recovery), `wal-unsynced`, `wal-volume`,
+  `wal-stranded` (on a retained claim), `wal-failed` (the append failed),
   `wal-stalled` (a crash before the append) or `wal-unread` (a read error in recovery)
 service: what clients of the pods saw, in runs with controllers or `c:clients`. Clients make each
   node without a controller a pod, whose `controller` is ""
@@ -230,7 +244,7 @@ violation, lag, counter, metric, stage, transfer, slow_copy, lag_part: as in res
 visible, visible_part, visible_stage, writes, outage: `visible_seconds`, `visible_parts`,
   `visible_stages`, `writes` and `availability`. Live runs and those of older versions have no rows
 service: the outages and numbers of files in `service`, by `name`, with `seconds` or `count`
-guarantee: the `guarantees` of a run, by `name`. Runs of older versions have no rows
+guarantee, caveat: the `guarantees` of a run, by `name`. Runs of older versions have no rows
 stretch, presence: the windows of a run; how long each node was down, unready or behind
 remark, document: `reason`, `releases` and `warnings` of a run; its whole `result`, and `extra`
 sweep: a sweep that wrote here, with its program, seeds, shard, times and `label`
@@ -277,7 +291,8 @@ summary, runs, ends, exit_code, stop: true on the last line; totals; why the swe
 leaderless: the runs that ended unable to elect a leader, so that only safety was required
 guarantees: `{name, status, cause, reason, runs}` for each guarantee and outcome, and `{scenario,
   seed, repeat}` of the first such run. `status` is `broken`, `tolerated`, `held`, `not-judged` (by
-  `cause`) or `unmet`, whose runs also count as `not-judged`. Runs without a result are not counted
+  `cause`) or `unmet`, whose runs also count as `not-judged`. The status `caveat` (by `cause`) counts
+  some of the `held` runs again. Runs without a result are not counted
 missing_shards: how many shards are absent or were interrupted, if that fails --require-shards
 reason, releases, warnings: of the worst run; of all runs; up to 100 `{text, first, runs, scenario}`
 groups: one for each cause of failure: `{end, property, rank, place, message, runs, first,

@@ -212,6 +212,8 @@ void sim_net_heal(struct sim_net *net);
 bool sim_net_is_cut(struct sim_net *net, sim_site from, sim_site to);
 /* Is a dial answered, and does all that is sent there pass whole and in time? It may be slow all the same. */
 bool sim_net_is_clear(struct sim_net *net, sim_site from, sim_site to);
+/* Returns true if no data at all arrives intact now. A link that is merely slow or lossy is not blocked. */
+bool sim_net_is_blocked(struct sim_net *net, sim_site from, sim_site to);
 /* Returns true if any fault of the network or of DNS is active, or an attacker interferes with messages. A limit on
  * the bandwidth of a link counts only for the second function. */
 bool sim_net_has_fault(const struct sim_net *net, enum sim_net_distance distance);

@@ -193,6 +193,16 @@ bool sim_net_is_clear(struct sim_net *net, sim_site from, sim_site to)
            is_at_most_slow(net, link->trouble, SIM_NET_DISTANCE_IS_FAULT);
 }
 
+bool sim_net_is_blocked(struct sim_net *net, sim_site from, sim_site to)
+{
+    const struct net_link *link = net_link(net, from, to);
+    const struct sim_link_faults *faults = &link->trouble->faults;
+    return net->sites[to].inbound != SIM_NET_ANSWERS || net_would_cut(net, link) ||
+           link->trouble->stalled_until_ns > net_now(net) ||
+           net_loss(net, link) >= SIM_CHANCE_ALWAYS || faults->reset >= SIM_CHANCE_ALWAYS ||
+           faults->corrupt >= SIM_CHANCE_ALWAYS;
+}
+
 bool sim_net_has_slow_link(const struct sim_net *net)
 {
     const struct net_trouble *each = net->troubles;

@@ -81,7 +81,8 @@ enum cause { BY_NODE, BY_FAULT };
 static void remove_copy(struct sim_account_file *file, uint64_t node, enum cause cause)
 {
     const rp_time_ns now_ns = pass_seconds(1);
-    const struct sim_account_removal removal = {now_ns, now_ns, node, NULL, cause == BY_FAULT};
+    const struct sim_account_removal removal = {now_ns, now_ns, node,
+                                                .is_fault = cause == BY_FAULT};
     sim_account_remove_copy(file, node, &removal);
     *read_of(file, node) = (struct sim_read){0};
 }
@@ -273,6 +274,43 @@ static void writer_refuses(void)
     bench.nodes[0].accepts_writes = false;
 }
 
+static void strand_last_copy(bool is_out_of_time)
+{
+    struct sim_account_file *file = replicate(store(C, NULL, NULL), 1);
+    const rp_time_ns now_ns = pass_seconds(1);
+    const struct sim_account_removal removal = {now_ns, now_ns, .is_fault = is_out_of_time,
+                                                .is_out_of_time = is_out_of_time,
+                                                .is_stranded = true};
+    bench.nodes[0].is_running = false;
+    sim_account_remove_copy(file, 0, &removal);
+}
+
+static void writer_is_scaled_in(void)
+{
+    strand_last_copy(false);
+}
+
+static void scale_in_runs_out_of_time(void)
+{
+    strand_last_copy(true);
+}
+
+static void refused_rewrite_of_an_overwritten_merge(void)
+{
+    struct sim_account_file *merged = store(C, bench.a, NULL);
+    (void)replicate(store(C, NULL, NULL), NODE_COUNT);
+    const struct sim_account_removal removal = {.at_ns = pass_seconds(1)};
+    sim_account_remove_copy(store(C, merged, NULL), 0, &removal);
+}
+
+static void deletion_that_overtook_a_rewrite_is_undone(void)
+{
+    struct sim_account_file *rewrite = store(A, bench.a, NULL);
+    deleted_file_is_removed();
+    remove_copies(rewrite, BY_NODE);
+    sim_account_list(bench.a, pass_seconds(1));
+}
+
 #define STATE(function, kinds, lost_count)                                                         \
     {                                                                                              \
 #function, function, kinds, lost_count                                                     \
@@ -306,6 +344,10 @@ static const struct {
     STATE(rewritten_file_is_read, KIND(MISSING), 0),
     STATE(replaced_file_is_read, KIND(MISSING) | KIND(DELETED), 0),
     STATE(damaged_file_is_read, KIND(MISSING) | KIND(UNWRITTEN), 0),
+    STATE(writer_is_scaled_in, KIND(STRANDED), 1),
+    STATE(scale_in_runs_out_of_time, 0, 1),
+    STATE(refused_rewrite_of_an_overwritten_merge, 0, 0),
+    STATE(deletion_that_overtook_a_rewrite_is_undone, 0, 0),
     STATE(node_is_unready, KIND(UNREADY), 0),
     STATE(writer_refuses, KIND(REFUSING), 0),
 };
@@ -317,7 +359,7 @@ TEST(state_has_exactly_its_breaches_and_losses, .end = ROWS(STATES))
     struct sim_breaches breaches = {0};
     set_up();
     STATES[_i].arrange();
-    (void)sim_guarantees_judge(&bench.cluster, &breaches);
+    (void)sim_guarantees_judge(&bench.cluster, &breaches, &(struct sim_exemptions){0});
     const unsigned kinds = take_kinds(&breaches);
     ck_assert_msg(kinds == STATES[_i].kinds, "%s: the kinds are %#x", STATES[_i].name, kinds);
     ck_assert_msg(lost_count() == STATES[_i].lost_count, "%s: %zu writes are lost", STATES[_i].name,
@@ -339,8 +381,66 @@ TEST(starting_node_may_lack_only_recent_files, .end = ROWS(STARTS))
     (void)pass_seconds(STARTS[_i].start_s);
     one_node_lacks_a_file();
     (void)pass_seconds(STARTS[_i].age_s);
-    sim_guarantees_judge_start(&bench.cluster, &bench.nodes[2], &breaches);
+    (void)sim_guarantees_judge_start(&bench.cluster, &bench.nodes[2], 0, &breaches);
     ck_assert_uint_eq(take_kinds(&breaches), STARTS[_i].kinds);
+}
+
+/* Node 2 starts at once after `c` was registered, and lacks that file. */
+static struct sim_account_file *start_without_a_file(void)
+{
+    struct sim_account_file *file = replicate(store(C, NULL, NULL), 2);
+    bench.nodes[2].started_ns = pass_seconds(0);
+    return file;
+}
+
+static void expect_start(enum sim_start start, unsigned kinds)
+{
+    struct sim_breaches breaches = {0};
+    const struct sim_probed_node *node = &bench.nodes[2];
+    ck_assert_int_eq(sim_guarantees_judge_start(&bench.cluster, node, node->started_ns, &breaches),
+                     start);
+    ck_assert_uint_eq(take_kinds(&breaches), kinds);
+}
+
+TEST(earlier_write_is_due_while_any_copy_is_reachable)
+{
+    set_up();
+    (void)start_without_a_file();
+    expect_start(SIM_START_JUDGED, KIND(INCOMPLETE));
+    bench.nodes[0].is_running = false;
+    expect_start(SIM_START_JUDGED, KIND(INCOMPLETE));
+    bench.nodes[1].reachable_ns = RP_TIME_NEVER;
+    expect_start(SIM_START_EXCUSED, 0);
+    bench.nodes[1].reachable_ns = pass_seconds(1);
+    (void)pass_seconds(9);
+    expect_start(SIM_START_EXCUSED, 0);
+    (void)pass_seconds(1);
+    expect_start(SIM_START_JUDGED, KIND(INCOMPLETE));
+}
+
+TEST(damage_excuses_only_its_own_file_and_start)
+{
+    set_up();
+    sim_account_damage(&bench.account, bench.a, 2, pass_seconds(1));
+    sim_account_damage(&bench.account, bench.b, 1, pass_seconds(1));
+    bench.nodes[2].started_ns = bench.a->damages->at_ns;
+    remove_copy(bench.a, 2, BY_FAULT);
+    expect_start(SIM_START_EXCUSED, 0);
+    read_of(bench.b, 2)->file = NULL;
+    expect_start(SIM_START_JUDGED, KIND(INCOMPLETE));
+    read_of(bench.b, 2)->file = bench.b;
+    bench.nodes[2].started_ns = pass_seconds(1);
+    expect_start(SIM_START_JUDGED, KIND(INCOMPLETE));
+}
+
+TEST(starting_node_may_keep_its_own_overlapping_flush)
+{
+    set_up();
+    struct sim_account_file *own = store(C, NULL, NULL);
+    (void)start_without_a_file();
+    expect_start(SIM_START_JUDGED, KIND(INCOMPLETE));
+    sim_account_add_copy(&bench.account, own, 2);
+    expect_start(SIM_START_JUDGED, 0);
 }
 
 TEST(starting_node_must_not_double_rows)
@@ -349,7 +449,7 @@ TEST(starting_node_must_not_double_rows)
     set_up();
     source_is_merged_twice();
     (void)pass_seconds(11);
-    sim_guarantees_judge_start(&bench.cluster, &bench.nodes[2], &breaches);
+    (void)sim_guarantees_judge_start(&bench.cluster, &bench.nodes[2], 0, &breaches);
     ck_assert_uint_eq(take_kinds(&breaches), KIND(DOUBLED));
 }
 

@@ -1,5 +1,6 @@
 -- Explains the data that a run lost: files, the rows in Arc's write buffers, and what follows later from either.
 local format = require "sim.base.lua.format"
+local list = require "sim.base.lua.list"
 local releases = require "sim.base.lua.releases"
 local steps = require "sim.tools.import.manifest.steps"
 local words = require "reports.lag.words"
@@ -54,6 +55,20 @@ function loss.is_preventable(model, cuts_power)
     end
   end
   return has_remedy or not cuts_power
+end
+
+--- Returns the result without the lost files that a retained claim still has, and their totals if there are any. Those
+--- files are not destroyed: scaling out brings them back.
+---@param result table
+---@return table, { count: integer, bytes: integer, pod: string? }?
+function loss.separate_stranded(result)
+  local lost, totals = result.lost, result.lost.on_claims
+  if not totals then return result end
+  local rest, stranded = list.copy(result), list.copy(totals)
+  rest.lost = { count = lost.count - totals.count, bytes = lost.bytes - totals.bytes,
+    files = list.filter(lost.files, function(file) return not file.on_claim end) }
+  stranded.pod = list.map(lost.files, function(file) return file.on_claim and file.pod end)[1]
+  return rest, stranded
 end
 
 --- Returns the lost buffers of a run, and the number of its lost files.

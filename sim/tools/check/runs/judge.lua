@@ -122,7 +122,8 @@ judge.COSTS = {
 --- One run, with the failures that its scenario's `expect` found. The verdict of a check rests on those alone, so that
 --- `replisim run` gives the same one.
 ---@class preflight.Run
----@field result table
+---@field result table without the files that are stranded on claims
+---@field stranded? { count: integer, bytes: integer, pod: string? } those files
 ---@field service table
 ---@field exceeds table<string, boolean> by measure
 ---@field obstacle? table the violation with which the scenario gave up
@@ -141,8 +142,9 @@ end
 
 --- Returns the run of a result, and sets `title` and `subject` in each pod of its `service`.
 local function read_run(context, result)
-  local run = { result = result, service = result.service, exceeds = {}, pods = {},
+  local run = { service = result.service, exceeds = {}, pods = {},
     workloads = context.model.workloads }
+  run.result, run.stranded = loss.separate_stranded(result)
   for _, pod in ipairs(result.service.pods) do
     run.pods[pod.name], pod.title, pod.subject = pod, title_of(context, pod)
   end
@@ -177,7 +179,7 @@ end
 local function find_lost(run, add, is_planned)
   local lost, avoidable = run.result.lost, run.service.avoidable_loss
   if lost.count == 0 then return end
-  local pod = avoidable.pod or lost.files[1].pod
+  local pod = avoidable.pod or (lost.files[1] or {}).pod
   local clause, advice =
     loss.describe(run.result, subject_of_pod(run, pod), find_workload(run, pod))
   add("lost", run.exceeds.lost or run.exceeds.avoidable_loss,
@@ -206,6 +208,16 @@ local function find_unregistered(run, add)
     { pod = files.pod, files = files.count, bytes = files.bytes, is_orphan = true },
     ("%s will be lost. Reconciliation deletes such a file, the only copy, after its grace window \z
       (24 h by default)"):format(words.counted(files.count, "unregistered file")))
+end
+
+--- Stranded files usually show as "stuck" or "unregistered". This reports them if no such failure does.
+local function find_stranded(run, add)
+  local files = run.stranded
+  if not files or run.obstacle or run.exceeds.unregistered then return end
+  add("unregistered", run.exceeds.lost or run.exceeds.avoidable_loss,
+    { pod = files.pod, files = files.count, bytes = files.bytes },
+    ("%s of acknowledged rows stay on the retained claim of %s, so no other pod gets them")
+      :format(format.bytes(files.bytes), subject_of_pod(run, files.pod) or "a writer"))
 end
 
 local function find_stuck(run, add)
@@ -345,6 +357,7 @@ local function add_symptoms(operation, run, seed, symptoms)
   end
   find_lost(run, add, operation.is_planned)
   find_unregistered(run, add)
+  find_stranded(run, add)
   find_stuck(run, add)
   find_incomplete(run, add, operation.limits.incomplete)
   find_outages(run, add)

@@ -135,6 +135,7 @@ static const struct lag_table lag_tables[] = {
       {TEXT("reason")},
       {"left_model_seconds", "REAL", "left_model_s"},
       {TEXT("unmet")}}},
+    {"caveat", "guarantees", "name", {{NAME("name")}, {TEXT("caveat")}}},
 };
 
 #define TABLE_COUNT (sizeof lag_tables / sizeof lag_tables[0])
