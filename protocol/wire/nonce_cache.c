@@ -1,5 +1,6 @@
 #include "protocol/wire/nonce_cache.h"
 
+#include "protocol/base/bytes.h"
 #include "protocol/base/digest.h"
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
@@ -99,13 +100,13 @@ static struct nonce *find(const struct rp_nonce_cache *cache, uint64_t key)
     return slot != NULL && is_live(cache, slot) ? slot : NULL;
 }
 
-/* Room for one more: if need be a new table, half filled by the live nonces. */
-static bool reserve_slot(struct rp_nonce_cache *cache)
+/* Makes room for `more_count` further nonces, if need be in a new table that will be half full. */
+static bool reserve_slots(struct rp_nonce_cache *cache, size_t more_count)
 {
-    if (cache->used_slot_count < cache->slot_count / 4 * 3) {
+    if (cache->used_slot_count + more_count <= cache->slot_count / 4 * 3) {
         return true;
     }
-    size_t slot_count = 2 * cache->count + SLOT_COUNT_MIN;
+    size_t slot_count = 2 * (cache->count + more_count - 1) + SLOT_COUNT_MIN;
     struct nonce *slots = rp_allocate_zeroed(cache->alloc, slot_count * sizeof *slots);
     if (slots == NULL) {
         return false;
@@ -185,17 +186,26 @@ static void forget_below(struct rp_nonce_cache *cache, uint64_t limit)
     }
 }
 
-static enum rp_nonce_verdict remember(struct rp_nonce_cache *cache, uint64_t key, uint64_t expiry)
+/* Returns false if memory is short. */
+static bool insert(struct rp_nonce_cache *cache, uint64_t key, uint64_t expiry)
 {
     RP_ASSERT(!is_forgotten(cache, expiry));
-    if (cache->count >= cache->count_max || !reserve_slot(cache) || !reserve_group(cache)) {
-        return RP_NONCE_FULL;
+    if (!reserve_slots(cache, 1) || !reserve_group(cache)) {
+        return false;
     }
     struct nonce *slot = find_slot(cache->slots, cache->slot_count, key);
     cache->used_slot_count += slot->key == 0;
     *slot = (struct nonce){key, expiry};
     join_group(cache, expiry);
     cache->count += 1;
+    return true;
+}
+
+static enum rp_nonce_verdict remember(struct rp_nonce_cache *cache, uint64_t key, uint64_t expiry)
+{
+    if (cache->count >= cache->count_max || !insert(cache, key, expiry)) {
+        return RP_NONCE_FULL;
+    }
     return RP_NONCE_FRESH;
 }
 
@@ -225,7 +235,7 @@ static uint8_t label_of(const struct rp_nonce_cache *cache, enum rp_auth_kind ki
                                                      : kind);
 }
 
-/* Never 0. */
+/* Never 0. Keys are saved to disk, so a change to them needs a new FILE_MAGIC. */
 static uint64_t key_of(const struct rp_nonce_cache *cache, enum rp_auth_kind kind,
                        struct rp_view node_id, struct rp_view nonce)
 {
@@ -309,4 +319,69 @@ enum rp_nonce_verdict rp_nonce_cache_track(struct rp_nonce_cache *cache, enum rp
     return memory == RP_REPLAY_EVERY_KIND ? track_timestamp(cache, key, timestamp, now_unix_s,
                                                             label_of(cache, kind) == RP_AUTH_FETCH)
                                           : track_first_sight(cache, key, now_ns);
+}
+
+/* ---- The file -------------------------------------------------------------------------------- */
+
+#define FILE_MAGIC "nonces/1"
+#define WORD_BYTES ((size_t)8)
+
+static uint64_t checksum_of(const uint8_t *begin, const uint8_t *end)
+{
+    struct rp_mixer mixer;
+    rp_mixer_begin(&mixer);
+    rp_mixer_view(&mixer, rp_view_make(begin, (size_t)(end - begin)));
+    rp_mixer_finish(&mixer);
+    return mixer.low;
+}
+
+int rp_nonce_cache_save(const struct rp_nonce_cache *cache, struct rp_buffer *file)
+{
+    RP_ASSERT(cache->traits->replay_memory == RP_REPLAY_EVERY_KIND);
+    uint8_t *begin = NULL;
+    const int error = rp_buffer_extend(file, RP_NONCE_FILE_BYTES(cache->count), &begin);
+    if (error != 0) {
+        return error;
+    }
+    RP_ASSERT(begin != NULL);
+    rp_view_copy(begin, rp_view_text(FILE_MAGIC));
+    uint8_t *at = begin + WORD_BYTES;
+    for (size_t index = 0; index < cache->slot_count; index += 1) {
+        const struct nonce *slot = &cache->slots[index];
+        if (is_live(cache, slot)) {
+            rp_store_little_endian(at, slot->key);
+            rp_store_little_endian(at + WORD_BYTES, slot->expiry - ordered_second(0));
+            at += RP_NONCE_RECORD_BYTES;
+        }
+    }
+    RP_ASSERT(at + WORD_BYTES == file->bytes + file->length_bytes);
+    rp_store_little_endian(at, checksum_of(begin, at));
+    return 0;
+}
+
+int rp_nonce_cache_load(struct rp_nonce_cache *cache, struct rp_view file, int64_t now_unix_s)
+{
+    RP_ASSERT(cache->traits->replay_memory == RP_REPLAY_EVERY_KIND);
+    if (!rp_view_starts_with(file, rp_view_text(FILE_MAGIC)) ||
+        file.length_bytes % RP_NONCE_RECORD_BYTES != 0) {
+        return RP_ERR_SYNTAX;
+    }
+    const uint8_t *end = file.bytes + file.length_bytes - WORD_BYTES;
+    if (rp_load_little_endian(end) != checksum_of(file.bytes, end)) {
+        return RP_ERR_SYNTAX;
+    }
+    /* The keys are nearly sorted. In a table that grows step by step, they would all collide at its start. */
+    if (!reserve_slots(cache, file.length_bytes / RP_NONCE_RECORD_BYTES)) {
+        return RP_ERR_NOMEM;
+    }
+    const uint64_t expiry_min = ordered_second(now_unix_s - cache->traits->limits.freshness_s);
+    for (const uint8_t *at = file.bytes + WORD_BYTES; at < end; at += RP_NONCE_RECORD_BYTES) {
+        const uint64_t key = rp_load_little_endian(at);
+        const uint64_t expiry = rp_load_little_endian(at + WORD_BYTES) + ordered_second(0);
+        const bool is_expired = expiry < expiry_min || is_forgotten(cache, expiry);
+        if (key != 0 && !is_expired && find(cache, key) == NULL && !insert(cache, key, expiry)) {
+            return RP_ERR_NOMEM;
+        }
+    }
+    return 0;
 }

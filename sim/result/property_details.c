@@ -103,7 +103,12 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "A `request_id` must also take effect only once, and a forwarded command must come on a "
         "connection that was opened in the leader's current term (3). The check remembers requests "
         "by kind, sender and nonce for 10 to 20 minutes, so a scenario that reuses a nonce can "
-        "trigger it.",
+        "trigger it.\nFor `current`, the rule holds across graceful restarts, except in the cases "
+        "of "
+        "wire.md 8.5. Arc's releases forget their nonces at every restart, and are judged within "
+        "each "
+        "process. A live run judges a restart only if the stop took under 3 s, the pod had no disk "
+        "fault, and its clock was never set back.",
     [SIM_PROP_FAIL_CLOSED_START] =
         "A blank secret counts as no secret. Without a licence, clustering counts as turned off.",
     [SIM_PROP_HOSTILE_CONTAINED] =
@@ -111,8 +116,8 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "MiB, and last at most one fetch timeout.",
     [SIM_PROP_BOUNDED_ALLOCATION] =
         "A single allocation may be as large as 2 MiB, plus four times what the process has "
-        "received, plus 64 bytes for each registered file. An unfinished first frame may take 4 "
-        "KiB plus twice its received bytes.",
+        "received, plus 64 bytes for each registered file and saved nonce. An unfinished first "
+        "frame may take 4 KiB plus twice its received bytes.",
     [SIM_PROP_TRANSFER_BUDGET] =
         "A node may fetch bytes again if it changes to another peer, or has lost its partial file "
         "through a failed write, the limit of 64 partial files, or a peer's damaged copy. It may "

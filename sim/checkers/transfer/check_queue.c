@@ -289,15 +289,9 @@ static void on_pull_begin(struct check_pod *pod, const struct rp_observation *se
 
 static void rest(struct check_pod *pod, struct check_idle *rest)
 {
-    const uint64_t accepted_count = pod->process.observed[RP_SEE_REQUEST_ACCEPTED].count;
     const struct rp_node_inspection *inspection = &rest->inspection;
     if (!inspection->is_idle) {
         return;
-    }
-    if (inspection->nonce_count > accepted_count || inspection->nonce_count > RP_NONCE_COUNT_MAX) {
-        check_violate(pod, SIM_PROP_BOUNDED_STATE, "nonces",
-                      "%zu nonces are cached for only %llu accepted requests",
-                      inspection->nonce_count, (unsigned long long)accepted_count);
     }
     if (inspection->peer_count > RP_PEER_COUNT_MAX) {
         check_violate(pod, SIM_PROP_BOUNDED_STATE, "peers",

@@ -440,12 +440,13 @@ static void on_called(struct check_pod *pod, enum sim_store_call call, struct rp
 }
 
 /* While bytes from outside are taken in, nothing larger is asked for than a frame (twice, as buffers
- * grow), or what has truly come in, or is known by the log. */
+ * grow), or what has truly come in, or is known from the log or the saved nonces. */
 static uint64_t allocation_bound(struct check_pod *pod, uint64_t received_bytes)
 {
     const struct rp_manifest *manifest = check_manifest_of(pod);
     uint64_t files = manifest == NULL ? 0 : rp_manifest_file_count(manifest);
-    return UINT64_C(2) * RP_FRAME_LENGTH_MAX + 4 * received_bytes + 64 * files;
+    return UINT64_C(2) * RP_FRAME_LENGTH_MAX + 4 * received_bytes +
+           64 * (files + check_nonce_saved_count(pod));
 }
 
 static void on_allocated(struct check_pod *pod, size_t size_bytes)

@@ -83,17 +83,14 @@ static uint64_t mix(struct rp_view view, uint64_t seed)
                                 view.length_bytes, seed);
 }
 
-/* Two acceptances in a life are the same one by their kind, sender and nonce. */
-static uint64_t acceptance_of(struct rp_view kind, struct rp_view sender, struct rp_view nonce)
+uint64_t check_wire_request_hash(struct rp_view kind, struct rp_view sender, struct rp_view nonce)
 {
     return mix(nonce, mix(sender, mix(kind, 0)));
 }
 
-bool check_wire_was_accepted(const struct check_pod *pod, struct rp_view kind,
-                             struct rp_view sender, struct rp_view nonce)
+bool check_wire_was_accepted(const struct check_pod *pod, uint64_t hash)
 {
     const struct server *server = pod->process_state[CHECK_WIRE];
-    uint64_t hash = acceptance_of(kind, sender, nonce);
     return is_remembered(&server->accepted, hash);
 }
 
@@ -101,7 +98,7 @@ static void check_replay(struct check_pod *pod, const struct rp_observation *see
 {
     const struct requests *requests = pod->checks->state[CHECK_WIRE];
     struct server *server = pod->process_state[CHECK_WIRE];
-    uint64_t hash = acceptance_of(seen->code, seen->peer_id, seen->sha256);
+    uint64_t hash = check_wire_request_hash(seen->code, seen->peer_id, seen->sha256);
     rotate(pod->checks);
     forget_old(&server->accepted, &pod->memory.alloc, requests->signatures.generation);
     bool is_new = !sim_hash_set_contains(&server->accepted.before, hash) &&
