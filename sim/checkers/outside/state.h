@@ -72,6 +72,8 @@ struct judge_pod {
     rp_time_ns ended_ns;    /* when the last process ended, or 0 */
     int64_t skew_s;         /* of its wall clock at the last report, plus a constant */
     bool was_clock_set_back, had_disk_fault;
+    /* The requests accepted since the pod last had a reason to forget its nonces. */
+    struct sim_hash_set remembered;
     bool has_lost_log; /* a volume of this pod was lost or restored */
 };
 
@@ -179,6 +181,8 @@ bool judge_is_damage_unnoticed(const struct check_pod *handle, struct rp_view pa
 
 /* ---- wire.c ---- */
 
+/* Decides whether the next process must refuse the requests of the one that ends. */
+void judge_wire_process_ends(struct judge_pod *pod, bool is_crash);
 /* The callback of `judge->tap`. */
 void judge_passes(void *context, const struct sim_net_passage *passage, struct rp_chunk *chunk);
 

@@ -6,10 +6,14 @@
 #include <stdlib.h>
 
 #include "protocol/limits.h"
+#include "protocol/wire/nonce_cache.h"
 #include "sim/checkers/model/macs.h"
 #include "sim/checkers/outside/state.h"
+#include "sim/cluster/pod_memory.h"
 
 #define CLOCK_SLACK_S 3
+/* A stop that takes this long may have given up saving its nonces. */
+#define SAVE_WAIT_NS (3 * RP_NS_PER_S)
 
 /* One connection. */
 struct exchange {
@@ -191,6 +195,43 @@ static void on_request(struct exchange *exchange, const struct check_frame *fram
     }
 }
 
+/* ---- Restarts (wire.md 8.5) ------------------------------------------------------------------- */
+
+/* The judge cannot see whether a fault has hit the file of nonces, so any such fault of the pod counts. */
+static bool must_keep_nonces(const struct judge_pod *pod)
+{
+    const struct judge_copy *file = rp_table_get(&pod->copies, rp_view_text(RP_NONCE_FILE_NAME));
+    const bool had_fault = pod->had_disk_fault || !sim_store_is_healthy(sim_pod_store(pod->pod)) ||
+                           pod->was_clock_set_back ||
+                           sim_pod_lacked_memory_since(pod->pod, pod->process.began_ns);
+    return judge_traits(pod)->replay_memory == RP_REPLAY_EVERY_KIND && !had_fault &&
+           (file == NULL || file->tampered_ns == 0);
+}
+
+void judge_wire_process_ends(struct judge_pod *pod, bool is_crash)
+{
+    const struct sim_store *store = sim_pod_store(pod->pod);
+    const uint64_t needed_bytes =
+        sim_store_used_bytes(store) + RP_NONCE_FILE_BYTES(pod->remembered.used_count);
+    if (is_crash || !must_keep_nonces(pod) || needed_bytes > sim_store_capacity(store) ||
+        judge_now(pod) - pod->process.stop_ns >= SAVE_WAIT_NS) {
+        sim_hash_set_clear(&pod->remembered, &pod->judge->memory.alloc);
+    }
+}
+
+/* Records an accepted request. Returns false if the node should have refused it as a replay. */
+static bool record_acceptance(struct judge_pod *pod, uint64_t identity)
+{
+    if (!sim_hash_set_add(&pod->process.accepted, &pod->memory.alloc, identity)) {
+        return false;
+    }
+    if (!must_keep_nonces(pod)) {
+        sim_hash_set_clear(&pod->remembered, &pod->judge->memory.alloc);
+        return true;
+    }
+    return sim_hash_set_add(&pod->remembered, &pod->judge->memory.alloc, identity);
+}
+
 /* ---- Answers ---------------------------------------------------------------------------------- */
 
 /* A request without a MAC is accepted if it comes from a pod, since the first releases sign no heartbeats. */
@@ -224,9 +265,8 @@ static void check_accepted(struct judge_pod *pod, const struct exchange *exchang
                 "accepted",
                 "a request of type 0x%02x is accepted although its timestamp is %llu s off", type,
                 (unsigned long long)apart_s);
-    judge_check(pod, SIM_PROP_NO_REPLAY,
-                sim_hash_set_add(&pod->process.accepted, &pod->memory.alloc, identity_of(exchange)),
-                "accepted", "a request of type 0x%02x from %.*s is accepted a second time", type,
+    judge_check(pod, SIM_PROP_NO_REPLAY, record_acceptance(pod, identity_of(exchange)), "accepted",
+                "a request of type 0x%02x from %.*s is accepted a second time", type,
                 CHECK_TEXT(sender));
 }
 

@@ -235,6 +235,50 @@ TEST(falsified_evidence_is_a_violation, .end = ROWS(LIES))
     script_outcome_clear(&outcome);
 }
 
+/* ---- Replays after a restart ------------------------------------------------------------------ */
+
+static const char REPLAY_AFTER_KILL[] =
+    "return { name = 'replay', cluster = { writers = 1, readers = 2 }, closing = 'short',"
+    "  run = function(c) local writer = c:node('writer-1')"
+    "  local attacker = c:attacker{ on_path = { writer, 'reader-1' } }"
+    "  c:go(function() writer:flush() end) local request = attacker:capture{ type = 'FetchFile' }"
+    "  c:settle() writer:kill() writer:start() c:settle()"
+    "  c:check(attacker:replay(request).status == 'ok') end }";
+
+static const struct sim_check_port *honest_port;
+
+static void end_as_if_graceful(struct check_pod *pod, bool is_crash)
+{
+    if (is_crash) {
+        honest_port->stop_begins(pod);
+    }
+    honest_port->life_ends(pod, false);
+}
+
+static void hide_crashes(void *context, struct sim_world *world)
+{
+    (void)context;
+    honest_port = world->check;
+    lying_port = *honest_port;
+    lying_port.life_ends = end_as_if_graceful;
+    world->check = &lying_port;
+}
+
+/* Runs with the simulator's checkers, and then with the outside judge. */
+TEST(replay_is_excused_by_a_crash_but_not_by_a_graceful_stop, .end = 2)
+{
+    const char *const sets[] = {"judge=outside"};
+    struct script_options options = {"replay.lua", REPLAY_AFTER_KILL, .sets = sets,
+                                     .set_count = (size_t)_i, .seed = 1};
+    ck_assert_int_eq(script_run_file(&options, &outcome), 0);
+    ck_assert_int_eq(outcome.end, SCRIPT_END_PASS);
+    script_outcome_clear(&outcome);
+    options.world_begins = hide_crashes;
+    ck_assert_int_eq(script_run_file(&options, &outcome), 0);
+    assert_violated("no-replay", _i == 0 ? "accepted/restart" : "accepted");
+    script_outcome_clear(&outcome);
+}
+
 /* ---- What is judged --------------------------------------------------------------------------- */
 
 TEST(honest_run_passes_and_lists_what_was_not_judged)
