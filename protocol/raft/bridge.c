@@ -319,11 +319,10 @@ static int send_between(struct raft_io *io, struct raft_io_send *request,
     }
     struct raft_message copy = *message;
     /* Closing may complete the read of a snapshot that is to be sent, when the node is gone already. */
-    if (bridge->is_close_called || rp_bridge_hold(bridge) >= RP_HOLD_MESSAGES) {
+    if (bridge->is_close_called || rp_bridge_hold(bridge) >= RP_HOLD_MESSAGES ||
+        !rp_members_prepare_send(bridge->members, message->server_id)) {
         copy.server_id = 0; /* the io completes a message without an address, and drops it */
         copy.server_address = "";
-    } else {
-        rp_members_repeat_leave(bridge->members, message->server_id);
     }
     return rp_guards_send(&bridge->guards, request, &copy, done);
 }

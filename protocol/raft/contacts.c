@@ -44,6 +44,8 @@ struct rp_contact *rp_contacts_obtain(struct rp_contacts *contacts, uint64_t raf
         .admitted_ns = RP_TIME_NEVER,
         .departed_ns = RP_TIME_NEVER,
         .asked_ns = RP_TIME_NEVER,
+        .polled_ns = RP_TIME_NEVER,
+        .alive_ns = RP_TIME_NEVER,
     };
     return &contacts->rows[place];
 }

@@ -14,6 +14,8 @@ struct rp_contact {
     rp_time_ns pause_until_ns;
     rp_time_ns departed_ns; /* RP_TIME_NEVER: not */
     rp_time_ns asked_ns;    /* for leave, the last time; RP_TIME_NEVER: not, or it was given */
+    rp_time_ns polled_ns;   /* when we last polled it; RP_TIME_NEVER: not yet */
+    rp_time_ns alive_ns;    /* when we sent the last poll that it answered; RP_TIME_NEVER: none */
     bool is_due_back;       /* it stops in good order: it asked for leave */
 };
 

@@ -51,8 +51,9 @@ void rp_members_heard(struct rp_members *members, uint64_t raft_id);
 /* Records that a member in `term` answered an AppendEntries request. Call rp_members_heard first. */
 void rp_members_answered(struct rp_members *members, uint64_t raft_id, uint64_t term);
 /* Call before each message of the library to that member. If this member has left, tells the receiver so, which
- * therefore cannot take the message for a sign that its vote stays. */
-void rp_members_repeat_leave(struct rp_members *members, uint64_t raft_id);
+ * therefore cannot take the message for a sign that its vote stays. Returns false if the message must be dropped
+ * instead. */
+RP_MUST_USE bool rp_members_prepare_send(struct rp_members *members, uint64_t raft_id);
 /* It said that it stops: silent from now on, at once, unless it is heard from an election time-out
  * later; a replacement then need not wait for its silence. */
 void rp_members_departed(struct rp_members *members, uint64_t raft_id);

@@ -55,6 +55,10 @@ struct rp_members {
     bool is_leave_awaited;  /* we lead, and somebody cannot go yet */
     bool is_leave_pressing; /* since its vote is needed, not since we have just begun to lead */
     rp_time_ns leaderless_since_ns; /* when we heard last that nobody leads */
+    uint64_t grantor_id;            /* the leader that let this member leave; 0: none */
+    rp_time_ns granted_ns;
+    uint64_t unknown_id;         /* a staying member that our configuration lacked; 0: none */
+    rp_time_ns unknown_named_ns; /* when a stopping member last named it */
 
     bool was_leader;
     rp_time_ns leader_since_ns;
@@ -141,7 +145,7 @@ void members_leave_end(struct rp_members *members, int error);
     (RP_DECIDE((members)->bridge->events.observer,                                                 \
                .text = "stops waiting for permission to leave", .error = (failure)),               \
      members_leave_end(members, failure))
-/* The leader's answers. True: a change is under way. */
+/* Answers the requests to leave. Returns true if a change or a poll is under way. */
 bool members_give_leave(struct rp_members *members);
 
 /* voters_transfer.c: what waited for a barrier goes on; and what a transfer that was asked for needs next; its end, when there is one. */

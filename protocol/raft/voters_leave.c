@@ -6,16 +6,30 @@
  *
  * A leader may have missed that a member has left, so it relies only on confirmed votes. A member confirms its vote by
  * answering AppendEntries in the leader's term: from then on it ignores the permission of an earlier leader, and if it
- * has left already, it says so before the answer. No other message proves that, because it may be older. */
+ * has left already, it says so before the answer. No other message proves that, because it may be older.
+ *
+ * An answer may also have waited while the leader was paused. So before it lets a voter go, the leader polls the others,
+ * and dates each answer from its poll. */
+#include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/raft/aux_message.h"
 #include "protocol/raft/voters_internal.h"
 
+#define NUMBERED_BYTES 9
+
 static void send_kind(struct rp_members *members, uint64_t raft_id, enum rp_aux_kind kind)
 {
     uint8_t byte = (uint8_t)kind;
     rp_bridge_send_aux(members->bridge, raft_id, rp_view_make(&byte, 1));
+}
+
+static void send_number(struct rp_members *members, uint64_t raft_id, enum rp_aux_kind kind,
+                        uint64_t number)
+{
+    uint8_t bytes[NUMBERED_BYTES] = {(uint8_t)kind};
+    rp_store_little_endian(bytes + 1, number);
+    rp_bridge_send_aux(members->bridge, raft_id, rp_view_make(bytes, sizeof bytes));
 }
 
 bool members_asks_leave(const struct rp_members *members, const struct rp_contact *contact)
@@ -71,10 +85,29 @@ static void tell_all(struct rp_members *members, enum rp_aux_kind kind)
     }
 }
 
+/* A voter that has missed a join must not take this member's request for a sign that the whole cluster stops. */
+static void name_staying_member(struct rp_members *members)
+{
+    const struct raft_configuration *configuration = &members->raft->configuration;
+    uint64_t newest_id = 0;
+    for (unsigned i = 0; i < configuration->n; i++) {
+        if (!members_is_leaving(members, configuration->servers[i].id)) {
+            newest_id = configuration->servers[i].id;
+        }
+    }
+    for (unsigned i = 0; newest_id != 0 && i < configuration->n; i++) {
+        const struct raft_server *server = &configuration->servers[i];
+        if (server->role == RAFT_VOTER && server->id != members->raft->id) {
+            send_number(members, server->id, RP_AUX_MEMBER_STAYS, newest_id);
+        }
+    }
+}
+
 static void ask_when_due(struct rp_members *members)
 {
     if (members_now(members) >= members->leave_retry_at_ns) {
         members->leave_retry_at_ns = members_now(members) + members->election_timeout_ns;
+        name_staying_member(members);
         tell_all(members, RP_AUX_LEAVE_ASK);
     }
 }
@@ -115,6 +148,10 @@ static bool is_waiting_useless(const struct rp_members *members)
     if (self == NULL || self->role != RAFT_VOTER) {
         return is_leaderless || do_all_stop(members, 0);
     }
+    if (members->unknown_id != 0 && !members_is_leaving(members, members->unknown_id) &&
+        members->unknown_named_ns + 2 * timeout_ns >= members->leave_began_ns) {
+        return false;
+    }
     if (do_all_vote(members)) {
         return do_all_stop(members, 0);
     }
@@ -148,11 +185,20 @@ void members_pursue_leave(struct rp_members *members)
     }
 }
 
-void rp_members_repeat_leave(struct rp_members *members, uint64_t raft_id)
+/* Most processes end within a heartbeat of their permission. The leader that gave it needs no answer in that time, so
+ * one notice is enough. */
+bool rp_members_prepare_send(struct rp_members *members, uint64_t raft_id)
 {
-    if (members->has_left) {
-        send_kind(members, raft_id, RP_AUX_LEAVE_TAKEN);
+    if (!members->has_left) {
+        return true;
     }
+    rp_time_ns heartbeat_ns = members->bridge->params.heartbeat_interval_ms * RP_NS_PER_MS;
+    if (raft_id == members->grantor_id &&
+        members_now(members) - members->granted_ns < heartbeat_ns) {
+        return false;
+    }
+    send_kind(members, raft_id, RP_AUX_LEAVE_TAKEN);
+    return true;
 }
 
 void rp_members_leave(struct rp_members *members, struct rp_consensus_request *request,
@@ -185,8 +231,41 @@ static bool is_counted_on(const struct rp_members *members, uint64_t raft_id)
            members_has_confirmed(members, raft_id, members->election_timeout_ns / 3);
 }
 
+/* Returns true if a poll at `polled_ns` followed the latest request to leave, and is younger than `age_ns`. */
+static bool is_poll_current(const struct rp_members *members, rp_time_ns polled_ns,
+                            rp_time_ns age_ns)
+{
+    return polled_ns != RP_TIME_NEVER && polled_ns >= members->stop_seen_ns &&
+           members_now(members) - polled_ns < age_ns;
+}
+
+/* Returns true if the member is counted on, and has answered since the latest request to leave. */
+static bool is_proven_alive(const struct rp_members *members, uint64_t raft_id)
+{
+    const struct rp_contact *contact = rp_contacts_find(&members->contacts, raft_id);
+    bool has_answered = contact != NULL && is_poll_current(members, contact->alive_ns,
+                                                           2 * members->election_timeout_ns);
+    return is_counted_on(members, raft_id) && (has_answered || raft_id == members->raft->id);
+}
+
+static void poll_voters(struct rp_members *members, uint64_t leaving_id)
+{
+    const struct raft_configuration *configuration = &members->raft->configuration;
+    for (unsigned i = 0; i < configuration->n; i++) {
+        const struct raft_server *server = &configuration->servers[i];
+        struct rp_contact *contact = rp_contacts_find(&members->contacts, server->id);
+        bool is_other = server->id != leaving_id && server->id != members->raft->id;
+        if (server->role == RAFT_VOTER && is_other && contact != NULL &&
+            !is_poll_current(members, contact->polled_ns, members->election_timeout_ns)) {
+            contact->polled_ns = members_now(members);
+            send_number(members, server->id, RP_AUX_POLL, contact->polled_ns);
+        }
+    }
+}
+
 /* In a cluster of two nodes no third one could take the vote, so waiting would only delay every restart. */
-static bool may_go(const struct rp_members *members, uint64_t raft_id)
+static bool may_go(const struct rp_members *members, uint64_t raft_id,
+                   bool (*counts)(const struct rp_members *members, uint64_t raft_id))
 {
     const struct raft_configuration *configuration = &members->raft->configuration;
     unsigned voters = 0;
@@ -197,7 +276,7 @@ static bool may_go(const struct rp_members *members, uint64_t raft_id)
         if (server->role == RAFT_VOTER) {
             voters += 1;
             is_voter = is_voter || server->id == raft_id;
-            staying += server->id != raft_id && is_counted_on(members, server->id);
+            staying += server->id != raft_id && counts(members, server->id);
         }
     }
     return !is_voter || staying > voters / 2 ||
@@ -239,26 +318,30 @@ static bool make_room(struct rp_members *members, uint64_t raft_id)
 bool members_give_leave(struct rp_members *members)
 {
     uint64_t waiting = 0;
+    bool is_polling = false;
     for (size_t row = 0; row < members->contacts.count; row += 1) {
         struct rp_contact *contact = &members->contacts.rows[row];
         if (!members_asks_leave(members, contact)) {
             continue;
         }
-        if (may_go(members, contact->raft_id)) {
+        if (may_go(members, contact->raft_id, is_proven_alive)) {
             contact->asked_ns = RP_TIME_NEVER;
             contact->departed_ns = members_now(members);
             RP_DECIDE(members->bridge->events.observer, .text = "lets $peer leave",
                       .raft_id = contact->raft_id);
             send_kind(members, contact->raft_id, RP_AUX_LEAVE_GIVEN);
+        } else if (may_go(members, contact->raft_id, is_counted_on)) {
+            poll_voters(members, contact->raft_id);
+            is_polling = true;
         } else {
             RP_DECIDE(members->bridge->events.observer, .text = "still needs the vote of $peer",
                       .raft_id = contact->raft_id);
             waiting = contact->raft_id;
         }
     }
-    members->is_leave_awaited = waiting != 0;
+    members->is_leave_awaited = waiting != 0 || is_polling;
     members->is_leave_pressing = waiting != 0 && knows_who_is_there(members);
-    return members->is_leave_pressing && make_room(members, waiting);
+    return is_polling || (members->is_leave_pressing && make_room(members, waiting));
 }
 
 /* ---- Messages -------------------------------------------------------------------------------- */
@@ -271,6 +354,8 @@ static void take_leave(struct rp_members *members, uint64_t source_raft_id)
         rp_bridge_leader(members->bridge) == source_raft_id) {
         tell_all(members, RP_AUX_LEAVE_TAKEN);
         members_leave_end(members, 0);
+        members->grantor_id = source_raft_id;
+        members->granted_ns = members_now(members);
     }
 }
 
@@ -284,8 +369,26 @@ static void note_gone(struct rp_members *members, uint64_t raft_id)
     }
 }
 
+static void receive_number(struct rp_members *members, uint64_t source_raft_id, uint8_t kind,
+                           uint64_t number)
+{
+    struct rp_contact *contact = rp_contacts_find(&members->contacts, source_raft_id);
+    if (kind == RP_AUX_POLL && !members->has_left) {
+        send_number(members, source_raft_id, RP_AUX_POLL_ANSWER, number);
+    } else if (kind == RP_AUX_POLL_ANSWER && contact != NULL && number == contact->polled_ns) {
+        contact->alive_ns = contact->polled_ns;
+    } else if (kind == RP_AUX_MEMBER_STAYS && rp_guards_server(members->raft, number) == NULL) {
+        members->unknown_id = number;
+        members->unknown_named_ns = members_now(members);
+    }
+}
+
 void rp_members_received(struct rp_members *members, uint64_t source_raft_id, struct rp_view bytes)
 {
+    if (!members->is_stopped && bytes.length_bytes == NUMBERED_BYTES) {
+        receive_number(members, source_raft_id, bytes.bytes[0],
+                       rp_load_little_endian(bytes.bytes + 1));
+    }
     if (members->is_stopped || bytes.length_bytes != 1) {
         return;
     }

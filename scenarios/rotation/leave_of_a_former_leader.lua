@@ -12,11 +12,9 @@ return {
   run = function(c)
     local former, present, voter = c:node("writer-1"), c:node("writer-2"), c:node("reader-1")
     local line = c:attacker{ on_path = { voter, "all" } }
-    local is_held_up, told, told_count = true, {}, 0
+    local is_held_up, told_count = true, 0
     line:drop{ type = "Leave", match = function(fields)
-      if fields.data == TAKEN and not told[fields.target_id] then -- the voter may repeat its notice
-        told[fields.target_id], told_count = true, told_count + 1
-      end
+      told_count = told_count + (fields.data == TAKEN and 1 or 0)
       return is_held_up and fields.data == GIVEN
     end }
     c:go(function() voter:stop() end)

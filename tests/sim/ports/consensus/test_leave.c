@@ -64,7 +64,7 @@ TEST(voter_that_can_be_spared_goes_without_a_change)
     struct node *leader = cluster_leader(&cluster);
     uint64_t last = rp_bridge_log_end(sim_consensus_raft_bridge(leader->member)).index;
     ask(&cluster, &leaver, follower_of(&cluster));
-    ck_assert_uint_lt(await_all(&cluster, &leaver, 1), 5 * RP_NS_PER_MS);
+    ck_assert_uint_lt(await_all(&cluster, &leaver, 1), 10 * RP_NS_PER_MS); /* two round trips */
     ck_assert_int_eq(leaver.outcome.error, 0);
     ck_assert_uint_eq(rp_bridge_log_end(sim_consensus_raft_bridge(leader->member)).index, last);
     ck_assert_uint_eq(cluster_count(&cluster, RP_MEMBER_VOTER), 3);
