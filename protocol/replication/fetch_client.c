@@ -481,6 +481,7 @@ static enum rp_fetch_class read_ack(struct rp_fetch_client *client, const struct
             note_ack(client, &message.as.fetch_file_ack);
             class = judge_ack(client, &message.as.fetch_file_ack);
             client->ack.is_version_asked = class == RP_FETCH_CLASS_OK;
+            client->ack.is_downloading = message.as.fetch_file_ack.is_downloading;
         }
     }
     rp_arena_clear(&arena);

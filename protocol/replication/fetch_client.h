@@ -125,6 +125,7 @@ enum rp_ack_code {
 struct rp_fetch_ack {
     bool is_ok;
     bool is_version_asked; /* ok, and of the hash and size that were asked for */
+    bool is_downloading;   /* refused, but the peer is fetching the file itself */
     enum rp_ack_code code;
     int64_t size_bytes, byte_offset;
 };

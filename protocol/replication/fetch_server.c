@@ -30,6 +30,7 @@ struct rp_fetch_server {
     rp_time_ns serve_timeout_ns;
     rp_time_ns deadline_ns;
     enum rp_serve_refusal refusal;
+    bool is_downloading; /* from EV_OPENED */
     bool is_reader_open;
     bool is_store_outstanding;
     uint64_t asked_bytes;   /* of the last read */
@@ -201,6 +202,7 @@ static void refuse_with_text(struct rp_fetch_server *server, enum rp_serve_refus
         .status = rp_view_text("error"),
         .code = rp_view_text(REFUSAL_ACKS[refusal].code),
         .error = text,
+        .is_downloading = refusal == RP_SERVE_REFUSED_NOT_FOUND && server->is_downloading,
     };
     int error = build_ack(server, &ack);
     if (error != 0) {
@@ -494,6 +496,7 @@ static void on_opened_before_ack(struct rp_fetch_server *server, const struct rp
 
 static void on_opened(struct rp_fetch_server *server, const struct rp_serve_event *event)
 {
+    server->is_downloading = event->is_downloading;
     server->is_reader_open = event->error == 0;
     if (is_announced(server)) {
         on_opened_before_ack(server, event);

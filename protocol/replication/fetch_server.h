@@ -78,6 +78,7 @@ struct rp_serve_event {
     bool is_other_version; /* the object is known not to be the manifest's version */
     bool is_unregistered;  /* it may be newer than the entry that was looked up */
     bool is_busy;          /* a handover has more urgent files to send */
+    bool is_downloading;   /* this node was fetching the file when the open began */
     size_t taken_bytes;
     struct rp_chunk chunk;
 };

@@ -151,6 +151,7 @@ struct rp_fetch_file_ack {
     int64_t size_bytes;
     struct rp_view sha256;
     int64_t byte_offset;
+    bool is_downloading; /* ours, key "downloading": the refused file may yet arrive there */
 };
 
 struct rp_forward_apply {

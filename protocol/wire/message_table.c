@@ -184,6 +184,8 @@ static const struct rp_json_field FETCH_FILE_ACK_FIELDS[] = {
     {TEXT(struct rp_fetch_file_ack, sha256, "sha256")},
     {INT(struct rp_fetch_file_ack, byte_offset, "byte_offset"), .omit_zero = true,
      .needs = RP_HAS_LATER_FIELDS},
+    {BOOL(struct rp_fetch_file_ack, is_downloading, "downloading"), .omit_zero = true,
+     .needs = RP_HAS_BINDING},
 };
 
 static const struct rp_json_field FORWARD_APPLY_FIELDS[] = {

@@ -51,6 +51,9 @@ const struct rp_file_entry *node_file_wanted(const struct rp_node *node, struct 
 const struct rp_file_entry *node_file_next_stand_in(const struct rp_node *node,
                                                     const struct rp_file_entry *source);
 
+/* Forgets that a file is here, because its removal begins. Cancels its running checks, since an open file stays
+ * readable and they would find it intact. */
+void node_file_forget(struct rp_node *node, struct rp_view path);
 /* Removes a file, and reports the reason `why` (a string constant) to observers unless it is NULL. */
 void node_file_remove(struct node_call *call, node_done_fn *done, struct rp_view path,
                       const char *why);

@@ -187,10 +187,23 @@ bool node_progress_is_idle(const struct rp_node *node)
     return !node->progress->is_busy;
 }
 
+static void cancel_checks(struct rp_node *node, struct rp_view path)
+{
+    if (node->traits->presence != RP_PRESENT_VERIFIED || node->is_dead) {
+        return;
+    }
+    for (struct node_check *check = node->checks; check != NULL; check = check->next) {
+        if (check->call.is_in_flight && rp_view_equal(check->entry->path, path)) {
+            node_check_cancel(check);
+        }
+    }
+}
+
 static int init_part(struct rp_node *node, void *state)
 {
     struct node_progress *progress = state;
     node->progress = progress;
+    node->cancel_checks = cancel_checks;
     progress->node = node;
     progress->phase = PROGRESS_OVER;
     node_note_init(&progress->note, node, RP_PROGRESS_BYTES_MAX, progress);
@@ -323,7 +336,7 @@ static void end_reading(struct node_check *check)
         verdict = RP_PRESENCE_PRESENT; /* a repeated flush has stored the same bytes meanwhile */
     }
     if (verdict == RP_PRESENCE_PRESENT) {
-        rp_presence_stamp(node->presence, check->entry->path, node_now(node));
+        rp_presence_stamp(node->presence, check->entry->path, check->began_ns);
     }
     if (check->is_suspect) {
         node_copies_record(node, check->entry, &check->stat, sha256);
@@ -476,7 +489,8 @@ static void stat_name(struct node_check *check)
 void node_check_init(struct node_check *check, struct rp_node *node,
                      void (*done)(void *owner, bool is_present), void *owner)
 {
-    *check = (struct node_check){.node = node, .done = done, .owner = owner};
+    *check = (struct node_check){.node = node, .next = node->checks, .done = done, .owner = owner};
+    node->checks = check;
     node_call_init(&check->call, node, check);
     node_timer_init(&check->timer, on_timer, check);
 }
@@ -485,6 +499,7 @@ static void begin(struct node_check *check, const struct rp_file_entry *entry, b
                   bool is_suspect)
 {
     check->entry = entry;
+    check->began_ns = node_now(check->node);
     memset(&check->stat, 0, sizeof check->stat);
     check->is_cancelled = check->has_failed = check->has_wrong_size = check->is_part = false;
     check->offset_bytes = 0;

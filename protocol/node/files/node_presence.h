@@ -17,6 +17,8 @@ bool node_progress_is_idle(const struct rp_node *node);
 
 struct node_check {
     struct rp_node *node;
+    struct node_check *next; /* in node->checks */
+    rp_time_ns began_ns;
     struct node_call call;
     struct rp_timer timer;             /* of the call in flight */
     rp_time_ns called_ns;              /* when it began */
@@ -40,6 +42,7 @@ struct node_check {
     void *owner;
 };
 
+/* Call once. The check must live as long as the node. */
 void node_check_init(struct node_check *check, struct rp_node *node,
                      void (*done)(void *owner, bool is_present), void *owner);
 /* `done` comes once, from an event. It says false when a call of the store takes longer than the

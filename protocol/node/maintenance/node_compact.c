@@ -480,7 +480,7 @@ static void remove_output(struct node_compaction *compaction,
     }
     compaction->output_removal_count += 1;
     NODE_SEE(node, .kind = RP_SEE_REMOVED, .path = action->path, .code = rp_view_text("given-up"));
-    rp_presence_forget(node->presence, action->path);
+    node_file_forget(node, action->path);
     NODE_STORE(stage_open, &removal->call, on_opened_to_discard, action->path, action->sha256,
                RP_STAGE_TRUNCATE);
 }

@@ -292,6 +292,7 @@ static int make_calls(struct node_reconcile *reconcile)
         rp_buffer_init(&call->removing, alloc, RP_FRAME_LENGTH_MAX);
         node_call_init(&call->call, reconcile->node, call);
         node_ask_init(&call->ask, reconcile->node, on_answered, call);
+        call->ask.needs_proof = true;
     }
     return 0;
 }

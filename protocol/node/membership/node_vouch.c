@@ -118,6 +118,12 @@ static void on_verified(void *owner, bool is_present)
     struct rp_node *node = vouch->node;
     const struct rp_file_entry *entry = vouch->verifying;
     vouch->verifying = NULL;
+    if (is_present) {
+        /* This hash began after the question, although the latency of the next question may suggest otherwise. */
+        rp_presence_stamp(node->presence, entry->path, node_now(node));
+    } else if (node->is_stopping && vouch->check.has_found_loss) {
+        node->damage_found_ns = node_now(node);
+    }
     if (!node_is_ended(node) && !node->is_stopping && !is_present) {
         if (rp_presence_holds(node->presence, entry)) {
             rp_presence_forget(node->presence, entry->path);
@@ -131,6 +137,21 @@ static void on_verified(void *owner, bool is_present)
     if (!node_is_ended(node)) {
         verify_next_queued_file(vouch);
     }
+}
+
+/* A stopping node verifies nothing for peers, so the check is free for its own files. If it is busy, the peer fetches
+ * the file again and repeats its report. */
+static bool recheck_while_stopping(struct rp_node *node, const struct rp_file_entry *entry)
+{
+    struct node_vouch *vouch = node->vouch;
+    if (node->phase != NODE_RUNNING || vouch->verifying != NULL ||
+        rp_presence_holds_other(node->presence, entry) ||
+        node_file_ask(node, NODE_USE_SCRUB, entry->path) != NODE_FILE_FREE) {
+        return false;
+    }
+    vouch->verifying = rp_file_entry_retain(entry);
+    node_check_again(&vouch->check, entry);
+    return true;
 }
 
 /* Returns the file in which this node keeps the rows of `path`, or else the one that it needs for them.
@@ -287,6 +308,7 @@ static int init_part(struct rp_node *node, void *state)
     struct node_vouch *vouch = state;
     node->vouch = vouch;
     vouch->node = node;
+    node->recheck_while_stopping = recheck_while_stopping;
     node_check_init(&vouch->check, node, on_verified, vouch);
     return 0;
 }

@@ -85,10 +85,21 @@ static bool is_any_node_unregistered(const struct rp_node *node)
     return false;
 }
 
+static const struct rp_peer *next_peer_of_any_pass(struct node_ask *ask)
+{
+    const struct rp_peer *peer = next_peer_to_query(ask);
+    if (peer == NULL && ask->needs_proof && !ask->is_doubtful && !ask->is_second_pass) {
+        ask->is_second_pass = true;
+        ask->born_sequence = 0;
+        peer = next_peer_to_query(ask);
+    }
+    return peer;
+}
+
 static void query_next_peer(struct node_ask *ask)
 {
     const struct rp_peer *peer;
-    while ((peer = next_peer_to_query(ask)) != NULL) {
+    while ((peer = next_peer_of_any_pass(ask)) != NULL) {
         if (peer->state == RP_PEER_HEALTHY && send_request(ask, peer, 0)) {
             return;
         }
@@ -171,6 +182,7 @@ static bool on_fetch_action(void *owner, const struct rp_fetch_action *action)
     } else if (peer == NULL || has_ack || ask->sampled != NULL ||
                !resume_or_report_bad_checksum(ask, peer, action)) {
         ask->is_doubtful |= !has_ack || ack->is_ok || ack->code != RP_ACK_CODE_NOT_FOUND;
+        ask->is_doubtful |= has_ack && ack->is_downloading && ask->needs_proof;
         query_next_peer(ask);
     }
     return false;
@@ -187,6 +199,7 @@ void node_ask_begin(struct node_ask *ask, const struct rp_file_entry *entry)
     RP_ASSERT(ask->entry == NULL);
     ask->entry = rp_file_entry_retain(entry);
     ask->born_sequence = 0;
+    ask->is_second_pass = false;
     ask->is_reporting = false;
     ask->is_doubtful = is_any_node_unregistered(ask->fetch.node);
     query_next_peer(ask);

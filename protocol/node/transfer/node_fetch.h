@@ -59,7 +59,9 @@ void node_fetch_break(struct node_fetch *fetch); /* as if the peer had reset the
  *   not asked: they may hold the file all the same.
  * Each answer was true when the peer answered, and may change at once.
  *
- * An owner that can tolerate a mistake ignores nodes that are gone: `heard_since_ns`. */
+ * An owner that can tolerate a mistake ignores nodes that are gone: `heard_since_ns`. One that cannot sets
+ * `needs_proof`. A peer's running download then is no clear answer, and BY_NONE takes two passes over the peers, because
+ * the last copy may move to a peer that has answered already. */
 
 enum node_ask_answer { NODE_ASK_HELD, NODE_ASK_BY_NONE, NODE_ASK_UNTOLD };
 
@@ -70,7 +72,9 @@ struct node_ask {
     uint64_t born_sequence;            /* the next peer to ask has at least this born_sequence */
     bool is_doubtful;                  /* a peer gave no clear answer, so it may hold the file */
     bool is_verifying;                 /* set by the owner: download and hash the file */
-    bool is_reporting;                 /* not a search: tells one peer that its copy is corrupt */
+    bool needs_proof;                  /* set by the owner: see above */
+    bool is_second_pass;
+    bool is_reporting; /* not a search: tells one peer that its copy is corrupt */
     struct rp_hash *hash;
     struct node_call hash_call;
     size_t

@@ -143,6 +143,18 @@ void node_partial_make_room(struct rp_node *node, uint64_t needed_bytes)
     }
 }
 
+bool node_is_downloading(struct rp_node *node, const struct rp_file_entry *entry)
+{
+    for (uint32_t row = 0; row < node->pulls->worker_count; row += 1) {
+        const struct node_worker *worker = &node->pulls->workers[row];
+        if (worker->entry != NULL && rp_view_equal(worker->entry->path, entry->path)) {
+            return true;
+        }
+    }
+    const struct node_partial *kept = *find(node, entry);
+    return kept != NULL && kept->progress.kept_bytes == (uint64_t)entry->size_bytes;
+}
+
 size_t node_partial_count(const struct rp_node *node)
 {
     return node->pulls->partial_count;

@@ -23,8 +23,11 @@ void node_pull_announce(struct rp_node *node, const struct rp_file_entry *entry,
 /* Returns true if `listed`, which may be NULL, is this version. A snapshot restore changes the address of every entry. */
 bool node_is_same_version(const struct rp_file_entry *listed, const struct rp_file_entry *entry);
 /* Hashes again a local copy that was considered intact, and pulls it if it is damaged. Returns false if there is no
- * such copy, or the release does not verify copies. */
+ * such copy, or the release does not verify copies. A stopping node only hashes. */
 bool node_pull_recheck(struct rp_node *node, const struct rp_file_entry *entry);
+/* Returns true if this version can arrive even if no peer has it any more: a fetch of it is running, or all of its
+ * bytes are staged. */
+bool node_is_downloading(struct rp_node *node, const struct rp_file_entry *entry);
 /* Discards the partial download of a version that no pull will resume, if there is one. */
 void node_partial_forget(struct rp_node *node, const struct rp_file_entry *entry);
 /* Like node_pull_announce, but the caller updates the node's readiness. */
