@@ -104,10 +104,10 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "connection that was opened in the leader's current term (3). The check remembers requests "
         "by kind, sender and nonce for 10 to 20 minutes, so a scenario that reuses a nonce can "
         "trigger it.\nFor `current`, the rule holds across graceful restarts, except in the cases "
-        "of "
-        "wire.md 8.5. Arc's releases forget their nonces at every restart, and are judged within "
-        "each "
-        "process. A live run judges a restart only if the stop took under 3 s, the pod had no disk "
+        "of wire.md 8.5. Arc's releases forget their nonces at every restart, and are judged "
+        "within "
+        "each process. A live run judges a restart only if the stop took under 3 s, the pod had no "
+        "disk "
         "fault, and its clock was never set back.",
     [SIM_PROP_FAIL_CLOSED_START] =
         "A blank secret counts as no secret. Without a licence, clustering counts as turned off.",
