@@ -166,7 +166,8 @@
  * from `min` on. The defaults still size arrays and bound what a node accepts from its peers.
  *
  * Recovery leaves one place of `registrar_queue` to new flushes, so it needs two. `deletion_memory` must also hold the
- * inputs of the largest merge, since it records which output replaces them (behaviour.md 1.8). */
+ * inputs of the largest merge, since it records which output replaces them (behaviour.md 1.8). `receipts` must be at
+ * least `registrar_queue`, since a writer can miss the commit of every registration in its queue. */
 #define RP_SIZE_LIMIT_TABLE(X)                                                                     \
     X(deletion_memory, RP_DELETION_MEMORY_MAX, 8,                                                  \
       "deletions, former registrations and requests that the manifest remembers")                  \
@@ -182,7 +183,9 @@
     X(partial_files, RP_KEPT_COUNT_MAX, 1, "partial downloads that are kept for a later attempt")  \
     X(handover_files, RP_LACKING_MAX, 1, "files that one message of a hand-over names")            \
     X(crowded_nodes, RP_NODE_TABLE_CROWDED, 1,                                                     \
-      "records from which the node table forgets absent nodes early")
+      "records from which the node table forgets absent nodes early")                              \
+    X(receipts, RP_RECEIPTS_MAX, 2,                                                                \
+      "former registrations that the manifest remembers for each origin")
 #define RP_TIME_LIMIT_TABLE(X)                                                                     \
     X(freshness_s, RP_MAC_TOLERANCE_S, 3,                                                          \
       "seconds by which a signed timestamp may differ from the clock")                             \

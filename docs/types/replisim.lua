@@ -36,6 +36,7 @@
 ---@field partial_files? replisim.Count # partial downloads that are kept for a later attempt
 ---@field handover_files? replisim.Count # files that one message of a hand-over names
 ---@field crowded_nodes? replisim.Count # records from which the node table forgets absent nodes early
+---@field receipts? replisim.Count # former registrations that the manifest remembers for each origin
 ---@field freshness_s? replisim.Count # seconds by which a signed timestamp may differ from the clock
 ---@field absent_peer_s? replisim.Count # seconds for which a node waits for a silent peer that may have a file
 ---@field abandoned_merge_s? replisim.Count # seconds after which the merge of a silent compactor is given up
@@ -67,7 +68,7 @@
 ---@field bootstrap? any[]|fun(params: table, drawn: table): any # nodes that have `raft_bootstrap = true` at every start
 ---@field advertise? "address"|"name" # a pod's IP address, or its DNS name as in Arc's charts
 ---@field env? replisim.Config|fun(params: table, drawn: table): any # configuration keys as variables of the pods. They override `config` and `--config FILE`, but not `--config KEY=VALUE`
----@field limits? replisim.Scenario.cluster.limits|fun(params: table, drawn: table): any # lowers compiled-in limits, so that a short run reaches them. `deletion_memory` must cover the inputs of the largest merge
+---@field limits? replisim.Scenario.cluster.limits|fun(params: table, drawn: table): any # lowers compiled-in limits, so that a short run reaches them. `deletion_memory` must cover the inputs of the largest merge, and `receipts` must be at least `registrar_queue`
 ---@field without? any[]|fun(params: table, drawn: table): any # names of Arc's defects to remove from its models, as `replisim check` prints them
 
 ---@class (exact) replisim.Scenario.network
@@ -234,6 +235,7 @@
 ---@field partial_files? replisim.Count # partial downloads that are kept for a later attempt
 ---@field handover_files? replisim.Count # files that one message of a hand-over names
 ---@field crowded_nodes? replisim.Count # records from which the node table forgets absent nodes early
+---@field receipts? replisim.Count # former registrations that the manifest remembers for each origin
 ---@field freshness_s? replisim.Count # seconds by which a signed timestamp may differ from the clock
 ---@field absent_peer_s? replisim.Count # seconds for which a node waits for a silent peer that may have a file
 ---@field abandoned_merge_s? replisim.Count # seconds after which the merge of a silent compactor is given up
@@ -264,7 +266,7 @@
 ---@field bootstrap? any[]|fun(params: table, drawn: table): any # nodes that have `raft_bootstrap = true` at every start
 ---@field advertise? "address"|"name" # a pod's IP address, or its DNS name as in Arc's charts
 ---@field env? replisim.Config|fun(params: table, drawn: table): any # configuration keys as variables of the pods. They override `config` and `--config FILE`, but not `--config KEY=VALUE`
----@field limits? replisim.Cluster.cluster.limits|fun(params: table, drawn: table): any # lowers compiled-in limits, so that a short run reaches them. `deletion_memory` must cover the inputs of the largest merge
+---@field limits? replisim.Cluster.cluster.limits|fun(params: table, drawn: table): any # lowers compiled-in limits, so that a short run reaches them. `deletion_memory` must cover the inputs of the largest merge, and `receipts` must be at least `registrar_queue`
 ---@field without? any[]|fun(params: table, drawn: table): any # names of Arc's defects to remove from its models, as `replisim check` prints them
 
 ---@class (exact) replisim.Cluster.nemesis

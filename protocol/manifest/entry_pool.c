@@ -20,7 +20,7 @@ struct memo {
     uint64_t index, term;
     enum rp_admission admission; /* releases that refuse and remember alike share */
     enum rp_deletion_memory deletion_memory;
-    uint32_t deletion_count_max;
+    uint32_t deletion_count_max, receipt_count_max;
     enum rp_merge_rule merges;
     enum rp_compaction_commit compaction_commit;
     int first_command_type_unknown;
@@ -161,6 +161,7 @@ static bool is_answer(const struct memo *memo, const struct question *question)
     return is_same_command(memo, question) && memo->admission == question->traits->admission &&
            memo->deletion_memory == question->traits->deletion_memory &&
            memo->deletion_count_max == question->traits->limits.deletion_memory &&
+           memo->receipt_count_max == question->traits->limits.receipts &&
            memo->merges == question->traits->merges &&
            memo->compaction_commit == question->traits->compaction_commit &&
            memo->first_command_type_unknown == question->traits->first_command_type_unknown &&
@@ -199,6 +200,7 @@ static void remember(struct rp_entry_pool *pool, const struct question *question
     memo->admission = question->traits->admission;
     memo->deletion_memory = question->traits->deletion_memory;
     memo->deletion_count_max = question->traits->limits.deletion_memory;
+    memo->receipt_count_max = question->traits->limits.receipts;
     memo->merges = question->traits->merges;
     memo->compaction_commit = question->traits->compaction_commit;
     memo->first_command_type_unknown = question->traits->first_command_type_unknown;

@@ -77,7 +77,7 @@ static int limit_origins(struct rp_state *state)
     return count > RP_RECEIPT_ORIGINS_MAX ? remove_range(state, oldest) : 0;
 }
 
-int rp_receipts_restore(struct rp_state *state, struct rp_view key)
+int rp_receipts_restore(struct rp_state *state, const struct rp_traits *traits, struct rp_view key)
 {
     if (key.length_bytes == 0 || key.length_bytes != 1u + key.bytes[0] + SUFFIX_BYTES) {
         return RP_ERR_SYNTAX;
@@ -99,13 +99,14 @@ int rp_receipts_restore(struct rp_state *state, struct rp_view key)
         return error;
     }
     const struct range range = range_of(state, key);
-    if (range.end - range.begin > RP_RECEIPTS_MAX) {
+    if (range.end - range.begin > traits->limits.receipts) {
         return remove_range(state, (struct range){range.begin, range.begin + 1});
     }
     return range.end - range.begin == 1 ? limit_origins(state) : 0;
 }
 
-int rp_receipts_add(struct rp_state *state, const struct rp_file_entry *entry)
+int rp_receipts_add(struct rp_state *state, const struct rp_traits *traits,
+                    const struct rp_file_entry *entry)
 {
     const struct rp_file_record file = rp_file_entry_record(entry);
     const struct rp_view origin = file.origin_node_id;
@@ -115,7 +116,7 @@ int rp_receipts_add(struct rp_state *state, const struct rp_file_entry *entry)
     rp_view_copy(key + 1, rp_view_make(origin.bytes, origin_bytes));
     rp_store_big_endian(key + 1 + origin_bytes, INDEX_BYTES, entry->lsn);
     rp_file_record_identify(&file, key + 1 + origin_bytes + INDEX_BYTES);
-    return rp_receipts_restore(state, rp_view_make(key, 1 + origin_bytes + SUFFIX_BYTES));
+    return rp_receipts_restore(state, traits, rp_view_make(key, 1 + origin_bytes + SUFFIX_BYTES));
 }
 
 static bool has_identity(const struct rp_state *state, const uint8_t bytes[RP_STATE_IDENTITY_BYTES])

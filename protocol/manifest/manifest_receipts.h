@@ -11,10 +11,12 @@
 #include "protocol/manifest/manifest_state.h"
 
 /* Adds the receipt of an entry that leaves a state which nobody else holds. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int rp_receipts_add(struct rp_state *state, const struct rp_file_entry *entry);
+RP_MUST_USE int rp_receipts_add(struct rp_state *state, const struct rp_traits *traits,
+                                const struct rp_file_entry *entry);
 /* Adds a receipt from a snapshot, given as the path of its entry in rp_state.receipts. Errors: RP_ERR_SYNTAX,
  * RP_ERR_NOMEM. */
-RP_MUST_USE int rp_receipts_restore(struct rp_state *state, struct rp_view key);
+RP_MUST_USE int rp_receipts_restore(struct rp_state *state, const struct rp_traits *traits,
+                                    struct rp_view key);
 
 /* Returns true if this flush has a receipt under any origin, since a volume can return under another node id. */
 bool rp_receipts_have_flush(const struct rp_state *state, const struct rp_file_record *file);

@@ -277,7 +277,7 @@ int rp_state_remember_version(struct rp_state *state, const struct rp_traits *tr
         rp_state_remember_former(state, traits, rp_view_make(identity, sizeof identity), index);
     return error != 0 || traits->deletion_memory == RP_DELETIONS_FORGOTTEN
                ? error
-               : rp_receipts_add(state, entry);
+               : rp_receipts_add(state, traits, entry);
 }
 
 static bool is_former(const struct rp_state *state, const uint8_t identity[RP_STATE_IDENTITY_BYTES])

@@ -333,7 +333,8 @@ const struct script_option script_cluster_options[] = {
                 "FILE`, but not `--config KEY=VALUE`"},
     {"limits", SCRIPT_TABLE, .read = read_limits, .options = limit_options, .pass = 4, COMPUTED,
      .summary = "lowers compiled-in limits, so that a short run reaches them. `deletion_memory` "
-                "must cover the inputs of the largest merge"},
+                "must cover the inputs of the largest merge, and `receipts` must be at least "
+                "`registrar_queue`"},
     {"without", SCRIPT_LIST, .read = read_without, .pass = 4, COMPUTED,
      .summary =
          "names of Arc's defects to remove from its models, as `replisim check` prints them"},

@@ -737,10 +737,12 @@ TEST(receipts_are_displaced_only_by_their_origin_or_by_many_origins)
 {
     struct rp_traits traits = *rp_release_traits(RP_RELEASE_CURRENT);
     traits.limits.deletion_memory = 8;
+    ck_assert_uint_ge(traits.limits.receipts, traits.limits.registrar_queue);
+    traits.limits.receipts = 20;
     struct rp_manifest *manifest = NULL;
     ck_assert_int_eq(rp_manifest_new(&traits, &memory.alloc, pool, NULL, &manifest), 0);
     put_versions(manifest, "absent", 1, 1);
-    put_versions(manifest, "busy", 2, RP_RECEIPTS_MAX + 2);
+    put_versions(manifest, "busy", 2, 20 + 2);
     struct rp_block *snapshot = NULL;
     ck_assert_int_eq(rp_manifest_snapshot(manifest, &snapshot), 0);
     ck_assert_int_eq(
