@@ -83,6 +83,12 @@ local THEMES = {
 local HUGE = { operations = "delete query scrub", events = "download- serve-", is_huge = true,
   faults = "kill stop stop partition pause rotate refuse remove" }
 
+--- The theme of the busy runs (_busy.lua).
+---@type everything.Theme
+themes.BUSY = { operations = "query delete", events = "started barrier- walk- stop- handover-",
+  faults = "stop stop kill leader fall_behind",
+  keys = "replication_queue_size replication_pull_workers" }
+
 --- Draws a theme. An empty one leaves all features independent.
 ---@param rng replisim.Rng
 ---@param is_tiny boolean

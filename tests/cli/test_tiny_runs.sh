@@ -1,5 +1,5 @@
 #!/bin/sh
-# Tests the tiny runs of everything.lua, the time limits that it lowers, and the count of runs without a leader.
+# Tests the tiny and busy runs of everything.lua, the limits that it lowers, and the count of runs without a leader.
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
@@ -15,10 +15,46 @@ expect 0 '' "tiny runs"
 [ "$(member vacuous)" -lt 3 ] || fail "$(member vacuous) tiny runs tested nothing"
 
 # The shares do not change a seed that they do not select.
-run run "$generator" --seed 1 --set tiny=0 --set short_limits=0 --json
+run run "$generator" --seed 1 --set tiny=0 --set busy=0 --set short_limits=0 --json
 unselected=$(member fingerprint)
-run run "$generator" --seed 1 --set tiny=0.001 --set short_limits=0.001 --json
+run run "$generator" --seed 1 --set tiny=0.001 --set busy=0.001 --set short_limits=0.001 --json
 [ "$(member fingerprint)" = "$unselected" ] || fail "the shares change a usual run"
+
+# Draw 1,000 set-ups with the default parameters, without running them.
+cp "$sources"/scenarios/nemesis/*.lua .
+cat >shares.lua <<'END'
+local generator, tables = require "everything", require "replisim.tables"
+local function lowers_most(limits, rows)
+  local count = 0
+  for _, row in ipairs(rows) do count = count + (limits[row.name] and 1 or 0) end
+  return 2 * count >= #rows
+end
+return { name = "shares", closing = "short", run = function(c)
+  local busy, lowered, receipts = 0, 0, 0
+  for _ = 1, 1000 do
+    local drawn = generator.draw(generator.params, c.rng)
+    local limits = drawn.cluster.limits
+    if drawn.load then busy = busy + 1 end
+    if limits.receipts then receipts = receipts + 1 end
+    if lowers_most(limits, tables.limits) and lowers_most(limits, tables.time_limits) then
+      lowered = lowered + 1
+    end
+    c:sleep("1us")
+  end
+  c:check(busy > 70 and busy < 130, busy .. " are busy")
+  c:check(lowered > 400 and lowered < 550, lowered .. " lower most limits")
+  c:check(receipts > 300, receipts .. " lower the receipts")
+end }
+END
+run run shares.lua
+expect 0 '' "the shares of busy runs and of lowered limits"
+
+# Both sources of writes keep a link busy. Snapshots do not interrupt the load.
+for clients in 0 1; do
+    run run "$generator" --seed 2 --set busy=1 --set clients=$clients --set faults=snapshot --json
+    grep -Eq '"hardware":[{]"kind":"link-[^}]*"busy":(0[.][4-9]|1[.]0[}])' out.txt ||
+        fail "no link is 40% busy with clients=$clients"
+done
 
 for limit in freshness_s names_s rescan_s absent_peer_s; do
     run run "$sources/tests/sim/stories/time_limits.lua" --seed 1 --set only=$limit

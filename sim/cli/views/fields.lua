@@ -16,8 +16,9 @@ warning: a caveat of the verdict, such as an assumption of the importer or the t
   does not change the exit code
 mixed: a parameter of nemesis/everything.lua: the share of the seeds in which some or all nodes run
   an Arc release. The folder mixed/ has scenarios with several releases
-tiny, short_limits: parameters of nemesis/everything.lua: the shares of the seeds that are small
-  runs with actions a few protocol steps apart, and that lower the time limits of minutes
+tiny, busy, short_limits: parameters of nemesis/everything.lua: the shares of the seeds that are
+  small runs with actions a few protocol steps apart, that fill the links while pods are replaced,
+  and that lower most limits of size and time
 ]] },
   { "result.json", [[
 version, closing: 1; `full` or `short`
