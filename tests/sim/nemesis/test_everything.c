@@ -228,8 +228,11 @@ static void observe_run(struct items *items, uint64_t seed)
 {
     struct sim_builder faults = {0};
     choose_faults(items, seed % 2 == 0 ? 0 : 5, &faults);
-    const char *sets[] = {faults.bytes, seed % 3 == 0 ? "kubernetes=1" : "kubernetes=0",
-                          seed % 10 == 1 ? "mixed=1" : "mixed=0", "tiny=0",
+    const char *sets[] = {faults.bytes,
+                          seed % 3 == 0 ? "kubernetes=1" : "kubernetes=0",
+                          seed % 10 == 1 ? "mixed=1" : "mixed=0",
+                          "tiny=0",
+                          "busy=0",
                           seed % 4 == 0 ? "within_model=1" : "within_model=0"};
     const struct script_options options = {.path = REPLISIM_SOURCE_DIR
                                            "/scenarios/nemesis/everything.lua",
