@@ -18,28 +18,50 @@ local function counted(count, singular, plural)
 end
 
 local function describe_loss(lost)
-  local causes = {}
-  if lost.by_fault then causes[1] = "a fault destroyed the last copy" end
+  local causes, is_stranded = {}, lost.on_claims == lost.count
+  if lost.by_fault then
+    causes[1] = lost.on_claims > 0 and "a fault left no running copy"
+      or "a fault destroyed the last copy"
+  end
   if lost.by_timeout then causes[#causes + 1] = "a stop ran out of time" end
-  return ("%.0f %s (%s) %s lost%s%s"):format(lost.count, clients.lost_noun(lost.count, lost.writes),
-    format.bytes(lost.bytes), lost.count == 1 and "was" or "were", causes[1] and " because " or "",
+  return ("%.0f %s (%s) %s %s%s%s"):format(lost.count, clients.lost_noun(lost.count, lost.writes),
+    format.bytes(lost.bytes), lost.count == 1 and "was" or "were",
+    is_stranded and "stranded" or "lost", causes[1] and " because " or "",
     table.concat(causes, " or "))
 end
 
---- Returns the best evidence of the harm: outages, or else staleness, or else single events.
-local function describe_harm(item)
-  local outages = {}
+local function describe_outages(item)
+  local outages, rest = {}, ""
   for _, kind in ipairs(OUTAGES) do
     if item[kind.key] then
       outages[#outages + 1] = kind.text .. " for " .. format.seconds(item[kind.key].seconds)
+      rest = item[kind.key].at_end and ", until the scenario ended" or rest
     end
   end
-  if outages[1] then
-    local rest = item.held_after_s
-      and (", and at most %s after the scenario"):format(format.seconds(item.held_after_s))
-    return table.concat(outages, ", ") .. (rest or "")
+  if item.held_after_s then
+    rest = ("%s (recovered within %s more)"):format(rest, format.seconds(item.held_after_s))
+  end
+  return outages[1] and table.concat(outages, ", ") .. rest
+end
+
+--- Outages and staleness omit uncommitted rows and the final checks, so a write can wait much longer.
+local function describe_invisible(item)
+  local shown_s = item.incomplete and item.incomplete.seconds or item.behind_s or 0
+  if (item.invisible_s or 0) <= 2 * shown_s then return nil end
+  return ("a write took %s to become visible"):format(format.seconds(item.invisible_s))
+end
+
+--- Returns the best evidence of the harm: durations, or else single events.
+local function describe_harm(item)
+  local outages = describe_outages(item)
+  if outages then
+    return outages
   elseif item.behind_s then
     return ("ready nodes were up to %s behind"):format(format.seconds(item.behind_s))
+  elseif item.wrong_rows_s then
+    return "ready nodes returned deleted or damaged rows for " .. format.seconds(item.wrong_rows_s)
+  elseif item.refused then
+    return counted(item.refused, "write was", "writes were") .. " refused"
   elseif item.violated then
     return item.violated .. " was violated meanwhile"
   elseif item.starts and item.starts.excused > 0 then
@@ -61,6 +83,7 @@ function caveats.describe(item)
     .. " no room for the data")
   add(LACKS[item.lacks])
   add(describe_harm(item))
+  add(describe_invisible(item))
   return table.concat(clauses, "; ")
 end
 

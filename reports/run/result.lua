@@ -80,11 +80,12 @@ result.recovery = optional(record { node = text("?"), bytes = NUMBER, seconds = 
 result.guarantees = list(record { name = TEXT, status = TEXT, tolerated = boolean(false),
   cause = OPTIONAL_TEXT, reason = OPTIONAL_TEXT, left_model_s = OPTIONAL_NUMBER,
   unmet = OPTIONAL_TEXT, caveat = OPTIONAL_TEXT, lacks = OPTIONAL_TEXT, violated = OPTIONAL_TEXT,
-  lost = optional(record { count = NUMBER, bytes = NUMBER, writes = NUMBER,
+  lost = optional(record { count = NUMBER, bytes = NUMBER, writes = NUMBER, on_claims = NUMBER,
     by_fault = boolean(false), by_timeout = boolean(false) }),
   unjudged_writes = OPTIONAL_NUMBER, unjudged_nodes = OPTIONAL_NUMBER,
   incomplete = optional(OUTAGE), no_writer = optional(OUTAGE), no_reader = optional(OUTAGE),
-  behind_s = OPTIONAL_NUMBER, held_after_s = OPTIONAL_NUMBER,
+  behind_s = OPTIONAL_NUMBER, held_after_s = OPTIONAL_NUMBER, invisible_s = OPTIONAL_NUMBER,
+  wrong_rows_s = OPTIONAL_NUMBER, refused = OPTIONAL_NUMBER,
   starts = optional(record { excused = NUMBER }) })
 
 --- Reads the totals of a delay. `count` becomes the number of samples behind the quantiles, as in older results.

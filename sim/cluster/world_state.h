@@ -50,6 +50,18 @@ struct sim_pod_keeper {
     void (*changed)(void *context);
 };
 
+/* When faults kept a starting pod from fetching from one peer (run_starts.c). */
+struct sim_interruption {
+    rp_time_ns began_ns; /* of the current interruption; 0 if there is none */
+    rp_time_ns ended_ns; /* of the last one that counts */
+};
+
+/* A path whose file was deleted, replaced or damaged, so that a node may still return wrong rows for it. */
+struct sim_suspect_path {
+    struct rp_view path;
+    rp_time_ns since_ns;
+};
+
 /* Reports the processes and volumes of a cluster to the model of ingest (sim/workload/ingest.h). */
 struct sim_process_watch {
     void (*started)(struct sim_pod *pod);
@@ -225,8 +237,7 @@ struct sim_pod {
     uint64_t ready_life;      /* the last incarnation that a probe found ready */
     /* The first start on this volume since a process was ready, or 0 if there was none. */
     rp_time_ns first_attempt_ns;
-    /* By index in the world: when a fault last kept this pod's start from fetching from that one (run_starts.c). */
-    SIM_ARRAY(rp_time_ns) cut_off_until;
+    SIM_ARRAY(struct sim_interruption) interruptions; /* of its start, by the index of the peer */
 };
 
 /* Host addresses that pods have released, oldest first. */
@@ -332,7 +343,9 @@ struct sim_world {
     struct rp_table requests; /* the scenario's commands (witness.c) */
     uint64_t signed_count;    /* the files that clients have sent with a request id */
     uint64_t probed_index;    /* the log index up to which the account has the list of files */
-    rp_time_ns judged_ns;     /* when the guarantees were last judged during the scenario */
+    SIM_ARRAY(struct sim_suspect_path) suspects; /* oldest first */
+    size_t cleared_count; /* how many of them all ready nodes have answered correctly */
+    rp_time_ns judged_ns; /* when the guarantees were last judged during the scenario */
     /* Why and when the cluster left the fault model; SIM_JUDGED while it is inside. */
     enum sim_unjudged outside_reason;
     rp_time_ns outside_since_ns;

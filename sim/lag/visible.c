@@ -104,6 +104,11 @@ static void report_node(struct reporter *reporter, size_t node)
         add_sample(&whole, &sample);
         add_wait(&reporter->all, &sample);
         reporter->report->cut_short_count += sample.is_cut_short;
+        const rp_time_ns hidden_ns =
+            sample.wait_ns - sample.stages_ns[SIM_VISIBLE_LAG_FIRST + SIM_LAG_DOWN];
+        if (sample.wait_ns != RP_TIME_NEVER && hidden_ns > reporter->report->hidden_ns) {
+            reporter->report->hidden_ns = hidden_ns;
+        }
         if (has_time(&sample) &&
             (reporter->slowest_node == NULL || sample.wait_ns > reporter->slowest.wait_ns)) {
             reporter->slowest = sample;

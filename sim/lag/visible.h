@@ -34,7 +34,8 @@ struct sim_visible_report {
     bool is_measured;
     struct sim_lag_statistics all;
     uint64_t cut_short_count;
-    rp_time_ns slowest_ns;                   /* 0 without samples */
+    rp_time_ns slowest_ns; /* 0 without samples */
+    rp_time_ns hidden_ns;  /* the longest wait that ended, less the time that its node was down */
     struct json_t *parts, *stages, *slowest; /* owned; `slowest` is NULL without samples */
 };
 

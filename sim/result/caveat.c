@@ -21,6 +21,14 @@ static bool add_count(json_t *item, const char *key, uint64_t count)
     return count > 0;
 }
 
+static bool add_delay(json_t *item, const char *key, rp_time_ns delay_ns)
+{
+    if (delay_ns >= SIM_ACCOUNT_NOTICE_NS) {
+        json_object_set_new(item, key, json_real((double)delay_ns / 1e9));
+    }
+    return delay_ns >= SIM_ACCOUNT_NOTICE_NS;
+}
+
 static bool is_ongoing(const json_t *outages, const char *key)
 {
     return json_is_true(json_object_get(json_object_get(outages, key), "at_end"));
@@ -81,12 +89,13 @@ static enum caveat qualify_kept(const struct sim_result *result, json_t *item)
     if (result->lost_count == 0) {
         return is_partial ? PARTLY_JUDGED : NONE;
     }
-    json_object_set_new(item, "lost",
-                        json_pack("{so so so sb sb}", "count", sim_json_count(result->lost_count),
-                                  "bytes", sim_json_count(result->lost_bytes), "writes",
-                                  sim_json_count(sim_json_get_count(result->writes, "lost")),
-                                  "by_fault", exemptions->faulted_count > 0, "by_timeout",
-                                  exemptions->timed_out_count > 0));
+    json_object_set_new(
+        item, "lost",
+        json_pack("{so so so so sb sb}", "count", sim_json_count(result->lost_count), "bytes",
+                  sim_json_count(result->lost_bytes), "writes",
+                  sim_json_count(sim_json_get_count(result->writes, "lost")), "on_claims",
+                  sim_json_count(result->on_claim_count), "by_fault", exemptions->faulted_count > 0,
+                  "by_timeout", exemptions->timed_out_count > 0));
     return EXCUSED_LOSS;
 }
 
@@ -95,6 +104,7 @@ static enum caveat qualify_readable(const struct sim_result *result, json_t *ite
     const struct sim_guarantee_report *report = &result->guarantees;
     bool was_harmed = add_outage(item, result->service, "incomplete", 0);
     was_harmed |= add_staleness(item, result);
+    was_harmed |= add_delay(item, "invisible_s", result->visible.hidden_ns);
     was_harmed |= add_wrong_answers(item, result);
     was_harmed |= report->start_counts[SIM_START_EXCUSED] > 0;
     /* Queries never recover the writes that no running node has. */
@@ -112,6 +122,7 @@ static enum caveat qualify_available(const struct sim_result *result, json_t *it
     const struct sim_guarantee_report *report = &result->guarantees;
     bool was_harmed = add_outage(item, result->availability, "no_writer", NORMAL_REFUSAL_S);
     was_harmed |= add_outage(item, result->availability, "no_reader", 0);
+    was_harmed |= add_count(item, "refused", sim_json_get_count(result->writes, "refused"));
     if (report->exemptions.has_no_writer ||
         (report->has_no_reader && is_ongoing(item, "no_reader"))) {
         json_object_set_new(item, "lacks",
@@ -132,6 +143,8 @@ void sim_caveat_add(const struct sim_result *result, enum sim_guarantee guarante
         caveat = qualify_readable(result, item);
     } else if (guarantee == SIM_AVAILABLE) {
         caveat = qualify_available(result, item);
+    } else if (add_delay(item, "wrong_rows_s", report->wrong_rows_ns)) {
+        caveat = AFTER_RECOVERY;
     }
     if (add_count(item, "unjudged_nodes", report->exemptions.small_count) &&
         caveat < PARTLY_JUDGED) {

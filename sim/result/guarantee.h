@@ -38,8 +38,9 @@ struct sim_guarantee_report {
     char *unmet[SIM_GUARANTEE_COUNT];
     uint64_t start_counts[SIM_START_KIND_COUNT]; /* of the processes that became ready */
     struct sim_exemptions exemptions;            /* of the last judgement, over all clusters */
-    double judged_after_s; /* from the end of the scenario to the first final judgement */
-    bool has_no_reader;    /* no reader was ready at that time */
+    rp_time_ns wrong_rows_ns; /* the longest that ready nodes returned deleted or damaged rows */
+    double judged_after_s;    /* from the end of the scenario to the first final judgement */
+    bool has_no_reader;       /* no reader was ready at that time */
 };
 
 static inline enum sim_property sim_guarantee_property(enum sim_guarantee guarantee)

@@ -5,20 +5,23 @@
 #include "sim/run/run_internal.h"
 #include "sim/truth/recover.h"
 
-/* Updates `cut_off_until`, which is RP_TIME_NEVER while the fault lasts. */
-static void note_cut_offs(struct sim_pod *pod, rp_time_ns instant_ns)
+/* A retry gets past a shorter interruption, so that excuses nothing once it is over. */
+#define INTERRUPTION_MIN_NS RP_NS_PER_S
+
+static void note_interruptions(struct sim_pod *pod, rp_time_ns instant_ns)
 {
     struct sim_world *world = pod->world;
-    while (pod->cut_off_until.count < world->pod_count) {
-        *SIM_APPEND_IN(&world->held.alloc, pod->cut_off_until.items, pod->cut_off_until.count,
-                       pod->cut_off_until.capacity) = 0;
+    while (pod->interruptions.count < world->pod_count) {
+        *SIM_APPEND_IN(&world->held.alloc, pod->interruptions.items, pod->interruptions.count,
+                       pod->interruptions.capacity) = (struct sim_interruption){0};
     }
     for (size_t index = 0; index < world->pod_count; index += 1) {
-        rp_time_ns *until_ns = &pod->cut_off_until.items[index];
+        struct sim_interruption *each = &pod->interruptions.items[index];
         if (sim_recover_is_cut_off(world, pod, world->pods[index])) {
-            *until_ns = RP_TIME_NEVER;
-        } else if (*until_ns == RP_TIME_NEVER) {
-            *until_ns = instant_ns;
+            each->began_ns = each->began_ns == 0 ? instant_ns : each->began_ns;
+        } else if (each->began_ns != 0) {
+            const bool counts = instant_ns - each->began_ns >= INTERRUPTION_MIN_NS;
+            *each = (struct sim_interruption){.ended_ns = counts ? instant_ns : each->ended_ns};
         }
     }
 }
@@ -32,8 +35,10 @@ static void judge_start(struct sim_world *world, size_t pod_index, rp_time_ns re
     cluster.now_ns = ready_ns;
     nodes[pod_index].is_running = true; /* It may have been paused in the same instant. */
     for (size_t index = 0; index < world->pod_count; index += 1) {
-        const rp_time_ns until_ns =
-            index < pod->cut_off_until.count ? pod->cut_off_until.items[index] : 0;
+        const struct sim_interruption last = index < pod->interruptions.count
+                                                 ? pod->interruptions.items[index]
+                                                 : (struct sim_interruption){0};
+        const rp_time_ns until_ns = last.began_ns != 0 ? RP_TIME_NEVER : last.ended_ns;
         const rp_time_ns started_ns = nodes[index].started_ns;
         nodes[index].reachable_ns = until_ns > started_ns ? until_ns : started_ns;
     }
@@ -58,14 +63,14 @@ void sim_run_sample_starts(struct sim_world *world, rp_time_ns instant_ns, bool 
         if (pod->first_attempt_ns == 0) {
             pod->first_attempt_ns = pod->life_began_ns;
         }
-        if (has_fault || pod->cut_off_until.count > 0) {
-            note_cut_offs(pod, instant_ns);
+        if (has_fault || pod->interruptions.count > 0) {
+            note_interruptions(pod, instant_ns);
         }
         if (sim_pod_is_ready(pod)) {
             judge_start(world, index, instant_ns);
             pod->ready_life = pod->life;
             pod->first_attempt_ns = 0;
-            pod->cut_off_until.count = 0;
+            pod->interruptions.count = 0;
         }
     }
 }

@@ -59,6 +59,43 @@ function cases.incomplete(c)
   cases.behind(c)
 end
 
+function cases.uncommitted(c)
+  c.net:isolate("writer-3")
+  c:node("writer-3"):flush{ bytes = 100 }
+  c:sleep("20s")
+end
+
+function cases.deleted(c)
+  local path = c:flush{ bytes = 100 }[1]
+  c:settle()
+  c.net:isolate("reader-1")
+  c:delete(path)
+  c:sleep("25s")
+end
+
+function cases.one_writer_refuses(c)
+  c:node("writer-3"):disk{ full = true }
+  c:clients{ rate = "3/s", bytes = 100 }
+  c:sleep("5s")
+end
+
+function cases.start_after_a_blip(c)
+  c:flush{ files = 3, bytes = "4MiB" }
+  c:settle()
+  local reader = c:add{ role = "reader" }
+  c.net:link(reader, "all", { bandwidth = "20kbit/s" })
+  c.net:isolate(reader, { for_ = "1ms" })
+  c:sleep("20s")
+end
+
+function cases.scaled_to_zero(c)
+  local writers = create_writers(c)
+  c:flush{ bytes = 100 }
+  c:settle()
+  for _, reader in ipairs(c:readers()) do reader:stop{ volume = "lost" } end
+  writers:scale(0)
+end
+
 function cases.full(c)
   for _, node in ipairs(c:nodes()) do node:resize("100KiB") end
   c:flush{ bytes = "60KiB" }

@@ -26,25 +26,33 @@ for file in out.txt page/index.html; do
     has "$file" 'loss excused: kept; 3 files (48.0 MiB) were lost because a fault destroyed the last copy'
 done
 holds page/result.json "$title" 'r["guarantees"][0] == {"name": "kept", "status": "held", "caveat": "excused-loss",
-    "lost": {"count": 3, "bytes": 48 << 20, "writes": 0, "by_fault": True, "by_timeout": False}}'
+    "lost": {"count": 3, "bytes": 48 << 20, "writes": 0, "on_claims": 0, "by_fault": True, "by_timeout": False}}'
 try timeout 0
 has out.txt 'were lost because a stop ran out of time'
 
 try left_down 0 --no-loss
 has out.txt 'partly judged: kept; 3 writes' 'partly judged: readable'
 try scaled_in 1 --no-loss
-has out.txt 'loss excused: kept; 3 files' 'a stop ran out of time' 'its claim has the file'
+has out.txt 'loss excused: kept; 3 files' 'stranded because a stop ran out of time' 'its claim has the file'
 try scaled_in 1 --set release=arc-26.09
 has out.txt 'broken: kept' 'guarantee/stranded'
 try log_on_a_claim 1 --set release=arc-26.09 --set wal=true --no-loss
 has out.txt 'its write-ahead log stays on its claim'
+try scaled_to_zero 0 --no-loss
+has out.txt 'not judged: all four'
 try scaled_out_again 0 --no-loss
 has out.txt 'held: kept'
 
 try behind 0
 has out.txt 'held after recovery: readable; ready nodes were up to 20 s behind'
 try incomplete 0
-has out.txt 'held after recovery: readable; queries were incomplete for 10 s' 'after the scenario'
+has out.txt 'held after recovery: readable; queries were incomplete for 10 s' 'recovered within'
+try uncommitted 0
+has out.txt 'held after recovery: readable; a write took'
+try deleted 0
+has out.txt 'held after recovery: nothing-else; ready nodes returned deleted'
+try one_writer_refuses 0
+has out.txt 'held after recovery: available'
 try full 0
 has out.txt 'not judged: available, because no writer had room'
 try no_writer 0
@@ -52,6 +60,8 @@ has out.txt 'partly judged: available; no writer was running'
 
 try start_during_faults 1 --set release=arc
 has out.txt 'broken: readable' 'which was registered before it started'
+try start_after_a_blip 1 --set release=arc
+has out.txt 'broken: readable'
 try start_during_faults 0 --json
 holds out.txt "$title" 'r["guarantees"][1]["starts"] == {"judged": 1, "excused": 0, "not_judged": 0}'
 try sole_voter_crashes 0 --set voters=1

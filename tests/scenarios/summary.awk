@@ -31,10 +31,11 @@ is_guarantee {
 }
 
 /^  lost +[0-9]+ file/ { harm("kept", "; " $2 " file") }
-/^  lost +[0-9]+ acknowledged/ { harm("kept", " lost") }
+/^  lost +[0-9]+ acknowledged/ { harm("kept", "loss excused") }
 /^  unflushed / { harm("kept", "not judged") }
 /^  incomplete / { harm("readable", duration()) }
 /^  stale / { harm("readable", "; ") }
+/^  refused / { harm("available", "; ") }
 /^  no reader / { harm("available", duration()) }
 /^  no writer / && (/had not ended/ || duration() !~ / (ms|us|1 s)$/) { harm("available", duration()) }
 

@@ -48,9 +48,12 @@ guarantees.cause, guarantees.reason: why it was not judged, as a code and as tex
 guarantees.left_model_s, guarantees.unmet: when the run left the fault model; what did not hold
   although the guarantee was not judged. Each is absent if it does not apply
 guarantees.caveat: `excused-loss`, `partly-judged` or `after-recovery`, if the guarantee held but
-  clients were affected. The fields of the next three rows give the facts, where they apply
-guarantees.lost: `{count, bytes, writes, by_fault, by_timeout}`: the lost files and buffers, the
-  writes in those buffers, and whether a fault, or a stop that ran out of time, excuses any of them
+  clients were affected. The fields of the next four rows give the facts, where they apply
+guarantees.lost: `{count, bytes, writes, on_claims, by_fault, by_timeout}`: the lost files and
+  buffers, the writes in those buffers, how many are stranded on claims, and whether a fault, or a
+  stop that ran out of time, excuses any of them
+guarantees.invisible_s, guarantees.wrong_rows_s, guarantees.refused: the longest that a write was
+  invisible on a running node, or that ready nodes returned deleted or damaged rows; refused writes
 guarantees.unjudged_writes, guarantees.unjudged_nodes, guarantees.lacks: the writes that only nodes
   which are down have; the nodes without room; `copy`, `writer` or `reader` if none was running
 guarantees.incomplete, guarantees.no_writer, guarantees.no_reader, guarantees.behind_s: outages as
@@ -392,7 +395,7 @@ symptoms.baseline: `{status, seeds, before, after, grown_by}`; findings have tha
   largest `seconds` and `files`; `grown_by` names one of the three
 violations: internal properties: `{property, rank, runs, detail, reproduce}`
 findings: `{symptoms, full_ids, is_accepted, id, kind, operation, workload, sentence, failed_seeds,
-  small_failed_seeds, seed, reproduce}` and the next three rows. `full_ids` tells apart symptoms
+  small_failed_seeds, seed, reproduce}` and the next four rows. `full_ids` tells apart symptoms
   whose ids were cut
 part, is_failing, defects: `manifests`, `release` or `undecided`; whether it makes the exit code 1;
   `{name, text, scenario, fixed_in, fixed_in_preview, releases}`, the
