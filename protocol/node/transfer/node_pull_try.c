@@ -50,6 +50,11 @@ static void on_dropped(void *owner, int error)
 {
     (void)error; /* a staging object that could not go is the store's to tidy */
     struct node_worker *worker = owner;
+    /* behaviour.md 7.6: a download without staged bytes must not count as a partial file. */
+    if (worker->sink.writer == 0) {
+        node_partial_free(worker->partial);
+        worker->partial = NULL;
+    }
     struct rp_view doubted = doubted_name(worker);
     if (doubted.length_bytes > 0) {
         node_file_remove(&worker->call, on_removed, doubted, NULL);
