@@ -1,0 +1,19 @@
+-- A pull keeps its place in the queue between attempts, and a rescan waits for a free place. With
+-- eight attempts, each pair of lost files delays the rescan by a minute.
+return {
+  name = "limit-queue-of-lost-files",
+  about = "Lost files fill a small pull queue, and delay a file that a peer has.",
+  cluster = { writers = 2, readers = 1, leader = "writer-2",
+    config = { replication_queue_size = 2, replication_retry_max_attempts = 8,
+      replication_fetch_timeout_ms = 2000 } },
+  closing = "short",
+  run = function(c)
+    local origin, holder = c:node("writer-1"), c:node("writer-2")
+    origin:disk{ read_error = 1 }
+    origin:flush{ files = 30, bytes = 100 }
+    c:sleep("2s")
+    origin:kill()
+    holder:flush{ files = 30, bytes = 100 }
+    c:sleep("2s")
+  end,
+}
