@@ -91,9 +91,10 @@ bool node_folder_is_in_doubt(struct rp_node *node)
         return false;
     }
     const struct rp_consensus_status status = node_consensus_status(node);
-    const rp_time_ns refusal_ns = node->membership->folder.refusal_ns;
+    const struct rp_folder_check *folder = &node->membership->folder;
     return status.is_loading || status.is_contradicted || node_folder_is_on_hold(node) ||
-           (refusal_ns != 0 && node_now(node) < refusal_ns + 2 * RP_DISCOVERY_INTERVAL_NS);
+           (folder->refusal_ns != 0 &&
+            node_now(node) < folder->verdict_ns + 2 * RP_DISCOVERY_INTERVAL_NS);
 }
 
 void node_folder_release_readiness(struct rp_node *node)
