@@ -49,8 +49,8 @@ struct node_commit {
     struct rp_buffer command; /* kept while the commit waits for the log to be applied */
     struct node_commit *next; /* the next commit that waits for the log to be applied */
     bool is_waiting, is_given_up;
-    /* True for a signed request, and for a file rewrite in a mixed-version cluster. These are checked for repetition
-     * and staleness only after all earlier commands are applied. */
+    /* True for a signed request, a rewrite of an unregistered flush, and any rewrite in a mixed-version cluster. These
+     * are checked for repetition and staleness only after all earlier commands are applied. */
     bool is_guarded;
     int refusal; /* why the command is not proposed, or 0 */
     node_done_fn *done;
