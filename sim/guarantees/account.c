@@ -219,11 +219,31 @@ struct sim_account_file *sim_account_send(struct sim_account *account,
     return file;
 }
 
+static void keep_loss(struct sim_account *account, struct sim_account_write *write,
+                      struct sim_account_loss loss)
+{
+    write->loss = memcpy(sim_arena_allocate(&account->arena, sizeof loss), &loss, sizeof loss);
+}
+
+/* A signed request takes effect once, so repeating it cannot restore a write whose copies and entry are gone. The loss
+ * keeps its cause, even if a node stores the bytes again until it recognises the request. */
+static void make_loss_final(struct sim_account *account, struct sim_account_write *write)
+{
+    struct sim_account_loss loss;
+    if (sim_account_listed_holder(write) == NULL && sim_account_is_lost(write, &loss)) {
+        keep_loss(account, write, loss);
+        write->is_deleted = true;
+    }
+}
+
 void sim_account_resend(struct sim_account *account, struct sim_account_file *file, bool is_signed,
                         rp_time_ns now_ns)
 {
     if (file->own != NULL && !sim_account_is_pending(file)) {
         file->own->is_acknowledged = false;
+    }
+    if (is_signed && file->own != NULL && file->pending_count == 0) {
+        make_loss_final(account, file->own);
     }
     file->pending_count += !is_signed;
     file->path->newest = file;
@@ -244,12 +264,6 @@ void sim_account_acknowledge(struct sim_account_file *file)
     if (file->own != NULL) {
         file->own->is_acknowledged = true;
     }
-}
-
-static void keep_loss(struct sim_account *account, struct sim_account_write *write,
-                      struct sim_account_loss loss)
-{
-    write->loss = memcpy(sim_arena_allocate(&account->arena, sizeof loss), &loss, sizeof loss);
 }
 
 /* A write that was lost before a client deleted it stays lost. */
