@@ -17,6 +17,7 @@ struct converge_process_state {
     struct check_marks
         displaced; /* files whose pull was dropped from a full queue between two attempts */
     rp_time_ns published_ns; /* when it last received a file */
+    rp_time_ns barrier_ns;   /* when it first passed a read barrier, or 0 */
 };
 
 static enum damage_state damage_state_of_path(const struct check_pod *pod, struct rp_view path)
@@ -205,8 +206,16 @@ static bool may_any_pod_have_file(const struct check_pod *pod, const struct sim_
     return false;
 }
 
-/* Returns when the node began to wait for absent peers. A new node waits from its start, or from the end of a peer
- * that is still down. A node that fell behind waits from the last time that any process ended or that it saw the
+static void on_barrier_end(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct converge_process_state *state = pod->process_state[CHECK_CONVERGE];
+    if (seen->error == 0 && state->barrier_ns == 0) {
+        state->barrier_ns = check_now(pod->checks);
+    }
+}
+
+/* Returns when the node began to wait for absent peers. A new node waits from its first barrier, or from the end of a
+ * peer that is still down. A node that fell behind waits from the last time that any process ended or that it saw the
  * leader change. */
 static rp_time_ns absent_peer_wait_start_ns(const struct check_pod *pod)
 {
@@ -218,7 +227,8 @@ static rp_time_ns absent_peer_wait_start_ns(const struct check_pod *pod)
             since_ns = other->ended_ns;
         }
     }
-    return since_ns;
+    const struct converge_process_state *state = pod->process_state[CHECK_CONVERGE];
+    return state->barrier_ns > since_ns ? state->barrier_ns : since_ns;
 }
 
 /* properties.md, becomes-ready: a node waits only a limited time for files that no node has. It asks for them
@@ -277,5 +287,6 @@ const struct checker checker_converge = {
     .on[RP_SEE_PRESENT] = on_file_present,
     .on[RP_SEE_PUBLISHED] = on_file_published,
     .on[RP_SEE_PULL_END] = on_pull_end,
+    .on[RP_SEE_BARRIER_END] = on_barrier_end,
     .idle = on_idle,
 };
