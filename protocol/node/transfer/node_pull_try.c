@@ -477,7 +477,6 @@ static void see_ack(struct node_worker *worker)
              .value = (uint64_t)ack->size_bytes, .value2 = ack->is_ok ? 1 : 0);
     worker->acked_ns = node_now(worker->node);
     worker->review_ns = worker->disk_ns = 0;
-    worker->node->pulls->fetch_limit += worker->node->pulls->fetch_limit > 0;
     if (ack->is_version_asked) {
         rp_readiness_offered(worker->node->readiness, worker->entry->path);
     }
@@ -510,12 +509,12 @@ static void judge_peer(struct node_worker *worker, const struct rp_fetch_action 
     node_source_measure(worker, source, action->outcome);
     if (action->outcome == RP_FETCH_OK && worker->byte_offset == 0) {
         source->stalled_ns = 0;
+        worker->node->pulls->fetch_limit += worker->node->pulls->fetch_limit > 0;
     } else if (is_out_of_time(worker, action)) {
         source->stalled_ns = node_now(worker->node);
         source->is_slow = worker->sunk_bytes > 0 || node_sink_is_busy(&worker->sink);
-        /* Many requests may congest the link so that none is answered. Each ack raises the limit again. */
-        if (source->fetch_count > FETCH_LIMIT_MIN &&
-            rp_fetch_client_ack(worker->fetch.client) == NULL) {
+        /* Many fetches may congest the link so that none gets a byte. Each whole file raises the limit again. */
+        if (source->fetch_count > FETCH_LIMIT_MIN && !source->is_slow) {
             worker->node->pulls->fetch_limit = FETCH_LIMIT_MIN;
         }
     }
