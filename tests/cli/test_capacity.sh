@@ -52,7 +52,7 @@ LUA
 
 run run load.lua --set case=link --out link
 expect 0 '' "overload does not change the verdict"
-[ "$(sed -n 4p out.txt | cut -c1-12)" = "  overloaded" ] || fail "overload does not follow the verdict: $(head -n 4 out.txt)"
+[ "$(sed -n 5p out.txt | cut -c1-12)" = "  overloaded" ] || fail "overload does not follow the verdict: $(head -n 5 out.txt)"
 # The link carries 60 %. Once files have waited for 10 s, the other reader sends a few.
 says 'the cluster carried 6[0-7] % of 120 files/min' "10 of 16.8 Mbit/s"
 says 'limit +the link from writer-1 to reader-1 \(10 Mbit/s\)' "a slow link"

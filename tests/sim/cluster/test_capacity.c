@@ -34,10 +34,11 @@ static const struct {
     {"kept volume", "n:resize(1) n = n:replace{ identity = 'new', volume = 'keep' }", 2},
     {"lost volume", "n:resize(15000) n = n:replace{ identity = 'stable' }", 1},
     {"lost volume, new name", "n = n:replace{ volume = 'lost', identity = 'new' }", 2},
-    {"given to the successor", "n = n:replace{ identity = 'new', volume = 'keep' } n:resize(30100)",
+    /* After a graceful stop, the volume also holds the saved nonces. */
+    {"given to the successor", "n = n:replace{ identity = 'new', volume = 'keep' } n:resize(31000)",
      3},
     {"given to the pod that stops",
-     "local old = n n = n:replace{ identity = 'new', volume = 'keep' } old:resize(30100)", 3},
+     "local old = n n = n:replace{ identity = 'new', volume = 'keep' } old:resize(31000)", 3},
     {"added", "n:resize('1MB') n = c:add{ capacity = 15000 }", 1},
     {"the fault `free` stays", "n:disk{ free = 100 } n:resize('1MB')", 2},
 };
