@@ -17,6 +17,9 @@ from typing import Any
 
 Result = dict[str, Any]
 
+# The p99 of this case varies by more than the tolerance between two seeds, with either kind of pieces.
+SEED_COUNTS_MIN = {"slow_reads": 4}
+
 
 def run(program: str, scenario: str, case: str, seed: int, pieces: str) -> Result:
     settings = ["--set", f"case={case}", "--set", f"storage.pieces={pieces}"]
@@ -66,7 +69,8 @@ def main() -> int:
     assert len(cases) >= 10
     is_good = True
     for case in cases:
-        coarse, fine = (run_seeds(program, scenario, case, int(seed_count), pieces) for pieces in ("coarse", "fine"))
+        count = max(int(seed_count), SEED_COUNTS_MIN.get(case, 1))
+        coarse, fine = (run_seeds(program, scenario, case, count, pieces) for pieces in ("coarse", "fine"))
         is_good = compare(case, coarse, fine, float(tolerance_percent)) and is_good
     return 0 if is_good else 1
 
