@@ -100,8 +100,8 @@ expect 0 '' "an older release"
 row passes 'pass +nothing'
 row awaits 'pass +nothing'
 row checks 'fail +scenario-check x1'
-row empty 'fail +converges x[0-9]+, .*scenario-check x1'
-row accepted 'fail +converges x[0-9]+.*'
+row empty 'fail +kept x1, readable x1, converges x[0-9]+, .*scenario-check x1'
+row accepted 'fail +kept x1, readable x1, converges x[0-9]+.*'
 row unplayable 'error +all/unplayable\.lua:2: c:transfer_leader: the node does not vote'
 sum='6 scenarios as arc-26.09 with seed 1: 2 passed, 3 violated a property, 1 cannot run with this release'
 grep -qx "$sum" out.txt || fail "the sum: $(cat out.txt)"

@@ -156,18 +156,19 @@ return {
   end,
 }
 END
-run run buffer.lua --at-most avoidable_loss=0
+# Any loss of a buffer breaks `kept`, which would hide the effect of the limits.
+run run buffer.lua --without kept --at-most avoidable_loss=0
 expect 1 '' "a buffer that is older than the tolerance"
 says '^  reason  *20 acknowledged writes were lost, .* 20 acknowledged writes are lost with' "an avoidable loss"
-run run buffer.lua --no-loss
+run run buffer.lua --without kept --no-loss
 says '^  reason  *20 acknowledged writes were lost: writer-1 ' "--no-loss"
 says 'the write buffer of db/cpu/ is lost: .*\(1 buffer lost, none allowed\)' "--no-loss"
 # The writes are flushed after 15 s, and the file is lost a second later.
-run run buffer.lua --at-most avoidable_loss=0 --set after=16s --set volume=lost --config ingest.max_buffer_size=15000
+run run buffer.lua --without kept --at-most avoidable_loss=0 --set after=16s --set volume=lost --config ingest.max_buffer_size=15000
 expect 1 '' "a new file with writes that are older than the tolerance"
-run run buffer.lua --at-most avoidable_loss=0 --set after=9s
+run run buffer.lua --without kept --at-most avoidable_loss=0 --set after=9s
 expect 0 '' "a buffer that is younger than the tolerance"
-run run buffer.lua --at-most avoidable_loss=0 --set after=5s --set full=true --config ingest.max_buffer_size=2000
+run run buffer.lua --without kept --at-most avoidable_loss=0 --set after=5s --set full=true --config ingest.max_buffer_size=2000
 expect 1 '' "a buffer that does not fit on the disk"
 
 cat >wrong.lua <<'END'

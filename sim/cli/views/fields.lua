@@ -295,8 +295,8 @@ summary, runs, ends, exit_code, stop: true on the last line; totals; why the swe
 leaderless: the runs that ended unable to elect a leader, so that only safety was required
 guarantees: `{name, status, cause, reason, runs}` for each guarantee and outcome, and `{scenario,
   seed, repeat}` of the first such run. `status` is `broken`, `tolerated`, `held`, `not-judged` (by
-  `cause`) or `unmet`, whose runs also count as `not-judged`. The status `caveat` (by `cause`) counts
-  some of the `held` runs again. Runs without a result are not counted
+  `cause`) or `unmet`, whose runs also count as `not-judged`. The status `caveat` (by `cause`)
+  counts some of the `held` runs again. Runs without a result are not counted
 missing_shards: how many shards are absent or were interrupted, if that fails --require-shards
 reason, releases, warnings: of the worst run; of all runs; up to 100 `{text, first, runs, scenario}`
 groups: one for each cause of failure: `{end, property, rank, place, message, runs, first,
