@@ -150,8 +150,8 @@ static bool is_misrecorded(const struct rp_node *node)
     }
     struct rp_consensus_status status = node_consensus_status(node);
     /* A snapshot does not show that the name was this node's before a namesake took it. */
-    bool is_caught_up = node->membership->has_joined && status.commit_index != 0 &&
-                        status.applied_index >= status.commit_index;
+    bool is_caught_up =
+        node->is_joined && status.commit_index != 0 && status.applied_index >= status.commit_index;
     bool is_about_us =
         is_caught_up || (own != NULL && (own->raft_id == status.raft_id ||
                                          node_had_name(node, node_id(node), status.raft_id)));

@@ -1,9 +1,9 @@
 -- A pod takes over a voter's volume under a new node id. It has the longest log, so it is elected
 -- before it has joined. It freezes before its own record is committed, and resumes as a follower.
--- Any join that it had already begun is lost, and it begins no other.
+-- Any join that it had already begun is lost, so it must begin another.
 return {
-  name = "limit-leader-before-joining",
-  about = "A node that was briefly the leader never joins, so no peer lists it.",
+  name = "regression-leader-before-joining",
+  about = "A node that was briefly the leader still joins.",
   cluster = { writers = 3, readers = 0, leader = "writer-1" },
   closing = "short",
   run = function(c)
