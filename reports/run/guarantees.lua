@@ -73,7 +73,10 @@ local function subtract_caveats(counts)
 end
 
 --- Returns a line for each outcome. Guarantees share a line if the rest of its text is the same.
+---@param counts guarantees.Count[]
+---@param describe_runs fun(count: guarantees.Count): string
 ---@param facts table<string, string> a text to append, by the name of the guarantee
+---@return string[]
 local function describe(counts, describe_runs, facts)
   local function line(count, names)
     local label = caveats.LABELS[count.cause] or LABELS[count.status] or count.status

@@ -21,9 +21,9 @@ local function put_header(page, run, result)
   local open = list.filter(result.guarantees, function(item) return item.status ~= "held" end)
   local qualified = list.filter(result.guarantees, function(item) return item.caveat ~= nil end)
   local is_complete = #result.without + #result.not_judged + #open == 0
-  local held = #result.violations + result.lost.count == 0
-    and (is_complete and "Every property held." or "The properties that were checked held.")
-  if held and qualified[1] then held = "No property was violated, but see the guarantees below." end
+  local text = is_complete and "Every property held." or "The properties that were checked held."
+  if qualified[1] then text = "No property was violated, but see the guarantees below." end
+  local held = #result.violations + result.lost.count == 0 and text or nil
   local lines = load.lines(result.load, result.recovery)
   local is_overloaded = result.verdict == "pass" and lines[1] and lines[1].is_bad
   if is_overloaded and held then held = "The cluster did not keep up with its load. " .. held end

@@ -211,10 +211,10 @@ local function find_unregistered(run, add)
 end
 
 --- Stranded files usually show as "stuck" or "unregistered". This reports them if no such failure does.
-local function find_stranded(run, add)
+local function find_stranded(run, add, count_max)
   local files = run.stranded
   if not files or run.obstacle or run.exceeds.unregistered then return end
-  add("unregistered", run.exceeds.lost or run.exceeds.avoidable_loss,
+  add("unregistered", (run.exceeds.lost or run.exceeds.avoidable_loss) and files.count > count_max,
     { pod = files.pod, files = files.count, bytes = files.bytes },
     ("%s of acknowledged rows stay on the retained claim of %s, so no other pod gets them")
       :format(format.bytes(files.bytes), subject_of_pod(run, files.pod) or "a writer"))
@@ -357,7 +357,7 @@ local function add_symptoms(operation, run, seed, symptoms)
   end
   find_lost(run, add, operation.is_planned)
   find_unregistered(run, add)
-  find_stranded(run, add)
+  find_stranded(run, add, operation.file_limits.unregistered or 0)
   find_stuck(run, add)
   find_incomplete(run, add, operation.limits.incomplete)
   find_outages(run, add)
@@ -449,9 +449,11 @@ function judge.judge(context, operation, results)
     outcome.milestones[#outcome.milestones + 1] = run and read_milestones(run, seed) or nil
     local is_exempt = run and (operation.is_trial
       or (operation.draft or {}).may_lock_out and result.metrics.locked_out_at)
-    -- A verdict that no symptom explains is an error, since a baseline could otherwise hide it.
-    if run and not is_exempt and add_symptoms(operation, run, seed, symptoms) == result.verdict then
-      if result.verdict == "fail" then table.insert(outcome.failed_seeds, seed) end
+    -- A verdict that no symptom explains is an error, since a baseline could otherwise hide it. Only stranded files
+    -- can fail a run but not the check, whose limit for them is `unregistered`.
+    local verdict = run and not is_exempt and add_symptoms(operation, run, seed, symptoms)
+    if run and (verdict == result.verdict or verdict == "pass" and run.stranded) then
+      if verdict == "fail" then table.insert(outcome.failed_seeds, seed) end
       add_metrics(outcome, run)
       add_violations(result, seed, violations)
     elseif not (is_exempt or outcome.error_seed) then
