@@ -85,4 +85,16 @@ has err.txt 'the chart has no arc-'
 title='the workload that was scaled'
 run check arc.yaml --data 20MiB --seeds 2..2 --only scale --at-most visible.p50=1ms --no-fixes
 has out.txt '(scaling arc-writer, 1 of 1 run)'
+
+title='rows on the claim of a writer that was scaled in are not destroyed'
+sed 's|\(image: .*\):.*|\1:26.09.2|' arc.yaml >older.yaml
+set -- check older.yaml --data 20MiB --seeds 2..2 --only scale --no-fixes --out out
+run "$@"
+expect 1 '' "$title"
+has out/check.json scale/unregistered/arc-writer
+lacks out/check.json scale/lost
+run run out/scale.lua --seed 2
+has out.txt 'its claim has the file'
+run "$@" --at-most unregistered=9 --at-most incomplete=1h
+expect 0 '' "$title"
 finish
