@@ -186,7 +186,8 @@ return {
   end,
 }
 END
-PATH=/nonexistent "$program" run wrong.lua --set wal=true --out wrong >out.txt 2>err.txt
+PATH=/nonexistent "$program" run wrong.lua --set wal=true --out wrong >out.txt 2>err.txt &&
+    fail "rows that stay doubled pass"
 says '^  incomplete  *queries on reader-1 had duplicate rows for 2[0-9.]* s, from ' "duplicate rows"
 says 'Queries on reader-1 had duplicate rows for ' "the page of duplicate rows" wrong/index.html
 run run wrong.lua
