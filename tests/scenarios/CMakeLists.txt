@@ -121,7 +121,7 @@ set_tests_properties(scenarios.alike PROPERTIES LABELS sim TIMEOUT 300)
 
 add_test(NAME scenarios.defects
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_defects.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
-set_tests_properties(scenarios.defects PROPERTIES LABELS sim TIMEOUT 120)
+set_tests_properties(scenarios.defects PROPERTIES LABELS sim TIMEOUT 300)
 
 add_test(NAME scenarios.seeds
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_seeds.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})

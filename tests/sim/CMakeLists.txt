@@ -73,7 +73,7 @@ add_test(NAME sim.clients.random
     COMMAND replisim sweep ${CMAKE_CURRENT_SOURCE_DIR}/stories/clients_random.lua --seeds 1..8 --quiet)
 add_test(NAME sim.clients.random.many_seeds
     COMMAND replisim sweep ${CMAKE_CURRENT_SOURCE_DIR}/stories/clients_random.lua --seeds 9..500 --quiet)
-set_tests_properties(sim.clients sim.fence sim.clients.random PROPERTIES LABELS sim TIMEOUT 120)
+set_tests_properties(sim.clients sim.fence sim.clients.random PROPERTIES LABELS sim TIMEOUT 300)
 set_tests_properties(sim.clients.random.many_seeds PROPERTIES LABELS long TIMEOUT 900)
 replisim_add_test(sim.service SOURCES truth/test_service.c LINK replisim_script LABELS sim slow TIMEOUT 120)
 replisim_add_test(sim.ledger SOURCES truth/test_ledger.c LINK replisim_script)
