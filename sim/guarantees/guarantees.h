@@ -89,7 +89,7 @@ struct sim_probed_cluster {
 /* Returns the size of the listed files. A node with a smaller volume is not judged. */
 uint64_t sim_guarantees_data_bytes(const struct sim_account *account);
 
-/* What a judgement excused, or could not decide. */
+/* Counts what a judgement excused, or could not decide. */
 struct sim_exemptions {
     uint64_t faulted_count;   /* writes that were lost through a fault */
     uint64_t timed_out_count; /* writes that were lost through a stop which ran out of time */

@@ -33,7 +33,7 @@ static void judge_start(struct sim_world *world, size_t pod_index, rp_time_ns re
     struct sim_breaches breaches = {0};
     struct sim_probed_cluster cluster = sim_run_probe(world, SIM_PROBE_QUERIES, &nodes);
     cluster.now_ns = ready_ns;
-    nodes[pod_index].is_running = true; /* It may have been paused in the same instant. */
+    nodes[pod_index].is_running = true; /* The node may have just been paused. */
     for (size_t index = 0; index < world->pod_count; index += 1) {
         const struct sim_interruption last = index < pod->interruptions.count
                                                  ? pod->interruptions.items[index]

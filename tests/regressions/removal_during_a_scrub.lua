@@ -17,7 +17,7 @@ return {
     local merged
     c:go(function() merged = assert(c:compact()) end)
     assert(c:wait_event("serve-begin", { node = reader })) -- The writer finds the merged copy.
-    reader:scrub() -- It needs 4 s for the source.
+    reader:scrub() -- The scrub needs 4 s for the source.
     c:wait(function() return not reader:has(source) end, "3s", "the source is removed")
     c:sleep("10s")
 
