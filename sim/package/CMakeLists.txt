@@ -16,11 +16,12 @@ install(FILES ${CMAKE_CURRENT_BINARY_DIR}/changelog.gz copyright DESTINATION ${C
 
 # Install the manual and the files that it links to.
 install(DIRECTORY ${CMAKE_SOURCE_DIR}/docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR} PATTERN replisim.1 EXCLUDE
-    PATTERN limits.md EXCLUDE)
+    REGEX "/docs/[^/]*[.]md$" EXCLUDE)
 install(DIRECTORY ${CMAKE_SOURCE_DIR}/tests/limits DESTINATION ${CMAKE_INSTALL_DOCDIR} FILES_MATCHING PATTERN *.lua
     PATTERN README.md)
-# All these files are installed in one folder, so the links of two pages change.
-foreach(page README.md docs/limits.md)
+# All these files are installed in one folder, so the links to docs/ and tests/ change.
+file(GLOB pages RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/docs/*.md)
+foreach(page README.md ${pages})
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/${page})
     file(READ ${CMAKE_SOURCE_DIR}/${page} text)
     string(REGEX REPLACE "][(](docs|[.][.]/tests)/" "](" text "${text}")
