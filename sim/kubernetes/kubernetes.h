@@ -44,6 +44,7 @@ enum sim_probe_kind { SIM_PROBE_STARTUP, SIM_PROBE_READINESS, SIM_PROBE_LIVENESS
 
 /* The condition that a probe's path tests. */
 enum sim_probe_test {
+    SIM_PROBE_BY_RELEASE,  /* no path: /readyz if the process is of `current`, and else /ready */
     SIM_PROBE_ANSWERS,     /* /healthz and /health: the process answers */
     SIM_PROBE_SERVES,      /* /ready: the process answers and has not received SIGTERM */
     SIM_PROBE_CAUGHT_UP,   /* /readyz: the node has also finished its catch-up */

@@ -19,7 +19,7 @@ struct sim_probe_spec sim_probe_defaults(void)
 {
     return (struct sim_probe_spec){
         .is_set = true,
-        .test = SIM_PROBE_CAUGHT_UP,
+        .test = SIM_PROBE_BY_RELEASE,
         .period_ns = 10 * RP_NS_PER_S,
         .timeout_ns = RP_NS_PER_S,
         .success_threshold = 1,
@@ -206,6 +206,9 @@ bool sim_probe_passes(struct sim_pod *node, enum sim_probe_test test)
         return false;
     }
     switch (test) {
+    case SIM_PROBE_BY_RELEASE:
+        return sim_pod_release(node) == RP_RELEASE_CURRENT ? sim_pod_is_ready(node)
+                                                           : passes_ready_probe(node);
     case SIM_PROBE_SERVES: return passes_ready_probe(node);
     case SIM_PROBE_CAUGHT_UP: return sim_pod_is_ready(node);
     case SIM_PROBE_IS_PRIMARY: return rules->has_ready_write && takes_writes_as_primary(node);
@@ -220,7 +223,7 @@ static bool node_passes_probe(struct sim_pod *node, enum sim_probe_test test)
     if (test == SIM_PROBE_CAUGHT_UP && sim_pod_release(node) != RP_RELEASE_CURRENT) {
         sim_world_warn(sim_pod_world(node),
                        "The simulated probes wait for catch-up, but Arc's probes do not. To "
-                       "simulate Arc, set path = \"/ready\" in place of the default, /readyz.");
+                       "simulate Arc, omit the path /readyz.");
     }
     return sim_probe_passes(node, test);
 }

@@ -53,7 +53,7 @@ static const struct script_option probe_options[] = {
     {"path", SCRIPT_WORD, .to = PROBE(test), .read = read_probe_path,
      .words =
          SCRIPT_WORDS("/healthz", "/readyz", "/health", "/ready", "/ready/write", "/ready/read"),
-     .by_default = "/readyz",
+     .by_default = "/readyz while the pod runs `current`, else /ready",
      .summary =
          "\"/readyz\" is `n:ready()`; Arc's \"/ready\" succeeds until SIGTERM, as does "
          "\"/ready/read\" from Arc 27.01 on; \"/ready/write\" needs a primary writer that takes "
