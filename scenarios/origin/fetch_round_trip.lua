@@ -1,6 +1,6 @@
 -- TestPhase2FetchRoundtrip, from Arc's pull request 387.
 return {
-  name = "origin-fetch-roundtrip",
+  name = "origin-fetch-round-trip",
   about = "A reader fetches a registered file from the node that wrote it, and stores the same bytes.",
   phase = 2,
   cluster = { writers = 1, readers = 1 },
