@@ -1,0 +1,22 @@
+-- A starting writer rewrites a file, but a merge of that file reaches the leader first. The writer
+-- becomes ready before it learns of the merge, while its queries still skip the rewritten file.
+return {
+  name = "limit-rewrite-of-a-merged-source",
+  about = "The checker overlooks a starting node's unregistered rewrite once the file is merged.",
+  cluster = { writers = 3, readers = 0, compactors = 1, leader = "writer-1" },
+  closing = "short",
+  run = function(c)
+    local writer = c:node("writer-2")
+    local sources = c:flush{ files = 2, bytes = 100 }
+    c:flush{ bytes = "8MiB" } -- Hashing it keeps the writer unready for some seconds.
+    c:settle()
+    writer:kill()
+    writer:disk{ slow = "100ms" }
+    writer:start()
+    assert(c:wait_event("barrier-end", { node = writer }))
+    c.net:link("writer-1", writer, { latency = "5s" })
+    assert(writer:rewrite(sources[1]))
+    assert(c:compact{ inputs = 2 })
+    c:sleep("10s")
+  end,
+}
