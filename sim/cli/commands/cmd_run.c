@@ -30,7 +30,7 @@ static struct {
     struct search_decisions decisions; /* of --decisions */
     enum sim_trace_format trace_format;
     double timeout_s; /* 0: none */
-    bool is_json, is_quiet, is_determinism_checked, are_hashes_checked;
+    bool is_json, is_quiet, is_verbose, is_determinism_checked, are_hashes_checked;
     bool is_page_skipped;
     struct {
         rp_time_ns *items;
@@ -323,8 +323,12 @@ static void print_outcome(struct run *run, const char *out)
             cli_error("%s: the result could not be printed", given.script.path);
         }
     } else if (!is_wrong && outcome->result != NULL) { /* A wrong scenario was not judged. */
-        const struct cli_summary summary = {given.script.path, out, given.is_quiet,
-                                            run->is_repeated, &run->hashes};
+        const struct cli_summary summary = {.script = &given.script,
+                                            .report = out,
+                                            .is_quiet = given.is_quiet,
+                                            .is_verbose = given.is_verbose,
+                                            .is_repeated = run->is_repeated,
+                                            .hashes = &run->hashes};
         cli_summary_print(outcome->result, &summary);
     }
     if (!given.is_json && outcome->result != NULL && outcome->result->states != NULL) {
@@ -571,6 +575,8 @@ static const struct cli_option option_rows[] = {
     {"--trace-time", "FROM..TO", .take = cli_take_trace_time,
      .help = "limits the trace to this range of virtual time, such as 5s..1m30s; either end may be "
              "omitted"},
+    {"--verbose", .alias = "-v", .flag = &given.is_verbose,
+     .help = "prints every violation, warning and measurement instead of one screen"},
     {"-q", .alias = "--quiet", .flag = &given.is_quiet,
      .help = "prints only warnings, violations and lost files"},
     {0},

@@ -4,6 +4,7 @@
 
 #include "sim/result/result.h"
 #include "sim/ports/store/body.h"
+#include "sim/script/script.h"
 
 struct sim_world;
 
@@ -15,9 +16,9 @@ void cli_run_progress_hide(void);
 FILE *cli_run_progress_log(void);
 
 struct cli_summary {
-    const char *path;   /* the path of the scenario file */
-    const char *report; /* the folder of the report, or NULL if none was written */
-    bool is_quiet;
+    const struct script_options *script; /* how the run was made */
+    const char *report;                  /* the folder of the report, or NULL if none was written */
+    bool is_quiet, is_verbose;
     bool is_repeated; /* A second run with the same seed gave the same result. */
     const struct sim_hash_check *hashes;
 };
