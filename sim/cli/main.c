@@ -58,7 +58,11 @@ int main(int argc, char **argv)
         if (command->is_simulation) {
             sim_process_prepare();
         }
-        return finish(cli_execute(command, argc - 1, argv + 1));
+        const int code = cli_execute(command, argc - 1, argv + 1);
+        if (code != CLI_EXIT_PASS && code != CLI_EXIT_FAIL) {
+            cli_remove_unused_folders();
+        }
+        return finish(code);
     } else if (is_help || strcmp(argv[1], "--help") == 0 || strcmp(argv[1], "-h") == 0) {
         cli_print_overview(stdout);
     } else if (strcmp(argv[1], "--version") == 0) {

@@ -8,7 +8,6 @@
 
 #include "sim/base/failure.h"
 #include "sim/base/process/temporary.h"
-#include "sim/base/process/path.h"
 
 static bool fail(const char *path, const char *what, struct sim_builder *error_out)
 {
@@ -127,12 +126,21 @@ bool atomic_folder_check(const char *path, struct sim_builder *error_out)
     return true;
 }
 
-/* Every folder above the last name. */
-static bool make_parents(char *path)
+static bool make_folder(const char *path, struct path_list *created)
+{
+    const bool is_new = mkdir(path, 0777) == 0;
+    if (is_new && created != NULL) {
+        path_list_add(created, path);
+    }
+    return is_new || errno == EEXIST;
+}
+
+/* Creates every folder above the last name. */
+static bool make_parents(char *path, struct path_list *created)
 {
     for (char *slash = strchr(path + 1, '/'); slash != NULL; slash = strchr(slash + 1, '/')) {
         *slash = '\0';
-        bool is_there = mkdir(path, 0777) == 0 || errno == EEXIST;
+        bool is_there = make_folder(path, created);
         *slash = '/';
         if (!is_there) {
             return false;
@@ -141,27 +149,20 @@ static bool make_parents(char *path)
     return true;
 }
 
-bool atomic_folder_make(const char *path, size_t *there_out, struct sim_builder *error_out)
-{
-    char copy[ATOMIC_PATH_MAX], existing[ATOMIC_PATH_MAX];
-    if (!copy_path(copy, path, error_out)) {
-        return false;
-    }
-    *there_out = find_existing(copy, existing);
-    if (!make_parents(copy) || (mkdir(copy, 0777) != 0 && errno != EEXIST)) {
-        return fail(path, "cannot be created", error_out);
-    }
-    return true;
-}
-
-void atomic_folder_unmake(const char *path, size_t there)
+bool atomic_folder_make(const char *path, struct path_list *created, struct sim_builder *error_out)
 {
     char copy[ATOMIC_PATH_MAX];
-    (void)snprintf(copy, sizeof copy, "%.*s", (int)trimmed_length(path), path);
-    while (strlen(copy) > there && rmdir(copy) == 0) {
-        char *slash = strrchr(copy, '/');
-        *(slash == NULL ? copy : slash) = '\0';
-    }
+    return copy_path(copy, path, error_out) &&
+           ((make_parents(copy, created) && make_folder(copy, created)) ||
+            fail(path, "cannot be created", error_out));
+}
+
+bool atomic_file_make_folder(const char *path, struct path_list *created,
+                             struct sim_builder *error_out)
+{
+    char copy[ATOMIC_PATH_MAX];
+    return copy_path(copy, path, error_out) &&
+           (make_parents(copy, created) || fail(path, "cannot be written", error_out));
 }
 
 /* Files can only be moved within one file system, and a folder that exists may be the root of one, or stand
@@ -174,7 +175,7 @@ bool atomic_folder_open(struct atomic_folder *folder, const char *path,
     if (!copy_path(folder->path, path, error_out)) {
         return false;
     }
-    if (!make_parents(folder->path)) {
+    if (!make_parents(folder->path, NULL)) {
         return fail(path, "cannot be created", error_out);
     }
     folder->is_new = !path_is_folder(folder->path);

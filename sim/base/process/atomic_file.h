@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "sim/base/builder.h"
+#include "sim/base/process/path.h"
 
 #define ATOMIC_PATH_MAX 4096
 
@@ -31,9 +32,11 @@ bool atomic_folder_open(struct atomic_folder *folder, const char *path,
 bool atomic_folder_commit(struct atomic_folder *folder, struct sim_builder *error_out);
 void atomic_folder_drop(struct atomic_folder *folder);
 
-/* Creates a folder and its parents at once. `there_out` receives the length of the part of the path that existed. */
-bool atomic_folder_make(const char *path, size_t *there_out, struct sim_builder *error_out);
-/* Removes the folders that atomic_folder_make created, if they are empty. `there` is that call's `there_out`. */
-void atomic_folder_unmake(const char *path, size_t there);
+/* Creates a folder and its parents at once. Adds those that were missing to `created`, outermost first, unless that
+ * is NULL. */
+bool atomic_folder_make(const char *path, struct path_list *created, struct sim_builder *error_out);
+/* Does the same for the folder of a file. */
+bool atomic_file_make_folder(const char *path, struct path_list *created,
+                             struct sim_builder *error_out);
 
 #endif

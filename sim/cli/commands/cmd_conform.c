@@ -104,7 +104,7 @@ static const struct cli_option option_rows[] = {
      .help = "accepts the failures in an earlier `--json` output, if they break the same rule"},
     {"--quick", .flag = &given.is_quick,
      .help = "skips the items that wait for a timeout (11 s; with --listen 65 s)"},
-    {"--junit", "FILE", .file = &given.junit, .help = "also writes the results as JUnit XML"},
+    {CLI_JUNIT, .file = &given.junit, .help = "also writes the results as JUnit XML"},
     {"--json", .flag = &given.is_json, .help = "prints the results as one JSON object"},
     {"--list", .flag = &given.is_list,
      .help = "lists the items, and the releases that are known to fail them"},

@@ -278,7 +278,7 @@ static int describe(void)
 }
 
 static const struct cli_option option_rows[] = {
-    CLI_SET_AND_CONFIG_OPTIONS(&given.sets),
+    CLI_SCENARIO_OPTIONS(&given.sets),
     {0},
 };
 

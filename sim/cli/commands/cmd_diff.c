@@ -224,11 +224,11 @@ static const struct cli_option option_rows[] = {
      .help = "another build of replisim, which runs the same scenario"},
     {"--against", "FILE.jsonl", .help = "a trace of the same scenario, parameters and seed"},
     CLI_SEED_OPTION(.number = &given.seed, .text = &given.seed_text),
-    CLI_SET_AND_CONFIG_OPTIONS(&given.sets),
+    CLI_SCENARIO_OPTIONS(&given.sets),
     {"--events-only", .flag = &given.is_events_only,
      .help = "compares only events, and ignores the notes between them, which may differ between "
              "versions"},
-    CLI_TIMEOUT_OPTION(.seconds = &given.timeout_s, .text = &given.timeout_text),
+    CLI_TIME_LIMIT_OPTION(.seconds = &given.timeout_s, .text = &given.timeout_text),
     {0},
 };
 

@@ -286,11 +286,7 @@ static json_t *command_line(const char *last[][2], size_t last_count)
 /* Fails before a long run rather than after it. Returns false after printing an error. */
 static bool make_output_folder(const char *folder)
 {
-    struct sim_builder error = {0};
-    size_t existing_bytes = 0;
-    return cli_folder_check(folder != NULL ? folder : ".") &&
-           (folder == NULL || atomic_folder_make(folder, &existing_bytes, &error) ||
-            cli_refuse_with(&error));
+    return folder != NULL ? cli_folder_make(folder) : cli_folder_check(".");
 }
 
 static bool write_finding(const char *path, json_t *finding, json_t *needs)
@@ -568,7 +564,7 @@ static const struct cli_option option_rows[] = {
     {"--baseline", "FILE", .file = &given.baseline,
      .help = "accepts the findings and skipped messages of an earlier run, by their ids. FILE is "
              "the output of that run with --keep-going --json"},
-    {"--out", "DIR", .folder = &given.out,
+    {CLI_OUT_FOLDER, .folder = &given.out,
      .help = "folder for the files of findings; default: the current folder"},
     {"--replay", "FILE", .file = &given.replay, .help = "tries only the case of this finding"},
     {"--json", .flag = &given.is_json, .help = "prints the summary as one JSON object"},

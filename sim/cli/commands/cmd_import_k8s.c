@@ -142,9 +142,9 @@ static const struct cli_option option_rows[] = {
     {"--now", "TIME", .take = parse_now_option, .flag = &given.needs_events,
      .help = "the time at which a table of events was printed; its ages are relative to this"},
     CLI_HEADING("results:"),
-    {"--out", "FILE", .alias = "-o", .file = &given.out,
+    {CLI_OUT_FILE, .file = &given.out,
      .help = "writes the scenario to FILE, atomically; default: standard output"},
-    {"--verbose", .alias = "-v", .flag = &given.choice.options.is_verbose,
+    {CLI_VERBOSE, .flag = &given.choice.options.is_verbose,
      .help = "also lists ignored fields that cannot change the verdict, such as labels"},
     {0},
 };

@@ -76,7 +76,7 @@ static int matrix_command(void)
 }
 
 static const struct cli_option option_rows[] = {
-    {"--release", "NAME", .release = &given.release, .text = &given.release_text,
+    {CLI_RELEASE, .release = &given.release, .text = &given.release_text,
      .flag = &given.has_release,
      .help = "runs every scenario as this release or version of Arc (replisim list releases)"},
     CLI_SEED_OPTION(.number = &given.seed),

@@ -13,6 +13,9 @@ static int merge(void)
         return cli_error("replisim merge: name the new database and at least one IN.db; "
                          "see replisim merge --help");
     }
+    if (!cli_file_make_folder(paths.items[0])) {
+        return CLI_EXIT_BROKEN;
+    }
     char note[SWEEP_NOTE_BYTES];
     struct sweep_merge_counts counts;
     int status =

@@ -158,12 +158,12 @@ static const struct cli_option option_rows[] = {
     {"--role", "ROLE", .settings = &given.settings, .key = "role",
      .suggestions = "writer reader compactor standalone",
      .help = "writer, reader, compactor or standalone"},
-    {"--release", "NAME", .release = &given.release,
+    {CLI_RELEASE, .release = &given.release,
      .help = "behaves like this Arc release, which must not be a preview; see `replisim list "
              "releases`"},
     {"--log", "LEVEL", .take = parse_log_level_option, .suggestions = "debug info warn error",
      .help = "debug, info, warn or error; default: info"},
-    {"--trace", "FILE", .file = &given.trace_path,
+    {"--trace", "FILE", .file = &given.trace_path, .is_output = true,
      .help =
          "appends the node's events to FILE as JSON lines, once a second, for `replisim report`. "
          "Each node needs its own file. The size is not limited; use logrotate with copytruncate"},

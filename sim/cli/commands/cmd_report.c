@@ -180,9 +180,6 @@ static bool write_report_folder(json_t *document)
         return cli_refuse_with(&error);
     }
     const bool is_written = write_pages(document, cli_data_path("reports/plots"));
-    if (is_written && given.form == NULL) {
-        printf("\nreport: %s/index.html\n", given.out);
-    }
     process_temporary_remove(reruns.folder);
     return is_written;
 }
@@ -219,19 +216,19 @@ static int write_report(const json_t *outcome, const char *form)
     if (given.out != NULL && !write_report_folder(document)) {
         return CLI_EXIT_BROKEN;
     }
+    if (given.out != NULL && given.form == NULL) {
+        printf("\nreport: %s/index.html\n", given.out);
+    }
     return json_is_false(json_object_get(outcome, "has_failed")) ? CLI_EXIT_PASS : CLI_EXIT_FAIL;
 }
 
-static int report_command(void)
+/* Reads the results. Returns an exit code, and on success an outcome that the caller owns. */
+static int make_report(const char *form, json_t **outcome_out)
 {
-    if (!check_options()) {
-        return CLI_EXIT_WRONG;
-    }
-    const char *form = given.form != NULL ? given.form : "terminal";
-    json_t *request = request_to_json(form), *outcome = NULL;
+    json_t *request = request_to_json(form);
     struct sim_builder error = {0};
     began_s = cli_watch_now();
-    const int status = many_report_make(request, open_next_results, &outcome, &error);
+    const int status = many_report_make(request, open_next_results, outcome_out, &error);
     json_decref(request);
     close_results();
     (void)fputs(shown_s > 0 ? "\r\x1b[K" : "", stderr);
@@ -239,7 +236,28 @@ static int report_command(void)
         cli_refuse_with(&error);
         return status == REPORT_ERR_READ ? CLI_EXIT_WRONG : CLI_EXIT_BROKEN;
     }
-    const int code = write_report(outcome, form);
+    return CLI_EXIT_PASS;
+}
+
+int cli_report_write_pages(const char *database, const char *folder)
+{
+    json_t *outcome = NULL;
+    *SIM_APPEND(given.paths) = database;
+    given.out = folder;
+    int code = make_report("terminal", &outcome);
+    if (code == CLI_EXIT_PASS && !write_report_folder(json_object_get(outcome, "document"))) {
+        code = CLI_EXIT_BROKEN;
+    }
+    json_decref(outcome);
+    return code;
+}
+
+static int report_command(void)
+{
+    const char *form = given.form != NULL ? given.form : "terminal";
+    json_t *outcome = NULL;
+    int code = check_options() ? make_report(form, &outcome) : CLI_EXIT_WRONG;
+    code = code == CLI_EXIT_PASS ? write_report(outcome, form) : code;
     json_decref(outcome);
     return code;
 }
@@ -280,7 +298,7 @@ static const struct cli_option option_rows[] = {
          "fails on \"slower\", or if more copies are missing than before. A gate on visible also "
          "fails if more writes never became visible; `--gate missing=N` allows N more of each.\n\n"
          "results:\n"},
-    {"--out", "DIR", .alias = "-o", .folder = &given.out,
+    {CLI_OUT_FOLDER, .folder = &given.out,
      .help = "writes DIR/index.html with plots and tables; it works offline. The plots rerun the "
              "worst run of each scenario, and with --against the baseline's run with that seed, so "
              "use the folder in which the sweep ran"},

@@ -7,6 +7,8 @@
 #include "protocol/base/quantity.h"
 #include "reports/run/report.h"
 #include "sim/cli/commands/commands.h"
+#include "sim/cli/commands/import_common.h"
+#include "sim/cli/commands/run_junit.h"
 #include "sim/cli/commands/trace_limits.h"
 #include "sim/cli/views/summary.h"
 #include "sim/engine/trace.h"
@@ -23,10 +25,8 @@
 static struct {
     struct script_options script;
     struct cli_sets sets;
-    struct cli_properties withouts; /* checkers that are off */
-    const char *out, *trace;        /* NULL: not asked for */
-    bool is_out_made;               /* before the run; of its path, so much was there: */
-    size_t out_there;
+    struct cli_properties withouts;    /* checkers that are off */
+    const char *out, *trace, *junit;   /* NULL: not asked for */
     struct search_decisions decisions; /* of --decisions */
     enum sim_trace_format trace_format;
     double timeout_s; /* 0: none */
@@ -432,40 +432,15 @@ static int run_and_tell(struct run *run, struct atomic_file *trace)
 
 /* ---- Where it goes --------------------------------------------------------------------------- */
 
-static const char *skip_here(const char *path)
+/* Finds problems with the outputs before the run. Returns false after printing an error. */
+static bool open_outputs(struct atomic_file *trace, struct atomic_file *junit)
 {
-    return strncmp(path, "./", 2) == 0 ? path + 2 : path;
-}
-
-/* "out/t.json" with --out out: the trace is there before the folder is. */
-static bool is_trace_in_out(void)
-{
-    if (given.trace == NULL || given.out == NULL) {
-        return false;
+    if (cli_is_same_file(given.script.path, given.junit)) {
+        return cli_refuse("--junit %s would overwrite the scenario", given.junit);
     }
-    const char *trace = skip_here(given.trace), *out = skip_here(given.out);
-    const char *slash = strrchr(trace, '/');
-    size_t length = strlen(out);
-    while (length > 1 && out[length - 1] == '/') {
-        length -= 1;
-    }
-    return slash != NULL && (size_t)(slash - trace) == length && strncmp(trace, out, length) == 0;
-}
-
-/* All that may be found wrong with it is found before the run. */
-static bool open_outputs(struct atomic_file *trace)
-{
-    if (given.out != NULL && !cli_folder_check(given.out)) {
-        return false;
-    }
-    if (is_trace_in_out()) {
-        struct sim_builder error = {0};
-        given.is_out_made = atomic_folder_make(given.out, &given.out_there, &error);
-        if (!given.is_out_made) {
-            return cli_fail_with(&error);
-        }
-    }
-    return given.trace == NULL || cli_file_open(trace, given.trace);
+    return (given.out == NULL || cli_folder_check(given.out)) &&
+           (given.trace == NULL || cli_file_open(trace, given.trace)) &&
+           (given.junit == NULL || cli_file_open(junit, given.junit));
 }
 
 static int run_command(void)
@@ -488,7 +463,7 @@ static int run_command(void)
     if (given.trace == NULL && cli_trace_filter() != NULL) {
         return cli_error("%s: needs --trace FILE", cli_trace_filter()->description.bytes);
     }
-    struct atomic_file trace = {.file = NULL};
+    struct atomic_file trace = {.file = NULL}, junit = {.file = NULL};
     struct run run = {.sink = NULL};
     struct sim_builder error = {0};
     int code = CLI_EXIT_WRONG;
@@ -496,7 +471,7 @@ static int run_command(void)
                     (given.script.decisions_path == NULL ||
                      search_decisions_read(&given.decisions, given.script.decisions_path, &error) ||
                      cli_fail_with(&error)) &&
-                    open_outputs(&trace);
+                    open_outputs(&trace, &junit);
     if (is_ready && given.is_determinism_checked) {
         run.parting = search_parting_new(&error);
         is_ready = run.parting != NULL || cli_fail_with(&error);
@@ -506,23 +481,26 @@ static int run_command(void)
         cli_watch_begin(given.timeout_s);
         code = run_and_tell(&run, &trace);
         cli_watch_end();
+        if (given.junit != NULL &&
+            !cli_run_junit_write(&junit, &given.script, &run.outcome, code) &&
+            code == CLI_EXIT_PASS) {
+            code = CLI_EXIT_WRONG;
+        }
         script_outcome_clear(&run.outcome);
     }
     search_parting_free(run.parting);
     atomic_file_drop(&trace);
-    if (given.is_out_made) {
-        atomic_folder_unmake(given.out, given.out_there);
-    }
+    atomic_file_drop(&junit);
     return code;
 }
 
 static const struct cli_option option_rows[] = {
     CLI_HEADING("what to run:"),
     CLI_SEED_OPTION(.number = &given.script.seed),
+    CLI_SCENARIO_RELEASE_OPTION(&given.sets),
     {"--set", "KEY=VALUE", .parameters = &given.sets,
      .help = "sets a parameter of the scenario; repeatable. Every scenario also accepts "
-             "release=arc, which runs all nodes as that release, and keys of its cluster, network "
-             "and storage, such as storage.write=300MiB/s"},
+             "keys of its cluster, network and storage, such as storage.write=300MiB/s"},
     {"--set", "FILE", .help = "sets all keys of a TOML file, such as that of `replisim calibrate`"},
     {"--config", "KEY=VALUE", .config = &given.sets,
      .help = "sets a key of `replisim list config` on every node, except secrets; repeatable, and "
@@ -549,17 +527,18 @@ static const struct cli_option option_rows[] = {
     {"--check-hashes", .flag = &given.are_hashes_checked,
      .help = "recomputes the SHA-256 of every copy, and compares it with the simulator's cached "
              "value. The run is slower but otherwise identical"},
-    CLI_TIMEOUT_OPTION(.seconds = &given.timeout_s),
+    CLI_TIME_LIMIT_OPTION(.seconds = &given.timeout_s),
     CLI_LIVE_OPTIONS(&given.script.driver, &given.script.is_compared),
     CLI_HEADING("results:"),
-    {"--out", "DIR", .alias = "-o", .folder = &given.out,
+    {CLI_OUT_FOLDER, .folder = &given.out,
      .help = "writes result.json, CSV files and a report, DIR/index.html"},
+    {CLI_JUNIT, .file = &given.junit, .help = "writes a JUnit report with one test case"},
     {"--json", .flag = &given.is_json, .help = "prints the result as JSON instead of the summary"},
     {"--at", "TIME", .take = take_time,
      .help = "prints what each node believes and holds at that virtual time, such as 12.5s: role, "
              "leader, votes, log position, readiness, queues, missing files and pending work; "
              "repeatable. The time may be in the final checks. The run stays the same"},
-    {"--trace", "FILE", .file = &given.trace, .take = take_trace,
+    {"--trace", "FILE", .file = &given.trace, .is_output = true, .take = take_trace,
      .help = "records all events. FILE.json opens in ui.perfetto.dev, and FILE.jsonl has one event "
              "per line"},
     {"--trace-nodes", "NAME,...", .take = cli_take_trace_nodes,

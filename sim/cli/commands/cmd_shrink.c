@@ -26,7 +26,7 @@ static struct {
 #define SEARCH_OPTIONS \
     CLI_HEADING("the failing run, with the same options as for `replisim run`:"), \
     CLI_SEED_OPTION(.number = &given.request.seed), \
-    CLI_SET_AND_CONFIG_OPTIONS(&given.sets), \
+    CLI_SCENARIO_OPTIONS(&given.sets), \
     {"--at-most", "WHAT=LIMIT", .limits = &given.sets, .help = "sets a limit; repeatable"}, \
     {"--no-loss", .flag = &given.request.is_no_loss, \
      .help = "treats a lost file as a failure"}, \
@@ -42,9 +42,9 @@ static struct {
              "CPUs, and for `explain` at most 4"}, \
     {"--tries", "N", .number = &given.request.tries_max, .min = 1, \
      .help = "stops after N runs; default 3000"}, \
-    {"--budget", "TIME", .seconds = &given.request.budget_s, \
+    {CLI_BUDGET, .seconds = &given.request.budget_s, \
      .help = "stops after this much real time, such as 10m; the result then depends on the host"}, \
-    {"--timeout", "TIME", .seconds = &given.request.timeout_s, \
+    {CLI_TIMEOUT, .seconds = &given.request.timeout_s, \
      .help = "limits the real time of each run"}, \
     CLI_HEADING("results:"), \
     {"-q", .alias = "--quiet", .flag = &given.is_quiet, .help = "prints no progress"}
@@ -232,7 +232,7 @@ static int shrink_command(void)
 
 static const struct cli_option shrink_options[] = {
     SEARCH_OPTIONS,
-    {"--out", "FILE", .alias = "-o", .file = &given.out,
+    {CLI_OUT_FILE, .file = &given.out,
      .help = "writes the minimal scenario to FILE; default: standard output"},
     {"--json", .flag = &given.is_json, .help = "prints a summary as JSON; needs --out"},
     {0},
@@ -339,7 +339,7 @@ static int explain_command(void)
 
 static const struct cli_option explain_options[] = {
     SEARCH_OPTIONS,
-    {"--out", "DIR", .alias = "-o", .folder = &given.out,
+    {CLI_OUT_FOLDER, .folder = &given.out,
      .help = "also writes DIR/index.html, with a diagram of the messages and faults before the "
              "failure"},
     {"--json", .flag = &given.is_json, .help = "prints the explanation as JSON"},

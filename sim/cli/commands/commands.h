@@ -12,6 +12,9 @@ const struct cli_command *cli_command_find(const char *name);
 /* Executes `replisim run`, with --out writing only the result files. Returns the exit code. */
 int cli_run_without_page(int argc, char **argv);
 
+/* Writes the pages of `replisim report DATABASE --out FOLDER`, without printing the report. Returns the exit code. */
+int cli_report_write_pages(const char *database, const char *folder);
+
 /* Returns a new document with the tables, other than that of the calls, that sim/cli/views/reference.lua renders.
  * Each table is an array of rows that have at least `name` and `about`. */
 json_t *cli_tables_json(void);
@@ -38,18 +41,34 @@ void cli_complete_properties(void);
 void cli_complete_limits(void);
 void cli_complete_described(void);
 
-/* ---- Options that several commands share; each macro takes the target ---------------------------- */
+/* ---- Options that several commands share ------------------------------------------------------- */
 
+/* Each of these starts a row, to which the command adds its target and its help. No command spells them on its own.
+ * --budget limits the whole command. --timeout limits one run, and exceeding it is an error. */
 /* clang-format off */
-#define CLI_SEED_OPTION(...) \
-    {"--seed", "N", __VA_ARGS__, .help = "random seed, from 0 to 2^64-1; default 1"}
-#define CLI_TIMEOUT_OPTION(...) \
-    {"--timeout", "TIME", __VA_ARGS__, \
-     .help = "stops after this much real time, such as 10m; default: no limit"}
-#define CLI_RUN_TIMEOUT_OPTION(...) \
-    {"--timeout", "TIME", __VA_ARGS__, .help = "limits the real time of each run; default 10m"}
+#define CLI_RELEASE    "--release", "RELEASE"
+#define CLI_JUNIT      "--junit", "FILE", .is_output = true
+#define CLI_OUT_FILE   "--out", "FILE", .alias = "-o", .is_output = true
+#define CLI_OUT_FOLDER "--out", "DIR", .alias = "-o"
+#define CLI_VERBOSE    "--verbose", .alias = "-v"
+#define CLI_BUDGET     "--budget", "TIME"
+#define CLI_TIMEOUT    "--timeout", "TIME"
+
+/* These macros are whole rows, and take the target. */
 #define CLI_WITHOUT_OPTION(...) \
     {"--without", "PROPERTY", __VA_ARGS__, .help = "does not check this property; repeatable"}
+#define CLI_SEED_OPTION(...) \
+    {"--seed", "N", __VA_ARGS__, .help = "random seed, from 0 to 2^64-1; default 1"}
+#define CLI_SCENARIO_RELEASE_OPTION(sets) \
+    {CLI_RELEASE, .release_set = (sets), \
+     .help = "runs the nodes as this release or version of Arc, such as arc-26.09 (`replisim " \
+             "list releases`); the same as --set release=RELEASE"}
+/* The two time limits are the same for a command that does not have a series of runs. */
+#define CLI_TIME_LIMIT_OPTION(...) \
+    {CLI_TIMEOUT, __VA_ARGS__, .alias = "--budget", \
+     .help = "stops after this much real time, such as 10m; default: no limit"}
+#define CLI_RUN_TIMEOUT_OPTION(...) \
+    {CLI_TIMEOUT, __VA_ARGS__, .help = "limits the real time of each run; default 10m"}
 #define CLI_LIVE_OPTIONS(driver, is_compared) \
     CLI_HEADING("real processes (docs/live.md):"), \
     {"--live", "DRIVER", .file = (driver), \
@@ -62,7 +81,8 @@ void cli_complete_described(void);
 #define CLI_NODE_OPTION(...) \
     {"--node", "HOST:PORT", __VA_ARGS__, \
      .help = "control address of the node; default: " LIVE_CONTROL_ADDRESS}
-#define CLI_SET_AND_CONFIG_OPTIONS(sets) \
+#define CLI_SCENARIO_OPTIONS(sets) \
+    CLI_SCENARIO_RELEASE_OPTION(sets), \
     {"--set", "KEY=VALUE", .parameters = (sets), \
      .help = "sets a parameter of the scenario; repeatable"}, \
     {"--config", "KEY=VALUE", .config = (sets), \

@@ -143,7 +143,7 @@ static void print_option_value_candidates(const struct cli_option *row, int word
         print_parameter_candidates(word_count, words);
     } else if (is_config) {
         print_topic_candidates("", "config", "=");
-    } else if (row->release != NULL) {
+    } else if (row->release != NULL || row->release_set != NULL) {
         cli_complete_releases();
     } else if (row->properties != NULL) {
         cli_complete_properties();

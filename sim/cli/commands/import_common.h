@@ -32,7 +32,7 @@ bool cli_check_release(const char *value);
      .help = "assigns the role writer, reader or compactor to a controller, a pod or a " \
              "pattern; repeatable. Default: cluster.role for Arc; for other images, a guess " \
              "from variables, labels and names"}, \
-    {"--release", "RELEASE", .text = &(choice)->options.release, .take = cli_check_release, \
+    {CLI_RELEASE, .text = &(choice)->options.release, .take = cli_check_release, \
      .complete = cli_complete_releases, \
      .help = "overrides the image tag with a release, or an Arc version such as 26.09.4"}
 /* clang-format on */

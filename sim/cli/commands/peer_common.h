@@ -34,7 +34,7 @@ bool cli_peer_claim_command(const char *word);
      .help = "reads the cluster secret from its first line; default: ARC_CLUSTER_SHARED_SECRET"}, \
     {"--cluster", "NAME", .settings = &cli_peer.settings, .key = "cluster_name", \
      .help = "the cluster name; default: ARC_CLUSTER_CLUSTER_NAME, or arc-cluster"}, \
-    {"--release", "NAME", .release = &cli_peer.release, \
+    {CLI_RELEASE, .release = &cli_peer.release, \
      .help = "the release that the node runs (`replisim list releases`), which must not be a " \
              "preview; default: current"}, \
     {"--node-id", "ID", .text = &cli_peer.node_id, \

@@ -70,6 +70,8 @@ struct cli_sets {
 /* The functions that take a value return false after printing an error. */
 /* Takes KEY=VALUE, or each key of a TOML file. */
 bool cli_take_set(const char *value, struct cli_sets *sets);
+/* Takes the value of --release, which reaches the run as the set release=VALUE. */
+bool cli_take_release_set(const char *value, struct cli_sets *sets);
 /* Takes KEY=VALUE, or each key of a file such as arc.toml except those that identify one node. */
 bool cli_take_config(const char *value, struct cli_sets *sets);
 /* Takes the value of --at-most, which reaches the run as a set. */
@@ -99,6 +101,11 @@ bool cli_file_write_view(const char *path, const char *view, json_t *document); 
 bool cli_folder_check(const char *path);
 bool cli_folder_open(struct atomic_folder *folder, const char *path);
 bool cli_folder_commit(struct atomic_folder *folder);
+/* These functions create an output folder, or the folder of an output file, before the work begins. */
+bool cli_folder_make(const char *path);
+bool cli_file_make_folder(const char *path);
+/* Removes the folders that they created, if those are still empty. */
+void cli_remove_unused_folders(void);
 
 /* ---- Real time ------------------------------------------------------------------------------- */
 

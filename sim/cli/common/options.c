@@ -183,14 +183,15 @@ static bool convert(const struct cli_option *row, const char *value)
         return is_valid;
     }
     uint64_t max = row->max != 0 ? row->max : UINT64_MAX;
-    return row->number != NULL       ? cli_take_number(name, value, row->min, max, row->number)
-           : row->seconds != NULL    ? cli_take_seconds(name, value, row->seconds)
-           : row->release != NULL    ? cli_take_release(value, row->release)
-           : row->properties != NULL ? take_property(name, value, row->properties)
-           : row->parameters != NULL ? cli_take_set(value, row->parameters)
-           : row->config != NULL     ? cli_take_config(value, row->config)
-           : row->limits != NULL     ? cli_take_limit(value, row->limits)
-                                     : true;
+    return row->number != NULL        ? cli_take_number(name, value, row->min, max, row->number)
+           : row->seconds != NULL     ? cli_take_seconds(name, value, row->seconds)
+           : row->release != NULL     ? cli_take_release(value, row->release)
+           : row->properties != NULL  ? take_property(name, value, row->properties)
+           : row->parameters != NULL  ? cli_take_set(value, row->parameters)
+           : row->release_set != NULL ? cli_take_release_set(value, row->release_set)
+           : row->config != NULL      ? cli_take_config(value, row->config)
+           : row->limits != NULL      ? cli_take_limit(value, row->limits)
+                                      : true;
 }
 
 /* ---- Arguments ------------------------------------------------------------------------------- */
@@ -284,9 +285,19 @@ bool cli_parse(const struct cli_command *command, int argc, char **argv)
     return is_valid;
 }
 
+static bool make_output_folders(const struct cli_command *command)
+{
+    for (const struct cli_option *row = command->options; !cli_option_is_end(row); row++) {
+        if (row->is_output && *row->file != NULL && !cli_file_make_folder(*row->file)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 int cli_execute(const struct cli_command *command, int argc, char **argv)
 {
     cli_command_name = command->name;
     bool is_parsed = (command->parse != NULL ? command->parse : cli_parse)(command, argc, argv);
-    return is_parsed ? command->run() : CLI_EXIT_WRONG;
+    return is_parsed && make_output_folders(command) ? command->run() : CLI_EXIT_WRONG;
 }

@@ -34,6 +34,7 @@ struct cli_option {
     bool *flag;
     const char **text, **file, **folder; /* `file` and `folder` also get path completion. */
     struct cli_words *list;
+    bool is_output; /* The command writes `file`, so its folder is created first. */
 
     /* These variables receive the option's value after it is validated and converted. */
     uint64_t *number;
@@ -42,7 +43,7 @@ struct cli_option {
     double *seconds;
     enum rp_release *release;
     struct cli_properties *properties;
-    struct cli_sets *parameters, *config, *limits;
+    struct cli_sets *parameters, *config, *limits, *release_set;
     /* Receives the argument as the value of `key`; without `key`, the argument is a file or KEY=VALUE. */
     struct live_settings *settings;
     const char *key;
@@ -86,7 +87,8 @@ struct cli_command {
     int (*run)(void);     /* Returns the exit code. */
 };
 
-/* Parses the arguments after argv[0] and runs the command. Returns the exit code. */
+/* Parses the arguments after argv[0], creates the folders of output files, and runs the command.
+ * Returns the exit code. */
 int cli_execute(const struct cli_command *command, int argc, char **argv);
 /* Stores the arguments after argv[0] in their targets. Returns false after printing an error. */
 bool cli_parse(const struct cli_command *command, int argc, char **argv);

@@ -1,5 +1,9 @@
 /* Writes files and folders atomically, and prints the errors. */
+#include <unistd.h>
+
 #include "sim/cli/common/cli.h"
+
+static struct path_list created_folders; /* Each comes after its parent. */
 
 bool cli_file_open(struct atomic_file *output, const char *path)
 {
@@ -46,4 +50,25 @@ bool cli_folder_commit(struct atomic_folder *folder)
 {
     struct sim_builder error = {0};
     return atomic_folder_commit(folder, &error) || cli_fail_with(&error);
+}
+
+bool cli_folder_make(const char *path)
+{
+    struct sim_builder error = {0};
+    return cli_folder_check(path) &&
+           (atomic_folder_make(path, &created_folders, &error) || cli_fail_with(&error));
+}
+
+bool cli_file_make_folder(const char *path)
+{
+    struct sim_builder error = {0};
+    return atomic_file_make_folder(path, &created_folders, &error) || cli_fail_with(&error);
+}
+
+void cli_remove_unused_folders(void)
+{
+    for (size_t count = created_folders.count; count > 0; count -= 1) {
+        (void)rmdir(created_folders.items[count - 1]);
+    }
+    path_list_clear(&created_folders);
 }

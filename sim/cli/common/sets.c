@@ -7,15 +7,17 @@
 #include "protocol/base/cron.h"
 #include "protocol/base/error.h"
 #include "protocol/config_arc.h"
+#include "protocol/release_version.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
-#include "sim/cli/common/cli.h"
 #include "sim/cli/common/config_gaps.h"
+#include "sim/cli/common/options.h"
 #include "sim/tools/node/settings.h"
 #include "sim/script/script.h"
 
 #define FILE_BYTES_MAX (UINT32_C(1) << 20)
 #define PAIR_BYTES_MAX 4096
+#define SET_RELEASE    "release="
 
 /* ---- The list ---------------------------------------------------------------------------------- */
 
@@ -28,6 +30,7 @@ struct cli_set {
     const char *file_path, *file_text; /* set in one more entry for each --config file */
     bool is_from_file, is_warning_for_all;
     bool is_typed;         /* The option itself has the key and the value. */
+    bool is_release;       /* The option is --release. */
     bool is_varied;        /* The setting is one value of --vary, and is not in the list. */
     bool is_fatal_for_arc; /* `warning` is an error if an Arc release runs */
 };
@@ -101,6 +104,37 @@ bool cli_take_set(const char *value, struct cli_sets *sets)
                              add_toml_parameter, sets, note);
     sim_text_clear(&text);
     return error == 0 || cli_refuse("--set %s:%s", value, note);
+}
+
+/* ---- --release --------------------------------------------------------------------------------- */
+
+bool cli_take_release_set(const char *value, struct cli_sets *sets)
+{
+    enum rp_release release;
+    char note[RP_RELEASE_NOTE_BYTES];
+    const char *text = cli_keep(sim_format(SET_RELEASE "%s", value));
+    append_setting(sets, (struct cli_set){.text = text, .is_typed = true, .is_release = true});
+    /* The run itself warns about an approximated version, so only an error is printed here. */
+    return rp_release_resolve(rp_view_text(value), &release, note) ||
+           cli_take_release(value, &release);
+}
+
+/* Returns false after printing an error if a later option would override --release. */
+static bool check_release(const struct cli_sets *sets)
+{
+    const size_t key_bytes = strlen(SET_RELEASE);
+    const char *chosen = NULL;
+    for (size_t i = 0; i < sets->entry_count; i++) {
+        const char *text = sets->entries[i].text;
+        if (chosen != NULL && text != NULL && strncmp(text, SET_RELEASE, key_bytes) == 0 &&
+            strcmp(text, chosen) != 0) {
+            return cli_refuse("--release %s: the release %s is given too; to run several, use "
+                              "replisim sweep --vary release=A,B",
+                              chosen + key_bytes, text + key_bytes);
+        }
+        chosen = sets->entries[i].is_release ? text : chosen;
+    }
+    return true;
 }
 
 /* ---- --config ---------------------------------------------------------------------------------- */
@@ -352,6 +386,9 @@ static void print_warning(const struct cli_set *set, struct scenario_summary sur
 
 bool cli_sets_resolve(struct cli_sets *sets, const char *const *paths, size_t path_count)
 {
+    if (!check_release(sets)) {
+        return false;
+    }
     bool has_file = false;
     for (size_t i = 0; i < sets->entry_count; i++) {
         has_file = has_file || sets->entries[i].is_from_file;
@@ -409,7 +446,9 @@ bool cli_sets_vary(struct cli_sets *sets, const char *key, const json_t *values)
             append_setting(sets, set);
         } else if (set.is_typed || set.is_varied) {
             return cli_refuse("--vary %s: the key is also given with %s; remove one of them", key,
-                              set.is_varied ? "the other --vary" : "--set or --config");
+                              set.is_varied    ? "the other --vary"
+                              : set.is_release ? "--release"
+                                               : "--set or --config");
         }
     }
     for (size_t i = 0; i < json_array_size(values); i++) {

@@ -42,9 +42,8 @@ static int watch_folder(lua_State *lua)
     const struct peer_host *host = peer_host(lua);
     const char *path = luaL_checkstring(lua, 1);
     struct sim_builder error = {0};
-    size_t existing_bytes = 0;
     const uint32_t events = IN_MODIFY | IN_DELETE | IN_MOVED_FROM;
-    const bool is_watched = atomic_folder_make(path, &existing_bytes, &error) &&
+    const bool is_watched = atomic_folder_make(path, NULL, &error) &&
                             inotify_add_watch(host->workspace.watcher, path, events) >= 0;
     if (!is_watched) {
         host->spec->warn("cannot watch %s: %s", path, strerror(errno));

@@ -252,12 +252,11 @@ static enum fuzz_result build_fuzz_target(struct fuzz_run *run)
 /* Uses `fallback` if the user named no corpus. */
 static enum fuzz_result create_corpus_folder(struct fuzz_run *run, const char *fallback)
 {
-    size_t existing_length = 0;
     run->line_count = 0; /* An error must not be followed by the output of the build. */
     run->corpus = run->corpus != NULL ? run->corpus : fallback;
     const bool is_made =
         run->corpus != NULL
-            ? atomic_folder_make(run->corpus, &existing_length, &run->error)
+            ? atomic_folder_make(run->corpus, NULL, &run->error)
             : sim_fail(&run->error, "HOME is not set; name a folder with --corpus DIR");
     return is_made ? FUZZ_DONE : FUZZ_NOT_BUILT;
 }

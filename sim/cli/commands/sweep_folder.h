@@ -1,0 +1,16 @@
+/* The folder of `replisim sweep --out`, which holds the database and the pages of its report.
+ * These functions return false after printing an error. */
+#ifndef REPLISIM_SIM_CLI_COMMANDS_SWEEP_FOLDER_H
+#define REPLISIM_SIM_CLI_COMMANDS_SWEEP_FOLDER_H
+
+#include "sim/tools/search/sweep/db.h"
+
+/* Creates the folder, and opens the database like sweep_db_open. If `*db_path` is NULL, it is set to the folder's own
+ * database. */
+bool cli_sweep_folder_open(const char *folder, const char **db_path,
+                           const struct sweep_identity *identity, enum sweep_db_mode mode,
+                           struct sweep_db **db_out);
+/* Writes the pages from the closed database, and prints their path unless `is_quiet`. */
+bool cli_sweep_folder_finish(const char *folder, const char *db_path, bool is_quiet);
+
+#endif
