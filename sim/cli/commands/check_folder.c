@@ -6,7 +6,7 @@
 
 #include "sim/base/process/path.h"
 #include "sim/base/text.h"
-#include "sim/cli/commands/import_common.h"
+#include "sim/cli/common/cli.h"
 
 #define INDEX_NAME ".replisim-files"
 

@@ -3,7 +3,6 @@
 
 #include "protocol/base/nearest.h"
 #include "sim/cli/commands/commands.h"
-#include "sim/cli/commands/import_common.h"
 #include "sim/script/api.h"
 #include "sim/script/script.h"
 
@@ -52,6 +51,9 @@ static bool read_scenarios(const char *path, json_t *rows)
 /* Prints the scenarios of a path, a folder name or a scenario name. Any other argument is a word to search for. */
 static bool list_scenarios_of(const char *argument, const char *view)
 {
+    if (cli_is_library_folder(argument) && !path_is_folder(cli_scenarios_locate(argument))) {
+        argument = cli_keep(sim_format("%s/", argument)); /* A scenario has the same name. */
+    }
     const char *located = cli_scenarios_locate(argument);
     const bool is_word = !is_markdown && argument[0] != '\0' && cli_is_missing(located) &&
                          strchr(argument, '/') == NULL && !cli_has_ending(argument, ".lua");
@@ -186,9 +188,10 @@ static void complete_folders(void)
 
 static const struct cli_option option_rows[] = {
     CLI_HEADING("topics:"),
-    {"scenarios", .help = "the scenarios in ./scenarios, or else the bundled ones. A terminal "
-                          "shows their folders with counts; a pipe gets every scenario. FOLDER "
-                          "lists one folder, and WORD searches names, files and descriptions"},
+    {"scenarios", .help =
+                      "the scenarios in ./scenarios, or else the bundled ones. A terminal "
+                      "shows starting points and the folders; a pipe gets every scenario. FOLDER "
+                      "lists one folder, and WORD searches names, files and descriptions"},
     {"faults",
      .help = "the faults that a scenario can inject, and that `c:nemesis` injects at random"},
     {"properties", .help = "the rules that every run checks"},

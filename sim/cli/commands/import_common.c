@@ -29,13 +29,6 @@ bool cli_check_release(const char *value)
            cli_take_release(value, &release);
 }
 
-bool cli_is_same_file(const char *left, const char *right)
-{
-    struct stat first, second;
-    return right != NULL && stat(left, &first) == 0 && stat(right, &second) == 0 &&
-           first.st_dev == second.st_dev && first.st_ino == second.st_ino;
-}
-
 static const char *advise_rendering(const char *what, const char *command)
 {
     return cli_keep(

@@ -46,7 +46,5 @@ struct cli_inputs {
 bool cli_inputs_open(struct cli_inputs *inputs, const struct cli_words *manifests,
                      const char *output_option, const char *output);
 void cli_inputs_close(struct cli_inputs *inputs);
-/* Returns true if both paths exist and name the same file or directory. `right` may be NULL. */
-bool cli_is_same_file(const char *left, const char *right);
 
 #endif

@@ -148,6 +148,8 @@ bool cli_has_terminal(void);
 /* ---- Scenario files -------------------------------------------------------------------------- */
 
 bool cli_is_missing(const char *path);
+/* Returns true if both paths exist and name the same file or directory. `right` may be NULL. */
+bool cli_is_same_file(const char *left, const char *right);
 /* Returns true if the path is longer than `ending` and ends with it. */
 bool cli_has_ending(const char *path, const char *ending);
 /* Returns the path that `word` stands for: `word` if it exists, or else a file or folder of ./scenarios
@@ -163,6 +165,8 @@ void cli_scenario_error(const char *path, const char *error);
 /* Returns the files, or the folder, that `word` matches in ./scenarios or else among the bundled scenarios. The next
  * call of any of these functions replaces the list. */
 const struct path_list *cli_scenarios_match(const char *word);
+/* Returns true if `word` is not an existing path, but names a folder of ./scenarios or of the bundled scenarios. */
+bool cli_is_library_folder(const char *word);
 /* Returns the name or path that a misspelled `word` resembles, or NULL. */
 const char *cli_scenario_nearest(const char *word);
 /* Locates `word` and adds that file, or all *.lua below that folder except those named "_...".

@@ -6,6 +6,7 @@
 
 #include "protocol/base/nearest.h"
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/cli/common/cli.h"
 #include "sim/script/script.h"
 
@@ -27,6 +28,13 @@ bool cli_is_missing(const char *path)
 {
     struct stat about;
     return lstat(path, &about) != 0 && (errno == ENOENT || errno == ENOTDIR);
+}
+
+bool cli_is_same_file(const char *left, const char *right)
+{
+    struct stat first, second;
+    return right != NULL && stat(left, &first) == 0 && stat(right, &second) == 0 &&
+           first.st_dev == second.st_dev && first.st_ino == second.st_ino;
 }
 
 /* Adds all *.lua below a folder, except names that start with "_" or ".". A folder that cannot be read is an error
@@ -57,8 +65,8 @@ static bool walk(struct path_list *scenarios, const char *folder, int depth, boo
 
 struct library {
     struct path_list files;
-    struct path_list names; /* one for each file; "" if it cannot be read */
-    size_t root_length;     /* of the folder and its slash, in every path */
+    size_t root_length; /* of the folder and its slash, in every path */
+    bool is_bundled;    /* In a checkout, the local library is the bundled one. */
 };
 
 static const char *library_root(int kind)
@@ -66,24 +74,47 @@ static const char *library_root(int kind)
     return kind == 0 ? LIBRARY : cli_data_path(LIBRARY);
 }
 
-/* Reads a library when it is first needed. */
+/* Lists the files of a library when it is first needed. */
 static const struct library *library_at(int kind)
 {
     static struct library libraries[LIBRARY_COUNT];
     struct library *library = &libraries[kind];
     if (library->root_length == 0) {
         library->root_length = strlen(library_root(kind)) + 1;
+        library->is_bundled = cli_is_same_file(library_root(kind), cli_data_path(LIBRARY));
         (void)walk(&library->files, library_root(kind), 0, false);
         path_list_sort(&library->files, 0);
     }
-    while (library->names.count < library->files.count) {
-        struct script_about about;
-        const bool is_read =
-            script_read_about(library->files.items[library->names.count], &about) == 0;
-        path_list_add(&library->names, is_read && about.name != NULL ? about.name : "");
-        script_about_clear(&about);
-    }
     return library;
+}
+
+/* Loads a scenario, and returns its name, or "" if it cannot be read. */
+static const char *load_name(const char *path)
+{
+    struct script_about about;
+    const bool is_read = script_read_about(path, &about) == 0;
+    const char *name = is_read && about.name != NULL ? cli_keep(sim_copy_text(about.name)) : "";
+    script_about_clear(&about);
+    return name;
+}
+
+/* Returns true if the file's only `return {` at the start of a line continues with `name = "OTHER",`. Reading the text
+ * takes a fraction of the time to load it. */
+static bool spells_other_name(const char *path, const char *word)
+{
+    static const char opening[] = "\nreturn {";
+    struct sim_text text;
+    if (sim_text_read_any(path, SIM_TEXT_BYTES_MAX, &text) != 0) {
+        return false;
+    }
+    const bool is_first_line = strncmp(text.bytes, opening + 1, strlen(opening + 1)) == 0;
+    const char *table = is_first_line ? text.bytes : strstr(text.bytes, opening);
+    const bool is_only = table != NULL && strstr(table + 1, opening) == NULL;
+    char name[128], comma[2];
+    const bool is_spelled =
+        is_only && sscanf(table, " return { name = \"%127[^\"\\]\"%1[,]", name, comma) == 2;
+    sim_text_clear(&text);
+    return is_spelled && strcmp(name, word) != 0;
 }
 
 /* Returns "clock" for both "scenarios/clock" and "clock". */
@@ -106,16 +137,41 @@ static bool is_stem_of(const char *stem, const char *path)
     return *stem == '\0' && strcmp(path, ".lua") == 0;
 }
 
+/* Returns true if `word` ends with the name of the file without ".lua". */
+static bool ends_with_stem(const char *word, const char *file_name)
+{
+    const size_t length = strlen(word), stem_length = strlen(file_name) - strlen(".lua");
+    return length >= stem_length && is_stem_of(word + length - stem_length, file_name);
+}
+
+/* The ways to find a scenario. Each is tried only if those before it found none. */
+enum search {
+    /* Bundled names are unique, and end with the name of their file. So most files need not be opened. */
+    SEARCH_BUNDLED_NAME,
+    SEARCH_NAME,
+    SEARCH_FILE_NAME,
+    SEARCH_COUNT
+};
+
+static bool is_match(const struct library *library, const char *path, const char *word,
+                     enum search search)
+{
+    if (search == SEARCH_FILE_NAME) {
+        return is_stem_of(word, path_name(path)) ||
+               is_stem_of(within_library(word), path + library->root_length);
+    }
+    const bool is_candidate = search == SEARCH_BUNDLED_NAME
+                                  ? library->is_bundled && ends_with_stem(word, path_name(path))
+                                  : !spells_other_name(path, word);
+    return is_candidate && strcmp(load_name(path), word) == 0;
+}
+
 /* Adds the files whose scenario is named `word`, or else those that have this name without ".lua". */
 static void match_names(const struct library *library, const char *word, struct path_list *matches)
 {
-    for (int is_by_file = 0; is_by_file < 2 && matches->count == 0; is_by_file++) {
-        for (size_t i = 0; i < library->names.count; i++) {
-            const char *path = library->files.items[i] + library->root_length;
-            bool is_match = is_by_file ? is_stem_of(word, path_name(path)) ||
-                                             is_stem_of(within_library(word), path)
-                                       : strcmp(word, library->names.items[i]) == 0;
-            if (is_match) {
+    for (enum search search = 0; search < SEARCH_COUNT && matches->count == 0; search++) {
+        for (size_t i = 0; i < library->files.count; i++) {
+            if (is_match(library, library->files.items[i], word, search)) {
                 path_list_add(matches, library->files.items[i]);
             }
         }
@@ -153,9 +209,9 @@ const char *cli_scenario_nearest(const char *word)
     rp_nearest_init(&nearest, base);
     for (int kind = 0; kind < LIBRARY_COUNT; kind++) {
         const struct library *library = library_at(kind);
-        for (size_t i = 0; i < library->names.count && !is_exact; i++) {
+        for (size_t i = 0; i < library->files.count && !is_exact; i++) {
             const char *path = library->files.items[i] + library->root_length;
-            const char *candidate = is_file ? path_name(path) : library->names.items[i];
+            const char *candidate = is_file ? path_name(path) : load_name(library->files.items[i]);
             rp_nearest_try(&nearest, candidate);
             is_exact = candidate[0] != '\0' && strcmp(candidate, base) == 0;
             if (is_exact || nearest.best == candidate) {
@@ -196,6 +252,17 @@ const char *cli_scenarios_locate(const char *word)
     return cli_is_missing(word) ? resolve_unique_scenario(word) : word;
 }
 
+bool cli_is_library_folder(const char *word)
+{
+    const bool is_name = word[0] != '\0' && word[0] != '.' && strchr(word, '/') == NULL;
+    for (int kind = 0; kind < LIBRARY_COUNT && is_name && cli_is_missing(word); kind++) {
+        if (path_is_folder(cli_keep(sim_format("%s/%s", library_root(kind), word)))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool cli_scenario_check(const char *path)
 {
     if (!cli_is_missing(path)) {
@@ -225,6 +292,22 @@ void cli_scenario_error(const char *path, const char *error)
     }
 }
 
+/* Prints a notice if `word`, which was taken for `path`, names both a scenario and a folder. */
+static void print_choice(const char *word, const char *path)
+{
+    if (strchr(word, '/') != NULL) {
+        return;
+    }
+    if (path_is_folder(word)) {
+        const char *file = cli_scenario_locate(word);
+        if (file != word) {
+            cli_error("%s: using this folder; for the scenario of that name, give %s", word, file);
+        }
+    } else if (!path_is_folder(path) && cli_is_library_folder(word)) {
+        cli_error("%s: using the file %s; for the folder of that name, give %s/", word, path, word);
+    }
+}
+
 bool cli_scenarios_find(struct path_list *scenarios, const char *word)
 {
     struct stat about;
@@ -239,6 +322,7 @@ bool cli_scenarios_find(struct path_list *scenarios, const char *word)
     }
     if (!S_ISDIR(about.st_mode)) {
         path_list_add(scenarios, path);
+        print_choice(word, path);
         return true;
     }
     if (path != word) {
@@ -259,5 +343,6 @@ bool cli_scenarios_find(struct path_list *scenarios, const char *word)
                   is_run_output_folder(path) ? RESULT_USE : "");
         return false;
     }
+    print_choice(word, path);
     return true;
 }
