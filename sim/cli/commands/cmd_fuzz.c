@@ -471,12 +471,6 @@ static bool take_target(const char *word)
     return true;
 }
 
-static bool take_time(const char *value)
-{
-    return cli_parse_seconds(value, &given.seconds) ||
-           cli_refuse("--time takes a positive number of seconds, not \"%s\"", value);
-}
-
 /* Returns false after printing an error if an option of --peer is given without it. */
 static bool parse_arguments(const struct cli_command *command, int argc, char **argv)
 {
@@ -497,6 +491,7 @@ static bool parse_arguments(const struct cli_command *command, int argc, char **
 static int fuzz_command(void)
 {
     struct fuzz_run run = {.target = given.target,
+                           .out = given.out,
                            .seconds = given.seconds > 0 ? given.seconds : DEFAULT_SECONDS,
                            .on_build = print_building,
                            .on_progress = print_progress};
@@ -520,7 +515,7 @@ static int fuzz_command(void)
     if (run.target == NULL) {
         return cli_error("replisim fuzz: name a target; replisim fuzz --list lists them");
     }
-    if (!check_target(run.target)) {
+    if (!check_target(run.target) || (run.out != NULL && !cli_folder_make(run.out))) {
         return CLI_EXIT_WRONG;
     }
     const char *installed = cli_helper_path(cli_keep(sim_format("fuzz_%s", run.target)));
@@ -534,10 +529,13 @@ static int fuzz_command(void)
 
 static const struct cli_option option_rows[] = {
     {"--list", .flag = &given.is_list, .help = "lists the targets"},
-    {"--time", "S", .take = take_time,
-     .help = "searches for S seconds; default 60. The cases in progress, a client's fixed cases "
+    {CLI_BUDGET, .alias = "--time", .seconds = &given.seconds,
+     .help = "searches for this much real time; default 60s. The cases in progress, a client's "
+             "fixed cases "
              "and the confirmation of a suspicion may take 40 s more, or 120 s with --listen or "
              "for a leak (docs/fuzzing.md)"},
+    {CLI_OUT_FOLDER, .folder = &given.out,
+     .help = "folder for the files of findings; default: the current folder"},
     {"--corpus", "DIR", .folder = &given.corpus,
      .help = "folder of the corpus; default: ~/.cache/replisim/corpus/TARGET (or below "
              "XDG_CACHE_HOME), and in a checkout build/fuzz/corpus/TARGET"},
@@ -555,7 +553,7 @@ static const struct cli_option option_rows[] = {
              "the node must therefore refuse"},
     CLI_SEED_OPTION(.number = &given.seed),
     {"--cases", "N", .number = &given.case_count_max, .min = 1,
-     .help = "stops after N cases, apart from slow ones that end meanwhile; then --time has no "
+     .help = "stops after N cases, apart from slow ones that end meanwhile; then --budget has no "
              "default"},
     {"--keep-going", .flag = &given.keeps_going,
      .help = "continues after a finding, as long as the node answers"},
@@ -564,8 +562,6 @@ static const struct cli_option option_rows[] = {
     {"--baseline", "FILE", .file = &given.baseline,
      .help = "accepts the findings and skipped messages of an earlier run, by their ids. FILE is "
              "the output of that run with --keep-going --json"},
-    {CLI_OUT_FOLDER, .folder = &given.out,
-     .help = "folder for the files of findings; default: the current folder"},
     {"--replay", "FILE", .file = &given.replay, .help = "tries only the case of this finding"},
     {"--json", .flag = &given.is_json, .help = "prints the summary as one JSON object"},
     {0},
@@ -587,7 +583,7 @@ const struct cli_command cli_fuzz_command = {
         "In a checkout, or with --source, the target is first built with clang, which takes a "
         "minute. Inputs that reach new code are saved in the corpus, even after Ctrl-C, and the "
         "next run continues from them. A failing input is written to fuzz-TARGET-... in the "
-        "current folder.\n\n"
+        "folder of --out.\n\n"
         "With --peer it tests a running node of any implementation (docs/fuzzing.md). With "
         "--listen it tests how that node fetches; it then joins the cluster and registers files, "
         "as `replisim conform --listen` does.\n\n"
@@ -627,7 +623,7 @@ const struct cli_command cli_fuzz_command = {
                 "  130  interrupted before a finding\n\n"
                 "examples:\n"
                 "  replisim fuzz --list\n"
-                "  replisim fuzz fetch_client --time 600\n",
+                "  replisim fuzz fetch_client --budget 10m\n",
     .take_word = take_target,
     .claim_trailing = cli_peer_claim_command,
     .complete_first = complete_targets,

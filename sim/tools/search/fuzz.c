@@ -322,7 +322,9 @@ enum fuzz_result fuzz_run(struct fuzz_run *run)
 {
     const char *seconds =
         FORMAT(run, "-max_total_time=%.0f", run->seconds < 1 ? 1.0 : run->seconds);
-    const char *prefix = FORMAT(run, "-artifact_prefix=fuzz-%s-", run->target);
+    const char *prefix =
+        FORMAT(run, "-artifact_prefix=%s%sfuzz-%s-", run->out != NULL ? run->out : "",
+               run->out != NULL ? "/" : "", run->target);
     const char *dictionary = FORMAT(run, "%s/tests/fuzz/%s.dict", run->data, run->target);
     const char *seeds = FORMAT(run, "%s/tests/fuzz/corpus/%s", run->data, run->target);
     /* An input that needs more time or memory than this is a finding. */

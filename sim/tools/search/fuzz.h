@@ -16,6 +16,7 @@ extern const struct fuzz_target fuzz_targets[];
 struct fuzz_run {
     /* The caller sets these members. */
     const char *target;
+    const char *out; /* the folder for a failing input; NULL for the current one */
     double seconds;
     void (*on_build)(const struct fuzz_run *run);    /* called before the build */
     void (*on_progress)(const struct fuzz_run *run); /* called several times a second */
