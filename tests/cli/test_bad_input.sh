@@ -252,8 +252,8 @@ echo kept >occupied
 run run good.lua --out occupied
 expect 2 'occupied: exists and is not a folder' "output is a file"
 [ "$(cat occupied)" = kept ] || fail "output is a file: it was changed"
-run run good.lua --trace nosuch/trace.json
-expect 2 'nosuch/trace\.json' "trace in no folder"
+run run good.lua --trace occupied/trace.json
+expect 2 'occupied/trace\.json' "a file in place of the trace's folder"
 run frobnicate
 expect 2 'unknown command "frobnicate"' "unknown command"
 run rum good.lua

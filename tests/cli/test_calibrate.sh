@@ -47,8 +47,8 @@ run calibrate --data one.lua
 expect 2 '^replisim calibrate: --data one.lua: .*Not a directory' "a file"
 run calibrate disk
 expect 2 'did you mean --data disk' "a word"
-run calibrate --data disk --out nosuch/machine.toml
-expect 2 'nosuch/machine.toml' "no folder for the figures"
+run calibrate --data disk --out /dev/null/machine.toml
+expect 2 '/dev/null/machine.toml' "a file in place of the folder"
 code=0
 (ulimit -f 4096 && exec "$program" calibrate --data disk --out full.toml) >out.txt 2>err.txt || code=$?
 expect 2 '^replisim calibrate: .*disk.*: ' "a disk that takes no more"

@@ -68,6 +68,6 @@ expect 0 '' "a second one"
 
 run sweep library --explore
 expect 2 'needs --budget' "--explore without an end"
-run sweep library --explore --seeds 1..2 --db nosuch/x.db
-expect 2 '' "no folder"
+run sweep library --explore --seeds 1..2 --db /dev/null/x.db
+expect 2 '' "a file in place of the folder"
 finish

@@ -86,7 +86,8 @@ expect 2 '^replisim merge: scenarios: is a folder' 'a folder'
 run merge new.db scenarios/one.lua
 expect 2 '^replisim merge: scenarios/one.lua: is a scenario, not a database' 'no database'
 run merge none/new.db shard-0.db
-expect 2 '^replisim merge: none/new.db: No such file' 'no folder'
+expect 0 '' 'a missing folder'
+[ -s none/new.db ] || fail 'no database in a new folder'
 run merge new.db shard-0.db --froce
 expect 2 'did you mean --force' 'a slip'
 

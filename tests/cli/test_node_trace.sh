@@ -51,8 +51,8 @@ done
 # ---- A trace file has one writer, and an unwritable one does not stop a running node ----
 run node --data other --bootstrap --listen 127.0.0.1:0 --trace reader.jsonl
 expect 2 '--trace reader.jsonl: another process is writing to it' "a trace of two nodes"
-run node --data other --bootstrap --listen 127.0.0.1:0 --trace missing/other.jsonl
-expect 2 '--trace missing/other.jsonl: No such file' "a trace without a folder"
+run node --data other --bootstrap --listen 127.0.0.1:0 --trace reader.jsonl/other.jsonl
+expect 2 '--trace reader.jsonl/other.jsonl: Not a directory' "a file in place of the trace's folder"
 
 # ---- A restarted node appends after a line that a kill truncated ----
 kill -KILL "$reader_pid"

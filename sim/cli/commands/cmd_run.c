@@ -7,7 +7,6 @@
 #include "protocol/base/quantity.h"
 #include "reports/run/report.h"
 #include "sim/cli/commands/commands.h"
-#include "sim/cli/commands/import_common.h"
 #include "sim/cli/commands/run_junit.h"
 #include "sim/cli/commands/trace_limits.h"
 #include "sim/cli/views/summary.h"
@@ -554,7 +553,7 @@ static const struct cli_option option_rows[] = {
     {"--trace-time", "FROM..TO", .take = cli_take_trace_time,
      .help = "limits the trace to this range of virtual time, such as 5s..1m30s; either end may be "
              "omitted"},
-    {"--verbose", .alias = "-v", .flag = &given.is_verbose,
+    {CLI_VERBOSE, .flag = &given.is_verbose,
      .help = "prints every violation, warning and measurement instead of one screen"},
     {"-q", .alias = "--quiet", .flag = &given.is_quiet,
      .help = "prints only warnings, violations and lost files"},
