@@ -85,12 +85,25 @@ static void refuse(lua_State *lua, int index, const char *what, const char *want
     luaL_error(lua, "%s: expected %s, got %s", what, wanted, luaL_typename(lua, index));
 }
 
+static void check_range_units(lua_State *lua, int index, const char *what)
+{
+    const struct rp_view text = script_view(lua, index),
+                         end = script_literal_end_without_unit(text);
+    if (end.length_bytes > 0) {
+        luaL_error(lua, "%s: in the range '%s', %s lacks a unit; give each end its own", what,
+                   (const char *)text.bytes, script_push_view(lua, end));
+    }
+}
+
 static struct sim_range take_range(lua_State *lua, int index, const char *what,
                                    enum script_range_kind kind, const char *wanted)
 {
     struct sim_range range = {0, 0};
     int error = RP_ERR_SYNTAX;
     if (lua_type(lua, index) == LUA_TSTRING) {
+        if (kind != SCRIPT_RANGE_COUNT) {
+            check_range_units(lua, index, what);
+        }
         error = script_literal_range(script_view(lua, index), kind, &range);
     } else if (lua_type(lua, index) == LUA_TNUMBER && kind == SCRIPT_RANGE_DURATION) {
         int64_t duration_ns = 0;
@@ -166,6 +179,7 @@ int64_t script_draw_signed_duration(lua_State *lua, int index, const char *what)
         error = script_literal_seconds(lua_tonumber(lua, index), SCRIPT_SIGNED, &low_ns);
         high_ns = low_ns;
     } else if (lua_type(lua, index) == LUA_TSTRING) {
+        check_range_units(lua, index, what);
         error = script_literal_signed_range(script_view(lua, index), &low_ns, &high_ns);
     }
     if (error != 0) {

@@ -112,8 +112,21 @@ static size_t find_dots(struct rp_view text)
     return text.length_bytes;
 }
 
-/* Both ends, or the same text twice when it is no range. In "1..5ms" the first may be meant as
- * milliseconds or as seconds: either both ends have a unit, or none. */
+struct rp_view script_literal_end_without_unit(struct rp_view text)
+{
+    const size_t dots = find_dots(text);
+    if (dots == 0 || dots + 2 >= text.length_bytes) {
+        return rp_view_text("");
+    }
+    const struct rp_view low = rp_view_make(text.bytes, dots), high = rp_view_skip(text, dots + 2);
+    double number = 0;
+    const bool is_low_bare = rp_quantity_number(low, &number) == 0;
+    const bool is_high_bare = rp_quantity_number(high, &number) == 0;
+    const struct rp_view bare = is_low_bare ? low : high;
+    return is_low_bare != is_high_bare && number != 0 ? bare : rp_view_text("");
+}
+
+/* Returns both ends, or the same text twice if it is not a range. */
 static int split_range(struct rp_view text, struct rp_view *low_out, struct rp_view *high_out)
 {
     size_t dots = find_dots(text);
@@ -121,13 +134,11 @@ static int split_range(struct rp_view text, struct rp_view *low_out, struct rp_v
     if (dots == text.length_bytes) {
         return 0;
     }
-    double number = 0;
     *low_out = rp_view_make(text.bytes, dots);
     *high_out = rp_view_make(text.bytes + dots + 2, text.length_bytes - dots - 2);
     bool is_third_dot = high_out->length_bytes > 0 && high_out->bytes[0] == '.';
-    bool has_unit = rp_quantity_number(*low_out, &number) != 0;
-    return is_third_dot || has_unit != (rp_quantity_number(*high_out, &number) != 0) ? RP_ERR_SYNTAX
-                                                                                     : 0;
+    return is_third_dot || script_literal_end_without_unit(text).length_bytes > 0 ? RP_ERR_SYNTAX
+                                                                                  : 0;
 }
 
 int script_literal_range(struct rp_view text, enum script_range_kind kind,

@@ -30,9 +30,12 @@ RP_MUST_USE int script_literal_frequency(struct rp_view text, rp_time_ns *interv
 RP_MUST_USE int script_literal_interval(double count, rp_time_ns period_ns,
                                         rp_time_ns *interval_ns_out);
 /* "1ms..5ms", "3..7", or a single literal of the kind. Ends without a unit mean what a plain number
- * means, but then both lack it. */
+ * means, but then both lack it. Zero never needs a unit. */
 RP_MUST_USE int script_literal_range(struct rp_view text, enum script_range_kind kind,
                                      struct sim_range *range_out);
+/* Returns the end of a range that lacks a unit although the other has one, or an empty view. In "1..5ms" the first may be
+ * meant as milliseconds or as seconds. */
+struct rp_view script_literal_end_without_unit(struct rp_view text);
 /* "-5s..5s", or a single duration of either sign. */
 RP_MUST_USE int script_literal_signed_range(struct rp_view text, int64_t *low_ns_out,
                                             int64_t *high_ns_out);
