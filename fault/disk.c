@@ -653,8 +653,10 @@ void fault_disk_set(struct fault_disk *disk, const struct fault_disk_spec *spec,
     rp_time_ns now_ns = now(disk);
     const rp_time_ns due_max_ns = now_ns + delay_of(spec) + spec->reorder_ns;
     const bool gets_stuck = spec->stuck_ns != 0 && spec->stuck_ns != disk->spec.stuck_ns;
-    if (gets_stuck || spec->stuck_ns == 0) {
-        disk->stuck_until_ns = gets_stuck ? now_ns + spec->stuck_ns : 0;
+    if (spec->stuck_ns == 0) {
+        disk->stuck_until_ns = 0;
+    } else if (gets_stuck && now_ns + spec->stuck_ns > disk->stuck_until_ns) {
+        disk->stuck_until_ns = now_ns + spec->stuck_ns;
     }
     for (struct disk_op *op = disk->held.first; op != NULL; op = op->next) {
         /* What is held already when the disk gets stuck is held back by it, too. */

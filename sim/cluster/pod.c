@@ -8,6 +8,7 @@
 #include "sim/base/memory.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/pod_memory.h"
+#include "sim/cluster/timed_fault.h"
 #include "sim/cluster/world_internal.h"
 #include "sim/cluster/fault_model.h"
 
@@ -507,12 +508,6 @@ static int64_t furthest_wall(const struct sim_run *run)
     return furthest_ns;
 }
 
-static void hostile_over(void *pod, uint64_t argument)
-{
-    (void)argument;
-    sim_pod_set_hostile(pod, NULL, 0);
-}
-
 static void note_hostile(const struct sim_pod *pod, rp_time_ns duration_ns)
 {
     const struct fault_hostile_spec *spec = &pod->hostile_spec;
@@ -543,7 +538,7 @@ void sim_pod_set_hostile(struct sim_pod *pod, const struct fault_hostile_spec *s
     if (spec == NULL && !pod->is_hostile) {
         return;
     }
-    sim_world_cancel(pod->world, pod->hostile_event);
+    sim_timed_fault_begin(pod, SIM_SETTING_HOSTILE, 0, duration_ns);
     pod->is_hostile = spec != NULL;
     pod->was_hostile = true;
     pod->world->check->turns_hostile(pod->checked);
@@ -551,10 +546,6 @@ void sim_pod_set_hostile(struct sim_pod *pod, const struct fault_hostile_spec *s
     note_hostile(pod, duration_ns);
     if (pod->hostile != NULL) {
         fault_hostile_set(pod->hostile, spec);
-    }
-    if (spec != NULL && duration_ns != 0) {
-        pod->hostile_event = sim_world_after(pod->world, duration_ns, SIM_EVENT_FAULT, hostile_over,
-                                             pod, pod->number);
     }
 }
 

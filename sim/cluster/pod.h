@@ -76,6 +76,7 @@ bool sim_pod_is_kept(const struct sim_pod *pod); /* a kubelet decides when it st
 /* Selects the program of the next process. */
 void sim_pod_set_release(struct sim_pod *pod, enum rp_release release, rp_version version);
 void sim_pod_set_config(struct sim_pod *pod, const struct rp_config *config);
+/* Freezes the process for at least this long. */
 void sim_pod_pause(struct sim_pod *pod, rp_time_ns duration_ns);
 /* Returns false if the process is not frozen. Otherwise `run` is called from an event when it thaws or ends, before its
  * overdue timers, like a request that has waited in a socket. */
@@ -105,7 +106,7 @@ RP_MUST_USE int sim_pod_twin(struct sim_pod *pod, const struct sim_add_spec *cha
 
 /* Fetches are answered badly from now on, in later lives too, until another call, `duration_ns` (0:
  * no end) or the end of the story. NULL: honest again. The spec is copied; what its `context` points
- * to stays until the next call or the end of the story. */
+ * to must stay valid while the fault can apply (timed_fault.h). */
 struct fault_hostile_spec;
 void sim_pod_set_hostile(struct sim_pod *pod, const struct fault_hostile_spec *spec,
                          rp_time_ns duration_ns);

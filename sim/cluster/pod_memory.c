@@ -1,13 +1,8 @@
 #include "sim/cluster/pod_memory.h"
 
 #include "sim/base/memory.h"
+#include "sim/cluster/timed_fault.h"
 #include "sim/cluster/world_internal.h"
-
-static void end_fault(void *pod, uint64_t argument)
-{
-    (void)argument;
-    sim_pod_set_memory_fault(pod, 0, 0);
-}
 
 void sim_pod_set_memory_fault(struct sim_pod *pod, sim_chance chance, rp_time_ns duration_ns)
 {
@@ -20,11 +15,8 @@ void sim_pod_set_memory_fault(struct sim_pod *pod, sim_chance chance, rp_time_ns
         sim_rng_init(&fault->random, world->spec.seed, "memory", sim_pod_label(pod), 0);
     }
     fault->was_set = true;
+    sim_timed_fault_begin(pod, SIM_SETTING_MEMORY, 0, duration_ns);
     fault->chance = chance;
-    sim_world_cancel(world, fault->end_event);
-    fault->end_event = duration_ns == 0 ? 0
-                                        : sim_world_after(world, duration_ns, SIM_EVENT_FAULT,
-                                                          end_fault, pod, pod->number);
     sim_trace_note_words(world->trace, "memory", (uint64_t[]){pod->number, chance, duration_ns}, 3);
     struct sim_fault_record record = {SIM_FAULT_MEMORY, .is_end = chance == 0};
     struct sim_fault_settings storage;

@@ -161,7 +161,8 @@ struct sim_pod {
     sim_event hash_event;
     uint64_t stop_at_event; /* 0 means never */
     sim_event boot_event, grace_event, stopped_event, thaw_event, chosen_event, crash_event;
-    rp_time_ns grace_ns; /* the grace period of the current stop */
+    rp_time_ns thaw_at_ns; /* the true time of `thaw_event` */
+    rp_time_ns grace_ns;   /* the grace period of the current stop */
     /* When this stop begins to differ from one with the default shutdown_timeout; 0 if it does not. */
     rp_time_ns misfit_ns;
     struct sim_rng random[RP_RANDOM_PURPOSE_COUNT];
@@ -194,12 +195,11 @@ struct sim_pod {
     struct fault_disk_spec published_disk; /* the disk faults that were last written to the trace */
     struct fault_hostile_spec hostile_spec;
     struct sim_rng hostile_random;
-    sim_event hostile_event; /* ends the hostile behaviour */
+    struct sim_timed_fault *timed_faults; /* newest first; held by the world */
     /* Failing allocations (pod_memory.c). The fault survives restarts. */
     struct sim_memory_fault {
         sim_chance chance;
         struct sim_rng random;
-        sim_event end_event;
         uint64_t failed_life, failed_event; /* the pod's counters at the last failure */
         rp_time_ns failed_ns;               /* the true time of that failure */
         bool was_set;                       /* at any time in this run */
@@ -233,8 +233,9 @@ struct sim_pod {
     rp_time_ns stop_began_ns; /* true time of the last SIGTERM */
     bool has_stop_run_out;    /* the last process was still stopping at that time */
     bool is_volume_leaving;   /* the volume will be deleted when the process has ended */
-    bool needs_scrub;         /* a fault has changed a file on the volume */
-    uint64_t ready_life;      /* the last incarnation that a probe found ready */
+    bool is_volume_disowned; /* the scenario has ordered that, and the successor will be this pod */
+    bool needs_scrub;        /* a fault has changed a file on the volume */
+    uint64_t ready_life;     /* the last incarnation that a probe found ready */
     /* The first start on this volume since a process was ready, or 0 if there was none. */
     rp_time_ns first_attempt_ns;
     SIM_ARRAY(struct sim_interruption) interruptions; /* of its start, by the index of the peer */

@@ -203,6 +203,11 @@ void sim_clock_thaw(struct sim_clock *clock)
     }
 }
 
+const struct fault_clock_face *sim_clock_face(const struct sim_clock *clock)
+{
+    return &clock->face;
+}
+
 void sim_clock_set_skew(struct sim_clock *clock, int64_t skew_ns)
 {
     clock->face.skew_ns = skew_ns;

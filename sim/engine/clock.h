@@ -8,6 +8,7 @@
 #ifndef REPLISIM_SIM_ENGINE_CLOCK_H
 #define REPLISIM_SIM_ENGINE_CLOCK_H
 
+#include "fault/clock.h"
 #include "protocol/ports.h"
 #include "sim/engine/event_queue.h"
 #include "sim/engine/gate.h"
@@ -28,6 +29,7 @@ void sim_clock_detach(struct sim_clock *clock);
 /* After a freeze: overdue timers fire as events of now, in order of their deadlines. */
 void sim_clock_thaw(struct sim_clock *clock);
 
+const struct fault_clock_face *sim_clock_face(const struct sim_clock *clock);
 void sim_clock_set_skew(struct sim_clock *clock, int64_t skew_ns);
 void sim_clock_set_drift(struct sim_clock *clock, int64_t drift_ppm); /* above -1e6, at most 1e6 */
 void sim_clock_jump(struct sim_clock *clock, int64_t jump_ns);        /* the wall clock only */

@@ -32,7 +32,9 @@ struct sim_machine {
     bool is_automatic; /* created for a controller that names no Nodes */
     bool is_cordoned;
     enum sim_machine_fault fault;
-    rp_time_ns silent_since_ns, recovers_at_ns;
+    rp_time_ns silent_since_ns;
+    rp_time_ns
+        fault_ends_ns[SIM_MACHINE_DESTROYED + 1]; /* `fault` is the worst that has not ended. */
     bool is_not_ready; /* the control plane has noticed that the Node is silent */
     rp_time_ns pressure_until_ns;
     bool is_draining;

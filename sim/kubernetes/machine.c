@@ -64,19 +64,23 @@ void sim_machine_set_fault(struct sim_machine *machine, enum sim_machine_fault f
     if (machine->fault == SIM_MACHINE_SOUND) {
         machine->silent_since_ns = now_ns;
     }
-    machine->fault = fault;
-    machine->recovers_at_ns = duration_ns == 0 ? RP_TIME_NEVER : now_ns + duration_ns;
+    const rp_time_ns end_ns = duration_ns == 0 ? RP_TIME_NEVER : now_ns + duration_ns;
+    if (fault == SIM_MACHINE_SOUND) {
+        memset(machine->fault_ends_ns, 0, sizeof machine->fault_ends_ns);
+    } else if (end_ns > machine->fault_ends_ns[fault]) {
+        machine->fault_ends_ns[fault] = end_ns;
+    }
+    machine->fault = fault > machine->fault ? fault : machine->fault;
     kube_sync(machine->kube);
 }
 
 void kube_machine_sync(struct sim_machine *machine)
 {
     struct sim_kubernetes *kube = machine->kube;
-    bool can_recover =
-        machine->fault != SIM_MACHINE_SOUND && machine->fault != SIM_MACHINE_DESTROYED;
-    if (can_recover &&
-        (kube->is_over || kube_is_due_or_schedule_sync(kube, machine->recovers_at_ns))) {
-        machine->fault = SIM_MACHINE_SOUND;
+    while (machine->fault != SIM_MACHINE_SOUND && machine->fault != SIM_MACHINE_DESTROYED &&
+           (kube->is_over ||
+            kube_is_due_or_schedule_sync(kube, machine->fault_ends_ns[machine->fault]))) {
+        machine->fault -= 1;
     }
     machine->is_not_ready =
         machine->fault == SIM_MACHINE_DESTROYED ||

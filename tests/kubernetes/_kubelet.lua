@@ -174,6 +174,17 @@ return function(t, rule)
     t.same(t.told(set, "Ready Unhealthy") .. ", " .. tostring(node:ready()), "3 Ready web-0, false")
   end, PAIR)
 
+  rule("a probe without a path follows the release of the pod", "docs/scenario-api.md", function(c)
+    local set, node = one(c, { readinessProbe = { periodSeconds = 1 }, volumeClaimTemplates = {} })
+    c.net:isolate(node)
+    set:rollout{ release = "arc-26.09", wait = false }
+    c:sleep(10)
+    t.same(tostring(node:pod().ready) .. " " .. tostring(node:ready()), "true false")
+    set:rollout{ release = "current", wait = false }
+    c:sleep(10)
+    t.same(node.release .. " " .. tostring(node:pod().ready), "current false")
+  end, { cluster = { writers = 1, readers = 1 } })
+
   -- The node holds the only copy of a file, and waits for a peer to take it.
   for path, failures in pairs{ ["/ready"] = "2 4 6", ["/health"] = "" } do
     rule(path .. " after SIGTERM", "docs/kubernetes.md", function(c)

@@ -204,6 +204,20 @@ return function(t, rule)
     t.same(t.told(set, "Terminating Started"), "70 Terminating web-1, 71 Started web-0, 76 Started web-1") -- web-0 is ready first
   end)
 
+  rule("a shorter or milder fault of a machine does not end another", "docs/scenario-api.md", function(c)
+    local set = c:statefulset(t.timed())
+    local first, second = c:machine(set:pod(0)), c:machine(set:pod(1))
+    first:power_off{ for_ = 20 }
+    first:power_off{ for_ = 1 }
+    first:disconnect{ for_ = 2 }
+    second:disconnect{ for_ = 30 }
+    second:power_off{ for_ = 1 }
+    c:sleep(10)
+    set:pod(1):delete_pod{ grace = 1 }
+    c:sleep(15)
+    t.same(t.told(set, "Started Killing"), "3 Started web-1, 22 Started web-0")
+  end)
+
   -- Kubernetes promises this only for a grace above 0. Simulated claims move at once; real ones may take 6 min more
   -- (https://kubernetes.io/docs/concepts/cluster-administration/node-shutdown/#storage-force-detach-on-timeout).
   rule("a StatefulSet does not replace a pod whose end nobody confirms", FORCE .. "#delete-pods", function(c)

@@ -159,6 +159,8 @@ struct sim_link_faults {
     FAULT_LINK_TABLE(SIM_LINK_MEMBER)
 #undef SIM_LINK_MEMBER
 };
+/* Returns true if any member other than `late_ns` is set. */
+bool sim_link_is_impaired(const struct sim_link_faults *faults);
 /* Returns a bandwidth limit that several directed links can share. The network owns it. The sites only give it its
  * name in results. */
 struct sim_line *sim_net_new_pipe(struct sim_net *net, uint64_t bytes_per_s,
@@ -175,7 +177,7 @@ uint64_t sim_net_bandwidth(struct sim_net *net, sim_site from, sim_site to);
 #define SIM_NET_ROUTE_METERS 6
 rp_time_ns sim_net_describe_route(struct sim_net *net, sim_site from, sim_site to,
                                   const struct sim_meter *meters_out[SIM_NET_ROUTE_METERS]);
-/* Nothing passes for so long from now, then all goes on; 0 ends a stall. */
+/* Holds back all data for at least this long. A duration of 0 ends a stall. */
 void sim_net_stall(struct sim_net *net, sim_site from, sim_site to, rp_time_ns duration_ns);
 
 /* How received bytes of a directed link are cut: at sizes[0], sizes[1], ... and again from the start;

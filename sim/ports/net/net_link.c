@@ -149,7 +149,7 @@ bool net_is_cut(const struct sim_net *net, const struct net_link *link)
 
 #define OR_IS_SET(name, key, value, member, ...) || faults->member != 0
 
-static bool is_bent(const struct sim_link_faults *faults)
+bool sim_link_is_impaired(const struct sim_link_faults *faults)
 {
     return faults->has_latency || faults->has_loss || faults->jitter_ns.high != 0 ||
            faults->pipe != NULL || faults->bandwidth_bytes_per_s != 0 FAULT_LINK_TABLE(OR_IS_SET);
@@ -160,7 +160,8 @@ void net_count_faults(const struct sim_net *net, const struct net_link *link)
     if (link->trouble == &net->no_trouble) {
         return;
     }
-    if (is_bent(&link->trouble->faults) || link->trouble->stalled_until_ns > net_now(net)) {
+    if (sim_link_is_impaired(&link->trouble->faults) ||
+        link->trouble->stalled_until_ns > net_now(net)) {
         sim_reach_fault(net->spec.reach, "link");
     }
     if (link->trouble->faults.late_ns != 0) {
@@ -183,7 +184,8 @@ static bool is_at_most_slow(const struct sim_net *net, const struct net_trouble 
     }
     faults.bandwidth_bytes_per_s = 0;
     faults.pipe = NULL;
-    return !is_bent(&faults) && faults.late_ns == 0 && trouble->stalled_until_ns <= net_now(net);
+    return !sim_link_is_impaired(&faults) && faults.late_ns == 0 &&
+           trouble->stalled_until_ns <= net_now(net);
 }
 
 bool sim_net_is_clear(struct sim_net *net, sim_site from, sim_site to)
@@ -299,10 +301,11 @@ void sim_net_set_link(struct sim_net *net, sim_site from, sim_site to,
                       const struct sim_link_faults *faults)
 {
     net_link_set_faults(net, troubled_link(net, from, to), faults);
-    net_publish_fault(net, from,
-                      (struct sim_fault_record){SIM_FAULT_LINK,
-                                                .is_end = !is_bent(faults) && faults->late_ns == 0,
-                                                .text = sim_net_site_id(net, to)});
+    net_publish_fault(
+        net, from,
+        (struct sim_fault_record){SIM_FAULT_LINK,
+                                  .is_end = !sim_link_is_impaired(faults) && faults->late_ns == 0,
+                                  .text = sim_net_site_id(net, to)});
 }
 
 const struct sim_link_faults *sim_net_link(struct sim_net *net, sim_site from, sim_site to)
@@ -312,8 +315,10 @@ const struct sim_link_faults *sim_net_link(struct sim_net *net, sim_site from, s
 
 void sim_net_stall(struct sim_net *net, sim_site from, sim_site to, rp_time_ns duration_ns)
 {
-    stall_until(net, troubled_link(net, from, to),
-                duration_ns == 0 ? 0 : net_now(net) + duration_ns);
+    struct net_link *link = troubled_link(net, from, to);
+    const rp_time_ns until_ns =
+        net_later(net_now(net) + duration_ns, link->trouble->stalled_until_ns);
+    stall_until(net, link, duration_ns == 0 ? 0 : until_ns);
     if (duration_ns != 0) {
         net_publish_fault(
             net, from,

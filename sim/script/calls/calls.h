@@ -20,15 +20,23 @@ struct script_disk_options {
         bool is_given, is_set; /* The fault begins if is_set, and ends otherwise. */
         uint64_t value;
     } changes[FAULT_DISK_COUNT];
+    rp_time_ns duration_ns; /* 0 without `for_`, as in the next two */
 };
 struct script_clock_options {
     bool has_skew, has_jump, has_drift;
     int64_t skew_ns, jump_ns, drift_ppm;
+    rp_time_ns duration_ns;
 };
 struct script_hostile_options {
     struct fault_hostile_spec spec;
-    rp_time_ns duration_ns; /* 0 means until the scenario ends. */
+    rp_time_ns duration_ns;
 };
+
+/* The row of the option `for_`. It is read last, so that a range does not shift the draws of other options. */
+#define SCRIPT_FOR(member)                                                                         \
+    {                                                                                              \
+        "for_", SCRIPT_DURATION, .to = member, .read = script_read_fault_duration, .pass = 2       \
+    }
 
 #define SCRIPT_GRACE_NS (30 * RP_NS_PER_S) /* the default of the option `grace` */
 

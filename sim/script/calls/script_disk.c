@@ -1,5 +1,6 @@
 /* Calls about a node's disk and memory: faults, size, scrub and snapshots (docs/reference/calls.md). */
 #include "sim/cluster/pod_memory.h"
+#include "sim/cluster/timed_fault.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/script/calls/calls.h"
 #include "sim/ports/store/store.h"
@@ -26,7 +27,8 @@ static void read_fault(const struct script_value *value)
      .read = read_fault,                                                                           \
      .may_be_false = true,                                                                         \
      .summary = (about)},
-static const struct script_option disk_options[] = {FAULT_DISK_TABLE(DISK_OPTION){0}};
+static const struct script_option disk_options[] = {
+    FAULT_DISK_TABLE(DISK_OPTION) SCRIPT_FOR(DISK(duration_ns)), {0}};
 
 static int node_disk(lua_State *lua)
 {
@@ -35,9 +37,12 @@ static int node_disk(lua_State *lua)
     struct sim_pod *pod = script_self(lua);
     struct fault_disk_spec faults = sim_store_faults(sim_pod_store(pod));
     script_read_options(lua, &options);
-    /* `stuck` counts from this call, also when it is as long as the last one. */
-    if (changes[FAULT_DISK_STUCK].is_given) {
-        faults.stuck_ns = 0;
+    if (options.duration_ns != 0 && (!options.is_any || changes[FAULT_DISK_STUCK].is_given)) {
+        return luaL_error(lua, "n:disk: for_ needs a fault, and `stuck` has its own duration");
+    }
+    /* A changed value makes `stuck` count from this call, also when it is as long as the last one. */
+    if (changes[FAULT_DISK_STUCK].is_given && faults.stuck_ns != 0) {
+        faults.stuck_ns = 1;
         sim_store_set_faults(sim_pod_store(pod), &faults);
     }
     if (!options.is_any) {
@@ -45,6 +50,7 @@ static int node_disk(lua_State *lua)
     }
     for (size_t row = 0; row < FAULT_DISK_COUNT; row += 1) {
         if (changes[row].is_given) {
+            sim_timed_fault_begin(pod, SIM_SETTING_DISK, (uint32_t)row, options.duration_ns);
             fault_disk_change(&faults, (enum fault_disk_kind)row, changes[row].is_set,
                               changes[row].value);
         }

@@ -130,6 +130,10 @@ static int node_hostile(lua_State *lua)
         options.spec.matches = matches;
     }
     sim_pod_set_hostile(script_self(lua), is_set ? &options.spec : NULL, options.duration_ns);
+    if (options.duration_ns != 0) { /* The former filter applies again later, so both are kept. */
+        (void)luaL_ref(lua, LUA_REGISTRYINDEX);
+        return 0;
+    }
     /* The filter (or nil) on top of the stack takes the place of the pod's former one. */
     (void)luaL_getsubtable(lua, LUA_REGISTRYINDEX, FILTERS_KEY);
     lua_pushvalue(lua, -2);

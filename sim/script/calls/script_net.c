@@ -1,5 +1,6 @@
 /* c.net: partitions, links, refusals and how streams are cut (docs/reference/calls.md). */
 #include "fault/link.h"
+#include "sim/cluster/timed_fault.h"
 #include "sim/ports/net/net.h"
 #include "sim/script/calls/calls.h"
 
@@ -20,28 +21,34 @@ static struct sim_net *net_of(lua_State *lua)
     return sim_world_net(script_world(lua));
 }
 
-/* A node, a list of nodes or "all", as sites in memory of the Lua state. */
-static sim_site *take_sites(lua_State *lua, int index, size_t *count_out)
+/* A node, a list of nodes or "all", in memory of the Lua state. */
+struct side {
+    struct sim_pod **pods;
+    sim_site *sites;
+    size_t count;
+};
+
+static struct side take_side(lua_State *lua, int index)
 {
-    struct sim_pod **pods = script_take_nodes(lua, index, script_call_name(lua), false, count_out);
-    sim_site *sites = lua_newuserdatauv(lua, (*count_out + 1) * sizeof *sites, 0);
-    for (size_t at = 0; at < *count_out; at += 1) {
-        sites[at] = sim_pod_site(pods[at]);
+    struct side side;
+    side.pods = script_take_nodes(lua, index, script_call_name(lua), false, &side.count);
+    side.sites = lua_newuserdatauv(lua, (side.count + 1) * sizeof *side.sites, 0);
+    for (size_t at = 0; at < side.count; at += 1) {
+        side.sites[at] = sim_pod_site(side.pods[at]);
     }
-    return sites;
+    return side;
 }
 
 /* The two sets of nodes that are the first arguments of a call. */
 struct sides {
-    sim_site *left, *right;
-    size_t left_count, right_count;
+    struct side left, right;
 };
 
 static struct sides take_sides(lua_State *lua)
 {
     struct sides sides;
-    sides.left = take_sites(lua, 2, &sides.left_count);
-    sides.right = take_sites(lua, 3, &sides.right_count);
+    sides.left = take_side(lua, 2);
+    sides.right = take_side(lua, 3);
     return sides;
 }
 
@@ -50,7 +57,7 @@ static struct sides take_sides(lua_State *lua)
 static const struct script_option partition_options[] = {
     {"oneway", SCRIPT_FLAG, .to = CHANGE(is_oneway), .by_default = "false",
      .summary = "only from a to b"},
-    {"for_", SCRIPT_DURATION, .to = CHANGE(duration_ns)},
+    SCRIPT_FOR(CHANGE(duration_ns)),
     {0},
 };
 
@@ -59,24 +66,20 @@ static int net_partition(lua_State *lua)
     struct link_change change = {.is_oneway = false};
     script_read_options(lua, &change);
     const struct sides sides = take_sides(lua);
-    sim_net_partition(net_of(lua), sides.left, sides.left_count, sides.right, sides.right_count,
-                      change.is_oneway, change.duration_ns);
+    sim_net_partition(net_of(lua), sides.left.sites, sides.left.count, sides.right.sites,
+                      sides.right.count, change.is_oneway, change.duration_ns);
     return 0;
 }
 
-static const struct script_option isolate_options[] = {
-    {"for_", SCRIPT_DURATION, .to = SCRIPT_WHOLE(rp_time_ns)},
-    {0},
-};
+static const struct script_option duration_options[] = {SCRIPT_FOR(CHANGE(duration_ns)), {0}};
 
 static int net_isolate(lua_State *lua)
 {
-    rp_time_ns duration_ns = 0;
-    size_t count = 0;
-    script_read_options(lua, &duration_ns);
-    sim_site *sites = take_sites(lua, 2, &count);
-    for (size_t at = 0; at < count; at += 1) {
-        sim_net_isolate(net_of(lua), sites[at], duration_ns);
+    struct link_change change = {.duration_ns = 0};
+    script_read_options(lua, &change);
+    const struct side side = take_side(lua, 2);
+    for (size_t at = 0; at < side.count; at += 1) {
+        sim_net_isolate(net_of(lua), side.sites[at], change.duration_ns);
     }
     return 0;
 }
@@ -87,7 +90,7 @@ static const struct script_option firewall_options[] = {
      .if_missing = ": is missing"},
     {"action", SCRIPT_EITHER, .to = FIREWALL(is_reset), .words = SCRIPT_WORDS("drop", "reset"),
      .by_default = "drop"},
-    {"for_", SCRIPT_DURATION, .to = FIREWALL(duration_ns)},
+    SCRIPT_FOR(FIREWALL(duration_ns)),
     {0},
 };
 
@@ -96,8 +99,8 @@ static int net_firewall(lua_State *lua)
     struct sim_firewall_spec spec = {.idle_ns = 0};
     script_read_options(lua, &spec);
     const struct sides sides = take_sides(lua);
-    sim_net_firewall(net_of(lua), sides.left, sides.left_count, sides.right, sides.right_count,
-                     &spec);
+    sim_net_firewall(net_of(lua), sides.left.sites, sides.left.count, sides.right.sites,
+                     sides.right.count, &spec);
     return 0;
 }
 
@@ -112,31 +115,35 @@ static int net_heal(lua_State *lua)
 
 /* Each directed link between two different nodes of the pair. */
 static int each_link(lua_State *lua, struct sides sides, const struct link_change *change,
-                     void (*apply)(struct sim_net *, sim_site, sim_site,
+                     void (*apply)(struct sim_net *, struct sim_pod *, sim_site,
                                    const struct link_change *))
 {
     struct sim_net *net = net_of(lua);
-    for (size_t left = 0; left < sides.left_count; left += 1) {
-        for (size_t right = 0; right < sides.right_count; right += 1) {
-            if (sides.left[left] == sides.right[right]) {
+    for (size_t left = 0; left < sides.left.count; left += 1) {
+        for (size_t right = 0; right < sides.right.count; right += 1) {
+            if (sides.left.sites[left] == sides.right.sites[right]) {
                 continue;
             }
-            apply(net, sides.left[left], sides.right[right], change);
+            apply(net, sides.left.pods[left], sides.right.sites[right], change);
             if (!change->is_oneway) {
-                apply(net, sides.right[right], sides.left[left], change);
+                apply(net, sides.right.pods[right], sides.left.sites[left], change);
             }
         }
     }
     return 0;
 }
 
-static void change_link(struct sim_net *net, sim_site from, sim_site to,
+static void change_link(struct sim_net *net, struct sim_pod *pod, sim_site to,
                         const struct link_change *change)
 {
+    const sim_site from = sim_pod_site(pod);
     struct sim_link_faults faults = change->faults;
     faults.late_ns = sim_net_link(net, from, to)->late_ns; /* c.net:late is its own call */
+    sim_timed_fault_begin(pod, SIM_SETTING_LINK, to, change->duration_ns);
     sim_net_set_link(net, from, to, &faults);
-    sim_net_stall(net, from, to, change->stall_ns); /* none: a former one ends */
+    if (change->stall_ns != 0 || change->duration_ns == 0) { /* A lasting change ends a stall. */
+        sim_net_stall(net, from, to, change->stall_ns);
+    }
 }
 
 /* A single duration is the upper end of the jitter. */
@@ -168,6 +175,7 @@ static const struct script_option link_options[] = {
                         .summary = "a time in which no data passes"},
     {"oneway", SCRIPT_FLAG, .to = CHANGE(is_oneway), .pass = 2, .by_default = "false",
      .summary = "only from a to b"},
+    SCRIPT_FOR(CHANGE(duration_ns)),
     {0},
 };
 
@@ -175,8 +183,8 @@ static const struct script_option link_options[] = {
 static void share_one_way(lua_State *lua, struct sides sides, struct link_change change)
 {
     change.is_oneway = true;
-    change.faults.pipe = sim_net_new_pipe(net_of(lua), change.shared_bytes_per_s, sides.left,
-                                          sides.left_count, sides.right, sides.right_count);
+    change.faults.pipe = sim_net_new_pipe(net_of(lua), change.shared_bytes_per_s, sides.left.sites,
+                                          sides.left.count, sides.right.sites, sides.right.count);
     (void)each_link(lua, sides, &change, change_link);
 }
 
@@ -189,37 +197,41 @@ static int net_link(lua_State *lua)
     const struct sides sides = take_sides(lua);
     script_read_passes(&options, 2, 2);
     if (change.shared_bytes_per_s == 0) {
+        if (change.duration_ns != 0 && !sim_link_is_impaired(&change.faults)) {
+            return luaL_error(lua,
+                              "net:link: for_ needs a fault, and `stall` has its own duration");
+        }
         return each_link(lua, sides, &change, change_link);
     }
     /* Where the sides overlap, a link runs in both directions, and the later pipe takes it. */
     if (!change.is_oneway) {
-        share_one_way(lua,
-                      (struct sides){sides.right, sides.left, sides.right_count, sides.left_count},
-                      change);
+        share_one_way(lua, (struct sides){sides.right, sides.left}, change);
     }
     share_one_way(lua, sides, change);
     return 0;
 }
 
-static void change_late(struct sim_net *net, sim_site from, sim_site to,
+static void change_late(struct sim_net *net, struct sim_pod *pod, sim_site to,
                         const struct link_change *change)
 {
-    struct sim_link_faults faults = *sim_net_link(net, from, to);
+    struct sim_link_faults faults = *sim_net_link(net, sim_pod_site(pod), to);
     faults.late_ns = change->late_ns;
-    sim_net_set_link(net, from, to, &faults);
+    sim_timed_fault_begin(pod, SIM_SETTING_LATE, to, change->duration_ns);
+    sim_net_set_link(net, sim_pod_site(pod), to, &faults);
 }
 
 static int net_late(lua_State *lua)
 {
-    const struct link_change change = {.late_ns = script_draw_duration(lua, 4, "net:late")};
+    struct link_change change = {.late_ns = script_draw_duration(lua, 4, "net:late")};
+    script_read_options(lua, &change);
     return each_link(lua, take_sides(lua), &change, change_late);
 }
 
-static void change_segments(struct sim_net *net, sim_site from, sim_site to,
+static void change_segments(struct sim_net *net, struct sim_pod *pod, sim_site to,
                             const struct link_change *change)
 {
     /* Checked before: at most 16 sizes, none of them 0. */
-    (void)!sim_net_segment(net, from, to, change->sizes_bytes, change->size_count,
+    (void)!sim_net_segment(net, sim_pod_site(pod), to, change->sizes_bytes, change->size_count,
                            change->is_coalesced);
 }
 
@@ -261,15 +273,21 @@ static int net_segment(lua_State *lua)
 
 /* ---- Inbound ------------------------------------------------------------------------------------- */
 
-/* With false behind the nodes they answer again. */
+/* The argument after the nodes is a table of options, or a boolean. With false, only this call's own fault ends. */
 static int net_set_inbound(lua_State *lua)
 {
     const enum sim_net_inbound inbound = (enum sim_net_inbound)script_running_call(lua)->argument;
-    size_t count = 0;
-    bool is_set = lua_isnoneornil(lua, 3) || script_take_bool(lua, 3, script_call_name(lua));
-    sim_site *sites = take_sites(lua, 2, &count);
-    for (size_t at = 0; at < count; at += 1) {
-        sim_net_set_inbound(net_of(lua), sites[at], is_set ? inbound : SIM_NET_ANSWERS);
+    struct link_change change = {.duration_ns = 0};
+    const bool is_set = !script_is_false(lua, 3);
+    if (!lua_isboolean(lua, 3)) {
+        script_read_options(lua, &change);
+    }
+    const struct side side = take_side(lua, 2);
+    for (size_t at = 0; at < side.count; at += 1) {
+        if (is_set || sim_net_inbound(net_of(lua), side.sites[at]) == inbound) {
+            sim_timed_fault_begin(side.pods[at], SIM_SETTING_INBOUND, 0, change.duration_ns);
+            sim_net_set_inbound(net_of(lua), side.sites[at], is_set ? inbound : SIM_NET_ANSWERS);
+        }
     }
     return 0;
 }
@@ -303,7 +321,7 @@ const struct script_call script_net_calls[] = {
     SCRIPT_CALL("net:partition", net_partition, FAULT, CHANGES,
                 "Drops all packets between a and b.", SIDES, .options = partition_options),
     SCRIPT_CALL("net:isolate", net_isolate, FAULT, CHANGES, "Drops all packets to and from nodes.",
-                SCRIPT_PARAMETERS({"nodes", SCRIPT_NODES}), .options = isolate_options),
+                SCRIPT_PARAMETERS({"nodes", SCRIPT_NODES}), .options = duration_options),
     SCRIPT_CALL("net:firewall", net_firewall, FAULT, CHANGES,
                 "Adds a firewall that forgets idle connections.", SIDES,
                 .options = firewall_options,
@@ -324,18 +342,20 @@ const struct script_call script_net_calls[] = {
     SCRIPT_CALL(
         "net:late", net_late, FAULT, CHANGES, "Delays all data and closes between a and b.",
         .effect = SCRIPT_SETS,
-        SCRIPT_PARAMETERS({"a", SCRIPT_NODES}, {"b", SCRIPT_NODES}, {"delay", SCRIPT_DURATION})),
+        SCRIPT_PARAMETERS({"a", SCRIPT_NODES}, {"b", SCRIPT_NODES}, {"delay", SCRIPT_DURATION}),
+        .options = duration_options),
     SCRIPT_CALL("net:segment", net_segment, FAULT, CHANGES,
                 "Splits or joins the bytes between a and b.", .effect = SCRIPT_SETS, SIDES,
                 .options = segment_options, .needs_options = true),
     SCRIPT_CALL("net:refuse", net_set_inbound, FAULT, CHANGES,
                 "Refuses new connections to nodes; false ends that.", .effect = SCRIPT_SETS,
-                .argument = SIM_NET_REFUSES,
-                SCRIPT_PARAMETERS({"nodes", SCRIPT_NODES}, {"on?", SCRIPT_FLAG})),
+                .argument = SIM_NET_REFUSES, SCRIPT_PARAMETERS({"nodes", SCRIPT_NODES}),
+                .options = duration_options, .accepts_false = true),
     SCRIPT_CALL("net:blackhole", net_set_inbound, FAULT, CHANGES,
                 "Leaves new connections to nodes unanswered; false ends that.",
                 .effect = SCRIPT_SETS, .argument = SIM_NET_BLACKHOLE,
-                SCRIPT_PARAMETERS({"nodes", SCRIPT_NODES}, {"on?", SCRIPT_FLAG})),
+                SCRIPT_PARAMETERS({"nodes", SCRIPT_NODES}), .options = duration_options,
+                .accepts_false = true),
     SCRIPT_CALL("net:reuse_handles", net_reuse_handles, FAULT, CHANGES,
                 "Gives each new connection the lowest free handle.", .effect = SCRIPT_SETS,
                 SCRIPT_PARAMETERS({"on", SCRIPT_FLAG})),

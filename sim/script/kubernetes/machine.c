@@ -99,16 +99,11 @@ struct outage_settings {
     bool reaches_peers;
 };
 
-static void read_outage_duration(const struct script_value *value)
-{
-    const rp_time_ns duration_ns = script_read_number(value);
-    *(rp_time_ns *)value->target = duration_ns > 0 ? duration_ns : 1;
-}
-
 enum { DISCONNECTS = 1 };
 #define OUTAGE(member) SCRIPT_MEMBER(struct outage_settings, member)
 static const struct script_option outage_options[] = {
-    {"for_", SCRIPT_DURATION, .to = OUTAGE(duration_ns), .read = read_outage_duration, .pass = 1},
+    {"for_", SCRIPT_DURATION, .to = OUTAGE(duration_ns), .read = script_read_fault_duration,
+     .pass = 1},
     {"peers", SCRIPT_FLAG, .to = OUTAGE(reaches_peers), .variant = DISCONNECTS,
      .by_default = "true", .summary = "false also cuts its pods off from all other pods"},
     {0},

@@ -111,6 +111,15 @@ uint64_t script_read_number(const struct script_value *value)
     return check_option_minimum(value, read_number_by_option_type(value));
 }
 
+void script_read_fault_duration(const struct script_value *value)
+{
+    if (script_of(value->lua)->world == NULL) {
+        luaL_error(value->lua, "%s: in a drill, end this fault with a second call", value->what);
+    }
+    const rp_time_ns duration_ns = script_read_number(value);
+    *(rp_time_ns *)value->target = duration_ns > 0 ? duration_ns : 1;
+}
+
 /* Stores a number in a bool, an enum or an integer. */
 static void store_number(const struct script_value *value, uint64_t number)
 {

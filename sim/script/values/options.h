@@ -59,6 +59,8 @@ void script_read_table(const struct script_table *table); /* reads all passes fr
 /* An option's custom `read` callback may call these to apply the option's declared type and limits. */
 uint64_t script_read_number(const struct script_value *value);
 void script_read_value(const struct script_value *value);
+/* A `read` callback for `for_`. It stores at least a nanosecond, because 0 stands for a fault without an end. */
+void script_read_fault_duration(const struct script_value *value);
 bool script_is_false(lua_State *lua, int index);
 
 #endif

@@ -72,6 +72,8 @@ static const struct {
      "drill.lua:3: n:disk: torn: works only on a simulated disk"},
     {"a fault in an unlikely branch", "c:sleep('1d')\nn:disk{ lie_about_sync = true }",
      "drill.lua:4: n:disk: lie_about_sync: works only on a simulated disk"},
+    {"a duration", "n:disk{ full = true, for_ = 1 }",
+     "drill.lua:3: n:disk: for_: in a drill, end this fault with a second call"},
     {"a misspelt fault", "n:disk{ ful = true }", "drill.lua:3: n:disk.ful: unknown key"},
     {"a call of nodes", "n:kill()", "drill.lua:3: n:kill: is not available on a real node"},
     {"a call of clusters", "c:settle()", "drill.lua:3: c:settle: is not available on a real node"},
