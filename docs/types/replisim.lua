@@ -568,6 +568,7 @@
 ---@field skew? replisim.Duration
 ---@field drift_ppm? number
 ---@field jump? replisim.Duration
+---@field for_? replisim.Duration
 
 ---@class (exact) replisim.Node.files
 ---@field limit? replisim.Count # lists only the first paths
@@ -618,6 +619,7 @@
 ---@field uninterruptible? replisim.Duration|false # each operation takes longer, and cannot be cancelled
 ---@field reorder? replisim.Duration|false # each operation takes up to this much longer, and others overtake it
 ---@field no_timestamps? boolean # files that are written get the modification time 0
+---@field for_? replisim.Duration
 
 ---@class (exact) replisim.Node.memory
 ---@field fail? replisim.Probability
@@ -669,7 +671,7 @@
 ---@field replace fun(self: replisim.Node, options?: replisim.Node.replace): replisim.Node, string
 --- Skews the wall clock. An empty table corrects it.
 ---@field clock fun(self: replisim.Node, options: replisim.Node.clock)
---- Returns whether a probe of the node would succeed.
+--- Returns whether the node has caught up, or whether a probe of a path would succeed.
 ---@field ready fun(self: replisim.Node, probe_path?: string): boolean
 --- Returns whether the disk holds a file intact.
 ---@field has fun(self: replisim.Node, path: string): boolean
@@ -750,10 +752,20 @@
 ---@field duplicate? replisim.Probability # a consensus message arrives twice
 ---@field stall? replisim.Duration # a time in which no data passes
 ---@field oneway? boolean # only from a to b
+---@field for_? replisim.Duration
+
+---@class (exact) replisim.Net.late
+---@field for_? replisim.Duration
 
 ---@class (exact) replisim.Net.segment
 ---@field sizes? replisim.Size[]|replisim.Size
 ---@field coalesce? boolean
+
+---@class (exact) replisim.Net.refuse
+---@field for_? replisim.Duration
+
+---@class (exact) replisim.Net.blackhole
+---@field for_? replisim.Duration
 
 ---@class (exact) replisim.Net.stale_dns
 ---@field reuse? boolean # a pod of another cluster, or else the next new pod, has the old address
@@ -770,13 +782,13 @@
 --- Replaces the properties of the links between a and b.
 ---@field link fun(self: replisim.Net, a: replisim.Nodes, b: replisim.Nodes, options: replisim.Net.link)
 --- Delays all data and closes between a and b.
----@field late fun(self: replisim.Net, a: replisim.Nodes, b: replisim.Nodes, delay: replisim.Duration)
+---@field late fun(self: replisim.Net, a: replisim.Nodes, b: replisim.Nodes, delay: replisim.Duration, options?: replisim.Net.late)
 --- Splits or joins the bytes between a and b.
 ---@field segment fun(self: replisim.Net, a: replisim.Nodes, b: replisim.Nodes, options: replisim.Net.segment)
 --- Refuses new connections to nodes; false ends that.
----@field refuse fun(self: replisim.Net, nodes: replisim.Nodes, on?: boolean)
+---@field refuse fun(self: replisim.Net, nodes: replisim.Nodes, options?: replisim.Net.refuse|false)
 --- Leaves new connections to nodes unanswered; false ends that.
----@field blackhole fun(self: replisim.Net, nodes: replisim.Nodes, on?: boolean)
+---@field blackhole fun(self: replisim.Net, nodes: replisim.Nodes, options?: replisim.Net.blackhole|false)
 --- Gives each new connection the lowest free handle.
 ---@field reuse_handles fun(self: replisim.Net, on: boolean)
 --- Keeps the old addresses of replaced pods in DNS.

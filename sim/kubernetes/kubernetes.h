@@ -29,6 +29,8 @@ struct sim_kubernetes *sim_kubernetes_get_or_create(struct sim_world *world);
 void sim_kubernetes_end(struct sim_world *world);
 /* Returns true if the node runs in a pod without a volume claim. */
 bool sim_kubernetes_has_empty_dir(const struct sim_pod *node);
+/* Sets `is_volume_disowned` if the node's deleted pod is still stopping, and will come back on a new emptyDir. */
+void sim_kubernetes_disown_empty_dir(struct sim_pod *node);
 /* Returns true if the node is down, and has the retained claim of a replica that its controller no longer wants. */
 bool sim_kubernetes_is_scaled_in(const struct sim_pod *node);
 
@@ -224,7 +226,8 @@ enum sim_machine_fault {
     SIM_MACHINE_OFF,          /* without power */
     SIM_MACHINE_DESTROYED     /* gone for good with its local volumes; the control plane knows */
 };
-/* Replaces the Node's fault for `duration_ns` (0: no end). A destroyed Node stays destroyed. */
+/* Adds a fault for `duration_ns` (0: no end). Of overlapping faults, the last in the enum applies. SIM_MACHINE_SOUND ends
+ * all, but a destroyed Node stays destroyed. */
 void sim_machine_set_fault(struct sim_machine *machine, enum sim_machine_fault fault,
                            rp_time_ns duration_ns);
 

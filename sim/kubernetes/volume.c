@@ -34,6 +34,14 @@ bool sim_kubernetes_has_empty_dir(const struct sim_pod *node)
     return pod != NULL && !pod->controller->spec.has_claim;
 }
 
+void sim_kubernetes_disown_empty_dir(struct sim_pod *node)
+{
+    const struct kube_pod *pod = kube_pod_of_node(node);
+    node->is_volume_disowned |= sim_kubernetes_has_empty_dir(node) && pod->is_deleted &&
+                                pod->controller->spec.kind == SIM_STATEFULSET &&
+                                pod->member->node == node;
+}
+
 bool sim_kubernetes_is_scaled_in(const struct sim_pod *node)
 {
     if (node->world->kubernetes == NULL || !sim_pod_stays_down(node)) {

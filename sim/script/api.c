@@ -98,6 +98,9 @@ static int dispatch_method_call(lua_State *lua)
         prepare_live_call(lua, binding->call);
     }
     script_of(lua)->fault_call_count += binding->call->kind == SCRIPT_CALL_FAULT;
+    if (binding->call->acts_on_process && script_awaits_predecessor(lua, 1)) {
+        return script_prevented(lua, false, "the node's predecessor is still stopping");
+    }
     return binding->function(lua);
 }
 
@@ -151,6 +154,15 @@ static int push_object_name(lua_State *lua)
     return 1;
 }
 
+static int is_same_node(lua_State *lua)
+{
+    const struct script_handle *left = script_to_handle(lua, 1, SCRIPT_OBJECT_NODE);
+    const struct script_handle *right = script_to_handle(lua, 2, SCRIPT_OBJECT_NODE);
+    const bool are_pods = left != NULL && right != NULL && left->subject != NULL;
+    lua_pushboolean(lua, are_pods && left->subject == right->subject);
+    return 1;
+}
+
 void script_bind_api(lua_State *lua, void (*rebind)(struct script_binding *binding))
 {
     const int methods = lua_gettop(lua) + 1; /* the first of one table per object */
@@ -163,6 +175,8 @@ void script_bind_api(lua_State *lua, void (*rebind)(struct script_binding *bindi
         script_set_flag(lua, "__metatable", false);
         lua_pushboolean(lua, true);
         lua_rawseti(lua, -2, SCRIPT_OBJECT_MARK);
+        lua_pushcfunction(lua, is_same_node);
+        lua_setfield(lua, -2, "__eq");
         if (object == SCRIPT_OBJECT_NODE || object == SCRIPT_OBJECT_CONTROLLER ||
             object == SCRIPT_OBJECT_MACHINE) {
             lua_pushcfunction(lua, push_object_name);

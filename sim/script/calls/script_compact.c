@@ -184,7 +184,7 @@ static int node_query(lua_State *lua)
     struct sim_query_answer answer;
     script_read_options(lua, &prefix);
     /* A node that is down refuses the query. */
-    if (sim_query(pod, prefix, &answer) != 0) {
+    if (script_awaits_predecessor(lua, 1) || sim_query(pod, prefix, &answer) != 0) {
         answer = (struct sim_query_answer){.is_gated = true};
     }
     script_spend(lua, answer.looked_count);

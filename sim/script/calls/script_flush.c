@@ -324,7 +324,8 @@ static int flush_on_self(lua_State *lua, int status, lua_KContext since)
     if (sim_pod_is_gone(pod)) {
         return with_empty_list(lua, script_prevented_by_replacement(lua, pod, "the node"));
     }
-    if (!sim_pod_is_up(pod) || (sim_pod_state(pod) == SIM_POD_STOPPING && !is_delaying_stop(pod))) {
+    if (!sim_pod_is_up(pod) || script_awaits_predecessor(lua, 1) ||
+        (sim_pod_state(pod) == SIM_POD_STOPPING && !is_delaying_stop(pod))) {
         return script_wait_for_process(lua, "the node is down", since, flush_on_self);
     }
     const int result_count = script_refuse_reader(lua, pod);

@@ -6,6 +6,8 @@
 #include "sim/truth/history.h"
 #include "sim/cluster/live_port.h"
 #include "sim/cluster/report.h"
+#include "sim/cluster/timed_fault.h"
+#include "sim/cluster/world_state.h"
 #include "sim/truth/truth.h"
 #include "sim/kubernetes/kubernetes.h"
 #include "sim/script/calls/calls.h"
@@ -25,7 +27,8 @@ bool script_has_made(struct sim_pod *pod, struct rp_view path)
 
 static int node_up(lua_State *lua)
 {
-    lua_pushboolean(lua, sim_pod_is_up(script_self_node(lua)));
+    lua_pushboolean(lua,
+                    sim_pod_is_up(script_self_node(lua)) && !script_awaits_predecessor(lua, 1));
     return 1;
 }
 
@@ -245,7 +248,8 @@ static int node_replace(lua_State *lua)
     if (spec.is_new_identity) {
         script_note_replacement(lua, pod);
     }
-    script_push_node(lua, successor);
+    pod->is_volume_disowned |= spec.is_volume_lost && successor == pod;
+    script_push_successor(lua, successor);
     return 1;
 }
 
@@ -268,6 +272,7 @@ static const struct script_option clock_options[] = {
     {"drift_ppm", SCRIPT_NUMBER, .to = CLOCK(drift_ppm), .given = CLOCK(has_drift),
      .read = read_drift, .pass = 1},
     {"jump", SCRIPT_SIGNED_DURATION, .to = CLOCK(jump_ns), .given = CLOCK(has_jump)},
+    SCRIPT_FOR(CLOCK(duration_ns)),
     {0},
 };
 
@@ -275,6 +280,15 @@ static int node_clock(lua_State *lua)
 {
     struct script_clock_options change = {.has_skew = false};
     script_read_options(lua, &change);
+    if (change.duration_ns != 0 && (change.has_jump || !(change.has_skew || change.has_drift))) {
+        return luaL_error(lua, "n:clock: for_ applies only to skew and drift_ppm");
+    }
+    if (change.has_skew) {
+        sim_timed_fault_begin(script_self(lua), SIM_SETTING_SKEW, 0, change.duration_ns);
+    }
+    if (change.has_drift) {
+        sim_timed_fault_begin(script_self(lua), SIM_SETTING_DRIFT, 0, change.duration_ns);
+    }
     if (!change.has_skew && !change.has_jump && !change.has_drift) {
         sim_pod_clock_right(script_self(lua));
     }
@@ -290,41 +304,49 @@ static int node_ready(lua_State *lua)
 {
     static const char *const paths[] = {"/readyz",      "/ready",      "/healthz", "/health",
                                         "/ready/write", "/ready/read", NULL};
+    static const enum sim_probe_test tests[] = {SIM_PROBE_CAUGHT_UP,  SIM_PROBE_SERVES,
+                                                SIM_PROBE_ANSWERS,    SIM_PROBE_ANSWERS,
+                                                SIM_PROBE_IS_PRIMARY, SIM_PROBE_SERVES_READS};
     struct sim_pod *pod = script_self_node(lua);
-    const enum sim_pod_state state = sim_pod_state(pod);
-    size_t path = lua_isnoneornil(lua, 2) ? 0 : script_take_word(lua, 2, "n:ready", paths);
-    if (path >= 4) {
-        const enum sim_probe_test test = path == 4 ? SIM_PROBE_IS_PRIMARY : SIM_PROBE_SERVES_READS;
-        lua_pushboolean(lua, sim_probe_passes(pod, test));
+    if (lua_isnoneornil(lua, 2)) {
+        lua_pushboolean(lua, sim_pod_is_ready(pod));
         return 1;
     }
-    lua_pushboolean(lua, path == 0   ? sim_pod_is_ready(pod)
-                         : path == 1 ? state == SIM_POD_UP
-                                     : state != SIM_POD_DOWN && state != SIM_POD_PAUSED);
+    const enum sim_probe_test test = tests[script_take_word(lua, 2, "n:ready", paths)];
+    const bool answers =
+        sim_pod_is_up(pod) && !pod->is_frozen && !script_awaits_predecessor(lua, 1);
+    lua_pushboolean(lua, answers && sim_probe_passes(pod, test));
     return 1;
+}
+
+/* Returns false while the receiver's disk is still the one that the scenario has discarded. */
+static bool has_own_volume(lua_State *lua)
+{
+    return !script_self_node(lua)->is_volume_disowned;
 }
 
 static int node_has(lua_State *lua)
 {
-    lua_pushboolean(lua, sim_pod_has(script_self_node(lua), script_take_path(lua, 2, "n:has")));
+    struct sim_pod *pod = script_self_node(lua);
+    lua_pushboolean(lua,
+                    sim_pod_has(pod, script_take_path(lua, 2, "n:has")) && has_own_volume(lua));
     return 1;
 }
 
 /* All zero and not ready when it is down. */
-static struct rp_node_inspection inspect(struct sim_pod *pod)
+static struct rp_node_inspection inspect(lua_State *lua)
 {
-    struct rp_node_inspection inspection = {0};
-    if (sim_pod_node(pod) != NULL) {
-        rp_node_inspect(sim_pod_node(pod), &inspection);
-    }
-    return inspection;
+    const struct sim_pod *pod = script_self_node(lua);
+    return script_awaits_predecessor(lua, 1) ? (struct rp_node_inspection){0}
+                                             : sim_pod_inspect(pod);
 }
 
 /* Returns the latest report of a real process, or NULL if the node is simulated or has not answered yet. */
 static const struct sim_report *live_report(lua_State *lua)
 {
     struct sim_pod *pod = script_self_node(lua);
-    return sim_pod_node(pod) == NULL ? sim_pod_report(pod) : NULL;
+    return sim_pod_node(pod) == NULL && !script_awaits_predecessor(lua, 1) ? sim_pod_report(pod)
+                                                                           : NULL;
 }
 
 static void require_reported(lua_State *lua, const void *part)
@@ -356,7 +378,7 @@ static int node_sha256(lua_State *lua)
 {
     char hex[64];
     int error = sim_pod_sha256(script_self_node(lua), script_take_path(lua, 2, "n:sha256"), hex);
-    if (error == RP_ERR_NOT_FOUND) {
+    if (error == RP_ERR_NOT_FOUND || !has_own_volume(lua)) {
         lua_pushnil(lua);
         return 1;
     }
@@ -369,7 +391,7 @@ static int node_sha256(lua_State *lua)
 
 static int node_holds_all(lua_State *lua)
 {
-    lua_pushboolean(lua, sim_pod_holds_all(script_self_node(lua)));
+    lua_pushboolean(lua, has_own_volume(lua) && sim_pod_holds_all(script_self(lua)));
     return 1;
 }
 
@@ -407,7 +429,7 @@ static int node_files(lua_State *lua)
     lua_newtable(lua);
     lua_Integer count = 0;
     for (;;) {
-        size_t got = sim_pod_files(pod, cursor, paths, 256);
+        size_t got = has_own_volume(lua) ? sim_pod_files(pod, cursor, paths, 256) : 0;
         for (size_t index = 0; index < got && count < (lua_Integer)limit; index += 1) {
             if (!is_own_note(paths[index])) {
                 note_partial_file(pod, paths[index]);
@@ -443,7 +465,7 @@ static void add_catchup_counters(lua_State *lua, const struct rp_catchup_status 
 static int node_stats(lua_State *lua)
 {
     const struct sim_node_counters node = sim_pod_counters(script_self_node(lua));
-    const struct rp_node_inspection inspection = inspect(script_self_node(lua));
+    const struct rp_node_inspection inspection = inspect(lua);
     lua_createtable(lua, 0, (int)(node.counter_count + RP_CATCHUP_STATUS_COUNT));
     add_catchup_counters(lua, &inspection.catchup);
     if (live_report(lua) != NULL) {
@@ -457,7 +479,7 @@ static int node_stats(lua_State *lua)
 
 static int node_status(lua_State *lua)
 {
-    const struct rp_node_inspection inspection = inspect(script_self_node(lua));
+    const struct rp_node_inspection inspection = inspect(lua);
     lua_newtable(lua);
     for (size_t index = 0; index < RP_CATCHUP_STATUS_COUNT; index += 1) {
         script_set_integer(lua, rp_catchup_status_name(index),
@@ -474,7 +496,8 @@ static int node_status(lua_State *lua)
 /* Ids, each with the state that the node's registry gives it. */
 static int node_members(lua_State *lua)
 {
-    const struct rp_node *node = sim_pod_node(script_self_node(lua));
+    const struct rp_node *node =
+        script_awaits_predecessor(lua, 1) ? NULL : sim_pod_node(script_self_node(lua));
     const struct sim_report *report = live_report(lua);
     size_t cursor = 0;
     lua_newtable(lua);
@@ -512,14 +535,16 @@ static int node_corrupt(lua_State *lua)
     struct rp_view path = script_take_path(lua, 2, "n:corrupt");
     enum sim_store_damage kind = SIM_STORE_FLIP;
     script_read_options(lua, &kind);
-    const int error = sim_pod_corrupt(script_self(lua), path, kind);
+    const int error =
+        has_own_volume(lua) ? sim_pod_corrupt(script_self(lua), path, kind) : RP_ERR_NOT_FOUND;
     return error == 0 ? script_succeeded(lua) : refuse_absent_file(lua, path);
 }
 
 static int node_remove(lua_State *lua)
 {
     const struct rp_view path = script_take_path(lua, 2, "n:remove");
-    const int error = sim_pod_remove(script_self(lua), path);
+    const int error =
+        has_own_volume(lua) ? sim_pod_remove(script_self(lua), path) : RP_ERR_NOT_FOUND;
     return error == 0 ? script_succeeded(lua) : refuse_absent_file(lua, path);
 }
 
@@ -527,6 +552,9 @@ static int node_put(lua_State *lua)
 {
     struct rp_view path = script_take_path(lua, 2, "n:put");
     struct sim_range size = script_take_body_range(lua, 3, "n:put: bytes");
+    if (!has_own_volume(lua)) {
+        return script_prevented(lua, false, "its volume is being replaced");
+    }
     int error = sim_pod_put(script_self(lua), path, script_draw(lua, 3, size, false));
     const char *cause =
         error == RP_ERR_INVALID ? ": the disk cannot store a file of this name" : "";
@@ -562,10 +590,12 @@ const struct script_call script_node_calls[] = {
                 .result = "boolean"),
     SCRIPT_CALL("n:stop", node_stop, FAULT, SLEEPS,
                 "Stops the process gracefully, and waits for its end.", .options = stop_options,
+                .acts_on_process = true,
                 .details = "`arc` and `arc-26.09` keep working for the first 10 s, and `arc-27.01` "
                            "by default for 6 s. A second call keeps the first grace period."),
     SCRIPT_CALL("n:kill", node_kill, FAULT, CHANGES,
-                "Cuts the power of the host, or kills the process.", .options = kill_options),
+                "Cuts the power of the host, or kills the process.", .options = kill_options,
+                .acts_on_process = true),
     SCRIPT_CALL(
         "n:start", node_start, FAULT, CHANGES, "Starts the process.", .effect = SCRIPT_ENDS,
         .options = start_options, .result = SCRIPT_SUCCESS,
@@ -574,25 +604,31 @@ const struct script_call script_node_calls[] = {
     SCRIPT_CALL("n:restart", node_restart, FAULT, SLEEPS,
                 "Stops the process, and waits until it runs again.", .options = start_options,
                 .result = SCRIPT_SUCCESS, .variant = STOPS_FIRST),
+    SCRIPT_CALL("n:pause", node_pause, FAULT, CHANGES, "Freezes the process.",
+                .acts_on_process = true, SCRIPT_PARAMETERS({"duration", SCRIPT_DURATION}),
+                .details = "The call returns immediately. Flushes and proposals wait until the "
+                           "process resumes. Overlapping pauses end with the last one."),
     SCRIPT_CALL(
-        "n:pause", node_pause, FAULT, CHANGES, "Freezes the process.",
-        SCRIPT_PARAMETERS({"duration", SCRIPT_DURATION}),
+        "n:replace", node_replace, FAULT, CHANGES, "Replaces the pod, and returns its successor.",
+        .options = replace_options, .result = "replisim.Node?, string?",
         .details =
-            "The call returns immediately. Flushes and proposals wait until the process resumes."),
-    SCRIPT_CALL("n:replace", node_replace, FAULT, CHANGES,
-                "Replaces the pod, and returns its successor.", .options = replace_options,
-                .result = "replisim.Node?, string?",
-                .details = "The call returns immediately. `current` may spend all but 5 s of "
-                           "`grace` (half of less than 10 s) on handing files over, unless "
-                           "`shutdown_timeout` is set or the node has a controller."),
+            "The call returns immediately. `current` may spend all but 5 s of "
+            "`grace` (half of less than 10 s) on handing files over, unless "
+            "`shutdown_timeout` is set or the node has a controller.\n"
+            "The successor is down until the old process has ended. With a stable identity it "
+            "equals `n`, but is another key in a table, and `n` stands for the old process "
+            "meanwhile. If the volume is lost too, both have an empty disk from this call on."),
     SCRIPT_CALL("n:clock", node_clock, FAULT, CHANGES,
                 "Skews the wall clock. An empty table corrects it.", .effect = SCRIPT_LASTS,
                 .options = clock_options, .needs_options = true, .works_in_drills = true,
-                .details = "Skews may be negative. For the final checks, all clocks are set to the "
-                           "one furthest ahead."),
-    SCRIPT_CALL("n:ready", node_ready, LOOK, UNGUARDED,
-                "Returns whether a probe of the node would succeed.",
-                SCRIPT_PARAMETERS({"probe_path?", SCRIPT_TEXT}), .result = "boolean"),
+                .details =
+                    "Skews may be negative. `for_` ends a skew or a drift, but keeps what the "
+                    "drift has added up. For the final checks, all clocks are set to the "
+                    "one furthest ahead."),
+    SCRIPT_CALL(
+        "n:ready", node_ready, LOOK, UNGUARDED,
+        "Returns whether the node has caught up, or whether a probe of a path would succeed.",
+        SCRIPT_PARAMETERS({"probe_path?", SCRIPT_TEXT}), .result = "boolean"),
     SCRIPT_CALL("n:has", node_has, LOOK, UNGUARDED, "Returns whether the disk holds a file intact.",
                 SCRIPT_PARAMETERS({"path", SCRIPT_PATH}), .result = "boolean"),
     SCRIPT_CALL("n:sha256", node_sha256, LOOK, UNGUARDED,
@@ -623,9 +659,10 @@ const struct script_call script_node_calls[] = {
                 .result = SCRIPT_SUCCESS,
                 SCRIPT_PARAMETERS({"path", SCRIPT_PATH}, {"bytes", SCRIPT_FILE_SIZE})),
     SCRIPT_CALL("n:stop_at", node_end_at, FAULT, CHANGES, "Stops the process at one of its events.",
-                .options = event_options, .result = SCRIPT_SUCCESS, .needs_options = true),
-    SCRIPT_CALL("n:kill_at", node_end_at, FAULT, CHANGES, "Kills the process at one of its events.",
-                .argument = true, .options = event_options, .result = SCRIPT_SUCCESS,
+                .acts_on_process = true, .options = event_options, .result = SCRIPT_SUCCESS,
                 .needs_options = true),
+    SCRIPT_CALL("n:kill_at", node_end_at, FAULT, CHANGES, "Kills the process at one of its events.",
+                .argument = true, .acts_on_process = true, .options = event_options,
+                .result = SCRIPT_SUCCESS, .needs_options = true),
     {0},
 };

@@ -66,6 +66,7 @@ static int node_delete_pod(lua_State *lua)
         return refuse_without_pod(lua, script_self(lua));
     }
     sim_kube_pod_delete(script_self(lua), removal.is_forced ? 0 : removal.grace_ns);
+    sim_kubernetes_disown_empty_dir(script_self(lua));
     return script_succeeded(lua);
 }
 
@@ -94,6 +95,7 @@ static int node_evict(lua_State *lua)
                                 "its machine has no power, so its kubelet cannot evict it");
     }
     sim_kube_pod_evict(node, reasons[removal.reason], removal.grace_ns, removal.pressure_ns);
+    sim_kubernetes_disown_empty_dir(node);
     return script_succeeded(lua);
 }
 
@@ -105,7 +107,9 @@ const struct script_call script_pod_calls[] = {
         "n:delete_pod", node_delete_pod, FAULT, CHANGES, "Deletes the pod, as kubectl does.",
         .options = delete_pod_options, .result = SCRIPT_SUCCESS,
         .details = "With `force` or a `grace` of 0 the name is free immediately, so a StatefulSet "
-                   "starts a twin of a pod that still runs on a disconnected machine."),
+                   "starts a twin of a pod that still runs on a disconnected machine. In a "
+                   "StatefulSet with an `emptyDir`, the node has an empty disk from this call on, "
+                   "as after `n:evict`."),
     SCRIPT_CALL("n:evict", node_evict, FAULT, CHANGES, "Makes the kubelet evict the pod.",
                 .options = evict_options, .result = SCRIPT_SUCCESS,
                 .details = "It ignores the disruption budget."),

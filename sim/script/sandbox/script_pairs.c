@@ -48,7 +48,11 @@ static int compare_nodes(lua_State *lua, int left, int right)
     const char *left_id = luaL_tolstring(lua, left, NULL);
     const char *right_id = luaL_tolstring(lua, right, NULL);
     int order = script_compare_ids(rp_view_text(left_id), rp_view_text(right_id));
-    lua_pop(lua, 2);
+    /* A successor with a stable identity has an object of its own, with the same name. */
+    (void)lua_getiuservalue(lua, left, SCRIPT_PREDECESSOR);
+    (void)lua_getiuservalue(lua, right, SCRIPT_PREDECESSOR);
+    order = order != 0 ? order : (int)(lua_tointeger(lua, -2) - lua_tointeger(lua, -1));
+    lua_pop(lua, 4);
     return order;
 }
 

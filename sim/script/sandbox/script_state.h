@@ -151,6 +151,8 @@ static inline struct rp_view script_view(lua_State *lua, int index)
 /* This internal module has only `parse` and `release_facts` of those tables, and loads much faster. */
 #define SCRIPT_FACTS_MODULE "replisim.facts"
 #define SCRIPT_DRAWN_KEY    "script.drawn" /* The registry keeps the result of `draw` here. */
-#define SCRIPT_NODE_TYPE    "node"         /* the name of the metatable of nodes */
+#define SCRIPT_PREDECESSOR                                                                         \
+    2 /* the user value of a successor's object: the number of the process that it replaces */
+#define SCRIPT_NODE_TYPE "node" /* the name of the metatable of nodes */
 
 #endif

@@ -140,10 +140,11 @@ struct script_call {
     enum script_call_kind kind;
     enum script_effect effect;
     enum script_guard guard;
-    unsigned variant;   /* bit flags that select which `options` apply */
-    int argument;       /* distinguishes calls that share a function */
-    bool needs_options; /* The table may not be omitted. */
-    bool accepts_false; /* The function accepts false in place of the table. */
+    unsigned variant;     /* bit flags that select which `options` apply */
+    int argument;         /* distinguishes calls that share a function */
+    bool needs_options;   /* The table may not be omitted. */
+    bool accepts_false;   /* The function accepts false in place of the table. */
+    bool acts_on_process; /* The call is prevented on a successor whose predecessor still runs. */
     bool works_in_drills;
 };
 

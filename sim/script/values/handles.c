@@ -1,6 +1,7 @@
 #include "sim/script/values/handles.h"
 
 #include "sim/cluster/live_port.h"
+#include "sim/cluster/world_state.h"
 #include "sim/kubernetes/kubernetes.h"
 
 #define HANDLES_KEY "script.handles" /* The registry maps C pointers to their Lua objects. */
@@ -98,6 +99,30 @@ void script_push_node(lua_State *lua, struct sim_pod *pod)
                               (struct script_handle){SCRIPT_OBJECT_NODE, sim_pod_world(pod), pod});
 }
 
+void script_push_successor(lua_State *lua, struct sim_pod *successor)
+{
+    if (!sim_pod_is_up(successor)) {
+        script_push_node(lua, successor);
+        return;
+    }
+    const struct script_handle handle = {SCRIPT_OBJECT_NODE, sim_pod_world(successor), successor};
+    script_push_object(lua, handle, sizeof handle);
+    lua_pushinteger(lua, (lua_Integer)sim_pod_life(successor));
+    (void)lua_setiuservalue(lua, -2, SCRIPT_PREDECESSOR);
+}
+
+bool script_awaits_predecessor(lua_State *lua, int index)
+{
+    const struct script_handle *handle = script_to_handle(lua, index, SCRIPT_OBJECT_NODE);
+    if (handle == NULL) {
+        return false;
+    }
+    (void)lua_getiuservalue(lua, index, SCRIPT_PREDECESSOR);
+    const uint64_t life = (uint64_t)lua_tointeger(lua, -1);
+    lua_pop(lua, 1);
+    return sim_pod_is_up(handle->subject) && sim_pod_life(handle->subject) == life;
+}
+
 void script_push_cluster(lua_State *lua, struct sim_world *world)
 {
     const size_t size_bytes = sizeof(struct script_handle);
@@ -142,7 +167,8 @@ static bool push_node_field(lua_State *lua, const struct sim_pod *pod, const cha
         script_push_view(lua, visible_address(lua, pod));
         return true;
     }
-    lua_pushstring(lua, rp_release_name(sim_pod_release(pod)));
+    const bool is_next = script_awaits_predecessor(lua, 1);
+    lua_pushstring(lua, rp_release_name(is_next ? pod->release : sim_pod_release(pod)));
     return strcmp(key, "release") == 0;
 }
 

@@ -49,6 +49,11 @@ void *script_push_object(lua_State *lua, struct script_handle handle, size_t siz
 /* Pushes the cached Lua object of a pod, controller or Kubernetes Node, so that references to it compare equal. */
 void script_push_cached_object(lua_State *lua, struct script_handle handle);
 void script_push_node(lua_State *lua, struct sim_pod *pod); /* Pushes nil for NULL. */
+/* Pushes the successor that n:replace has ordered. If that is the same pod and its process still runs, the object is a
+ * new one, which equals the pod's own but does not stand for that process. */
+void script_push_successor(lua_State *lua, struct sim_pod *successor);
+/* Returns true if the value at `index` is such an object, and the replaced process has not ended. */
+bool script_awaits_predecessor(lua_State *lua, int index);
 /* Replaces the table of parameters on top of the stack by a cluster object. */
 void script_push_cluster(lua_State *lua, struct sim_world *world);
 /* Pushes the field of the Lua `self` whose key is at stack index 2. Returns false if there is no such field. */
