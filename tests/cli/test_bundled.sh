@@ -54,6 +54,22 @@ cmp -s first.txt second.txt || fail "the printed command gives another run: $(ca
 run list scenarios
 { sed -n 's/^\([^ ][^ ]*\) .*/\1/p' out.txt && ls "$bundled"; } | sort | uniq -d >twice.txt
 [ ! -s twice.txt ] || fail "ambiguous names: $(cat twice.txt)"
+# The quickest search relies on a name ending with the name of its file.
+awk '/^[^ ]/ { stem = $0; sub(/.*\//, "", stem); sub(/\.lua$/, "", stem); gsub(/_/, "-", stem)
+    if (substr($1, length($1) - length(stem) + 1) != stem) print }' out.txt >unlike.txt
+[ ! -s unlike.txt ] || fail "names that do not end with that of their file: $(cat unlike.txt)"
+
+# ---- A name that is both a file and a folder ----
+shows pod_rotation list scenarios rotation
+run sweep rotation --budget 0
+expect 3 "^rotation: using the file $bundled/steps/rotation.lua; .* give rotation/$" "sweep of a file or a folder"
+run sweep rotation/ --budget 0
+expect 3 "using $bundled/rotation" "sweep of the folder"
+mkdir rolling
+scenario own "in a folder" >rolling/own.lua
+shows '"own"' sweep rolling --seeds 1 --json
+expect 0 "^rolling: using this folder; .* give $bundled/rotation/rolling.lua$" "sweep of the user's folder"
+rm -r rolling
 
 # ---- Unknown scenario names ----
 for command in run sweep matrix explain shrink diff describe "list scenarios" "describe converges"; do
@@ -95,5 +111,20 @@ scenario follower-origin "same name" >scenarios/own.lua
 shows 'same name' describe follower-origin
 scenario plain "no ending" >follower-origin
 shows '"plain"' run follower-origin --json
+
+# ---- Names in the user's library ----
+cat >scenarios/computed.lua <<'END'
+local node = {
+  name = "writer-1",
+}
+return { name = "odd-" .. #node.name, about = "a computed name", run = function() end }
+END
+shows 'a computed name' describe 'odd-8'
+printf '%s\n' 'return { name = "odd-8", run = function() end }' >scenarios/spelled.lua
+run run 'odd-8'
+expect 2 '2 scenarios have this name' "a computed and a literal name"
+# Loading this file would never end.
+printf '%s\n' 'local text = ("a"):rep(30):find(("a*"):rep(30) .. "b")' 'return { name = "slow" }' >scenarios/slow.lua
+timeout 20 "$program" describe mine >out.txt || fail "a name loads other scenarios"
 
 finish

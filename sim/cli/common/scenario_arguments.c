@@ -110,9 +110,9 @@ static bool spells_other_name(const char *path, const char *word)
     const bool is_first_line = strncmp(text.bytes, opening + 1, strlen(opening + 1)) == 0;
     const char *table = is_first_line ? text.bytes : strstr(text.bytes, opening);
     const bool is_only = table != NULL && strstr(table + 1, opening) == NULL;
-    char name[128], comma[2];
+    char name[128], end[2];
     const bool is_spelled =
-        is_only && sscanf(table, " return { name = \"%127[^\"\\]\"%1[,]", name, comma) == 2;
+        is_only && sscanf(table, " return { name = \"%127[^\"\\]\" %1[,;}]", name, end) == 2;
     sim_text_clear(&text);
     return is_spelled && strcmp(name, word) != 0;
 }
