@@ -51,7 +51,19 @@ for folder in "$sources"/scenarios/*/; do
     grep -Eq "^  $(basename "$folder") +$(find "$folder" -name '[!_]*.lua' | wc -l)  [a-zA-Z]" shown.txt ||
         fail "no count or description of $folder: $(cat shown.txt)"
 done
-[ "$(wc -l <shown.txt)" -lt 24 ] || fail "the folders do not fit a screen"
+[ "$(wc -l <shown.txt)" -le 40 ] || fail "the starting points and folders do not fit a screen"
+sed -n '/^local BUNDLED_FOLDERS/,/^}/s/^  \([a-z_]*\) = .*/\1/p' "$sources/sim/cli/views/scenarios.lua" >described.txt
+(cd "$sources/scenarios" && LC_ALL=C ls) | diff described.txt - || fail "the described folders are not those that exist"
+sed -n '1,/^$/s/^  \([^ ]*\) .*/\1/p' shown.txt >points.txt
+[ "$(wc -l <points.txt)" -eq 12 ] || fail "not twelve starting points: $(cat shown.txt)"
+run list scenarios
+! grep -q '^Run one' out.txt || fail "a pipe gets the starting points"
+while read -r name; do
+    grep -q "^$name " out.txt || fail "the starting point $name is not a bundled scenario"
+done <points.txt
+for model in "$sources"/scenarios/models/*.lua; do
+    grep -qx "model-$(basename "$model" .lua | tr _ -)" points.txt || fail "$model is not a starting point"
+done
 on_terminal list scenarios steps
 grep -q '^3 scenarios\. Run one' shown.txt || fail "a folder: $(cat shown.txt)"
 

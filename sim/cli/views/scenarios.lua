@@ -1,4 +1,4 @@
--- `replisim list scenarios`: folders with counts, a list of scenarios, or an index such as docs/reference/scenarios.md.
+-- `replisim list scenarios`: starting points and folders, a list, or an index such as docs/reference/scenarios.md.
 local releases = require("sim.base.lua.releases")
 local terminal = require "sim.cli.views.terminal"
 local count, group, map = terminal.count, terminal.group, terminal.map
@@ -21,13 +21,40 @@ local BUNDLED_FOLDERS = {
   kubernetes = "StatefulSets, Deployments, probes, drains and scaling",
   load = "how much load a cluster sustains, for sweep --vary",
   mixed = "clusters of several releases, upgrades and downgrades",
+  models = "short scenarios to copy with `replisim new NAME --like SCENARIO`",
   nemesis = "random faults, for sweeps over many seeds",
+  origin = "the integration tests of Arc's pull requests 387 and 388",
   ports = "cases that depend on real disks, sockets and clocks",
   reference = "the known defects of Arc's releases",
   rotation = "replacing pods and volumes",
   security = "hostile peers, replayed messages, secrets and TLS",
   steps = "small scenarios for sweep --each-step",
   storage = "full, slow and corrupt disks, and crash recovery",
+}
+
+--- Bundled scenarios to begin with, by use. The model scenario of each use comes first.
+local STARTING_POINTS = {
+  {
+    use = "Pod rotations in CI",
+    { "model-rollout", "StatefulSets are rolled under load, with a limit on lag" },
+    { "pod-rotation", "the writer loses its volume while a new reader joins" },
+    { "kubernetes-node-pool-upgrade", "Nodes are drained in turn, under a disruption budget" },
+    { "mixed-upgrade", "a rolling upgrade from one release to another" },
+  },
+  {
+    use = "Security of the fetch protocol",
+    { "model-replay", "an attacker replays a fetch request with a valid HMAC" },
+    { "model-hostile-peer", "a peer serves corrupt data to a new reader" },
+    { "fetch-bad-hmac", "a fetch request has a wrong HMAC" },
+    { "security-hostile-every-kind", "a member sends every kind of invalid response" },
+  },
+  {
+    use = "Lag reports, with `replisim sweep NAME --out DIR`",
+    { "rolling", "lag while every pod is restarted under load" },
+    { "capacity", "the load that a cluster sustains, and what limits it" },
+    { "catchup-many-new-readers", "how long new readers take to fetch all files" },
+    { "nemesis-storm", "lag under three minutes of random faults" },
+  },
 }
 
 --- Returns the path relative to the listed folder `root`. A file given directly on the command line keeps its parent
@@ -47,9 +74,15 @@ local function by_folder(listing)
   end)
 end
 
+--- Prints the starting points, and then the folders with their counts.
 ---@param out terminal.Output
 ---@param listing cli.Listing
 function scenarios.folders(out, listing)
+  for _, points in ipairs(STARTING_POINTS) do
+    out.raw("%s", out.paint("bold", points.use .. ":"))
+    for _, point in ipairs(points) do out.raw("  %-30s%s", point[1], point[2]) end
+  end
+  out.raw("Run one with `replisim run NAME`, and see its parameters with `replisim describe NAME`.\n")
   out.line("%s in %s:", count(#listing.scenarios, "scenario"), listing.root)
   for _, folder in ipairs(by_folder(listing)) do
     local name = folder[1].folder
@@ -59,6 +92,7 @@ function scenarios.folders(out, listing)
   out.raw("\nList a folder with `replisim list scenarios %s`, or search with "
     .. "`replisim list scenarios WORD`.", listing.is_bundled and "FOLDER" or "scenarios/FOLDER")
   if not listing.is_bundled then out.raw("The search includes the bundled scenarios.") end
+  out.raw("List all with `replisim list scenarios | less`.")
 end
 
 --- Prints the folders as candidates for shell completion.
