@@ -183,7 +183,7 @@ return function(t, rule)
     set:rollout{ release = "current", wait = false }
     c:sleep(10)
     t.same(node.release .. " " .. tostring(node:pod().ready), "current false")
-  end, { cluster = { writers = 1, readers = 1 } })
+  end, { cluster = { writers = 1, readers = 1 }, expect = { accept = { "arc-26.09" } } })
 
   -- The node holds the only copy of a file, and waits for a peer to take it.
   for path, failures in pairs{ ["/ready"] = "2 4 6", ["/health"] = "" } do

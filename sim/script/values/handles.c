@@ -114,7 +114,7 @@ void script_push_successor(lua_State *lua, struct sim_pod *successor)
 bool script_awaits_predecessor(lua_State *lua, int index)
 {
     const struct script_handle *handle = script_to_handle(lua, index, SCRIPT_OBJECT_NODE);
-    if (handle == NULL) {
+    if (handle == NULL || handle->subject == NULL) { /* A drill's nodes have no pods. */
         return false;
     }
     (void)lua_getiuservalue(lua, index, SCRIPT_PREDECESSOR);

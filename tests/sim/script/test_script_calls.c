@@ -368,7 +368,7 @@ static const struct story_row mistakes[] = {
     {"a duration without a unit", "c:sleep('1..5ms')", NULL,
      "c:sleep: in the range '1..5ms', 1 lacks a unit"},
     {"a size without a unit", "c:flush{bytes = '4..8KiB'}", NULL,
-     "in the range '4..8KiB', 4 lacks a unit"},
+     "flush: bytes: in the range '4..8KiB', 4 lacks a unit"},
     {"a duration without a disk fault", "r:disk{for_ = 1}", NULL, "n:disk: for_ needs a fault"},
     {"a duration without a link fault", "c.net:link(w, r, {for_ = 1})", NULL,
      "net:link: for_ needs a fault"},
