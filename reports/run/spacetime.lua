@@ -21,8 +21,8 @@ local spacetime = {}
 ---@field violation string
 
 -- Sizes are in pixels.
-local AXIS_WIDTH, MARGIN, WIDTH_MIN, COLUMN_MIN, COLUMN_MAX = 96, 16, 760, 78, 260
-local LETTER_WIDTH, BOLD_WIDTH, LANE_WIDTH = 6.4, 7, 7
+local AXIS_MIN, MARGIN, WIDTH_MIN, COLUMN_MIN, COLUMN_MAX = 96, 16, 760, 78, 260
+local LETTER_WIDTH, BOLD_WIDTH, DIGIT_WIDTH, LANE_WIDTH = 6.4, 7, 7.7, 7
 local HEAD_HEIGHT, QUIET_HEIGHT, LINE_HEIGHT = 48, 44, 16
 local ROW_HEIGHT = 21 -- vertical distance between rows whose labels would overlap
 local TIME_HEIGHT = 14 -- space above a labelled row without overlap; fits a timestamp at the left
@@ -133,17 +133,22 @@ local function quiet_threshold_s(rows)
 end
 
 local function column_x(layout, column)
-  return column and AXIS_WIDTH + layout.column_width * (column - 0.5) or AXIS_WIDTH
+  return layout.axis_width + (column and layout.column_width * (column - 0.5) or 0)
+end
+
+local function time_label(row) return ("%.6f s"):format(row.time_s) end
+
+local function label_width(row)
+  return (row.letters or #row.label:gsub("[\128-\191]", "")) * LETTER_WIDTH + 14
 end
 
 --- Puts a label to the right of its column, or to the left if it lacks room or its arrow points left. A label that fits
 --- on neither side ends at the margin.
 local function place_label(layout, row)
-  local x = column_x(layout, row.column)
-  local width = (row.letters or #row.label:gsub("[\128-\191]", "")) * LETTER_WIDTH + 14
-  local fits_right, fits_left = x + width <= layout.width - MARGIN, x - width >= AXIS_WIDTH
+  local x, width = column_x(layout, row.column), label_width(row)
+  local fits_right, fits_left = x + width <= layout.width - MARGIN, x - width >= layout.axis_width
   if not fits_right and not fits_left then
-    x = math.max(layout.width - MARGIN - width, AXIS_WIDTH)
+    x = math.max(layout.width - MARGIN - width, layout.axis_width)
   end
   local points_left = row.kind == "sent" and row.item.to < row.item.from
   row.is_left = fits_left and (points_left or not fits_right)
@@ -166,12 +171,17 @@ end
 ---@param diagram spacetime.Diagram
 ---@return table
 local function compute_diagram_layout(diagram)
-  local room = (WIDTH_MIN - AXIS_WIDTH - MARGIN) / #diagram.columns
-  local rows = make_rows(diagram)
-  local layout = { rows = rows, y = {} }
-  layout.column_width = math.min(math.max(room, COLUMN_MIN), COLUMN_MAX)
-  layout.width = math.max(AXIS_WIDTH + layout.column_width * #diagram.columns + MARGIN, WIDTH_MIN)
-  layout.lines = wrap_text(diagram.violation, (layout.width - AXIS_WIDTH - MARGIN) // BOLD_WIDTH)
+  local rows, axis_width, label_max = make_rows(diagram), AXIS_MIN, 0
+  for _, row in ipairs(rows) do
+    axis_width = math.max(axis_width, #time_label(row) * DIGIT_WIDTH + 12)
+    label_max = math.max(label_max, label_width(row))
+  end
+  local room = math.max(WIDTH_MIN - axis_width - MARGIN, label_max)
+  local layout = { rows = rows, y = {}, axis_width = axis_width }
+  layout.column_width = math.min(math.max(room / #diagram.columns, COLUMN_MIN), COLUMN_MAX)
+  room = math.max(room, layout.column_width * #diagram.columns)
+  layout.width = axis_width + room + MARGIN
+  layout.lines = wrap_text(diagram.violation, room // BOLD_WIDTH)
   for kind in pairs(RANKS) do layout.y[kind] = {} end
 
   local quiet_s, y = quiet_threshold_s(rows), HEAD_HEIGHT + ROW_HEIGHT
@@ -250,12 +260,12 @@ end
 local function draw_violation(svg, layout, diagram)
   local y = layout.y.violation[diagram]
   svg:put('<line x1="%.1f" x2="%.1f" y1="%.1f" y2="%.1f" class="violation" stroke-width="2"/>\n',
-    AXIS_WIDTH - 6, layout.width - MARGIN, y, y)
+    layout.axis_width - 6, layout.width - MARGIN, y, y)
   if diagram.violated_column then
     svg:put(VIOLATION_DOT, column_x(layout, diagram.violated_column), y)
   end
   for index, line in ipairs(layout.lines) do
-    svg:put('<text class="violated" x="%.1f" y="%.1f">%s</text>\n', AXIS_WIDTH,
+    svg:put('<text class="violated" x="%.1f" y="%.1f">%s</text>\n', layout.axis_width,
       y + ROW_HEIGHT + (index - 1) * LINE_HEIGHT, line)
   end
 end
@@ -265,8 +275,8 @@ local function draw_times(svg, layout)
   for index, row in ipairs(layout.rows) do
     local has_room = row.y - last_y >= TIME_HEIGHT or row.kind == "violation"
     if (index == 1 or row.gap_s > 0) and has_room then
-      svg:put('<text class="time" x="%.1f" y="%.1f">%.6f s</text>\n', AXIS_WIDTH - 12, row.y + 4,
-        row.time_s)
+      svg:put('<text class="time" x="%.1f" y="%.1f">%s</text>\n', layout.axis_width - 12,
+        row.y + 4, time_label(row))
       last_y = row.y
     end
   end

@@ -57,6 +57,32 @@ static size_t count_substrings(const char *text, const char *part)
 
 /* ---- Time --------------------------------------------------------------------------------------- */
 
+/* Returns the `x` of the element whose text begins with these words. */
+static double find_label_x(const char *svg, const char *words)
+{
+    const char *at = strstr(svg, words);
+    ck_assert_msg(at != NULL, "\"%s\" is not drawn", words);
+    while (strncmp(at, " x=\"", 4) != 0) {
+        at -= 1;
+    }
+    return strtod(at + 4, NULL);
+}
+
+/* A time ends at its `x`, and a digit is up to 7.6 pixels wide. Other letters take about 6. */
+TEST(late_times_and_long_labels_fit_into_the_picture)
+{
+    char label[160] = {0};
+    memset(label, 'n', sizeof label - 1);
+    json_t *diagram = new_diagram_from_json("{\"violated_s\":315360000}");
+    add_point(diagram, 2, 1727, label);
+    char *svg = render_diagram_svg(diagram);
+    ck_assert_double_ge(find_label_x(svg, ">1727.000000 s<"), 10 * 7.6 + 14);
+    ck_assert_double_ge(find_label_x(svg, ">315360000.000000 s<"), 15 * 7.6 + 14);
+    const double width = strtod(strstr(svg, "viewBox=\"0 0 ") + strlen("viewBox=\"0 0 "), NULL);
+    ck_assert_double_le(find_label_x(svg, label) + 6.0 * (double)strlen(label), width);
+    free(svg);
+}
+
 /* Rows are sorted by time, whatever the input order. A long idle period is labelled with its
  * length. */
 TEST(later_is_lower_and_quiet_time_is_named)
