@@ -36,7 +36,7 @@ for release in $releases; do
     run conform "$peers" --secret-file secret.txt --cluster arc-cluster --release "$release" --quick \
         --file "$file" --sha256 "$sha256" --size "$size" --junit "$release.xml"
     expect 0 '' "$release"
-    grep -q ', 0 failed, ' out.txt || fail "$release: $(cat out.txt)"
+    head -n 1 out.txt | grep -q '^PASS .*, 0 failed, ' || fail "$release: $(cat out.txt)"
     has held fetch-body
     has held fetch-manifest
     has skipped deadline-frame
@@ -91,6 +91,7 @@ pids="$pids $!"
 until_true 10 grep "^port " peer.txt || fail "the false peer does not start"
 run conform "127.0.0.1:$(sed -n 's/^port //p' peer.txt)" --secret-file secret.txt --junit false.xml
 expect 1 '' "a peer that answers everything"
+head -n 1 out.txt | grep -q '^FAIL ' || fail "the verdict is not first: $(head -n 1 out.txt)"
 has held heartbeat
 has failed frame-empty
 has failed mac-heartbeat

@@ -70,6 +70,7 @@ fi
 mv mini 'a b'
 run fuzz frame --source 'a b' --time 60 --corpus kept/frame
 expect 1 'building the target frame' 'a finding'
+head -n 1 out.txt | grep -q '^FAIL  1 finding' || fail "the verdict: $(cat out.txt)"
 grep -q '^findings    1: .*not an x' out.txt || fail "a finding: $(cat out.txt err.txt)"
 [ -d kept/frame ] || fail "a finding: no corpus"
 written=$(sed -n 's/^written to  //p' out.txt)
@@ -92,6 +93,7 @@ grep -q '[0-9]% of all [1-9][0-9]* edges' out.txt || fail "no share of edges: $(
 ! command -v llvm-symbolizer >/dev/null || grep -q ' 50% of the 2 functions in tests/fuzz/fuzz_frame.c$' out.txt ||
     fail "no share of functions: $(cat out.txt)"
 grep -q '^executions  [1-9][0-9]* in .* a second' out.txt || fail "nothing found: $(cat out.txt)"
+head -n 1 out.txt | grep -q '^PASS  no finding' || fail "the verdict: $(cat out.txt)"
 grep -q '^findings    none' out.txt || fail "nothing found: $(cat out.txt)"
 
 # An installed target needs no tool and no sources; its corpus is the user's.

@@ -28,10 +28,9 @@ static bool take_baseline(const char *path)
     return count > 0 || cli_refuse("%s: not the output of `replisim conform --json`", path);
 }
 
-static void print_item(json_t *item)
+static void show_progress(json_t *item)
 {
-    cli_view(stdout, "conform.item", json_incref(item));
-    (void)fflush(stdout);
+    fprintf(stderr, "%d items checked\x1b[K\r", (int)sim_json_get_count(item, "number"));
 }
 
 static json_t *call_catalogue(const char *function)
@@ -42,15 +41,15 @@ static json_t *call_catalogue(const char *function)
         json_pack("{sb sb so* sO*}", "is_quick", given.is_quick, "is_strict", given.is_strict,
                   "unregistered", json_string_nocheck(given.unregistered), "baseline",
                   given.known_ids),
-        given.is_json ? NULL : print_item);
+        cli_has_terminal() ? show_progress : NULL);
 }
 
-/* Prints the totals, and writes the JUnit file. Returns the exit code. */
+/* Prints the report, and writes the JUnit file. Returns the exit code. */
 static int print_report(json_t *report)
 {
     int code = sim_json_get_count(report, "failed") > 0 ? CLI_EXIT_FAIL : CLI_EXIT_PASS;
     if (!given.is_json) {
-        cli_view(stdout, "conform.totals", json_incref(report));
+        cli_view(stdout, "conform.report", json_incref(report));
     } else if (cli_print_json(json_incref(report), JSON_INDENT(2)) != CLI_EXIT_PASS) {
         code = CLI_EXIT_BROKEN;
     }
@@ -80,6 +79,7 @@ static int conform_command(void)
     int code = cli_peer_open();
     if (code == CLI_EXIT_PASS) {
         json_t *result = call_catalogue("run");
+        fputs(cli_has_terminal() ? "\x1b[K" : "", stderr);
         code = cli_peer_exit_code(result);
         code = code == CLI_EXIT_PASS ? print_report(json_object_get(result, "report")) : code;
         json_decref(result);
@@ -120,7 +120,7 @@ const struct cli_command cli_conform_command = {
     .prose =
         "Checks whether a running node of any implementation follows the protocol of the peer "
         "channel (docs/wire.md). It sends valid and invalid requests, and changes nothing in the "
-        "cluster. Only fetches are required; the last line lists the messages that the node does "
+        "cluster. Only fetches are required; the first line lists the messages that the node does "
         "not answer. Each check (item) gets one verdict:\n"
         "  held  the node follows the rule\n"
         "  failed  the node breaks a rule, whose rank and section are printed below it\n"

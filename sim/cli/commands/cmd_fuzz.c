@@ -63,9 +63,18 @@ static void print_coverage(const struct fuzz_run *run)
     }
 }
 
+static void print_verdict(const struct fuzz_run *run, enum fuzz_result result)
+{
+    const bool is_found = run->cause[0] != '\0', is_done = result == FUZZ_DONE;
+    const enum cli_colour colour = is_done ? CLI_GREEN : CLI_YELLOW;
+    const char *verdict = is_done ? "PASS" : "INTERRUPTED";
+    printf("%s%s%s  %s finding in the target %s\n", cli_colour(stdout, is_found ? CLI_RED : colour),
+           is_found ? "FAIL" : verdict, cli_colour(stdout, CLI_PLAIN), is_found ? "1" : "no",
+           run->target);
+}
+
 static void print_outcome(const struct fuzz_run *run)
 {
-    printf("target      %s\n", run->target);
     printf("executions  %llu in %.0f s, %llu a second\n", run->executions,
            cli_watch_now() - began_s, run->per_second);
     print_coverage(run);
@@ -106,6 +115,7 @@ static int fuzz(struct fuzz_run *run)
     enum fuzz_result result = fuzz_run(run);
     fputs(cli_has_terminal() ? "\x1b[K" : "", stderr);
     if (result != FUZZ_NOT_RUN) {
+        print_verdict(run, result);
         print_outcome(run);
     }
     return run->cause[0] != '\0' ? CLI_EXIT_FAIL : exit_code(run, result);

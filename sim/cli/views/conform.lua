@@ -24,9 +24,7 @@ function conform.catalogue(out, rows)
   end
 end
 
----@param out terminal.Output
----@param item table one of the `items` of a report
-function conform.item(out, item)
+local function print_item(out, item)
   out.raw("%3d  %s  %s", item.number,
     out.paint(COLOURS[item.verdict], ("%-7s"):format(item.verdict)), format_item_claim(item))
   local rule = item.rank and ("%s (wire.md %s): "):format(item.rank, item.broken_section) or ""
@@ -35,18 +33,21 @@ end
 
 ---@param out terminal.Output
 ---@param report conform.Report
-function conform.totals(out, report)
+function conform.report(out, report)
   local line = ("%d held, %d failed, %d differ, %d known weaknesses of %s, %d skipped"):format(
     report.held, report.failed, report.differs, report.weak, report.release, report.skipped)
   if report.known > 0 then line = ("%s, %d in the baseline"):format(line, report.known) end
   if #report.skipped_messages > 0 then
     line = line .. "; not answered, so not tested: " .. table.concat(report.skipped_messages, ", ")
   end
-  out.raw("\n%s", line)
+  local is_pass = report.failed == 0
+  out.raw("%s  %s", out.paint(is_pass and "green" or "red", is_pass and "PASS" or "FAIL"), line)
   if report.needs_node_id then out.raw("Valid second MACs were not tested: give --node-id.") end
   if report.items[1].rank and report.items[1].name ~= "fetch" then
     out.raw("The first item failed: check the secret, --cluster, --release and the clocks.")
   end
+  out.write("\n")
+  for _, item in ipairs(report.items) do print_item(out, item) end
 end
 
 return conform
