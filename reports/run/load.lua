@@ -28,6 +28,7 @@ local load = {}
 ---@field window string
 ---@field files number
 ---@field backlog "steady"|"growing"|"unsettled"|"unknown"
+---@field disturbed boolean? a fault or a stopped node may explain the backlog
 ---@field files_per_s number
 ---@field bytes_per_s number
 ---@field carried number?
@@ -45,6 +46,8 @@ local load = {}
 ---@field load_ended_s number?
 
 local DRAIN_MIN_S = 5 -- A burst that drains sooner is not worth a line.
+local IDLE_SHARE = 0.005 -- A load that uses less of every resource is not worth one either.
+local TEXT_COLUMNS = 84 -- beside the label of a line
 local LINUX_WINDOW_BYTES = 4 << 20
 local FULL_SHARE = 0.9 -- as in sim/lag/usage_limit.c
 
@@ -89,6 +92,7 @@ end
 
 --- Returns a number with three significant digits, and without an exponent.
 local function digits(number)
+  if number > 0 and number < 0.001 then return "under 0.001" end
   return (number >= 999.5 and "%.0f" or "%.3g"):format(number)
 end
 
@@ -166,14 +170,12 @@ function load.limit(found, quote)
     return load.resource(found.limit, quote)
       .. (is_waiting and ", which wait for " .. (disk or "round trips") or "")
   elseif found.cause == "failures" then
-    return ("attempts that fail, which took %s of the workers' time; look for a faulty peer or \z
-      link, or fetches that outlast replication_fetch_timeout_ms")
+    return ("attempts that fail, in %s of the workers' time; see replication_fetch_timeout_ms")
       :format(load.percent(found.failing or 0))
   elseif found.cause == "fault" then
     return "a fault, not a lack of capacity" .. (disk and ": the workers wait for " .. disk or "")
   end
-  return "not a lack of capacity, since no resource was full; look for faults, retries or \z
-    dropped files"
+  return "not a lack of capacity; look for retries or dropped files"
 end
 
 local function whole_number(number) return ("%.0f"):format(number) end
@@ -224,12 +226,28 @@ local function describe_doubt(window)
     and "Linux allows a window of 4 MiB, which needs fewer round trips. See network.window." or nil
 end
 
+--- Returns whether the backlog of a window says anything about the load that the cluster can carry.
+---@param window load.Window
+---@return boolean
+function load.is_judged(window)
+  local is_compared = window.backlog == "steady" or window.backlog == "growing"
+  return is_compared and not window.disturbed and window.cause ~= "fault"
+end
+
+--- Returns whether the load made the backlog grow. Without a fault, attempts fail because fetches time out.
+---@param window load.Window
+---@return boolean
+function load.is_overloaded(window)
+  return load.is_judged(window) and window.backlog == "growing"
+    and (window.limit ~= nil or window.cause == "failures")
+end
+
 ---@param window load.Window
 ---@param lines table[]
 local function describe_window(window, lines)
   local subject = window.window == "" and "" or (' in the window "%s"'):format(window.window)
   local rate, burst = load.rate(window.files_per_s, window.bytes_per_s), window.burst
-  local offered = math.max(window.offered, 1e-9)
+  local offered, busiest = math.max(window.offered, 1e-9), window.resources[1]
   if math.abs(offered - 1) > 0.1 then
     rate = load.rate(offered * window.files_per_s, offered * window.bytes_per_s) .. " at the end"
   end
@@ -237,24 +255,18 @@ local function describe_window(window, lines)
     lines[#lines + 1] = text and { label = label, text = text, is_bad = is_bad } or nil
   end
   if window.backlog == "growing" then
-    local growth = window.bursts > 1 and "did not drain between the bursts"
-      or "was still growing when the load ended"
     add(window.limit and "overloaded" or "behind", window.limit
-      and ("the backlog %s%s; the cluster carried %s of %s")
-        :format(growth, subject, load.percent((window.carried or 0) / offered), rate)
-      or ("the backlog of %s %s%s, at %s")
-        :format(window.node or "uncommitted or refused files", growth, subject, rate), true)
+      and ("the backlog grew; the cluster carried %s of %s%s")
+        :format(load.percent((window.carried or 0) / offered), rate, subject)
+      or ("the backlog of %s grew at %s%s")
+        :format(window.node or "uncommitted or refused files", rate, subject), true)
     add("limit", load.limit(window))
     add("advice", load.advice(window))
     add("caution", describe_doubt(window))
-  elseif window.backlog == "unsettled" then
-    add("load", ("%s%s; not judged, because a node was down or catching up on a backlog")
-      :format(rate, subject))
-    return
-  elseif window.resources[1] then
-    add("load", ("%s%s, %s; the busiest resource was %s, at %s"):format(rate, subject,
-      load.is_full(window.resources[1]) and "without any room" or "sustained",
-      load.resource(window.resources[1]), load.percent(window.resources[1].busy)))
+  elseif busiest and busiest.busy >= IDLE_SHARE then
+    add("load", ("%s%s, %s"):format(rate, subject,
+      load.is_full(busiest) and "without any room" or "sustained"))
+    add("busiest", ("%s, at %s"):format(load.resource(busiest), load.percent(busiest.busy)))
     if window.cause then
       add("limit", load.limit(window))
     elseif burst and burst.limit and burst.drain_s >= DRAIN_MIN_S then
@@ -262,10 +274,19 @@ local function describe_window(window, lines)
         :format(format.seconds(burst.seconds), format.seconds(burst.drain_s)))
       add("limit", load.limit(burst))
     end
+  else
+    return
   end
   add("zones", window.zone_bytes_per_s > 0
     and traffic(window.zone_bytes_per_s) .. " went from one zone to another")
-  add("simulated", window.machine and table.concat(load.basis(window), ", "))
+  for index, phrase in ipairs(window.machine and load.basis(window) or {}) do
+    local last = lines[#lines]
+    if index > 1 and #last.text + #", " + #phrase <= TEXT_COLUMNS then
+      last.text = last.text .. ", " .. phrase
+    else
+      add(index == 1 and "simulated" or "", phrase)
+    end
+  end
 end
 
 ---@param recovery load.Recovery
@@ -288,7 +309,8 @@ function load.choose(windows, has_recovery)
   for _, window in ipairs(windows) do
     -- If "steady" has all files, the whole scenario says the same without naming a window.
     if window.window == "steady" and window.files ~= whole.files then
-      return (has_recovery or whole.backlog ~= "growing") and window or whole
+      return (has_recovery or whole.backlog ~= "growing" or not load.is_judged(whole))
+        and window or whole
     end
   end
   return whole
@@ -301,7 +323,7 @@ end
 function load.lines(windows, recovery)
   local lines, window = {}, load.choose(windows, recovery ~= nil)
   if window and window.backlog ~= "unknown" then
-    describe_window(window, lines)
+    if load.is_judged(window) then describe_window(window, lines) end
     -- An overloaded cluster has no normal backlog to return to.
     lines[#lines + 1] = window.backlog ~= "growing" and recovery
       and { label = "recovery", text = describe_recovery(recovery) } or nil

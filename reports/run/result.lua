@@ -72,7 +72,7 @@ result.load = list(record { window = TEXT, backlog = text("unknown"), files = NU
   cause = OPTIONAL_TEXT, limit = optional(RESOURCE), slow_disk = OPTIONAL_TEXT, failing = NUMBER,
   hardware = optional(RESOURCE), wasted = NUMBER, failed = NUMBER, resources = list(RESOURCE),
   zone_bytes_per_s = NUMBER, offered = number(1), bursts = NUMBER, burst = optional(BURST),
-  machine = optional(MACHINE) })
+  machine = optional(MACHINE), disturbed = boolean(false) })
 result.recovery = optional(record { node = text("?"), bytes = NUMBER, seconds = OPTIONAL_NUMBER,
   load_ended_s = OPTIONAL_NUMBER })
 

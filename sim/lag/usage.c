@@ -52,6 +52,7 @@ void sim_usage_free(struct sim_usage *usage)
     free(usage->windows.items);
     free(usage->offers.items);
     free(usage->work.items);
+    free(usage->stops.items);
     rp_table_clear(&usage->nodes_by_label);
     rp_release(usage->alloc, (void *)usage->nodes.items);
     rp_release(usage->alloc, usage);
@@ -370,6 +371,7 @@ void sim_usage_life_ends(struct sim_usage *usage, uint64_t number)
     node->is_up = false;
     sim_meter_set(usage->running, usage->running->level - 1);
     node->stopped_ns = now_ns(usage);
+    *SIM_APPEND(usage->stops) = now_ns(usage);
     node->pulls.count = node->registration_count = 0;
     tasks_changed(node);
     usage->backlog.copy_count -= node->copy_count;

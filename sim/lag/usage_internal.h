@@ -94,6 +94,7 @@ struct sim_usage {
     struct sim_meter *running, *faulty; /* the number of nodes that are up; 1 during a fault */
     struct sim_meter *refused;          /* its level is the number of files so far */
     struct usage_times offers, work;    /* of each file; `work` also has each input of a merge */
+    struct usage_times stops;           /* of each process that ended */
     struct sim_usage_backlog backlog;
     uint64_t due_count; /* due files whose flush has not begun */
     uint64_t refill_count;

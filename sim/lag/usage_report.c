@@ -12,6 +12,9 @@
 #define FILE_COUNT_MIN   20
 #define SAMPLE_COUNT_MIN 8
 
+/* Faults are sampled, so one that ends just before a load can appear to last for a small share of it. */
+#define FAULTY_SHARE_MIN 0.02
+
 #define FULL_SHARE                0.95
 #define LISTED_RESOURCE_COUNT_MAX 5
 #define CSV_RESOURCE_COUNT_MAX    40
@@ -301,6 +304,18 @@ static bool is_unsettled(const struct trial *trial, struct usage_period load)
            is_significant(find_fastest_change(trial, -1), 0);
 }
 
+/* Returns true if a fault or a stopped node may explain the backlog. A backlog that grows behind a full resource is
+ * overload unless a fault was active while it grew. */
+static bool is_disturbed(const struct trial *trial, struct usage_period load, bool is_overloaded)
+{
+    const struct sim_usage *usage = trial->usage;
+    const bool has_stop = usage_count_before(&usage->stops, load.to_ns) >
+                          usage_count_before(&usage->stops, load.from_ns + 1);
+    return usage_mean(usage, usage->faulty, is_overloaded ? trial->work : load) >=
+               FAULTY_SHARE_MIN ||
+           (has_stop && !is_overloaded);
+}
+
 /* Returns the rate of the trial as a multiple of the whole load's. Regular arrivals give exactly 1. */
 static double relative_rate(const struct trial *trial, double files_per_s)
 {
@@ -391,6 +406,7 @@ static void judge(const struct trial *trial, struct usage_period load, double fi
         {"backlog", json_string(is_growing                  ? "growing"
                                 : is_unsettled(trial, load) ? "unsettled"
                                                             : "steady")},
+        {"disturbed", json_boolean(is_disturbed(trial, load, full != NULL))},
         {"offered", json_real(offered)},
         {"carried", json_real(fmin(fmax(carried, by_work), offered))},
         {"zone_bytes_per_s", json_real(zone_traffic(uses))},
@@ -493,6 +509,21 @@ static double scenario_s(const struct sim_usage *usage, rp_time_ns at_ns)
     return lag_seconds(at_ns - usage->samples[0].at_ns);
 }
 
+/* Returns true if the load has a rate that can be judged: it is long enough, and no pause takes half of its time. */
+static bool has_rate(const struct sim_usage *usage, struct usage_period load, uint64_t file_count)
+{
+    const struct usage_times *offers = &usage->offers;
+    for (size_t index = usage_count_before(offers, load.from_ns); offers->items[index] < load.to_ns;
+         index += 1) {
+        if (offers->items[index + 1] - offers->items[index] > (load.to_ns - load.from_ns) / 2) {
+            return false;
+        }
+    }
+    return file_count >= FILE_COUNT_MIN && load.to_ns - load.from_ns >= LOAD_NS_MIN &&
+           sample_before(usage, load.to_ns) - sample_before(usage, load.from_ns) >=
+               SAMPLE_COUNT_MIN;
+}
+
 static json_t *window_json(const struct sim_usage *usage, const struct usage_window *window)
 {
     json_t *object = json_pack("{so so ss}", "window", lag_view_json(window->name), "files",
@@ -503,8 +534,7 @@ static json_t *window_json(const struct sim_usage *usage, const struct usage_win
     }
     double files_per_s = (double)(window->file_count - 1) / seconds_of(load);
     const double file_bytes = (double)window->flushed_bytes / (double)window->flush_count;
-    if (window->file_count >= FILE_COUNT_MIN && load.to_ns - load.from_ns >= LOAD_NS_MIN &&
-        sample_before(usage, load.to_ns) - sample_before(usage, load.from_ns) >= SAMPLE_COUNT_MIN) {
+    if (has_rate(usage, load, window->file_count)) {
         files_per_s = judge_with_bursts(usage, load, files_per_s, file_bytes, object);
     }
     json_object_update_new(object,

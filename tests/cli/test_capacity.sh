@@ -38,6 +38,10 @@ return { name = "load", closing = "short", params = { case = "", rate = "2/s", f
       c:at("20s", function() c:node("writer-1"):disk{ full = true } end)
       c:at("22s", function() c:node("writer-1"):disk{} end)
     end
+    if p.case == "pause" then
+      c:flush{ files = 20, bytes = 1 }
+      c:sleep("5m")
+    end
     if p.case == "ramp" then
       c.net:link("all", reader, { bandwidth = "20Mbit/s" })
       c:window("steady")
@@ -50,49 +54,57 @@ return { name = "load", closing = "short", params = { case = "", rate = "2/s", f
   end }
 LUA
 
-run run load.lua --set case=link --out link
+run run --verbose load.lua --set case=link --out link
 expect 0 '' "overload does not change the verdict"
 [ "$(sed -n 5p out.txt | cut -c1-12)" = "  overloaded" ] || fail "overload does not follow the verdict: $(head -n 5 out.txt)"
 # The link carries 60 %. Once files have waited for 10 s, the other reader sends a few.
 says 'the cluster carried 6[0-7] % of 120 files/min' "10 of 16.8 Mbit/s"
 says 'limit +the link from writer-1 to reader-1 \(10 Mbit/s\)' "a slow link"
 says 'More workers do not help' "a slow link"
-grep -q 'backlog was still growing' link/index.html || fail "the page does not name the overload"
+grep -q 'the backlog grew' link/index.html || fail "the page does not name the overload"
 # The means of usage.csv add up to the bytes of 60 files on two readers.
 for measure in needed copied; do
     mib=$(awk -F, -v m=$measure '$1 == m { sum += ($5 - $4) * $6 } END { printf "%.0f", sum / 1048576 }' link/usage.csv)
     [ "$mib" -eq 120 ] || fail "usage.csv: $mib MiB were $measure"
 done
 
-run run load.lua --set case=link --set link=17.5Mbit/s
-says 'sustained; the busiest resource was the link from writer-1 to reader-1 .*, at 9[56] %' "just below the limit"
-run run load.lua --set case=link --set link=16Mbit/s
+run run --verbose load.lua --set case=link --set link=17.5Mbit/s
+says 'busiest +the link from writer-1 to reader-1 .*, at 9[56] %' "just below the limit"
+run run --verbose load.lua --set case=link --set link=16Mbit/s
 says overloaded "just above the limit"
-run run load.lua --set case=isolated
-says 'limit +a fault, not a lack of capacity$' "a partition"
-says 'behind +the backlog of reader-1' "a partition"
-omits 'advice|overloaded' "a partition"
-run run load.lua --set case=throttled
-says 'limit +a fault, .* slow calls to the disk of reader-1' "a throttled disk"
-omits 'advice|overloaded' "a throttled disk"
-run run load.lua --set case=restart
-says 'not judged, because a node was down or catching up' "a restart in the second half"
-for case in stopped retried; do
-    run run load.lua --set case=$case
-    says 'load +1(19|2[0-9]) files/min .*sustained' "the case $case"
-done
-run run load.lua --set case=link --set rate=100/s
+! grep -E '^  (overloaded  |limit {7}|advice {6}|simulated {3}| {12}) .{85}' out.txt || fail "a line about the load is too long"
+
+# says_nothing_about_load PATTERN OPTION...: the result's first window matches, and no summary judges the load.
+says_nothing_about_load()
+{
+    pattern=$1
+    shift
+    run run --verbose load.lua "$@" --out quiet
+    omits '^  (load|overloaded|behind|limit|advice|simulated) ' "$*"
+    grep -Eq "$pattern" quiet/result.json || fail "$*: no $pattern in $(grep -o '"load":.*' quiet/result.json)"
+}
+says_nothing_about_load '"backlog":"growing".*"cause":"fault"' --set case=isolated
+says_nothing_about_load '"cause":"fault","slow_disk":"reader-1"' --set case=throttled
+says_nothing_about_load '"backlog":"unsettled"' --set case=restart
+says_nothing_about_load '"backlog":"steady".*"disturbed":true' --set case=retried
+says_nothing_about_load '"backlog":"growing","node":null' --set case=refused --set files=1
+says_nothing_about_load '"backlog":"unknown"' --set case=pause
+run sweep load.lua --set case=isolated --seeds 1 --db fault.db
+omits overloaded "a sweep with a partition"
+run report fault.db
+omits '[Oo]verloaded' "the report of a partition"
+run run --verbose load.lua --set case=stopped
+says 'load +1(19|2[0-9]) files/min .*sustained' "a node that stopped before the load"
+run run --verbose load.lua --set case=link --set rate=100/s
 omits 'overloaded|sustained' "a burst"
-run run load.lua --set case=ramp --set rate=4/s --set files=120
+run run --verbose load.lua --set case=ramp --set rate=4/s --set files=120
 says overloaded "overload after the window steady"
 says 'carried [5-7][0-9] % of 2[34][0-9] files/min .* at the end' "the rate of a ramp"
-run run load.lua --set case=refused --set files=1
-says 'behind .*refused files' "refused writes"
-run run load.lua --set case=small --set files=3
+run run --verbose load.lua --set case=small --set files=3
 says 'guarantees were not judged on reader-1' "a volume without room"
-run run load.lua --set storage.hash=1MiB/s --set cluster.readers=1
+run run --verbose load.lua --set storage.hash=1MiB/s --set cluster.readers=1
 says 'limit +the hashing on writer-1' "slow hashing"
-run run capacity --set file_size=1KiB --set rate=60/s --set storage.latency=30ms --set duration=25s --set readers=1 \
+run run --verbose capacity --set file_size=1KiB --set rate=60/s --set storage.latency=30ms --set duration=25s --set readers=1 \
     --config replication_pull_workers=64
 says "limit +the (registrations of writer-1 in the leader's log|log of the leader writer-1)" "a slow log"
 
@@ -147,7 +159,7 @@ run sweep load.lua --set case=link --seeds 1..2 --vary link=50Mbit/s,100Mbit/s -
 run report close.db
 says '^These runs cannot tell whether link=100Mbit/s is better than 50Mbit/s; try 6 seeds' "two seeds"
 # shellcheck disable=SC2086
-run run capacity $far --config replication_pull_workers=1
+run run --verbose capacity $far --config replication_pull_workers=1
 says 'advice +Raise replication_pull_workers' "too few workers"
 cat > dropped.lua <<'EOF'
 return { name = "dropped", closing = "short", cluster = { writers = 1, readers = 1 }, run = function(c)
@@ -155,15 +167,14 @@ return { name = "dropped", closing = "short", cluster = { writers = 1, readers =
   c:flush{ files = 30, every = "2s" }
 end }
 EOF
-run run dropped.lua
-says 'limit +(attempts that fail|a fault)' "workers that wait for dropped requests"
-omits advice "workers that wait for dropped requests"
+run run --verbose dropped.lua
+omits '^  (overloaded|behind|advice) ' "workers that wait for dropped requests"
 
-run run capacity --set file_size=100MiB --set link=100Mbit/s --set rate=3/min --set release=arc-26.09 \
+run run --verbose capacity --set file_size=100MiB --set link=100Mbit/s --set rate=3/min --set release=arc-26.09 \
     --config replication_fetch_timeout_ms=30000
 says 'limit +attempts that fail.*replication_fetch_timeout_ms' "fetches that time out"
 omits advice "fetches that time out"
 
-run run capacity --set rate=fast
+run run --verbose capacity --set rate=fast
 expect 2 "rate: 'fast' is not a frequency" "a wrong parameter"
 finish

@@ -69,13 +69,13 @@ function runs.times(run)
   return times
 end
 
---- Returns nil unless the backlog was still growing when the load ended. `limit` names the full resource, if any.
+--- Returns nil unless the load made the backlog grow. `limit` names the bottleneck.
 ---@param run summary.Run
----@return { limit: string|false }?
+---@return { limit: string }?
 function runs.overload(run)
   local window = load.choose(result.load(run.load), result.recovery(run.recovery) ~= nil)
-  if not window or window.backlog ~= "growing" then return nil end
-  return { limit = window.limit ~= nil and load.resource(window.limit) }
+  if not window or not load.is_overloaded(window) then return nil end
+  return { limit = window.limit and load.resource(window.limit) or "the time lost to failed fetches" }
 end
 
 --- Returns how much the run lost, and its first lost file. Returns nil if it lost nothing.
