@@ -204,6 +204,7 @@ static json_t *slow_copies_json(const struct sim_lag_copies *copies)
             "attempts", sim_json_count(attempts->count), "last_code",
             attempts->last_code.length_bytes == 0 ? json_null()
                                                   : lag_view_json(attempts->last_code));
+        json_object_set_new(row, "from_s", json_real(lag_scenario_time_s(copies, copy->from_ns)));
         for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT; stage += 1) {
             json_object_set_new(row, sim_lag_stages[stage].key,
                                 sim_json_real(lag_seconds(copy->stages_ns[stage])));

@@ -231,11 +231,11 @@ static bool has_started(const struct node_staleness *node)
 }
 
 /* Returns the node's row of `staleness`. `max_at` is null if it never missed a file, and `ready_max` if it was never
- * ready. */
+ * ready. `ready_max_at` is null if it never missed a file while it was ready. */
 static json_t *summarize_node_staleness(const struct sim_staleness *stale,
                                         const struct node_staleness *node)
 {
-    double max_s = 0, max_at_s = NAN, ready_max_s = NAN;
+    double max_s = 0, max_at_s = NAN, ready_max_s = NAN, ready_max_at_s = NAN;
     rp_time_ns behind_ns = 0, not_ready_ns = 0, down_ns = 0;
     for (size_t row = 0; row < node->moment_count; row += 1) {
         struct staleness_interval interval = staleness_interval_at(stale, node, row);
@@ -245,16 +245,19 @@ static json_t *summarize_node_staleness(const struct sim_staleness *stale,
             max_s = oldest_s;
             max_at_s = (double)interval.to_ns / 1e9;
         }
-        if (interval.state == SIM_NODE_READY) {
-            ready_max_s = fmax(ready_max_s, staleness_s(interval.ready_since_ns, interval.to_ns));
+        const double ready_s = staleness_s(interval.ready_since_ns, interval.to_ns);
+        if (interval.state == SIM_NODE_READY && (isnan(ready_max_s) || ready_s > ready_max_s)) {
+            ready_max_s = ready_s;
+            ready_max_at_s = ready_s > 0 ? (double)interval.to_ns / 1e9 : NAN;
         }
         behind_ns += interval.to_ns - behind_since_ns(&interval);
         not_ready_ns += interval.state == SIM_NODE_NOT_READY ? length_ns : 0;
         down_ns += interval.state == SIM_NODE_DOWN ? length_ns : 0;
     }
-    return json_pack("{sf so so sf sf sf}", "max", max_s, "max_at", sim_json_real(max_at_s),
-                     "ready_max", sim_json_real(ready_max_s), "behind", (double)behind_ns / 1e9,
-                     "not_ready", (double)not_ready_ns / 1e9, "down", (double)down_ns / 1e9);
+    return json_pack("{sf so so so sf sf sf}", "max", max_s, "max_at", sim_json_real(max_at_s),
+                     "ready_max", sim_json_real(ready_max_s), "ready_max_at",
+                     sim_json_real(ready_max_at_s), "behind", (double)behind_ns / 1e9, "not_ready",
+                     (double)not_ready_ns / 1e9, "down", (double)down_ns / 1e9);
 }
 
 void sim_staleness_report(const struct sim_staleness *stale, const struct rp_view *names,

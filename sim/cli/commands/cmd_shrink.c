@@ -32,8 +32,8 @@ static struct {
      .help = "treats a lost file as a failure"}, \
     CLI_HEADING("the search:"), \
     {"--property", "NAME", .take = take_property, .complete = cli_complete_properties, \
-     .help = "selects the first violation of this property; default: the earliest violation " \
-             "or forbidden loss, and else an exceeded limit"}, \
+     .help = "selects the first violation of this property; default: the violation " \
+             "that the run gives as its reason"}, \
     {"--passes-with", "PROGRAM", .file = &given.request.passes_with, \
      .help = "accepts only scenarios that pass with this replisim, which lacks the defect"}, \
     {"--jobs", "N", .alias = "-j", .count = &given.request.jobs, .min = 1, \

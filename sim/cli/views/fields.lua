@@ -64,7 +64,8 @@ guarantees.starts: for `readable`, `{judged, excused, not_judged}`: the processe
 violations: `{property, rank, time_s, final_checks, node, pod, place, detail, tolerated}`. `place`
   is equal for equal causes; `tolerated` ones do not fail the run. `detail` is for people; programs
   should read the following fields, which only some violations have
-violations.subjects: `{files, nodes, log_entries}`, lists of what the violation is about
+violations.subjects: `{files, nodes, log_entries}`, lists of what the violation is about. For a
+  limit, they name its worst sample, such as the slowest copy
 violations.message, violations.file, violations.line: the text of a failed `c:check` or `c:always`,
   or the summary of a wait; the position of a `c:check`
 violations.wait, violations.awaited: the kind of a wait that timed out; what it waited for. That is
@@ -118,11 +119,13 @@ availability: the outages `no_reader` and `no_writer` as in `service`, also with
   runs
 primaries: `{from_s, to_s, node}` for each primary writer; in a gap there was none
 load: for each of `windows`, `{window, files, from_s, to_s, files_per_s, bytes_per_s}` of the files
-  that were offered, and the next six rows. null in live runs
+  that were offered, and the next seven rows. null in live runs
 load.backlog, wasted, failed: `steady`; `growing` at the end of the load; `unsettled` if a node was
-  down or catching up; or `unknown` if the load had fewer than 20 files or 20 s, and then the next
-  five rows are absent. `wasted` is the share of the run's received bytes that were discarded, and
-  `failed` that of its fetches that broke off or timed out
+  down or catching up; or `unknown` if the load had fewer than 20 files or 20 s, or one pause for
+  over half of its time, and then the next six rows are absent. `wasted` is the share of the run's
+  received bytes that were discarded, and `failed` that of its fetches that broke off or timed out
+load.disturbed: true if a fault or a stopped node may explain the backlog, which then says nothing
+  about capacity
 offered, carried, load.node: the rate and the throughput in the second half, as shares of the mean
   rate; the node that fell
   behind fastest, or null if the files waited for their commit
@@ -150,9 +153,9 @@ lag_seconds: all copies: `{count, unbounded, p50, p90, p99, max}` and a count fo
 windows: `{name, from_s, to_s}`; the first, named "", is the whole scenario
 lag_parts: lag by `{window, node, kind}`; `buckets` lists `[upper bound, count]`, 32 an octave
 stages: where the lag went: `{window, node, stage, copies, seconds}`
-slow_copies: the 20 slowest: `{node, path, committed_s, lag_s, server, attempts, last_code}` and
-  their stages
-staleness: by node, in seconds: `{max, max_at, ready_max, behind, not_ready, down}`
+slow_copies: the 20 slowest: `{node, path, committed_s, from_s, lag_s, server, attempts,
+  last_code}` and their stages. `lag_s` counts from `from_s`
+staleness: by node, in seconds: `{max, max_at, ready_max, ready_max_at, behind, not_ready, down}`
 transfers: `{server, puller, files, bytes, wasted_bytes, refused, broken, retries}` for the 200
   largest pairs, and one unnamed row for the rest
 counters, metrics: the puller's counters by node; `{count, last, max}` of each `c:metric`
@@ -303,7 +306,7 @@ groups: one for each cause of failure: `{end, property, rank, place, message, ru
   scenarios, path, scenario, seed, repeat, node, pod, detail, time_s, final_checks}`
 visible, lag, refill: by scenario: `{scenario, path, runs, p50, p99, max, missing, worst}`;
   quantiles are those of the median run. `pooled_p50` and `pooled_p99` are over all copies
-overloaded: the scenarios whose backlog kept growing in `runs` of `all_runs`: `{scenario, path,
+overloaded: the scenarios whose load made a backlog grow in `runs` of `all_runs`: `{scenario, path,
   runs, all_runs, limit, limit_runs}`. `limit` is the resource that was most often full, or null
 varied: with --vary, each key's value as it was typed: in each run, and in each object that has a
   `scenario`

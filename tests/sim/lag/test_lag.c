@@ -189,11 +189,12 @@ TEST(rows_have_the_keys_of_the_contract)
     assert_json_member(&report, "stages",
                        "[{\"window\":\"\"," STAGE "},{\"window\":\"update\"," STAGE "}]");
     json_array_remove(report.slow_copies, 1);
-    assert_json_member(&report, "slow_copies",
-                       "[{\"node\":\"reader-1\",\"path\":\"db/\\\\xff\",\"committed_s\":4.5,"
-                       "\"lag_s\":null,\"server\":null,\"attempts\":1,"
-                       "\"last_code\":\"refused\",\"down\":0.0,\"unheard\":1.0,\"queued\":2.0,"
-                       "\"failed\":182.5,\"transfer\":0.0,\"verify\":0.0}]");
+    assert_json_member(
+        &report, "slow_copies",
+        "[{\"node\":\"reader-1\",\"path\":\"db/\\\\xff\",\"committed_s\":4.5,"
+        "\"lag_s\":null,\"server\":null,\"attempts\":1,"
+        "\"last_code\":\"refused\",\"from_s\":4.5,\"down\":0.0,\"unheard\":1.0,\"queued\":2.0,"
+        "\"failed\":182.5,\"transfer\":0.0,\"verify\":0.0}]");
     free_fixture_and_report(&record, &report);
     ck_assert_ptr_null(report.parts);
 }

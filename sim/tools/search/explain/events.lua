@@ -6,7 +6,8 @@ local events = {}
 
 --- The topic of a decision about no file follows from the folder or the file that made it.
 local DECISION_TOPICS = { raft = "votes", membership = "members", life = "stop", propose = "start" }
-local GOOD_OUTCOMES = { queued = true, ok = true, pulled = true, present = true, done = true }
+local GOOD_OUTCOMES = { queued = true, ok = true, pulled = true, present = true, done = true,
+  duplicate = true, self = true }
 
 ---@alias explain.Record table what explain.c passes on; it always has `time_s`
 ---@alias explain.Ring { capacity: integer, count: integer, [integer]: table } keeps the latest of `count` items

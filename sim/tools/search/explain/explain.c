@@ -133,11 +133,11 @@ static lua_State *begin_passage(const struct witness *witness, const char *funct
     return lua;
 }
 
-/* A request is a JSON frame with a unique nonce. */
+/* A request is a JSON frame with a unique `nonce` or `auth_nonce`. */
 static void on_bytes(const struct witness *witness, const struct sim_net_passage *passage,
                      struct rp_view sent)
 {
-    static const char key[] = "\"nonce\":\"";
+    static const char key[] = "nonce\":\"";
     const size_t room = sent.length_bytes > RP_NONCE_HEX ? sent.length_bytes - RP_NONCE_HEX : 0;
     const char *found = room == 0
                             ? NULL

@@ -7,6 +7,9 @@ local focus = {}
 local ALL_TOPICS = "files start log votes members requests stop"
 local TOPIC_OF_STATE = { starting = "start", walking = "start", ["walk-done"] = "start",
   stopping = "stop", down = "stop" }
+--- These limits measure how long a node was missing files, and name no file.
+local LIMITS_ON_MISSING = { ["stale.max"] = true, behind = true, incomplete = true }
+local OVERDUE_S = 1 -- A younger file is probably just on its way.
 
 ---@class explain.Focus
 ---@field node string the node that the story follows, or ""
@@ -48,7 +51,8 @@ local function find_failed_file(all, node)
     local event = all[index]
     if event.path and (node == "" or event.node == node) then
       has_arrived[event.path] = has_arrived[event.path] or event.kind == "registered"
-        or event.kind == "deleted" or event.kind == "published" and not event.error
+        or event.kind == "deleted" or event.kind == "present"
+        or event.kind == "published" and not event.error
       if event.is_problem and not has_arrived[event.path] then first = event.path end
       if first and node ~= "" then break end
     end
@@ -67,7 +71,10 @@ local function add_relatives(files, all)
 end
 
 local function find_topics(failure, path, own)
-  local names, topics = words.TOPICS[failure.property] or (path or failure.is_loss) and "files", {}
+  local is_about_files = path or failure.is_loss or failure.limit
+  local names, topics = words.TOPICS[failure.property] or words.TOPICS_OF_LIMIT[failure.limit], {}
+  names = names or is_about_files and "files"
+  topics.start = failure.limit ~= nil -- A restart is the usual cause of a delay.
   for word in failure.place:gmatch("[^/]+") do names = names or words.TOPICS_OF_PLACE[word] end
   for topic in (names or ALL_TOPICS):gmatch("%S+") do topics[topic] = true end
   topics[TOPIC_OF_STATE[failure.place:match("^[^/]*/([^/]*)/")] or ""] = not failure.is_loss
@@ -76,17 +83,30 @@ local function find_topics(failure, path, own)
   return topics
 end
 
---- Returns the files of the violation's log entry, or else one that the node failed on or lacks.
-local function guess_files(found, all, own)
+--- Returns the oldest of the files that a node lacks, if it was written by `latest_s`.
+local function find_oldest_missing(all, own, latest_s)
+  for _, event in ipairs(all) do
+    if event.time_s > latest_s then break end
+    if event.path and focus.find_missing(own, event.path) then return event.path end
+  end
+end
+
+--- Returns the files of the violation's log entry, or else one that the node failed on or lacks. A guarantee and a
+--- scenario's own check name their files, so nothing is guessed for them.
+local function guess_files(found, failure, all, own)
+  if LIMITS_ON_MISSING[failure.limit] then
+    return { find_oldest_missing(all, own, found.time_s) }
+  end
+  if failure.property == "scenario-check" or failure.place:find("^guarantee/") then return {} end
   for _, event in ipairs(all) do
     if event.node == found.node and event.index == found.log_index and event.kind == "applied"
       and event.command and event.command[1] then
       return list.map((list.head(event.command, 3)), function(operation) return operation.path end)
     end
   end
-  local missing = own and found.topics.start and own.missing[1]
-  return { missing and not own.ready and missing.path or find_failed_file(all, found.node)
-    or missing and missing.path or nil }
+  local missing = found.topics.start and find_oldest_missing(all, own, found.time_s - OVERDUE_S)
+  if missing and not own.ready then return { missing } end
+  return { find_failed_file(all, found.node) or missing or nil }
 end
 
 --- Returns the time at which an event affects the node, or nil if it does not.
@@ -122,10 +142,15 @@ function focus.find(witness, all)
   local run, failure = witness.run, witness.failure
   local found = {
     node = run.subjects.nodes[1] or "", nodes = {}, path = witness.files[1], files = {},
-    log_index = run.subjects.log_entries[1], time_s = run.time_s, is_loss = failure.is_loss,
-    last_s = witness.last_s,
+    log_index = run.subjects.log_entries[1], time_s = run.sample_s or run.time_s,
+    is_loss = failure.is_loss or failure.limit == "avoidable_loss", last_s = witness.last_s,
   }
   local own
+  if failure.place == "guarantee/one-copy" then -- The cause is on a node that did not get a copy.
+    local lacking = list.filter(witness.states,
+      function(state) return focus.find_missing(state, found.path) ~= nil end)[1]
+    found.node = lacking and lacking.node or found.node
+  end
   for _, state in ipairs(witness.states) do
     if found.node == "" and failure.property == "liveness" and focus.is_waiting(state) then
       found.node = state.node
@@ -135,14 +160,14 @@ function focus.find(witness, all)
   found.topics = find_topics(failure, found.path, own)
   local paths = witness.files
   if not found.path and found.topics.files then
-    paths, found.is_guess = guess_files(found, all, own), true
+    paths, found.is_guess = guess_files(found, failure, all, own), not failure.limit
     found.path = paths[1]
   end
   for _, node in ipairs(run.subjects.nodes) do found.nodes[node] = true end
   found.nodes[found.node] = true
   for _, path in ipairs(paths) do found.files[path] = "subject" end
   add_relatives(found.files, all)
-  find_last_steps(found, all, not (failure.is_loss or failure.place:find("/rest/")))
+  find_last_steps(found, all, not (found.is_loss or failure.place:find("/rest/")))
   found.lacks_file = focus.find_missing(own, found.path) ~= nil
   return found
 end
@@ -151,6 +176,7 @@ local function weigh_file_event(found, event, is_here)
   local relation = found.files[event.path]
   if not relation then -- Other files matter only if no file is to blame.
     local is_open = found.is_guess or not found.path
+    if is_open and found.node == "" and found.topics.files and event.is_problem then return 3 end
     return is_here and is_open and found.topics[event.topic] and (event.is_minor and 1 or 3) or 0
   end
   local is_plain_entry = event.kind == "applied" and not (found.topics.log or event.error)

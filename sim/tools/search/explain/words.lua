@@ -231,10 +231,16 @@ for topics, properties in pairs {
     uniform-refusal stays-available bounded-allocation fail-closed-start",
   ["votes log start stop"] = "consensus-safe consensus-authenticated no-vain-election \z
     refuses-alone",
-  ["votes members start stop"] = "keeps-majority fails-over lists-members own-folder",
+  ["votes members start stop"] = "keeps-majority fails-over lists-members own-folder available",
 } do
   for property in properties:gmatch("%S+") do words.TOPICS[property] = topics end
 end
+
+--- Topics for the limits on outages. All other limits are about files.
+words.TOPICS_OF_LIMIT = {
+  no_reader = "start stop votes", no_writer = "votes members start stop",
+  no_leader = "votes members start stop",
+}
 
 --- Topics for a word of the place, where a property has checks of several parts of the node.
 words.TOPICS_OF_PLACE = {

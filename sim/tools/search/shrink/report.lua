@@ -1,4 +1,6 @@
 -- Builds the shrink.Report of a run from its facts (trial.c), or from the way in which its process ended.
+local ranking = require "reports.run.violations"
+
 local report = {}
 
 --- Returns the report of a run that did not end by itself. A signal, or 0 for an exit code, makes it a crash.
@@ -22,14 +24,16 @@ local function describe_violation(run, violation)
   run.time_s, run.node, run.pod = violation.time_s, violation.node, violation.pod or violation.node
   run.detail, run.message = violation.detail, violation.message
   run.final_checks, run.subjects = violation.final_checks, violation.subjects
+  run.sample_s = violation.sample_s
 end
 
---- Returns the first violation of the property, or of any. Losses are listed last, but count from when they happened.
---- With `prefers_loss`, a lost file comes before all others.
+--- Returns the violation that the run's reason describes, or else the first one of the property. Losses are listed last,
+--- but count from when they happened. With `prefers_loss`, a lost file comes before all others.
 local function find_violation(violations, property, prefers_loss)
+  if not property then return ranking.by_rank(violations)[1] end
   local first
   for _, violation in ipairs(violations) do
-    if not property or violation.property == property then
+    if violation.property == property then
       if prefers_loss and violation.is_loss then return violation end
       local is_earlier = first and violation.is_loss and violation.time_s < first.time_s
       if not first or is_earlier then first = violation end
@@ -42,7 +46,7 @@ end
 local function find_nearest_violation(violations, target)
   local function distance(violation)
     if violation.is_loss then return target.is_loss and -3 or -1 end
-    return violation.property == target.property and -2 or violation.rank
+    return violation.property == target.property and -2 or violation.rank_index
   end
   local nearest
   for _, violation in ipairs(violations) do

@@ -11,6 +11,7 @@
 #include "sim/engine/trace.h"
 #include "sim/result/expect.h"
 #include "sim/result/failure.h"
+#include "sim/result/worst_sample.h"
 #include "sim/run/run.h"
 #include "sim/script/script.h"
 #include "sim/tools/search/shrink/mechanism.h"
@@ -119,7 +120,8 @@ static void world_begins(void *context, struct sim_world *world)
 
 /* ---- Facts ------------------------------------------------------------------------------------ */
 
-static json_t *violation_json(const struct sim_violation *violation, const struct watched *watched)
+static json_t *violation_json(const struct sim_violation *violation,
+                              const struct sim_result *result, const struct watched *watched)
 {
     const char *place = violation->place, *detail = violation->detail;
     const json_t *fields = violation->fields;
@@ -136,8 +138,13 @@ static json_t *violation_json(const struct sim_violation *violation, const struc
         violation->is_in_final_checks, "is_of_arc",
         violation->has_release && violation->release != RP_RELEASE_CURRENT, "mechanism",
         shrink_mechanism_of(&watched->mechanisms, violation));
-    json_object_set_new(facts, "rank",
-                        json_integer(sim_violation_rank(violation->property, place)));
+    const enum sim_rank rank = sim_violation_rank(violation->property, place);
+    json_object_update_new(facts, json_pack("{ss si sb}", "rank", sim_rank_name(rank), "rank_index",
+                                            rank, "is_expected", violation->is_awaited));
+    if (sim_limit_at(place) != NULL) {
+        json_object_set_new(facts, "sample_s",
+                            sim_json_real(sim_worst_sample(result, sim_limit_at(place)).time_s));
+    }
     json_object_set_new(facts, "subjects",
                         sim_subjects_json(&violation->subjects, json_string_nocheck));
     free(check);
@@ -150,7 +157,8 @@ static json_t *result_json(const struct script_outcome *outcome, const struct wa
     json_t *violations = json_array(), *losses = json_array(), *limits = json_object();
     for (size_t row = 0; row < result->violation_count; row += 1) {
         if (!result->violations[row].is_tolerated) {
-            json_array_append_new(violations, violation_json(&result->violations[row], watched));
+            json_array_append_new(violations,
+                                  violation_json(&result->violations[row], result, watched));
         }
     }
     for (size_t row = 0; row < result->lost_listed_count; row += 1) {
