@@ -57,7 +57,7 @@ sed -n '/^local BUNDLED_FOLDERS/,/^}/s/^  \([a-z_]*\) = .*/\1/p' "$sources/sim/c
 sed -n '1,/^$/s/^  \([^ ]*\) .*/\1/p' shown.txt >points.txt
 [ "$(wc -l <points.txt)" -eq 12 ] || fail "not twelve starting points: $(cat shown.txt)"
 run list scenarios
-! grep -q '^Run one' out.txt || fail "a pipe gets the starting points"
+! grep -q '^Pod rotations' out.txt || fail "a pipe gets the starting points"
 while read -r name; do
     grep -q "^$name " out.txt || fail "the starting point $name is not a bundled scenario"
 done <points.txt

@@ -107,7 +107,7 @@ static bool spells_other_name(const char *path, const char *word)
     if (sim_text_read_any(path, SIM_TEXT_BYTES_MAX, &text) != 0) {
         return false;
     }
-    const bool is_first_line = strncmp(text.bytes, opening + 1, strlen(opening + 1)) == 0;
+    const bool is_first_line = strstr(text.bytes, opening + 1) == text.bytes;
     const char *table = is_first_line ? text.bytes : strstr(text.bytes, opening);
     const bool is_only = table != NULL && strstr(table + 1, opening) == NULL;
     char name[128], end[2];

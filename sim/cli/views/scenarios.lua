@@ -82,7 +82,7 @@ function scenarios.folders(out, listing)
     out.raw("%s", out.paint("bold", points.use .. ":"))
     for _, point in ipairs(points) do out.raw("  %-30s%s", point[1], point[2]) end
   end
-  out.raw("Run one with `replisim run NAME`, and see its parameters with `replisim describe NAME`.\n")
+  out.raw("`replisim run NAME` runs one, and `replisim describe NAME` shows its parameters.\n")
   out.line("%s in %s:", count(#listing.scenarios, "scenario"), listing.root)
   for _, folder in ipairs(by_folder(listing)) do
     local name = folder[1].folder
