@@ -26,7 +26,7 @@ has '^-- reader-1 has it'
 has 'a:remove'
 run explain case.lua -j 1 --tries 1
 has 'stopped early.*--tries'
-run explain case.lua --without converges
+run matrix case.lua --without converges
 has 'unknown option --without; see'
 
 name="the output is the input"

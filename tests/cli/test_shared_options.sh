@@ -11,6 +11,14 @@ has()
     grep -Eq -- "$1" "$2" || fail "no $1 in $2: $(head -n 12 "$2")"
 }
 
+# wrote FILE...: the files exist, and are not empty.
+wrote()
+{
+    for file in "$@"; do
+        [ -s "$file" ] || fail "$file was not written: $(cat err.txt)"
+    done
+}
+
 cat >small.lua <<'END'
 return { name = "small", closing = "short", params = { right = true }, run = function(c)
   c:node("writer-1"):flush{ bytes = 100 }
@@ -22,20 +30,18 @@ echo 'return { name = "endless", run = function(c) while true do c:sleep "1s" en
 echo 'return {' >broken.lua
 
 # ---- Which command has which option ----
+for command in $("$program" --complete "" | cut -f 1 | grep -v '^-' | LC_ALL=C sort); do
+    "$program" --complete "$command" - | cut -f 1 | sed "s/\$/ $command/"
+done >options.txt
 while read -r option expected; do
-    actual=
-    for command in $("$program" --complete "" | cut -f 1 | grep -v '^-' | LC_ALL=C sort); do
-        if "$program" --complete "$command" - | grep -q -- "^$option	"; then
-            actual="$actual $command"
-        fi
-    done
-    [ "$actual" = " $expected" ] || fail "$option is an option of:$actual"
+    actual=$(sed -n "s/^$option //p" options.txt | paste -s -d ' ')
+    [ "$actual" = "$expected" ] || fail "$option is an option of: $actual"
 done <<'END'
 --release check conform describe diff explain fuzz import-k8s matrix node run shrink sweep
 --junit check conform run sweep
 --out calibrate check explain fuzz import-k8s report run shrink sweep
 -o calibrate check explain fuzz import-k8s report run shrink sweep
---without run sweep
+--without explain run shrink sweep
 --verbose check import-k8s run sweep
 --budget diff explain fuzz run shrink sweep
 --timeout check diff explain matrix run shrink sweep
@@ -66,6 +72,16 @@ expect 2 '--release arc: the release phase2 is given too' "--set after --release
 run sweep small.lua --release arc --vary release=arc,phase2
 expect 2 'also given with --release' "--vary and --release"
 
+# ---- --without ----
+for command in explain shrink; do
+    run "$command" small.lua --set right=false --without scenario-check
+    expect 2 'passes with seed 1' "$command without the only violated property"
+done
+run shrink follower-origin --release phase2 --without registers-all --tries 2 --out other.lua --json
+expect 0 '' "shrink without the first violated property"
+! grep -q '"property":"registers-all"' out.txt || fail "shrink ignores --without"
+has 'reproduce: .* --without registers-all' other.lua
+
 # ---- run --junit ----
 run run small.lua --seed 18446744073709551615 --junit a/b/pass.xml
 expect 0 '' "run --junit"
@@ -75,7 +91,7 @@ expect 1 '' "files inside --out"
 has 'failures="1" errors="0"' new/ci/fail.xml
 has 'wrong &lt;on&gt; purpose' new/ci/fail.xml
 has 'reproduce: replisim run small.lua' new/ci/fail.xml
-[ -s new/index.html ] && [ -s new/t/t.jsonl ] || fail "a file is missing in $(ls new)"
+wrote new/index.html new/t/t.jsonl
 run run broken.lua --junit broken.xml
 expect 2 '' "a wrong scenario"
 has '<error ' broken.xml
@@ -90,7 +106,7 @@ run sweep small.lua --seeds 1..2 --out s --junit s/j.xml --curve s/c/curve.csv
 expect 0 '' "sweep --out"
 has small s/index.html
 has '^report: s/index.html' out.txt
-[ -s s/j.xml ] && [ -s s/c/curve.csv ] || fail "a file is missing in $(ls s)"
+wrote s/j.xml s/c/curve.csv
 run sweep small.lua --seeds 1..2 --out s --resume --json
 has '"ran":0' out.txt
 ! grep -v '^{' out.txt || fail "--out adds text to --json"
@@ -103,16 +119,17 @@ run sweep small.lua --seeds 1 --out s --budget 0
 expect 3 '' "a sweep without runs"
 ! grep -qs "right=false" s/index.html || fail "the page of an earlier sweep remains"
 run sweep small.lua --seeds 1 --out t --db d/own.db
-[ -s t/index.html ] && [ -s d/own.db ] && [ ! -e t/results.db ] || fail "--out with --db: $(ls t)"
+wrote t/index.html d/own.db
+[ ! -e t/results.db ] || fail "--out ignores --db"
 
 # ---- Other output files ----
 "$program" check --example >example.yaml
 run import-k8s example.yaml --out i/j/imported.lua
-[ -s i/j/imported.lua ] || fail "import-k8s: $(cat err.txt)"
+wrote i/j/imported.lua
 run check example.yaml --from example.yaml --out c --junit c/junit.xml
 has '<testsuites' c/junit.xml
 run shrink small.lua --set right=false --tries 2 --out k/l/small.lua
-[ -s k/l/small.lua ] || fail "shrink: $(cat err.txt)"
+wrote k/l/small.lua
 
 # ---- A refused command leaves nothing behind ----
 mkdir refused

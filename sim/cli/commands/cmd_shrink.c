@@ -5,7 +5,6 @@
 #include "reports/run/read.h"
 #include "sim/base/json_value.h"
 #include "sim/cli/commands/commands.h"
-#include "sim/cli/commands/import_common.h"
 #include "sim/tools/search/explain/explain.h"
 
 #define TRIES_DEFAULT 3000
@@ -15,6 +14,7 @@
 static struct {
     struct shrink_request request;
     struct cli_sets sets;
+    struct cli_properties withouts;
     const char *out; /* NULL: standard output */
     bool is_json, is_quiet;
 } given = {.request = {.seed = 1,
@@ -27,6 +27,7 @@ static struct {
     CLI_HEADING("the failing run, with the same options as for `replisim run`:"), \
     CLI_SEED_OPTION(.number = &given.request.seed), \
     CLI_SCENARIO_OPTIONS(&given.sets), \
+    CLI_WITHOUT_OPTION(.properties = &given.withouts), \
     {"--at-most", "WHAT=LIMIT", .limits = &given.sets, .help = "sets a limit; repeatable"}, \
     {"--no-loss", .flag = &given.request.is_no_loss, \
      .help = "treats a lost file as a failure"}, \
@@ -131,6 +132,8 @@ static bool prepare(const char *plan)
     }
     request->sets = given.sets.list;
     request->set_count = given.sets.count;
+    request->withouts = given.withouts.items;
+    request->without_count = given.withouts.count;
     request->jobs = request->jobs != 0 ? request->jobs : cli_default_jobs(SHRINK_JOBS_MAX);
     request->on_progress = on_progress;
     if (is_told()) {
@@ -179,7 +182,7 @@ static int write_file(const json_t *failure, const char *text)
     }
     (void)fputs(text, file.file);
     (void)fflush(file.file);
-    if (!shrink_fails_alone(file.temporary, given.request.seed, failure)) {
+    if (!shrink_fails_alone(&given.request, file.temporary, failure)) {
         atomic_file_drop(&file);
         return refuse_file();
     }
@@ -188,7 +191,7 @@ static int write_file(const json_t *failure, const char *text)
 
 static int write_output(const json_t *failure, const char *text)
 {
-    if (!shrink_text_fails_alone(text, given.request.seed, failure)) {
+    if (!shrink_text_fails_alone(&given.request, text, failure)) {
         return refuse_file();
     }
     cli_print_lua(text);

@@ -327,7 +327,10 @@ json_t *shrink_call(struct shrink_system system, const char *module, const char 
 
 json_t *shrink_arguments(const struct shrink_request *request, const char *small_path)
 {
-    struct script_options options = {.path = small_path, .seed = request->seed};
+    struct script_options options = {.path = small_path,
+                                     .seed = request->seed,
+                                     .withouts = request->withouts,
+                                     .without_count = request->without_count};
     if (small_path == NULL) {
         options.path = request->path;
         options.sets = request->sets;

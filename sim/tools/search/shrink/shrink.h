@@ -8,6 +8,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "sim/result/property.h"
+
 #define SHRINK_JOBS_MAX 64
 
 struct shrink_progress {
@@ -23,6 +25,8 @@ struct shrink_request {
     const char *property; /* whose first violation it is about; NULL: the earliest of the run */
     const char *const *sets;
     size_t set_count;
+    const enum sim_property *withouts; /* properties that no run checks */
+    size_t without_count;
     bool is_no_loss;         /* as `run --no-loss` */
     const char *passes_with; /* a program on which every accepted scenario must pass, or NULL */
     unsigned jobs;
@@ -47,8 +51,10 @@ json_t *shrink_arguments(const struct shrink_request *request, const char *small
 json_t *shrink_render(const char *function, json_t *written);
 
 /* Runs the scenario file with a new process of this program, and returns whether it ends in this shrink.Failure. */
-bool shrink_fails_alone(const char *path, uint64_t seed, const json_t *failure);
+bool shrink_fails_alone(const struct shrink_request *request, const char *path,
+                        const json_t *failure);
 /* Does the same with a text, in a temporary file. */
-bool shrink_text_fails_alone(const char *text, uint64_t seed, const json_t *failure);
+bool shrink_text_fails_alone(const struct shrink_request *request, const char *text,
+                             const json_t *failure);
 
 #endif

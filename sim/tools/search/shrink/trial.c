@@ -201,6 +201,8 @@ static void run_text(const struct shrink_request *request, struct script_options
     options.path = request->path;
     options.seed = request->seed;
     options.sets = sets;
+    options.withouts = request->withouts;
+    options.without_count = request->without_count;
     options.is_no_loss = has_limits && request->is_no_loss;
     sim_must_succeed(script_run_file(&options, outcome_out));
     free((void *)sets);

@@ -1,6 +1,5 @@
 /* Runs scenario files in processes that share no state with the search: with this program, where the shrunk scenario
  * must fail, and with the program of --passes-with. */
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
@@ -30,21 +29,43 @@ static json_t *take_result(FILE *output)
     return result;
 }
 
-bool shrink_fails_alone(const char *path, uint64_t seed, const json_t *failure)
+/* Returns the words of `PROGRAM run --json` with these arguments, and a final NULL. The caller frees the array. */
+static const char **run_words(const char *program, const json_t *arguments)
+{
+    const json_t *options = json_object_get(arguments, "options");
+    const char **words = (const char **)sim_calloc(2 * json_array_size(options) + 6, sizeof *words);
+    size_t count = 0;
+    words[count++] = program;
+    words[count++] = "run";
+    words[count++] = "--json";
+    for (size_t row = 0; row < json_array_size(options); row += 1) {
+        const json_t *option = json_array_get(options, row);
+        for (size_t part = 0; part < json_array_size(option); part += 1) {
+            words[count++] = json_string_value(json_array_get(option, part));
+        }
+    }
+    words[count++] = "--";
+    words[count] = sim_json_get_text(arguments, "path");
+    return words;
+}
+
+bool shrink_fails_alone(const struct shrink_request *request, const char *path,
+                        const json_t *failure)
 {
     FILE *output = tmpfile();
     if (output == NULL) {
         return false;
     }
-    char seed_text[32];
-    (void)snprintf(seed_text, sizeof seed_text, "%" PRIu64, seed);
-    const char *arguments[] = {"replisim", "run", "--seed", seed_text, "--json", "--", path, NULL};
+    json_t *given = shrink_arguments(request, path);
+    const char **words = run_words("replisim", given);
     char *program = process_own_program();
     int status = process_run(&(struct process_spec){.program = program,
-                                                    .arguments = arguments,
+                                                    .arguments = words,
                                                     .output = fileno(output),
                                                     .errors = PROCESS_DISCARD});
     free(program);
+    free((void *)words);
+    json_decref(given);
     json_t *result = take_result(output);
     const json_t *violations = json_object_get(result, "violations");
     bool has_violation = false;
@@ -69,12 +90,13 @@ static bool write_text(const char *path, const char *text)
     return file != NULL && fclose(file) == 0 && is_written;
 }
 
-bool shrink_text_fails_alone(const char *text, uint64_t seed, const json_t *failure)
+bool shrink_text_fails_alone(const struct shrink_request *request, const char *text,
+                             const json_t *failure)
 {
     char *path = sim_format("%s/replisim-small-XXXXXX", process_temporary_root());
     const int file = process_temporary_file(path);
     const bool is_alike =
-        file >= 0 && write_text(path, text) && shrink_fails_alone(path, seed, failure);
+        file >= 0 && write_text(path, text) && shrink_fails_alone(request, path, failure);
     if (file >= 0) {
         (void)close(file);
         process_temporary_remove(path);
@@ -96,21 +118,8 @@ char *shrink_run_other_program(const struct shrink_system *system, const char *t
         free(path);
         return sim_copy_text("its result cannot be written to a temporary file");
     }
-    json_t *given = shrink_arguments(system->request, path), *option = NULL;
-    const json_t *options = json_object_get(given, "options");
-    const char **words = (const char **)sim_calloc(2 * json_array_size(options) + 6, sizeof *words);
-    size_t count = 0, row = 0;
-    words[count++] = system->request->passes_with;
-    words[count++] = "run";
-    words[count++] = "--json";
-    json_array_foreach(options, row, option)
-    {
-        for (size_t part = 0; part < json_array_size(option); part += 1) {
-            words[count++] = json_string_value(json_array_get(option, part));
-        }
-    }
-    words[count++] = "--";
-    words[count] = sim_json_get_text(given, "path");
+    json_t *given = shrink_arguments(system->request, path);
+    const char **words = run_words(system->request->passes_with, given);
     const int status = process_run(&(struct process_spec){.arguments = words,
                                                           .input = PROCESS_DISCARD,
                                                           .output = fileno(output),
