@@ -16,7 +16,7 @@ expect 2 'name a target' 'no target'
 run fuzz fram
 expect 2 'did you mean frame' 'a slip'
 run fuzz frame --time 0
-expect 2 'positive number of seconds' 'no time'
+expect 2 '--budget 0: not a duration .*above 0' 'no time'
 run fuzz frame --source "$scratch"
 expect 2 'does not contain the sources' 'no sources'
 
@@ -68,13 +68,14 @@ if ! command -v clang >/dev/null || ! clang -fsanitize=fuzzer,address -o probe p
 fi
 
 mv mini 'a b'
-run fuzz frame --source 'a b' --time 60 --corpus kept/frame
+run fuzz frame --source 'a b' --budget 1m --corpus kept/frame --out found/frame
 expect 1 'building the target frame' 'a finding'
 head -n 1 out.txt | grep -q '^FAIL  1 finding' || fail "the verdict: $(cat out.txt)"
 grep -q '^findings    1: .*not an x' out.txt || fail "a finding: $(cat out.txt err.txt)"
 [ -d kept/frame ] || fail "a finding: no corpus"
 written=$(sed -n 's/^written to  //p' out.txt)
 [ -f "$written" ] || fail "a finding: not written: $(cat out.txt)"
+[ "$(dirname "$written")" = found/frame ] || fail "a finding is not in the folder of --out: $written"
 repeat=$(sed -n 's/^repeat      //p' out.txt)
 if sh -c "$repeat" >again.txt 2>&1; then
     fail "a finding: does not repeat: $repeat"
