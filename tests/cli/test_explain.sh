@@ -22,15 +22,15 @@ return { name = "deleted", about = "A file is deleted while a reader that fetche
   end }
 LUA
 
-run_on_terminal explain deleted.lua --out cause
+run_on_terminal explain deleted.lua --property serve-manifest-only --out cause
 expect 0 'Searching for the faults that cause the failure' "an explanation with a page"
 grep -Eq 'One run takes [0-9.]+ m?s\. A search typically needs 20 runs' err.txt || fail "no word of how long it takes: $(cat err.txt)"
 grep -q 'faults left: ' err.txt || fail "no progress: $(cat err.txt)"
-run explain deleted.lua --out cause
+run explain deleted.lua --property serve-manifest-only --out cause
 [ ! -s err.txt ] || fail "progress without a terminal: $(cat err.txt)"
 grep -A1 'isolate("reader-2"' out.txt | grep -q 'without it: the run passes' || fail "the cut is not named: $(cat out.txt)"
 grep -q '^page: cause/index.html$' out.txt || fail "the page is not named: $(cat out.txt)"
-grep -q '^next: replisim shrink deleted.lua --seed 1 --out small.lua$' out.txt || fail "no next command: $(cat out.txt)"
+grep -q '^next: replisim shrink deleted.lua --seed 1 --property serve-manifest-only --out small.lua$' out.txt || fail "no next command: $(cat out.txt)"
 
 # The file comes first, and heartbeats do not come at all.
 grep -q '^what led to it in that run, without [1-9][0-9]* other events; .*the file is db/cpu/a<b>' out.txt || fail "nothing about the file: $(cat out.txt)"
@@ -52,12 +52,12 @@ fi
 
 # The same run gives the same page, even if the folder already exists.
 cp cause/index.html before.html
-run explain deleted.lua --out cause -q -j 1
+run explain deleted.lua --property serve-manifest-only --out cause -q -j 1
 expect 0 '' "once more"
 cmp -s before.html cause/index.html || fail "another page: $(diff before.html cause/index.html | head -n 5)"
 
 # In a large cluster, nodes that behave like all the others are omitted.
-run explain deleted.lua --set readers=14 --out many -q
+run explain deleted.lua --property serve-manifest-only --set readers=14 --out many -q
 expect 0 '' "fifteen nodes"
 grep -q '>reader-2</text>' many/index.html || fail "the reader that is cut off is not drawn"
 if grep -q '>reader-9</text>' many/index.html; then
@@ -155,9 +155,9 @@ grep -q '^next: replisim explain deleted.lua --seed 1 --out cause$' out.txt || f
 
 # The page is written completely or not at all.
 : >file
-run explain deleted.lua --out file
+run explain deleted.lua --property serve-manifest-only --out file
 expect 2 'file' "a page where a file is"
-run explain deleted.lua --set release=current --out none -q
+run explain deleted.lua --property serve-manifest-only --set release=current --out none -q
 expect 2 'passes with seed 1' "a run that holds"
 [ ! -e none ] || fail "a folder for a run that holds"
 

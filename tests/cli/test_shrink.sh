@@ -40,7 +40,7 @@ LUA
 
 run shrink planted.lua --set release=arc --set files=2 --out small.lua -j 1 --json
 expect 0 '' "a planted failure"
-grep -q '"property":"converges"' out.txt || fail "another property: $(cat out.txt)"
+grep -q '"property":"kept"' out.txt || fail "another property: $(cat out.txt)"
 grep -q '"decisions":13,"kept":1,' out.txt || fail "trouble that is kept: $(cat out.txt)"
 run run small.lua --json
 expect 1 '' "the small scenario"
@@ -166,7 +166,7 @@ run explain planted.lua --set release=arc --set files=2 -q
 expect 0 '' "an explanation"
 grep -q '^necessary faults (1 of 13):' out.txt || fail "no necessary faults: $(cat out.txt)"
 grep -A1 'c.net:refuse("writer-1")' out.txt | grep -q 'without it: the run passes' || fail "not left out: $(cat out.txt)"
-grep -q '^the rule: converges' out.txt || fail "no rule"
+grep -q '^the rule: kept' out.txt || fail "no rule"
 grep -q '^reproduce: replisim run planted.lua --seed 1 --set release=arc --set files=2' out.txt || fail "no repeat line"
 run explain planted.lua -q
 expect 2 'passes with seed 1' "nothing to explain"

@@ -9,7 +9,7 @@ local TOPIC_OF_STATE = { starting = "start", walking = "start", ["walk-done"] = 
   stopping = "stop", down = "stop" }
 --- These limits measure how long a node was missing files, and name no file.
 local LIMITS_ON_MISSING = { ["stale.max"] = true, behind = true, incomplete = true }
-local OVERDUE_S = 1 -- A younger file is probably just on its way.
+local OVERDUE_S = 1 -- A younger file is just on its way, and is not what a wait timed out on.
 
 ---@class explain.Focus
 ---@field node string the node that the story follows, or ""
@@ -83,6 +83,18 @@ local function find_topics(failure, path, own)
   return topics
 end
 
+--- Returns the first file that its writer gave up registering, and that no node saw registered.
+local function find_dropped_file(all)
+  local is_registered = {}
+  for _, event in ipairs(all) do
+    if event.kind == "registered" then is_registered[event.path] = true end
+  end
+  for _, event in ipairs(all) do
+    local is_given_up = event.kind == "register-done" and event.is_problem
+    if is_given_up and not is_registered[event.path] then return event.path end
+  end
+end
+
 --- Returns the oldest of the files that a node lacks, if it was written by `latest_s`.
 local function find_oldest_missing(all, own, latest_s)
   for _, event in ipairs(all) do
@@ -91,12 +103,13 @@ local function find_oldest_missing(all, own, latest_s)
   end
 end
 
---- Returns the files of the violation's log entry, or else one that the node failed on or lacks. A guarantee and a
---- scenario's own check name their files, so nothing is guessed for them.
+--- Returns the files of the violation's log entry, or else one that the node failed on or lacks. Guarantees and limits
+--- name their files. A scenario's own check can be about anything, so only a dropped file is assumed to matter.
 local function guess_files(found, failure, all, own)
   if LIMITS_ON_MISSING[failure.limit] then
     return { find_oldest_missing(all, own, found.time_s) }
   end
+  if failure.place == "story/check" then return { find_dropped_file(all) } end
   if failure.property == "scenario-check" or failure.place:find("^guarantee/") then return {} end
   for _, event in ipairs(all) do
     if event.node == found.node and event.index == found.log_index and event.kind == "applied"
@@ -104,7 +117,8 @@ local function guess_files(found, failure, all, own)
       return list.map((list.head(event.command, 3)), function(operation) return operation.path end)
     end
   end
-  local missing = found.topics.start and find_oldest_missing(all, own, found.time_s - OVERDUE_S)
+  local age_min_s = failure.property == "liveness" and OVERDUE_S or 0
+  local missing = found.topics.start and find_oldest_missing(all, own, found.time_s - age_min_s)
   if missing and not own.ready then return { missing } end
   return { find_failed_file(all, found.node) or missing or nil }
 end
