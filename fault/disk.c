@@ -122,16 +122,14 @@ static void on_passed_done(struct rp_store_request *request, int error)
 
 /* ---- Fates --------------------------------------------------------------------------------------- */
 
-#define DISK_ROW(name, key, value, member, about, explanation, example)  {key, FAULT_VALUE_##value},
-#define DISK_NAME(name, key, value, member, about, explanation, example) "disk." key,
+#define DISK_ROW(name, key, value, ...) {key, FAULT_VALUE_##value, "disk." key},
 
 const struct fault_disk_row fault_disk_rows[FAULT_DISK_COUNT] = {FAULT_DISK_TABLE(DISK_ROW)};
 
 static void acted(const struct fault_disk *disk, enum fault_disk_kind kind)
 {
-    static const char *const names[] = {FAULT_DISK_TABLE(DISK_NAME)};
     if (disk->params.acted != NULL) {
-        disk->params.acted(disk->params.context, names[kind]);
+        disk->params.acted(disk->params.context, fault_disk_rows[kind].name);
     }
 }
 

@@ -95,6 +95,7 @@ enum fault_disk_kind { FAULT_DISK_TABLE(FAULT_DISK_ENUM) FAULT_DISK_COUNT };
 struct fault_disk_row {
     const char *key;
     enum fault_value value;
+    const char *name; /* in the catalog */
 };
 extern const struct fault_disk_row fault_disk_rows[FAULT_DISK_COUNT];
 

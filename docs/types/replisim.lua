@@ -98,6 +98,7 @@
 ---@field at_most? table<string, number|string> # limits on metrics, with the names and values of `--at-most`
 ---@field lag_tolerance? replisim.Duration # how long a pod may answer without new rows before `incomplete` counts
 ---@field properties? "fail"|"report" # "report" tolerates violations; only limits, the scenario's checks and timed-out waits fail the run
+---@field may_have_no_effect? string[]|boolean # calls such as "n:hostile", or kinds of faults, whose lack of an effect is not a warning; true stands for all
 
 ---@class (exact) replisim.Scenario
 ---@field name string # a-z, 0-9 and "-"; unique in its folder

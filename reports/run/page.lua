@@ -2,6 +2,7 @@
 local client_sections = require "reports.run.client_sections"
 local clients = require "reports.run.clients"
 local columns = require "reports.run.columns"
+local effects = require "reports.run.effects"
 local files = require "reports.run.files"
 local format = require "sim.base.lua.format"
 local guarantees = require "reports.run.guarantees"
@@ -194,6 +195,7 @@ function run_page.write(run, output)
   client_sections.put_answer(page, result)
   lag_sections.put_answer(page, result)
   put_key_numbers(page, result)
+  effects.put(page, run.result)
   put_comparison(page, result.live.compared)
   if warning then page:put("<section>%s</section>\n", warning) end
   if figure and not warning then

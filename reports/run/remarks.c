@@ -112,6 +112,56 @@ static void add_warning(struct report_remarks *remarks, const char *scenario, co
     remarks->has_dropped_warnings |= json_array_remove(remarks->warnings, WARNINGS_MAX) == 0;
 }
 
+/* Adds the records of a run, and returns the set of their warnings. */
+static json_t *add_effects(struct report_remarks *remarks, const json_t *records)
+{
+    json_t *texts = json_object();
+    for (size_t i = 0; remarks->group != NULL && i < json_array_size(records); i++) {
+        const json_t *record = json_array_get(records, i);
+        char *key =
+            sim_format("%s %s:%d %s %s", remarks->group, sim_json_get_text(record, "file"),
+                       (int)sim_json_get_count(record, "line"), sim_json_get_text(record, "call"),
+                       sim_json_get_text(record, "kind"));
+        const json_t *known = json_object_get(remarks->effects, key);
+        const char *text = sim_json_get_text(record, "warning");
+        json_object_set_new(texts, text, json_true());
+        if (sim_json_get_count(record, "count") > 0) {
+            json_object_set_new(remarks->effects, key, json_true());
+        } else if (text[0] != '\0' && !json_is_true(known)) {
+            json_t *warning =
+                json_pack("{so sb so so}", "text", without_control_chars(text), "first", false,
+                          "runs", sim_json_count(sim_json_get_count(known, "runs") + 1), "scenario",
+                          without_control_chars(remarks->group));
+            json_object_set_new(remarks->effects, key, warning);
+        }
+        free(key);
+    }
+    return texts;
+}
+
+/* Puts the warnings of calls that never had an effect before the other ordinary ones. Equal texts become one. */
+static void insert_effect_warnings(const struct report_remarks *remarks, json_t *warnings)
+{
+    json_t *by_text = json_object(), *warning;
+    const char *key;
+    json_object_foreach(remarks->effects, key, warning)
+    {
+        const char *text = sim_json_get_text(warning, "text");
+        json_t *known = json_object_get(by_text, text);
+        if (known != NULL) {
+            const uint64_t count =
+                sim_json_get_count(known, "runs") + sim_json_get_count(warning, "runs");
+            json_object_update_new(known,
+                                   json_pack("{so sn}", "runs", sim_json_count(count), "scenario"));
+        } else if (json_is_object(warning)) {
+            known = json_copy(warning);
+            json_array_insert(warnings, remarks->first_count + json_object_size(by_text), known);
+            json_object_set_new(by_text, text, known);
+        }
+    }
+    json_decref(by_text);
+}
+
 void report_remarks_add(struct report_remarks *remarks, const char *scenario, const json_t *result)
 {
     const json_t *releases = json_object_get(result, "releases");
@@ -120,6 +170,7 @@ void report_remarks_add(struct report_remarks *remarks, const char *scenario, co
     if (remarks->run_count++ == 0) {
         remarks->releases = json_array();
         remarks->warnings = json_array();
+        remarks->effects = json_object();
     }
     /* Older results have only `release`, the cluster's initial release. Its value is wrong if the run had an error. */
     if (releases == NULL && json_object_get(result, "error") == NULL) {
@@ -128,20 +179,23 @@ void report_remarks_add(struct report_remarks *remarks, const char *scenario, co
     for (size_t i = 0; i < json_array_size(releases); i++) {
         add_release(remarks->releases, json_string_value(json_array_get(releases, i)));
     }
+    json_t *effect_texts = add_effects(remarks, json_object_get(result, "effects"));
     for (size_t i = 0; i < json_array_size(warnings); i++) {
         const char *text = json_string_value(json_array_get(warnings, i));
-        if (text != NULL) {
+        if (text != NULL && json_object_get(effect_texts, text) == NULL) {
             add_warning(remarks, scenario, text,
                         json_object_get(json_object_get(result, "warning_parts"), text),
                         (double)i < first_count);
         }
     }
+    json_decref(effect_texts);
 }
 
 void report_remarks_clear(struct report_remarks *remarks)
 {
     json_decref(remarks->releases);
     json_decref(remarks->warnings);
+    json_decref(remarks->effects);
     *remarks = (struct report_remarks){.run_count = 0};
 }
 
@@ -166,6 +220,7 @@ json_t *report_remarks_document(const struct report_remarks *remarks)
         (void)json_object_del(json_array_get(warnings, i), "names");
         (void)json_object_del(json_array_get(warnings, i), "last_run");
     }
+    insert_effect_warnings(remarks, warnings);
     return json_pack("{sI so sb so so}", "runs", (json_int_t)remarks->run_count, "previews",
                      list_previews(remarks->releases), "has_dropped_warnings",
                      remarks->has_dropped_warnings, "releases",

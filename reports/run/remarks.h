@@ -8,6 +8,10 @@
 /* A zeroed struct is empty. */
 struct report_remarks {
     json_t *releases, *warnings; /* owned; the lists that remarks.lua describes */
+    /* In a sweep, the caller names the scenario and combination of each run. A call that had an effect in any run of its
+     * group causes no warning. */
+    const char *group; /* borrowed during report_remarks_add */
+    json_t *effects; /* owned; by group and call: its warning, or true once it has had an effect */
     size_t first_count; /* the number of leading warnings that are printed above the verdict */
     size_t run_count;
     bool has_dropped_warnings;

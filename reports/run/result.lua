@@ -48,6 +48,9 @@ end
 
 local NUMBER, TEXT, OPTIONAL_NUMBER, OPTIONAL_TEXT = number(0), text(""), number(nil), text(nil)
 
+result.effects = list(record { call = OPTIONAL_TEXT, kind = TEXT, nodes = list(TEXT),
+  file = OPTIONAL_TEXT, line = NUMBER, count = NUMBER, unit = TEXT, outcome = TEXT })
+
 local PARTS = list(record { window = text("?"), node = text("?"), kind = TEXT, arrived = NUMBER,
   after_story = NUMBER, missing = NUMBER, p50 = OPTIONAL_NUMBER, p99 = OPTIONAL_NUMBER,
   max = OPTIONAL_NUMBER })

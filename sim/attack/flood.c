@@ -34,6 +34,7 @@ struct sim_flood {
     const struct rp_net_port *port;
     struct sim_flood_spec spec;
     struct sim_attack_request request; /* the most recent request */
+    struct json_t *effect;             /* borrowed */
     rp_time_ns until_ns, drip_ns;
     sim_event event;
     bool is_stopped;
@@ -157,6 +158,7 @@ static void on_connected(void *context, rp_conn conn, int error)
         remove_connection(flood, find_connection(flood, conn));
         return;
     }
+    sim_effect_add(flood->effect);
     switch (flood->spec.kind) {
     case SIM_FLOOD_CONNECT: break;
     case SIM_FLOOD_GARBAGE: send_garbage(flood, conn); break;
@@ -251,6 +253,7 @@ int sim_flood_begin(struct sim_attacker *attacker, struct sim_pod *target,
     flood->attacker = attacker;
     flood->target = target;
     flood->spec = *spec;
+    flood->effect = sim_effects_expect(sim_world_reach(world), "flood", sim_pod_label(target));
     flood->until_ns = spec->duration_ns == 0 ? RP_TIME_NEVER
                                              : rp_time_add(sim_world_now(world), spec->duration_ns);
     sim_request_init(&flood->request, attacker, target);

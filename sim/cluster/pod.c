@@ -348,6 +348,11 @@ void sim_pod_publish_fault(const struct sim_pod *pod, struct sim_fault_record fa
     sim_trace_fault(pod->world->trace, sim_world_true_now(pod->world), &fault);
 }
 
+void sim_pod_count_effect(const struct sim_pod *pod, const char *kind)
+{
+    sim_effect_add(sim_effects_expect(sim_world_reach(pod->world), kind, sim_pod_label(pod)));
+}
+
 void sim_pod_record_fault(const struct sim_pod *pod, const char *name, enum sim_fault_kind kind,
                           struct rp_view text)
 {
@@ -393,6 +398,7 @@ int sim_pod_remove(struct sim_pod *pod, struct rp_view path)
     if (sim_store_content(current_store(pod), path) == NULL) {
         return RP_ERR_NOT_FOUND;
     }
+    sim_pod_count_effect(pod, "remove");
     sim_pod_record_fault(pod, "remove", SIM_FAULT_REMOVE, path);
     return damaged(pod, write_back(pod, path, false, sim_store_remove(current_store(pod), path)));
 }
@@ -402,6 +408,7 @@ int sim_pod_corrupt(struct sim_pod *pod, struct rp_view path, enum sim_store_dam
     if (sim_store_content(current_store(pod), path) == NULL) {
         return RP_ERR_NOT_FOUND;
     }
+    sim_pod_count_effect(pod, "corrupt");
     sim_pod_record_fault(pod, "corrupt", SIM_FAULT_CORRUPT, path);
     const int error = sim_store_damage(current_store(pod), path, kind);
     return damaged(pod, write_back(pod, path, true, error));
@@ -457,6 +464,7 @@ void sim_pod_clock(struct sim_pod *pod, const int64_t *skew_ns, const int64_t *d
     fault.is_end = fault.setting_count == 0;
     if (!fault.is_end) {
         sim_reach_fault(sim_world_reach(pod->world), "clock");
+        sim_pod_count_effect(pod, "clock");
         if (skew_ns != NULL && *skew_ns == 0) {
             sim_fault_unset(&fault, &storage, "skew");
         }
@@ -544,6 +552,10 @@ void sim_pod_set_hostile(struct sim_pod *pod, const struct fault_hostile_spec *s
     pod->world->check->turns_hostile(pod->checked);
     pod->hostile_spec = spec == NULL ? (struct fault_hostile_spec){0} : *spec;
     note_hostile(pod, duration_ns);
+    if (spec != NULL) {
+        sim_effects_arm(sim_world_reach(pod->world), fault_hostile_name(spec->kind),
+                        sim_pod_label(pod), pod->number);
+    }
     if (pod->hostile != NULL) {
         fault_hostile_set(pod->hostile, spec);
     }

@@ -22,6 +22,7 @@ void sim_pod_set_memory_fault(struct sim_pod *pod, sim_chance chance, rp_time_ns
     struct sim_fault_settings storage;
     if (chance != 0) {
         sim_fault_set_value(&record, &storage, "fail", FAULT_VALUE_CHANCE, chance);
+        sim_effects_arm(sim_world_reach(world), "memory", sim_pod_label(pod), pod->number);
     }
     sim_pod_publish_fault(pod, record);
 }
@@ -47,6 +48,7 @@ static bool draw_failure(void *context)
         pod->memory_fault.failed_event = pod->event_count;
         pod->memory_fault.failed_ns = sim_world_true_now(pod->world);
         sim_reach_fault(sim_world_reach(pod->world), "memory");
+        sim_effects_count(sim_world_reach(pod->world), "memory", pod->number);
     }
     return fails;
 }

@@ -131,6 +131,7 @@ int sim_pod_restore_volume(struct sim_pod *pod, const struct sim_pod *source, st
     struct sim_raft_folder *folder = sim_raft_folder_copy(snapshot->folder, false);
     sim_model_leave(world, SIM_UNJUDGED_RESTORED);
     sim_reach_fault(sim_world_reach(world), "restore_volume");
+    sim_pod_count_effect(pod, "restore_volume");
     sim_trace_note(world->trace, "volume-restored", pod->label, strlen(pod->label));
     sim_pod_mark(pod, "volume-restored", name);
     sim_raft_folder_free(pod->folder);
@@ -166,8 +167,9 @@ static struct sim_snapshot_damage random_snapshot_damage(const struct sim_pod *p
     struct sim_rng rng;
     sim_rng_init(&rng, pod->world->spec.seed, "snapshot-damage", sim_pod_label(pod),
                  sim_event_queue_now(pod->world->queue));
-    return (struct sim_snapshot_damage){kind, sim_rng_next(&rng),
-                                        sim_world_traits(pod->world, pod->life_release)};
+    return (struct sim_snapshot_damage){
+        kind, sim_rng_next(&rng), sim_world_traits(pod->world, pod->life_release),
+        sim_effects_expect(sim_world_reach(pod->world), "corrupt_snapshot", sim_pod_label(pod))};
 }
 
 bool sim_pod_corrupt_snapshot(struct sim_pod *pod, enum fault_snapshot_kind kind)

@@ -82,6 +82,7 @@ struct rp_view sim_pod_connected_address(const struct sim_pod *pod,
                                          struct rp_view address);
 
 /* pod.c, pod_life.c, address.c */
+void sim_pod_count_effect(const struct sim_pod *pod, const char *kind); /* of the running call */
 /* Counts a fault under `name` in the result, and publishes it in the trace. */
 void sim_pod_record_fault(const struct sim_pod *pod, const char *name, enum sim_fault_kind kind,
                           struct rp_view text);

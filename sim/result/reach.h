@@ -128,6 +128,7 @@ struct sim_reach {
     /* NONE: an ok ack; refusals without a code count as OTHER. */
     uint64_t acks_sent[RP_ACK_CODE_COUNT], acks_received[RP_ACK_CODE_COUNT];
     enum sim_reach_state latest; /* that was entered; no count, and in no sum */
+    struct sim_effects *effects; /* borrowed from the script, or NULL */
 };
 
 /* A fault acted. `name` is a row of the catalog; what acts once an event or more often asks for its

@@ -92,6 +92,14 @@ void sim_warnings_add_named(struct sim_warnings *warnings, const char *before, c
     free(text);
 }
 
+char *sim_warnings_add_leading(struct sim_warnings *warnings, const char *text)
+{
+    const size_t first_count = warnings->first_count;
+    sim_warnings_add(warnings, text, true);
+    warnings->first_count = first_count;
+    return copy_as_single_line(text);
+}
+
 void sim_warnings_clear(struct sim_warnings *warnings)
 {
     json_decref(warnings->parts);

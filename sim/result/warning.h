@@ -24,6 +24,9 @@ void sim_warnings_add(struct sim_warnings *warnings, const char *text, bool is_f
 /* Adds a warning that consists of three parts. Summaries fold the warnings that differ only in `name`. */
 void sim_warnings_add_named(struct sim_warnings *warnings, const char *before, const char *name,
                             const char *after, bool is_first);
+/* Adds a warning in front of the others that are not `is_first`. Returns a copy of the stored text, which the caller
+ * frees. */
+char *sim_warnings_add_leading(struct sim_warnings *warnings, const char *text);
 void sim_warnings_clear(struct sim_warnings *warnings);
 
 #endif

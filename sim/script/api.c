@@ -101,6 +101,7 @@ static int dispatch_method_call(lua_State *lua)
     if (binding->call->acts_on_process && script_awaits_predecessor(lua, 1)) {
         return script_prevented(lua, false, "the node's predecessor is still stopping");
     }
+    script_story_note_call(lua, binding->call->kind);
     return binding->function(lua);
 }
 

@@ -25,6 +25,9 @@ static void free_run(struct script *script)
     script_story_free(script);
     script_record_free(script->record);
     json_decref(script->steps);
+    json_decref(script->excused_effects);
+    json_decref(script->effects.records);
+    json_decref(script->effects.armed);
     free(script->live_refusal);
     rp_config_clear(&script->scratch_config);
     sim_world_spec_clear(&script->further_spec);
@@ -110,9 +113,12 @@ static void begin_story(void *script)
     }
 }
 
-static void drop_story(void *script)
+static void drop_story(void *context)
 {
+    struct script *script = context;
     script_story_drop(script);
+    /* The final checks stop and start nodes, which is not an effect of the scenario. */
+    sim_world_result(script->world)->effects = sim_effects_list(&script->effects);
     script_attackers_end(script);
 }
 
@@ -181,7 +187,7 @@ static void judge_faults(const struct script *script, struct sim_result *result)
     const char *gap = script->has_late_error ? script->error : NULL;
     if (script->fault_at != NULL && !script->is_fault_injected) {
         gap = "--set fault_at: the fault was not injected, because the node never took that step";
-    } else if (!script_steps_report_unused(script, error, sizeof error)) {
+    } else if (!script_steps_check_nodes(script, error, sizeof error)) {
         gap = error;
     }
     if (gap != NULL && result->verdict == SIM_VERDICT_PASS) {
@@ -209,6 +215,10 @@ static void judge(struct script_outcome *outcome)
         script_place_error(outcome->script, outcome->script->live_refusal);
         sim_world_story_error(outcome->world, outcome->script->error);
     }
+    /* An error has cut the scenario short, which explains any lack of effects. */
+    const bool is_error = result->verdict == SIM_VERDICT_ERROR;
+    sim_effects_warn(result->effects, is_error ? json_true() : outcome->script->excused_effects,
+                     &result->warnings);
     outcome->steps = outcome->script->steps;
     if (result->verdict == SIM_VERDICT_PASS || result->verdict == SIM_VERDICT_FAIL) {
         outcome->end = result->verdict == SIM_VERDICT_PASS ? SCRIPT_END_PASS : SCRIPT_END_FAIL;
@@ -253,6 +263,8 @@ static void run_world(struct script *script, const struct script_options *option
     script->spec.has_shortcuts &= !is_live;
     outcome->world = sim_world_new(&script->spec);
     script->world = outcome->world;
+    script->effects = (struct sim_effects){json_object(), json_object(), .is_live = is_live};
+    sim_world_reach(script->world)->effects = &script->effects;
     if (is_live) {
         options->live->connect(options->live->context, outcome->world);
     }

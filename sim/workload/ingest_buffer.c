@@ -14,7 +14,7 @@
 
 bool ingest_can_write(const struct sim_pod *pod, uint64_t size_bytes)
 {
-    return size_bytes <= sim_store_room_bytes(pod->store) &&
+    return sim_store_admits_write(pod->store, size_bytes) &&
            !sim_store_draw_fault(pod->store, FAULT_DISK_WRITE_ERROR);
 }
 

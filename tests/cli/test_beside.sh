@@ -41,7 +41,8 @@ cut '4: a concurrent c:flush was interrupted when' \
     'c:go(function() c:flush{ files = 9 } end)' 'c:node("writer-1"):kill{}' 'c:sleep("1s")'
 cut '4: a concurrent c:rotate' 'c:go(function() c:rotate{} end)' 'c:sleep("5s")'
 cut '5: a concurrent c:sleep' 'c:go(function()' 'for _ = 1, 9 do c:flush{} c:sleep("1s") end end)' 'c:sleep("3s")'
-cut '4: this function was never called' 'c:at("5m", function()' 'c:flush{} end)' 'c:sleep("1s")'
+cut '4: this function was never called' 'for _, time in ipairs{ 0, "5m" } do c:at(time, function()' \
+    'c:flush{} end) end' 'c:sleep("1s")'
 cut '4: a concurrent c:flush .* at 2 of 9' 'c:go(function() c:flush{ files = 9, every = "4s" } end)' \
     'c:go(function() c:flush{ files = 8, every = "4s" } end)' 'c:sleep("5s")'
 

@@ -110,7 +110,7 @@ run run names.lua
 expect 0 '' "kill and crash name the same fault"
 scenario unused '' 'c:fault_at("stop-begin", { node = "reader-1", kind = "crash" })'
 run run unused.lua
-says "warning +unused.lua:[0-9]+: A fault of c:fault_at was not injected: reader-1 .* 'stop-begin'" "an unused fault"
+says "warning +unused.lua:[0-9]+: c:fault_at had no effect: reader-1 .* 'stop-begin'" "an unused fault"
 scenario misspelt '' 'c:fault_at("ready", { node = "reader1", kind = "crash" })'
 run run misspelt.lua
 expect 2 "misspelt.lua:[0-9]*: c:fault_at: the run had no node 'reader1'" "a misspelt node"

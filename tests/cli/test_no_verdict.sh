@@ -85,12 +85,12 @@ run run s.lua --trace t.json
 python3 -c 'import json; assert "oops" in str(json.load(open("t.json")))' || fail "the trace for Perfetto"
 
 # ---- Warnings that differ in a name ----
-scenario 'for id = 1, c.seed do c:fault_at("reconcile-begin", { node = "reader-" .. id, kind = "crash" }) end' \
+scenario 'for id = 1, c.seed do c:node("reader-" .. id):resize("1KiB") end' \
     'writers = 1, readers = 5'
 run sweep s.lua --seeds 1..5 --jobs 1 --db s.db
-folded='not injected: reader-1, reader-2, reader-3 or 2 others did not report the event .reconcile-begin. in time.$'
+folded='not judged on reader-1, reader-2, reader-3 or 2 others, for lack of room for the data.$'
 has out.txt "$folded" "a sweep"
-[ "$(grep -c 'not injected' out.txt)" -eq 1 ] || fail "a sweep: $(cat out.txt)"
+[ "$(grep -c 'were not judged on' out.txt)" -eq 1 ] || fail "a sweep: $(cat out.txt)"
 run report s.db
 has out.txt "reader-3 or 2" "a report"
 

@@ -188,6 +188,9 @@ live: `{driver, stall_s, compared}`: the longest delay of a timer, and with `--c
 t_conv_s: the time that `converges` allowed; 0 without final checks
 decisions: random faults: `{index, nemesis, kind, variant, nodes, left, values, path, at_ns, for_ns,
   applied, lua}`. The first `left` nodes are one side of a partition; `lua` injects the same fault
+effects: what the faults, attacks and scheduled functions did, by line and kind: `{call, kind,
+  nodes, file, line, count, unit, outcome, prevented, warning}`, as in 12 `answer` `forged`. `call`
+  is null for faults that no line asked for. `prevented`: a call returned nil and a reason
 vacuous: true if `c:nemesis` did nothing or no file was fetched, so that the run proves little
 ]] },
   { "service", [[

@@ -2,6 +2,7 @@
 #include "protocol/base/panic.h"
 #include "sim/base/memory.h"
 #include "sim/ports/consensus/consensus_raft_internal.h"
+#include "sim/result/effects.h"
 
 struct sim_raft_folder *sim_raft_folder_new(const struct rp_alloc *alloc, uint64_t raft_id)
 {
@@ -286,6 +287,7 @@ int sim_raft_folder_damage(struct sim_raft_folder *folder, const struct sim_snap
     if (error == 0) {
         rp_block_release(folder->snapshot.damaged);
         folder->snapshot.damaged = damaged;
+        sim_effect_add(damage->effect);
     }
     return error;
 }
@@ -307,6 +309,7 @@ void raft_folder_damage_incoming(struct sim_raft_folder *folder, struct raft_buf
     }
     raft_free(snapshot->base);
     *snapshot = raft_block_copy_out(damaged);
+    sim_effect_add(folder->next_damage.effect);
     (void)sim_must(snapshot->base);
     folder->is_next_damaged = false;
     rp_block_release(damaged);

@@ -13,7 +13,8 @@ struct sim_snapshot_damage {
     enum fault_snapshot_kind kind;
     uint64_t drawn; /* a random number that selects where the damage goes */
     const struct rp_traits
-        *traits; /* borrowed; the behavior of the release that reads the snapshot */
+        *traits;           /* borrowed; the behavior of the release that reads the snapshot */
+    struct json_t *effect; /* borrowed, or NULL; counts the damaged snapshots */
 };
 
 /* Makes a damaged copy, whose one reference the caller owns. Returns an error if `sound` is not a manifest snapshot. */

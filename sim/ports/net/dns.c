@@ -5,6 +5,7 @@
 #include "protocol/base/error.h"
 #include "sim/base/arena.h"
 #include "sim/engine/rng.h"
+#include "sim/result/effects.h"
 
 struct entry {
     struct rp_view name, service, host, former_host; /* in the arena */
@@ -20,6 +21,7 @@ struct sim_dns {
     size_t entry_count, entry_max;
     rp_time_ns stale_ns;
     uint64_t stale_count;
+    struct json_t *effect; /* borrowed, or NULL */
 };
 
 struct sim_dns *sim_dns_new(const struct rp_alloc *alloc, uint64_t seed)
@@ -77,8 +79,9 @@ void sim_dns_remove(struct sim_dns *dns, rp_time_ns now_ns, struct rp_view pod_n
     }
 }
 
-void sim_dns_set_stale(struct sim_dns *dns, rp_time_ns stale_ns)
+void sim_dns_set_stale(struct sim_dns *dns, rp_time_ns stale_ns, struct json_t *effect)
 {
+    dns->effect = effect;
     dns->stale_ns = stale_ns;
 }
 
@@ -110,6 +113,7 @@ static struct rp_view seen_host(struct sim_dns *dns, rp_time_ns now_ns, const st
 {
     bool is_stale = is_entry_stale(dns, now_ns, entry);
     dns->stale_count += is_stale;
+    sim_effect_add(is_stale ? dns->effect : NULL);
     return visible_host(entry, is_stale);
 }
 

@@ -13,6 +13,7 @@
 /* Returns the offset after the last colon, or 0 if there is none. */
 size_t sim_address_port_offset(struct rp_view address);
 
+struct json_t;
 struct sim_dns;
 
 struct sim_dns *sim_dns_new(const struct rp_alloc *alloc, uint64_t seed);
@@ -24,8 +25,9 @@ void sim_dns_set(struct sim_dns *dns, rp_time_ns now_ns, struct rp_view service,
                  struct rp_view pod_name, struct rp_view host);
 /* The pod is gone, or down for good: no member any more. */
 void sim_dns_remove(struct sim_dns *dns, rp_time_ns now_ns, struct rp_view pod_name);
-/* How long the old address of a replaced pod is still given out; 0 (the default): not at all. */
-void sim_dns_set_stale(struct sim_dns *dns, rp_time_ns stale_ns);
+/* How long the old address of a replaced pod is still given out; 0 (the default): not at all.
+ * Such answers are counted in `effect`, which is borrowed or NULL. */
+void sim_dns_set_stale(struct sim_dns *dns, rp_time_ns stale_ns, struct json_t *effect);
 bool sim_dns_is_stale(const struct sim_dns *dns);
 
 /* How often an address was given out that was true no longer. */

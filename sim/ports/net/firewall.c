@@ -12,6 +12,7 @@ struct net_firewall {
     struct net_firewall *next, *previous; /* `next` is the next older firewall */
     struct sim_net *net;
     struct sim_firewall_spec spec;
+    struct json_t *effect; /* borrowed, or NULL */
     uint64_t fault_id;
     rp_time_ns since_ns;
     sim_event event; /* the timer that ends the fault; 0 if it lasts until healed */
@@ -72,6 +73,7 @@ void net_firewall_judge(struct net_conn *conn)
         conn->forgotten_ns = at_ns;
         conn->is_rejected = firewall->spec.is_reset;
         sim_reach_fault(net->spec.reach, "firewall");
+        sim_effect_add(firewall->effect);
     }
 }
 
@@ -103,6 +105,7 @@ bool net_firewall_loses(struct sim_net *net, struct net_link *link, uint64_t sou
     session->lost_until_ns =
         now_ns + (firewall->spec.is_reset ? 0 : RP_RAFT_STUCK_NS) + RP_RAFT_RETRY_NS;
     sim_reach_fault(net->spec.reach, "firewall");
+    sim_effect_add(firewall->effect);
     return true;
 }
 
@@ -178,6 +181,8 @@ void sim_net_firewall(struct sim_net *net, const sim_site *lefts, size_t left_co
     firewall->site_count = net->site_count;
     for (size_t at = 0; at < left_count; at += 1) {
         firewall->sides[lefts[at]] |= SIDE_LEFT;
+        firewall->effect =
+            sim_effects_expect(net->spec.reach, "firewall", sim_net_site_id(net, lefts[at]));
     }
     for (size_t at = 0; at < right_count; at += 1) {
         firewall->sides[rights[at]] |= SIDE_RIGHT;

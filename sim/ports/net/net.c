@@ -17,7 +17,6 @@ struct sim_net *sim_net_new(const struct sim_net_spec *spec)
      * of sending, which needs no simulator events. */
     net->is_shared = spec->bandwidth_bytes_per_s != 0 &&
                      spec->bandwidth_bytes_per_s <= spec->window_bytes * UINT64_C(1000);
-    net->segment_place = sim_reach_fault_place("segment");
     return net;
 }
 
@@ -256,7 +255,7 @@ static void datagram_due(void *context, uint64_t argument)
     struct sim_endpoint *endpoint = datagram->host->endpoint;
     datagram->event = 0;
     if (endpoint == NULL || endpoint->receive == NULL ||
-        net_is_cut(net, net_link(net, datagram->from, endpoint->site))) {
+        net_drops(net, net_link(net, datagram->from, endpoint->site))) {
         datagram_free(datagram);
         return;
     }
@@ -405,15 +404,15 @@ static void datagram_send(struct sim_endpoint *from, struct rp_view address, str
     }
     struct net_link *link = net_link(net, from->site, host->site);
     rp_time_ns rest_ns = net_passage(net, link, wire_bytes);
-    if (sim_rng_chance(&link->rng, net_loss(net, link)) || net_is_cut(net, link) ||
+    if (net_draw_fault(net, link, net_loss(net, link)) || net_drops(net, link) ||
         is_refused(net, net_link_channel(net, link), host) ||
         net_firewall_loses(net, link, from->session, session_at(host))) {
         return;
     }
-    bool is_late = sim_rng_chance(&link->rng, link->trouble->faults.reorder);
+    bool is_late = net_draw_fault(net, link, link->trouble->faults.reorder);
     rp_time_ns held_back_ns = is_late ? net_latency(net, link) * 2 : 0;
     datagram_launch(from, host, *chunk, wire_bytes, rest_ns, held_back_ns, false);
-    if (sim_rng_chance(&link->rng, link->trouble->faults.duplicate)) {
+    if (net_draw_fault(net, link, link->trouble->faults.duplicate)) {
         held_back_ns += net_latency(net, link);
         datagram_launch(from, host, *chunk, wire_bytes, rest_ns, held_back_ns, true);
     }

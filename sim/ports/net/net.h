@@ -168,6 +168,8 @@ struct sim_line *sim_net_new_pipe(struct sim_net *net, uint64_t bytes_per_s,
                                   const sim_site *targets, size_t target_count);
 void sim_net_set_link(struct sim_net *net, sim_site from, sim_site to,
                       const struct sim_link_faults *faults);
+/* Counts the effects of this kind on the link for the running call (sim/result/effects.h). */
+void sim_net_arm(struct sim_net *net, const char *kind, sim_site from, sim_site to);
 const struct sim_link_faults *sim_net_link(struct sim_net *net, sim_site from, sim_site to);
 /* Returns true if no fault, firewall or attacker can act on a datagram between the sites, in either direction. */
 bool sim_net_is_faultless(struct sim_net *net, sim_site left, sim_site right);

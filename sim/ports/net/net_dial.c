@@ -71,9 +71,10 @@ static void syn_due(void *context, uint64_t argument)
     conn->links[0] = net_link(net, conn->from, host->site);
     conn->links[1] = net_link(net, host->site, conn->from);
     enum sim_net_inbound inbound = net_host_inbound(net, host, conn->address);
-    const bool is_cut = net_is_cut(net, conn->links[0]) || net_is_cut(net, conn->links[1]);
+    const bool is_cut = net_drops(net, conn->links[0]) || net_drops(net, conn->links[1]);
     if (inbound == SIM_NET_BLACKHOLE) {
         sim_reach_fault(net->spec.reach, "blackhole");
+        sim_effects_count(net->spec.reach, "blackhole", host->site);
     }
     if (is_cut || inbound == SIM_NET_BLACKHOLE) {
         return;
@@ -81,6 +82,7 @@ static void syn_due(void *context, uint64_t argument)
     if (inbound == SIM_NET_REFUSES) {
         if (net->sites[host->site].inbound == SIM_NET_REFUSES) {
             sim_reach_fault(net->spec.reach, "refuse");
+            sim_effects_count(net->spec.reach, "refuse", host->site);
         }
         dial_outcome(conn, RP_ERR_REFUSED, net_now(net) + net_latency(net, conn->links[1]));
         return;
@@ -99,7 +101,7 @@ static void syn_send(struct net_conn *conn, rp_time_ns at_ns)
     rp_time_ns arrive_ns =
         net_later(at_ns + net_latency(net, link), link->trouble->stalled_until_ns);
     for (rp_time_ns wait_ns = RP_NS_PER_S;
-         wait_ns < SIM_NET_RTO_MAX_NS && sim_rng_chance(&link->rng, net_loss(net, link));
+         wait_ns < SIM_NET_RTO_MAX_NS && net_draw_fault(net, link, net_loss(net, link));
          wait_ns *= 2) {
         arrive_ns += wait_ns;
     }

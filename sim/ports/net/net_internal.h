@@ -7,6 +7,7 @@
 #include "sim/engine/fault_record.h"
 #include "sim/engine/line.h"
 #include "sim/ports/net/net.h"
+#include "sim/result/effects.h"
 
 /* The bandwidth limits that a route can have. */
 enum net_line {
@@ -264,7 +265,6 @@ struct sim_net {
     uint64_t serial_next, session_last;
     size_t conn_count;
     rp_time_ns redial_pause_ns;
-    size_t segment_place; /* of that fault in struct sim_reach */
 };
 
 static inline rp_time_ns net_now(const struct sim_net *net)
@@ -305,6 +305,11 @@ bool net_is_cut(const struct sim_net *net, const struct net_link *link);
 bool net_would_cut(const struct sim_net *net, const struct net_link *link);
 /* Something passes a link: those of its faults that act on all that passes. */
 void net_count_faults(const struct sim_net *net, const struct net_link *link);
+void net_count_effect(const struct sim_net *net, const char *kind, const struct net_link *link);
+/* Returns net_is_cut for a message that is lost if the link is cut. */
+bool net_drops(const struct sim_net *net, const struct net_link *link);
+/* Draws whether a link's loss, or another of its random faults, hits a packet. */
+bool net_draw_fault(const struct sim_net *net, struct net_link *link, sim_chance chance);
 sim_chance net_loss(const struct sim_net *net, const struct net_link *link);
 /* Without jitter. */
 struct sim_range net_latency_range(const struct sim_net *net, const struct net_link *link);

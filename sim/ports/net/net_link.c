@@ -147,12 +147,50 @@ bool net_is_cut(const struct sim_net *net, const struct net_link *link)
     return false;
 }
 
+#define LINK_SUBJECT(from, to) ((uint64_t)(from) << 32 | (to))
+
+void sim_net_arm(struct sim_net *net, const char *kind, sim_site from, sim_site to)
+{
+    sim_effects_arm(net->spec.reach, kind, sim_net_site_id(net, from), LINK_SUBJECT(from, to));
+}
+
+void net_count_effect(const struct sim_net *net, const char *kind, const struct net_link *link)
+{
+    sim_effects_count(net->spec.reach, kind, LINK_SUBJECT(link->from, link->to));
+}
+
+bool net_drops(const struct sim_net *net, const struct net_link *link)
+{
+    const bool is_cut = net_is_cut(net, link),
+               is_sender = net->sites[link->from].isolated_count > 0;
+    if (link->cut_count > 0) {
+        net_count_effect(net, "partition", link);
+    } else if (is_cut) {
+        sim_effects_count(net->spec.reach, "isolate", is_sender ? link->from : link->to);
+    }
+    return is_cut;
+}
+
+static bool is_delaying(const struct sim_link_faults *faults)
+{
+    return faults->has_latency || faults->jitter_ns.high != 0 || faults->pipe != NULL ||
+           faults->bandwidth_bytes_per_s != 0;
+}
+
 #define OR_IS_SET(name, key, value, member, ...) || faults->member != 0
 
 bool sim_link_is_impaired(const struct sim_link_faults *faults)
 {
-    return faults->has_latency || faults->has_loss || faults->jitter_ns.high != 0 ||
-           faults->pipe != NULL || faults->bandwidth_bytes_per_s != 0 FAULT_LINK_TABLE(OR_IS_SET);
+    return is_delaying(faults) || faults->has_loss FAULT_LINK_TABLE(OR_IS_SET);
+}
+
+bool net_draw_fault(const struct sim_net *net, struct net_link *link, sim_chance chance)
+{
+    const bool is_hit = sim_rng_chance(&link->rng, chance);
+    if (is_hit && sim_link_is_impaired(&link->trouble->faults)) {
+        net_count_effect(net, "link", link);
+    }
+    return is_hit;
 }
 
 void net_count_faults(const struct sim_net *net, const struct net_link *link)
@@ -163,6 +201,9 @@ void net_count_faults(const struct sim_net *net, const struct net_link *link)
     if (sim_link_is_impaired(&link->trouble->faults) ||
         link->trouble->stalled_until_ns > net_now(net)) {
         sim_reach_fault(net->spec.reach, "link");
+    }
+    if (is_delaying(&link->trouble->faults) || link->trouble->stalled_until_ns > net_now(net)) {
+        net_count_effect(net, "link", link);
     }
     if (link->trouble->faults.late_ns != 0) {
         sim_reach_fault(net->spec.reach, "late");
@@ -339,6 +380,9 @@ int sim_net_segment(struct sim_net *net, sim_site from, sim_site to, const size_
         segment.sizes_bytes[index] = sizes_bytes[index];
     }
     *kept = segment;
+    if (size_count > 0 || is_coalesced) {
+        sim_net_arm(net, "segment", from, to);
+    }
     return 0;
 }
 
@@ -399,6 +443,7 @@ static void partition_cut(struct net_partition *partition, sim_site from, sim_si
 {
     struct net_link *link = net_link(partition->net, from, to);
     link->cut_count += 1;
+    sim_net_arm(partition->net, "partition", from, to);
     partition->links[partition->link_count++] = link;
 }
 
@@ -442,6 +487,8 @@ void sim_net_partition(struct sim_net *net, const sim_site *sources, size_t sour
     struct net_partition *partition =
         partition_new(net, 2 * source_count * target_count, duration_ns);
     publish_partition(partition, sources, source_count, targets, target_count, is_oneway);
+    (void)sim_effects_expect(net->spec.reach, "partition",
+                             rp_view_text("")); /* It may cut no link. */
     for (size_t source = 0; source < source_count; source += 1) {
         for (size_t target = 0; target < target_count; target += 1) {
             if (sources[source] == targets[target]) {
@@ -460,6 +507,7 @@ void sim_net_isolate(struct sim_net *net, sim_site site, rp_time_ns duration_ns)
     struct net_partition *partition = partition_new(net, 0, duration_ns);
     partition->isolated = site;
     net->sites[site].isolated_count += 1;
+    sim_effects_arm(net->spec.reach, "isolate", sim_net_site_id(net, site), site);
     net_publish_fault(net, site,
                       (struct sim_fault_record){SIM_FAULT_ISOLATE, .id = partition->fault_id});
 }
@@ -483,6 +531,10 @@ enum sim_net_inbound sim_net_inbound(const struct sim_net *net, sim_site site)
 void sim_net_set_inbound(struct sim_net *net, sim_site site, enum sim_net_inbound inbound)
 {
     net->sites[site].inbound = inbound;
+    if (inbound != SIM_NET_ANSWERS) {
+        sim_effects_arm(net->spec.reach, inbound == SIM_NET_REFUSES ? "refuse" : "blackhole",
+                        sim_net_site_id(net, site), site);
+    }
     net_publish_fault(
         net, site,
         (struct sim_fault_record){SIM_FAULT_INBOUND, .is_end = inbound == SIM_NET_ANSWERS});
@@ -492,6 +544,9 @@ void sim_net_set_inbound(struct sim_net *net, sim_site site, enum sim_net_inboun
 void sim_net_reuse_handles(struct sim_net *net, bool is_reused)
 {
     net->is_handle_reused = is_reused;
+    if (is_reused) {
+        sim_effects_arm(net->spec.reach, "reuse_handles", rp_view_text(""), 0);
+    }
 }
 
 void sim_net_heal(struct sim_net *net)
@@ -509,6 +564,6 @@ void sim_net_heal(struct sim_net *net)
         net->sites[site].inbound = SIM_NET_ANSWERS;
     }
     net->is_handle_reused = false;
-    sim_dns_set_stale(net->spec.dns, 0);
+    sim_dns_set_stale(net->spec.dns, 0, NULL);
     net_kick(net);
 }

@@ -150,6 +150,7 @@ static void side_shut(struct net_conn *conn, unsigned index)
     endpoint->handle_next = place < endpoint->handle_next ? place : endpoint->handle_next;
     if (conn->net->is_handle_reused) {
         sim_reach_fault(conn->net->spec.reach, "reuse_handles");
+        sim_effects_count(conn->net->spec.reach, "reuse_handles", 0);
     } else {
         handle->generation += 1;
     }
@@ -314,9 +315,13 @@ static rp_time_ns stream_passage(const struct net_conn *conn, struct net_link *l
 {
     rp_time_ns rest_ns = net_passage(conn->net, link, size_bytes) +
                          (conn->is_consensus ? 0 : link->trouble->faults.late_ns);
+    if (!conn->is_consensus && link->trouble->faults.late_ns != 0) {
+        net_count_effect(conn->net, "late", link);
+    }
     /* At a certain loss nothing ever passes: an hour of waiting stands for ever. */
     for (rp_time_ns wait_ns = SIM_NET_RTO_NS;
-         sim_rng_chance(&link->rng, net_loss(conn->net, link)) && wait_ns < SIM_NET_RTO_MAX_NS * 16;
+         net_draw_fault(conn->net, link, net_loss(conn->net, link)) &&
+         wait_ns < SIM_NET_RTO_MAX_NS * 16;
          wait_ns *= 2) {
         rest_ns += wait_ns;
     }
@@ -399,7 +404,7 @@ static void send_taken(struct net_conn *conn, unsigned index, struct rp_chunk ch
     stream->sent_bytes += sent_bytes;
     stream->unacked_bytes += unacked_bytes;
     if (is_fine && !conn->is_consensus && chunk.length_bytes > 0 &&
-        sim_rng_chance(&link->rng, link->trouble->faults.corrupt)) {
+        net_draw_fault(net, link, link->trouble->faults.corrupt)) {
         corrupt(net, link, &chunk);
     }
     note_piece(conn, index, chunk, is_end);
@@ -423,7 +428,7 @@ static void send_taken(struct net_conn *conn, unsigned index, struct rp_chunk ch
     piece->arrive_ns = RP_TIME_NEVER;
     piece->is_end = is_end;
     piece->is_reset = is_fine && !is_end && !conn->is_consensus &&
-                      sim_rng_chance(&link->rng, link->trouble->faults.reset);
+                      net_draw_fault(net, link, link->trouble->faults.reset);
     piece->transit =
         is_fine ? net_transit_new(net, link, &stream->flows, chunk.length_bytes) : NULL;
     if (piece->transit == NULL) {
@@ -668,7 +673,10 @@ static struct rp_chunk take_bytes(struct net_conn *conn, unsigned sender)
     if (segment->is_coalesced) {
         join_arrived(conn, stream, size);
     }
-    net->spec.reach->faults[net->segment_place] += segment->size_count > 0 || segment->is_coalesced;
+    if (segment->size_count > 0 || segment->is_coalesced) {
+        sim_reach_fault(net->spec.reach, "segment");
+        net_count_effect(net, "segment", conn->links[sender]);
+    }
     struct net_piece *head = net_piece_at(stream, 0);
     size_t part = head->chunk.length_bytes < size ? head->chunk.length_bytes : size;
     struct rp_chunk chunk = rp_chunk_slice(head->chunk, 0, part);
@@ -718,6 +726,7 @@ static bool is_held_up(struct net_conn *conn, unsigned index)
     }
     if (incoming->stalled_ns == 0) {
         incoming->stalled_ns = net_now(conn->net);
+        (void)net_drops(conn->net, conn->links[1 - index]);
     }
     return true;
 }

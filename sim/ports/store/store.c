@@ -6,6 +6,7 @@
 #include "protocol/limits.h"
 #include "sim/base/memory.h"
 #include "sim/ports/store/store_internal.h"
+#include "sim/result/effects.h"
 
 struct sim_disks *sim_disks_new(const struct sim_disks_spec *spec)
 {
@@ -149,6 +150,22 @@ uint64_t sim_store_room_bytes(const struct sim_store *store)
     return fault_disk_room(store->fault, store_free_bytes(store));
 }
 
+void store_count_fault(const struct sim_store *store, const char *name)
+{
+    sim_reach_fault(store->disks->spec.reach, name);
+    sim_effects_count(store->disks->spec.reach, name, store->spec.number);
+}
+
+bool sim_store_admits_write(const struct sim_store *store, uint64_t size_bytes)
+{
+    const bool has_room = size_bytes <= sim_store_room_bytes(store);
+    if (!has_room && size_bytes <= store_free_bytes(store)) {
+        sim_effects_count(store->disks->spec.reach,
+                          store->faults.is_full ? "disk.full" : "disk.free", store->spec.number);
+    }
+    return has_room;
+}
+
 void store_unuse(struct sim_store *store, uint64_t bytes)
 {
     RP_ASSERT(bytes <= store->used_bytes);
@@ -264,7 +281,7 @@ static bool is_torn(struct sim_store *store, uint64_t length_bytes)
 {
     bool is_it = length_bytes > 0 && sim_rng_chance(&store->rng, store->faults.torn);
     if (is_it) {
-        sim_reach_fault(store->disks->spec.reach, "disk.torn");
+        store_count_fault(store, "disk.torn");
     }
     return is_it;
 }
@@ -298,6 +315,9 @@ static void unsynced_vanish(struct sim_store *store)
         if (store_now(store) >= object->durable_ns) {
             continue;
         }
+        if (object->durable_ns == RP_TIME_NEVER) {
+            sim_effects_count(store->disks->spec.reach, "disk.lie_about_sync", store->spec.number);
+        }
         if (is_torn(store, object->content.length_bytes)) {
             leave_half(store, record);
         } else {
@@ -310,7 +330,7 @@ void sim_store_killed(struct sim_store *store, bool is_power_lost)
 {
     RP_ASSERT(!store->is_attached);
     if (store->faults.loses_unsynced) {
-        sim_reach_fault(store->disks->spec.reach, "disk.lose_unsynced");
+        store_count_fault(store, "disk.lose_unsynced");
     }
     is_power_lost = is_power_lost || store->faults.loses_unsynced;
     for (struct store_stage *stage = store->stages, *next; stage != NULL; stage = next) {
@@ -371,7 +391,7 @@ int sim_store_wait_turn(struct sim_store *store, void (*come)(void *context), vo
 
 bool sim_store_log_write(struct sim_store *store, uint64_t more_bytes)
 {
-    return !fault_disk_write_fails(store->fault) && more_bytes <= sim_store_room_bytes(store);
+    return !fault_disk_write_fails(store->fault) && sim_store_admits_write(store, more_bytes);
 }
 
 bool sim_store_log_read(struct sim_store *store)
@@ -533,7 +553,7 @@ static struct store_object *shared_object(struct sim_store *store, struct store_
 int sim_store_put(struct sim_store *store, struct rp_view path, sim_body_key key,
                   uint64_t length_bytes, int64_t mtime_unix_ns)
 {
-    if (length_bytes > sim_store_room_bytes(store)) {
+    if (!sim_store_admits_write(store, length_bytes)) {
         return RP_ERR_NO_SPACE;
     }
     struct store_record *record;

@@ -191,6 +191,8 @@ bool sim_store_log_read(struct sim_store *store);
 bool sim_store_draw_fault(struct sim_store *store, enum fault_disk_kind kind);
 /* Returns the free space that the faults leave. */
 uint64_t sim_store_room_bytes(const struct sim_store *store);
+/* Returns whether there is room for a write. A refusal because of a fault counts as its effect. */
+bool sim_store_admits_write(const struct sim_store *store, uint64_t size_bytes);
 
 /* ---- Truth, and hands behind the node's back; take no time -------------------------------------- */
 

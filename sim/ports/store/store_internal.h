@@ -238,4 +238,7 @@ RP_MUST_USE int store_record_of(struct sim_store *store, struct rp_view path,
 bool store_name_is_storable(const struct sim_store *store, struct rp_view path);
 bool store_name_is_hidden(struct rp_view name);
 
+/* Counts that the disk fault of this name has acted. */
+void store_count_fault(const struct sim_store *store, const char *name);
+
 #endif

@@ -291,7 +291,7 @@ void store_op_continue(struct store_op *op, uint64_t passed_bytes, rp_time_ns at
 int64_t store_stamp(const struct sim_store *store)
 {
     if (store->faults.has_no_timestamps) {
-        sim_reach_fault(store->disks->spec.reach, "disk.no_timestamps");
+        store_count_fault(store, "disk.no_timestamps");
         return 0;
     }
     if (store->clock == NULL) {
@@ -792,8 +792,7 @@ static void clock_arm(void *state, struct rp_timer *timer, rp_time_ns deadline_n
 
 static void note_acted(void *context, const char *name)
 {
-    const struct sim_store *store = context;
-    sim_reach_fault(store->disks->spec.reach, name);
+    store_count_fault(context, name);
 }
 
 /* The faults of calls stand between the node and the store: a decorator that lives as long as the

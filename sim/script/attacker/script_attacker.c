@@ -20,6 +20,7 @@
 struct exchange {
     struct script *script;
     struct script_task *task;
+    struct json_t *effect; /* borrowed */
     int reference;
     struct sim_endpoint *endpoint; /* the network's; NULL once the exchange is over */
     rp_conn conn;
@@ -115,11 +116,13 @@ static void on_accepted(void *context, rp_conn conn)
 
 static void on_connected(void *context, rp_conn conn, int error)
 {
+    struct exchange *exchange = context;
     (void)conn;
     if (error != 0) {
-        end_exchange(context);
+        end_exchange(exchange);
     } else {
-        send_more(context);
+        sim_effect_add(exchange->effect);
+        send_more(exchange);
     }
 }
 
@@ -183,6 +186,7 @@ static int begin_exchange(lua_State *lua, struct script_attacker *attacker, stru
     exchange->script = script;
     exchange->task = script_running_task(lua);
     exchange->task->call = "a:send"; /* also for a:replay */
+    exchange->effect = script_expect_effect(lua, NULL, pod);
     rp_frame_reader_init(&exchange->reader, sim_libc_alloc());
     rp_buffer_init(&exchange->payload, sim_libc_alloc(), RP_FRAME_LENGTH_MAX);
     exchange->reference = luaL_ref(lua, LUA_REGISTRYINDEX);
@@ -384,6 +388,7 @@ static int attacker_replay(lua_State *lua)
     (void)script_take_attacker(lua);
     luaL_checktype(lua, 2, LUA_TTABLE);
     script_read_options(lua, &after_ns);
+    (void)script_expect_effect(lua, NULL, NULL); /* The scenario may end during the delay. */
     return after_ns == RP_TIME_NEVER ? replay_now(lua, LUA_OK, 0)
                                      : script_sleep(lua, after_ns, 0, replay_now);
 }

@@ -13,6 +13,7 @@
 #include "sim/ports/consensus/consensus_raft.h"
 #include "sim/ports/consensus/raft_wire.h"
 #include "sim/ports/net/net.h"
+#include "sim/script/scheduler/script_effects.h"
 #include "sim/script/scheduler/script_story.h"
 
 /* The type of a message is its byte on the peer channel, or this flag with the kind of a consensus message. */
@@ -29,6 +30,7 @@ struct script_capture {
     struct script_selector selector;
     struct script_capture *next;
     struct script_task *task;
+    struct json_t *effect; /* borrowed */
     bool is_over;
 };
 
@@ -37,6 +39,7 @@ struct script_capture {
 struct script_rule {
     struct script_selector selector;
     struct script_rule *next;
+    struct json_t *effect; /* borrowed */
     int reference;
     bool is_drop, has_match;
     sim_chance chance;

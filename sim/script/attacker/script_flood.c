@@ -42,6 +42,7 @@ static int attacker_flood(lua_State *lua)
     if (spec.connection_max > RP_INBOUND_COUNT_MAX) {
         script_check_live(lua, "a:flood", "connections>4096");
     }
+    (void)script_expect_effect(lua, "flood", target);
     const bool is_over_at_once = spec.duration_ns == 0 && script_get(lua, 3, "for_");
     if (!is_over_at_once && sim_flood_begin(attacker, target, &spec) != 0) {
         return luaL_error(lua, "a:flood: out of memory");

@@ -255,6 +255,8 @@ static int send_top(lua_State *lua, struct script_attacker *attacker, struct sim
     if (error != 0) {
         return luaL_error(lua, "%s: %s", call, rp_strerror(error));
     }
+    struct json_t *effect = script_expect_effect(lua, NULL, pod);
+    sim_effect_add(sim_pod_is_up(pod) ? effect : NULL);
     lua_pushnil(lua);
     return 1;
 }

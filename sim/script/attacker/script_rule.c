@@ -76,6 +76,7 @@ void script_give_captures(const struct script_passing *passing)
             continue;
         }
         capture->is_over = true;
+        sim_effect_add(capture->effect);
         if (passing->sender != NULL) {
             sim_pod_note_recording(passing->sender, sim_pod_raft_message(passing->message));
         }
@@ -143,6 +144,7 @@ static int attacker_capture(lua_State *lua)
     struct script_capture wanted = {{SIM_SITE_NONE, .to = SIM_SITE_NONE},
                                     .task = script_running_task(lua)};
     script_read_options(lua, &wanted);
+    wanted.effect = script_expect_effect(lua, NULL, NULL);
     struct script_capture *capture = lua_newuserdatauv(lua, sizeof *capture, 0);
     *capture = wanted;
     struct script_capture **link = &attacker->captures;
@@ -200,6 +202,7 @@ static void note(const struct script_rule *rule, const struct script_passing *pa
                                passing->passage->connection, passing->type};
     sim_trace_note_words(sim_world_trace(world), "tamper", words, 4);
     sim_reach_fault(sim_world_reach(world), rule->is_drop ? "drop" : "tamper");
+    sim_effect_add(rule->effect);
 }
 
 bool script_rule_acts(const struct script_rule *rule, const struct script_passing *passing)
@@ -288,6 +291,7 @@ static int add_rule(lua_State *lua)
     if (rule->has_match && !rule->selector.has_type) { /* The rule would match consensus too. */
         script_check_live(lua, "attacker", "consensus");
     }
+    rule->effect = script_expect_effect(lua, NULL, NULL);
     lua_pushvalue(lua, 3);
     rule->reference = luaL_ref(lua, LUA_REGISTRYINDEX);
     struct script_rule **link = &attacker->rules;

@@ -54,6 +54,10 @@ static int node_disk(lua_State *lua)
             fault_disk_change(&faults, (enum fault_disk_kind)row, changes[row].is_set,
                               changes[row].value);
         }
+        if (changes[row].is_set) {
+            sim_effects_arm(sim_world_reach(sim_pod_world(pod)), fault_disk_rows[row].name,
+                            sim_pod_label(pod), sim_store_number(sim_pod_store(pod)));
+        }
     }
     sim_pod_set_disk(pod, &faults);
     return 0;

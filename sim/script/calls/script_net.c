@@ -141,6 +141,10 @@ static void change_link(struct sim_net *net, struct sim_pod *pod, sim_site to,
     faults.late_ns = sim_net_link(net, from, to)->late_ns; /* c.net:late is its own call */
     sim_timed_fault_begin(pod, SIM_SETTING_LINK, to, change->duration_ns);
     sim_net_set_link(net, from, to, &faults);
+    faults.has_loss = faults.has_loss && faults.loss != 0; /* `loss = 0` ends a fault. */
+    if (sim_link_is_impaired(&faults) || change->stall_ns != 0) {
+        sim_net_arm(net, "link", from, to);
+    }
     if (change->stall_ns != 0 || change->duration_ns == 0) { /* A lasting change ends a stall. */
         sim_net_stall(net, from, to, change->stall_ns);
     }
@@ -218,6 +222,9 @@ static void change_late(struct sim_net *net, struct sim_pod *pod, sim_site to,
     faults.late_ns = change->late_ns;
     sim_timed_fault_begin(pod, SIM_SETTING_LATE, to, change->duration_ns);
     sim_net_set_link(net, sim_pod_site(pod), to, &faults);
+    if (faults.late_ns != 0) {
+        sim_net_arm(net, "late", sim_pod_site(pod), to);
+    }
 }
 
 static int net_late(lua_State *lua)

@@ -11,6 +11,7 @@
 #include "sim/truth/truth.h"
 #include "sim/kubernetes/kubernetes.h"
 #include "sim/script/calls/calls.h"
+#include "sim/script/scheduler/script_effects.h"
 
 int script_refuse_gone_self(lua_State *lua)
 {
@@ -49,6 +50,8 @@ static int node_stop(lua_State *lua)
     script_read_options(lua, &spec);
     if (spec.is_volume_lost && !sim_pod_is_gone(pod)) {
         sim_must_succeed(sim_pod_replace(pod, &spec, &pod));
+    } else if (sim_pod_state(pod) == SIM_POD_DOWN) {
+        (void)script_expect_effect(lua, "stop", pod);
     }
     struct sim_wait wait = script_task_wait(lua);
     sim_pod_stop(pod, spec.grace_ns, &wait);
@@ -65,6 +68,7 @@ static int node_kill(lua_State *lua)
 {
     bool is_host = true;
     script_read_options(lua, &is_host);
+    (void)script_expect_effect(lua, "kill", script_self(lua));
     sim_pod_kill(script_self(lua), is_host);
     return 0;
 }
@@ -190,6 +194,7 @@ static int node_restart(lua_State *lua)
 static int node_pause(lua_State *lua)
 {
     sim_pod_pause(script_self(lua), script_draw_duration(lua, 2, "n:pause"));
+    (void)script_expect_effect(lua, "pause", script_self(lua));
     return 0;
 }
 

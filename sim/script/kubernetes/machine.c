@@ -1,5 +1,6 @@
 /* Machines, the Nodes of Kubernetes, as objects of a scenario (docs/scenario-api.md, Kubernetes). */
 #include "sim/script/kubernetes/calls.h"
+#include "sim/script/scheduler/script_effects.h"
 
 static int refuse_unknown_machine(lua_State *lua, struct sim_kubernetes *kube, const char *name)
 {
@@ -48,6 +49,19 @@ static struct sim_machine *read_options_and_get_k8s_node(lua_State *lua, void *t
     return script_self(lua);
 }
 
+static void count_disrupted_pods(lua_State *lua, const struct sim_machine *machine)
+{
+    struct sim_world *world = sim_machine_world(machine);
+    (void)script_expect_effect(lua, "machine", NULL);
+    for (size_t index = 0; index < sim_world_pod_count(world); index += 1) {
+        struct sim_pod *node = sim_world_pod_at(world, index);
+        struct sim_kube_pod_status status;
+        if (sim_kube_pod_status(node, &status) && status.machine == machine) {
+            sim_effect_add(script_expect_effect(lua, "machine", node));
+        }
+    }
+}
+
 /* ---- Maintenance ------------------------------------------------------------------------------ */
 
 static int call_cordon(lua_State *lua)
@@ -87,6 +101,7 @@ static int call_drain(lua_State *lua)
     if (options.is_awaited) {
         script_check_sleep(lua);
     }
+    count_disrupted_pods(lua, machine);
     sim_machine_drain(machine, options.timeout_ns);
     const struct script_goal goal = {"drain", is_drain_over, .context = machine};
     return options.is_awaited ? script_await(lua, goal, RP_TIME_NEVER, 0, push_drain_result) : 0;
@@ -115,6 +130,9 @@ static int call_set_fault(lua_State *lua)
     const int fault = script_running_call(lua)->argument;
     struct outage_settings outage = {0, true};
     struct sim_machine *machine = read_options_and_get_k8s_node(lua, &outage);
+    if (fault != SIM_MACHINE_SOUND) {
+        count_disrupted_pods(lua, machine);
+    }
     sim_machine_set_fault(
         machine, outage.reaches_peers ? (enum sim_machine_fault)fault : SIM_MACHINE_ISOLATED,
         outage.duration_ns);

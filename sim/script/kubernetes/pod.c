@@ -1,5 +1,6 @@
 /* The Lua methods of a node object that act on its Kubernetes pod (docs/scenario-api.md, Kubernetes). */
 #include "sim/script/kubernetes/calls.h"
+#include "sim/script/scheduler/script_effects.h"
 #include "sim/script/scheduler/script_prevented.h"
 
 /* The default of the kubelet's --eviction-pressure-transition-period. */
@@ -65,6 +66,7 @@ static int node_delete_pod(lua_State *lua)
     if (!sim_kube_pod_status(script_self(lua), &status)) {
         return refuse_without_pod(lua, script_self(lua));
     }
+    sim_effect_add(script_expect_effect(lua, "delete_pod", script_self(lua)));
     sim_kube_pod_delete(script_self(lua), removal.is_forced ? 0 : removal.grace_ns);
     sim_kubernetes_disown_empty_dir(script_self(lua));
     return script_succeeded(lua);
@@ -94,6 +96,7 @@ static int node_evict(lua_State *lua)
         return script_prevented(lua, false,
                                 "its machine has no power, so its kubelet cannot evict it");
     }
+    sim_effect_add(script_expect_effect(lua, "evict", node));
     sim_kube_pod_evict(node, reasons[removal.reason], removal.grace_ns, removal.pressure_ns);
     sim_kubernetes_disown_empty_dir(node);
     return script_succeeded(lua);

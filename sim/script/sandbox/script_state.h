@@ -69,6 +69,8 @@ struct script {
     char *live_refusal;      /* owned; the first refusal, which pcall may have caught */
     rp_time_ns refreshed_ns; /* when the reports of real processes were last refreshed */
     struct json_t *steps;    /* owned; NULL unless the steps are listed */
+    struct sim_effects effects;
+    struct json_t *excused_effects;     /* owned, or NULL; see sim_effects_warn */
     struct sim_warnings early_warnings; /* raised before the world exists */
     char error[SCRIPT_TEXT_MAX];
 };

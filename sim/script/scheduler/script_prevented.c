@@ -1,6 +1,7 @@
 #include "sim/script/scheduler/script_prevented.h"
 
 #include "sim/cluster/world_state.h"
+#include "sim/script/scheduler/script_effects.h"
 #include "sim/script/values/options.h"
 
 #define WARNED_KEY                                                                                 \
@@ -31,7 +32,10 @@ int script_prevented(lua_State *lua, bool is_mistake, const char *format, ...)
     script_write_place(lua, place, sizeof place);
     const char *call = lua_pushfstring(lua, "%s%s had no effect: ", place, script_call_name(lua));
     (void)luaL_getsubtable(lua, LUA_REGISTRYINDEX, WARNED_KEY);
-    if (lua_getfield(lua, -1, call) == LUA_TNIL) {
+    if (sim_effects_has_kind(script_call_method(script_running_call(lua))) &&
+        script_effects_enter(lua)) {
+        sim_effect_explain(script_expect_effect(lua, NULL, NULL), reason, true);
+    } else if (lua_getfield(lua, -1, call) == LUA_TNIL) {
         lua_pushboolean(lua, true);
         lua_setfield(lua, -3, call);
         sim_warnings_add_named(&script_of(lua)->world->run->result.warnings, call, reason, ".",

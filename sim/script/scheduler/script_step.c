@@ -1,11 +1,11 @@
 #include "sim/script/scheduler/script_step.h"
 
 #include <jansson.h>
-#include <stdlib.h>
 
 #include "sim/truth/service.h"
 #include "sim/nemesis/node_fault.h"
 #include "sim/script/record/script_record.h"
+#include "sim/script/scheduler/script_effects.h"
 #include "sim/script/scheduler/script_story_internal.h"
 
 /* ---- c:fault_at -------------------------------------------------------------------------------- */
@@ -17,8 +17,9 @@ struct armed_fault {
     uint64_t count; /* counts down */
     rp_time_ns duration_ns;
     bool is_from_command_line;
-    char place[128]; /* of the call */
-    char label[];    /* the copy to which `node` points */
+    struct json_t *effect; /* borrowed */
+    char place[128];       /* of the call */
+    char label[];          /* the copy to which `node` points */
 };
 
 static void on_healed(void *context, uint64_t argument)
@@ -45,6 +46,7 @@ static void on_trigger(struct script_listener *listener,
     listener->is_over = has_name(occurrence->pod, fault->node) && fault->count > 0 &&
                         --fault->count == 0 && sim_pod_is_up(occurrence->pod);
     if (listener->is_over) {
+        sim_effect_add(fault->effect);
         sim_node_fault_inject(occurrence->pod, fault->kind, fault->duration_ns);
         script->is_fault_injected |= fault->is_from_command_line;
         script->story->fault_count += 1; /* The final checks would cut the fault short. */
@@ -79,6 +81,12 @@ static int call_fault_at(lua_State *lua)
     *fault = read;
     fault->node = memcpy(fault->label, read.node, label_bytes);
     script_write_place(lua, fault->place, sizeof fault->place);
+    const size_t event = read.listener.event;
+    const char *reason =
+        lua_pushfstring(lua, "%s did not report the event '%s' in time", fault->node,
+                        event == SCRIPT_EVENT_ANY ? "any" : sim_protocol_event_name(event));
+    fault->effect = script_expect_effect(lua, "trigger", NULL);
+    sim_effect_explain(fault->effect, reason, false);
     return 0;
 }
 
@@ -91,7 +99,7 @@ static bool has_node(struct sim_world *world, const char *name)
     return is_known;
 }
 
-bool script_steps_report_unused(const struct script *script, char *error_out, size_t error_bytes)
+bool script_steps_check_nodes(const struct script *script, char *error_out, size_t error_bytes)
 {
     for (const struct script_listener *each = script->story->events.listeners; each != NULL;
          each = each->next) {
@@ -104,14 +112,6 @@ bool script_steps_report_unused(const struct script *script, char *error_out, si
                            fault->place, fault->node);
             return false;
         }
-        char *before = sim_format("%sA fault of c:fault_at was not injected: ", fault->place);
-        char *after = sim_format(
-            " did not report the event '%s' in time.",
-            each->event == SCRIPT_EVENT_ANY ? "any" : sim_protocol_event_name(each->event));
-        sim_warnings_add_named(&sim_world_result(script->world)->warnings, before, fault->node,
-                               after, false);
-        free(before);
-        free(after);
     }
     return true;
 }

@@ -9,8 +9,8 @@
 
 /* Lists the steps if `script->steps` is set, and arms `script->fault_at`. Returns false after setting the error. */
 bool script_steps_begin(struct script *script);
-/* Warns of each fault of c:fault_at that was not injected. Returns false, with an error, if its node never existed. */
-bool script_steps_report_unused(const struct script *script, char *error_out, size_t error_bytes);
+/* Returns false, with an error, if the node of a c:fault_at never existed. */
+bool script_steps_check_nodes(const struct script *script, char *error_out, size_t error_bytes);
 
 extern const struct script_call script_step_calls[];
 

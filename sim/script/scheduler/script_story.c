@@ -1,15 +1,19 @@
 /* Coroutines of the story. Each resume is an event of the clock, so it is in the fingerprint;
  * between two waits of a coroutine the virtual clock stands still. */
+#include "sim/base/json_value.h"
 #include "sim/run/run.h"
 #include "sim/script/scheduler/script_story_internal.h"
 
 #include <stdlib.h>
 
 #include "sim/script/record/script_record.h"
+#include "sim/script/scheduler/script_effects.h"
 #include "sim/workload/workload.h"
 
 /* What a coroutine costs of the instructions that a script has between sleeps. */
-#define TASK_WORK 500u
+#define TASK_WORK    500u
+#define NEVER_CALLED "its function was never called before `run` ended"
+#define ONLY_WAITED  "its function only waited until `run` ended"
 
 /* ---- Ends ------------------------------------------------------------------------------------- */
 
@@ -68,6 +72,24 @@ struct script_task *script_running_task(lua_State *lua)
     return script_of(lua)->story->running;
 }
 
+static void count_task_effect(struct script_task *task)
+{
+    sim_effect_add(task->effect);
+    task->effect = NULL;
+}
+
+void script_story_note_call(lua_State *lua, enum script_call_kind kind)
+{
+    struct script *script = script_of(lua);
+    script->effects.call = NULL;
+    if (kind == SCRIPT_CALL_FAULT) {
+        (void)script_effects_enter(lua);
+    }
+    if ((kind == SCRIPT_CALL_FAULT || kind == SCRIPT_CALL_WORK) && script->story->running != NULL) {
+        count_task_effect(script->story->running);
+    }
+}
+
 static void run_task(struct script_task *task, int argument_count)
 {
     struct script *script = task->script;
@@ -80,10 +102,12 @@ static void run_task(struct script_task *task, int argument_count)
     story->running = NULL;
     script->task_number = 0;
     script_record_rest(script);
+    script->effects.call = NULL;
     if (status == LUA_YIELD && !script->is_over) {
         RP_ASSERT(result_count == 0 && task->call != NULL);
         return;
     }
+    count_task_effect(task);
     if (status != LUA_OK || script->is_over) {
         script_take_error(script, task->thread, status);
         script_story_fail(script);
@@ -111,6 +135,9 @@ static void resume_event(void *context, uint64_t number)
     for (int row = 0; row < argument_count; row += 1) {
         lua_rawgeti(task->thread, LUA_REGISTRYINDEX, task->result_references[row]);
         luaL_unref(task->script->lua, LUA_REGISTRYINDEX, task->result_references[row]);
+    }
+    if (task->call != NULL) {
+        count_task_effect(task);
     }
     task->result_count = 0;
     task->call = NULL;
@@ -249,6 +276,15 @@ static struct script_task *new_task(lua_State *lua)
     return task;
 }
 
+/* Makes the coroutine of c:go, c:at or c:every. */
+static struct script_task *new_scheduled_task(lua_State *lua)
+{
+    struct script_task *task = new_task(lua);
+    task->effect = script_effects_enter(lua) ? script_expect_effect(lua, "trigger", NULL) : NULL;
+    sim_effect_explain(task->effect, NEVER_CALLED, false);
+    return task;
+}
+
 static int begin_protected(lua_State *lua)
 {
     struct script_story *story = script_of(lua)->story;
@@ -337,12 +373,15 @@ static void write_hint(const struct script_task *task, FILE *log)
 }
 
 /* Work that c:go or c:at began and that is not done when the story has returned: a hint in the script's log names the
- * first such call, since the run may pass without the load that it was written for. */
+ * first such call that gets no warning, since the run may pass without the load that it was written for. */
 static void hint_at_unfinished(struct script *script)
 {
     const struct script_task *first = NULL;
     for (struct script_task *task = script->story->tasks; task != NULL; task = task->next) {
-        if ((first == NULL || task->number < first->number) && is_unfinished(task)) {
+        if (task->effect != NULL && sim_json_get_count(task->effect, "count") == 0) {
+            const bool has_begun = task->call != NULL && !task->is_endless;
+            sim_effect_explain(task->effect, has_begun ? ONLY_WAITED : NEVER_CALLED, false);
+        } else if ((first == NULL || task->number < first->number) && is_unfinished(task)) {
             first = task;
         }
     }
@@ -410,7 +449,7 @@ static int call_go(lua_State *lua)
 {
     script_take_function(lua, 2, "c:go");
     lua_settop(lua, 2);
-    resume_at(new_task(lua), 0);
+    resume_at(new_scheduled_task(lua), 0);
     return 0;
 }
 
@@ -419,7 +458,7 @@ static int call_at(lua_State *lua)
     uint64_t at_ns = script_draw_duration(lua, 2, "c:at");
     script_take_function(lua, 3, "c:at");
     lua_settop(lua, 3);
-    resume_at(new_task(lua), at_ns);
+    resume_at(new_scheduled_task(lua), at_ns);
     return 0;
 }
 
@@ -469,7 +508,7 @@ static int call_every(lua_State *lua)
     lua_pushinteger(lua, (lua_Integer)every_ns.high);
     lua_pushvalue(lua, 3);
     lua_pushcclosure(lua, tick, 4);
-    struct script_task *task = new_task(lua);
+    struct script_task *task = new_scheduled_task(lua);
     task->is_endless = true;
     resume_at(task, 0);
     return 0;

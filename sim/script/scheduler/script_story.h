@@ -30,6 +30,7 @@ struct script_task {
     int result_references[2], result_count; /* handed to the coroutine when it resumes */
     rp_time_ns due_ns;                      /* when it was last scheduled to resume */
     uint64_t sequence;                      /* orders tasks that are due at one time */
+    struct json_t *effect; /* borrowed; NULL once the function has acted, woken or returned */
     struct script_task *next, *next_idle;
 };
 
@@ -60,6 +61,8 @@ void script_task_place(const struct script_task *task, char *text_out, size_t te
 
 rp_time_ns script_now(lua_State *lua);
 struct script_task *script_running_task(lua_State *lua); /* NULL outside of coroutines */
+/* Precedes each call, so that its effects are counted for its line. */
+void script_story_note_call(lua_State *lua, enum script_call_kind kind);
 /* These functions apply the guards SCRIPT_CHANGES and SCRIPT_SLEEPS to the running call. */
 void script_check_change(lua_State *lua);
 void script_check_sleep(lua_State *lua);

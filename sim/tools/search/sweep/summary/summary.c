@@ -163,8 +163,11 @@ static bool add_run(void *context, const struct sweep_run *run)
     summary->run_count += 1;
     sim_reach_add(&summary->reach, json_object_get(run->result, "reach"));
     sweep_seen_add(&summary->seen, run->extra);
+    char *group = sweep_key(run->scenario, summary->plan->scenarios[index].sets);
+    summary->remarks.group = summary->scenarios[index].remarks.group = group;
     report_remarks_add(&summary->remarks, run->scenario, run->result);
     report_remarks_add(&summary->scenarios[index].remarks, run->scenario, run->result);
+    free(group);
     sim_lua_push_function(summary->lua, MODULE, "add");
     lua_pushvalue(summary->lua, 1);
     lua_pushinteger(summary->lua, (lua_Integer)index + 1);
