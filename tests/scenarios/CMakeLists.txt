@@ -115,6 +115,10 @@ add_test(NAME scenarios.arc_model
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_arc_model.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
 set_tests_properties(scenarios.arc_model PROPERTIES LABELS sim TIMEOUT 120)
 
+add_test(NAME scenarios.models
+    COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_models.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
+set_tests_properties(scenarios.models PROPERTIES LABELS sim TIMEOUT 120)
+
 add_test(NAME scenarios.alike
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_alike.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
 set_tests_properties(scenarios.alike PROPERTIES LABELS sim TIMEOUT 300)
