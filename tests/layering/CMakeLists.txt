@@ -19,7 +19,7 @@ set_tests_properties(format PROPERTIES SKIP_RETURN_CODE 77)
 set(named ${CMAKE_CURRENT_SOURCE_DIR}/named_tests.sh)
 add_test(NAME docs.named_tests
     COMMAND sh ${named} ${CMAKE_SOURCE_DIR} tests/reference-tests.md docs/arc-models.md docs/testing.md
-        docs/architecture.md docs/behaviour.md docs/wire.md docs/measurements.md)
+        docs/architecture.md docs/behaviour.md docs/wire.md docs/measurements.md docs/origin.md)
 file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/wrong.md "`test_frame: no_such_claim`\n")
 add_test(NAME docs.named_tests_fires
     COMMAND sh ${named} ${CMAKE_SOURCE_DIR} ${CMAKE_CURRENT_BINARY_DIR}/wrong.md)
