@@ -35,10 +35,57 @@ done
 run new a b
 expect 2 'give one name' 'two names'
 run new absent/a
-expect 2 'cannot create absent/a.lua: No such file' 'a missing folder'
+expect 0 '' 'a missing folder'
+run new absent/a.lua/b
+expect 2 'absent/a.lua' 'a file in place of the folder'
 (ulimit -f 1 && run new empty/large && exit "$code") || code=$?
 expect 2 'cannot write empty/large.lua' 'a write that fails'
 [ -z "$(ls -A empty)" ] || fail "a refused command left $(ls -A empty)"
+
+# ---- new --like ----
+mkdir copies
+for model in rollout replay hostile-peer; do
+    run new "copies/my_$model" --like "model-$model"
+    expect 0 '' "a copy of model-$model"
+    sed "s/\"my-$model\"/\"model-$model\"/" "copies/my_$model.lua" |
+        cmp -s - "$sources/scenarios/models/$(echo "$model" | tr - _).lua" || fail "the copy of model-$model differs"
+done
+run run copies/my_replay.lua --json
+expect 0 '' 'the copy of a model'
+grep -q '"scenario": *"my-replay"' out.txt || fail "the name of the copy: $(head -c 200 out.txt)"
+run new copies/my_replay --like model-rollout
+expect 2 'my_replay.lua already exists' 'a copy over an existing file'
+grep -q 'attacker' copies/my_replay.lua || fail "a copy overwrote a file"
+
+# Commands in comments run the copy, whether they named the original by its name or by its file.
+run new copies/load --like capacity
+grep -q '^--   replisim sweep load.lua --set' copies/load.lua || fail "a stale name: $(grep 'replisim ' copies/load.lua)"
+run new copies/third --like 'my work/second.lua'
+expect 0 '' "a copy of the user's file"
+! grep second copies/third.lua || fail "a stale file name"
+
+# A module must be the same file for the copy, even if only `run` loads it.
+mkdir -p modules/lib copies/lib
+echo 'return 1' | tee modules/lib/_one.lua >copies/lib/_one.lua
+echo "return { name = 'late', run = function() require('lib._one') end }" >modules/late.lua
+run new copies/late --like modules/late.lua
+expect 2 'requires lib/_one.lua' 'a module of another folder'
+run new modules/later --like modules/late.lua
+expect 0 '' 'a module of the same folder'
+
+echo 'return { name = "com" .. "puted", run = function() end }' >computed.lua
+echo 'return {' >broken.lua
+while IFS='|' read -r original message; do
+    run new empty/deep/copy --like "$original"
+    expect 2 "$message" "--like $original"
+done <<'END'
+model-replai|did you mean model-replay
+computed.lua|its name is not written as
+broken.lua|broken.lua:[0-9]
+nemesis/everything|requires _
+modules|modules
+END
+[ -z "$(ls -A empty)" ] || fail "a refused copy left $(ls -A empty)"
 
 # ---- list scenarios ----
 # on_terminal ARGUMENT...: leaves what a terminal shows in shown.txt.

@@ -1,6 +1,12 @@
 -- The files that `replisim new` writes.
 local new = {}
 
+---@class cli.NewScenario
+---@field file string the new file, without its folder
+---@field name string
+---@field types string the folder of the definitions
+---@field original? { name: string, file: string, source: string } the scenario of --like
+
 local SCENARIO = [[
 -- replisim run FILE                      runs this scenario once
 -- replisim run FILE --set release=arc    runs it on the model of Arc
@@ -36,15 +42,27 @@ return {
 ]]
 
 ---@param out terminal.Output
----@param stem string the file's name without ".lua"
-function new.scenario(out, stem)
-  out.write((SCENARIO:gsub("%u+", { FILE = stem .. ".lua", NAME = (stem:gsub("_", "-")) })))
+---@param scenario cli.NewScenario
+function new.scenario(out, scenario)
+  out.write((SCENARIO:gsub("%u+", { FILE = scenario.file, NAME = scenario.name })))
+end
+
+--- Prints the original with the new name. Commands in its comments that ran the original then run the copy.
+---@param out terminal.Output
+---@param scenario cli.NewScenario
+function new.copy(out, scenario)
+  local original = assert(scenario.original)
+  local declaration = "(name%s*=%s*[\"'])" .. original.name:gsub("%p", "%%%0") .. "([\"'])"
+  local source = original.source:gsub(declaration, "%1" .. scenario.name .. "%2", 1)
+  out.write((source:gsub("(replisim %l+ )([%w_./-]*%w)", function(command, word)
+    if word == original.name or word:match("[^/]*$") == original.file then return command .. scenario.file end
+  end)))
 end
 
 ---@param out terminal.Output
----@param types string the folder of the definitions
-function new.editor_settings(out, types)
-  local escaped = types:gsub('[%c"\\]', function(byte) return ("\\u%04x"):format(byte:byte()) end)
+---@param scenario cli.NewScenario
+function new.editor_settings(out, scenario)
+  local escaped = scenario.types:gsub('[%c"\\]', function(byte) return ("\\u%04x"):format(byte:byte()) end)
   out.raw('{\n  "runtime.version": "Lua 5.4",\n  "workspace.library": ["%s"]\n}', escaped)
 end
 
