@@ -1,5 +1,5 @@
 #!/bin/sh
-# Builds replisim and runs a first scenario: a pod rotation. From a fresh checkout on Linux this is
+# Builds replisim and runs a first scenario: a rollout under load. From a fresh checkout on Linux this is
 # the one command to see it work.
 #
 # usage: sh sim/quickstart.sh [OPTION of `replisim run`...]      e.g. --seed 7 --set files=1000
@@ -12,7 +12,7 @@ root=$(cd "$(dirname "$0")/.." && pwd)
 cd "$root"
 . sim/setup.sh
 
-scenario=scenarios/rotation/pod_rotation.lua
+scenario=model-rollout
 out=out/quickstart
 
 # shellcheck disable=SC2086 # a list of words

@@ -12,6 +12,11 @@ for file in README.txt help.txt; do
         fail "$file does not say what replisim is"
 done
 
+# The README shows the scenario that the quick start runs.
+# shellcheck disable=SC2016 # backticks of Markdown
+sed -n '/^```lua$/,/^```$/p' "$sources/README.md" | grep -v '^```' | diff - "$sources/scenarios/models/rollout.lua" ||
+    fail "the README's copy of scenarios/models/rollout.lua differs"
+
 "$program" --manual >page.1
 cmp -s page.1 "$sources/docs/replisim.1" ||
     fail "docs/replisim.1 is out of date: replisim --manual >docs/replisim.1: $(diff page.1 "$sources/docs/replisim.1")"
