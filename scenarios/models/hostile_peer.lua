@@ -9,10 +9,10 @@ return {
   run = function(c)
     -- Let an honest peer, reader-1, copy the files before the attack begins.
     local writer = c:node("writer-1")
-    writer:flush{ files = 5 }
+    writer:flush{ files = 20 }
     c:settle("1m")
 
-    -- The attack needs a node that fetches from the hostile peer. A new reader asks a file's writer first.
+    -- The attack needs a node that fetches from the hostile peer, such as a new reader.
     writer:hostile{ kind = "corrupt-body" }
     local reader = c:add{ role = "reader" }
     c:sleep("1m")
