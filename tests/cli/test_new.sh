@@ -121,5 +121,7 @@ expect 0 '' 'a search'
 grep -q '^own  *scenarios/own.lua$' out.txt || fail "the search misses a local scenario: $(cat out.txt)"
 grep -q '^pod-rotation ' out.txt || fail "the search misses a bundled scenario: $(cat out.txt)"
 ! grep -q '^clock-' out.txt || fail "the search finds too much"
+run list scenarios replay
+grep -q '^fetch-path-replay ' out.txt || fail "models/replay.lua hides the search for its name: $(cat out.txt)"
 
 finish

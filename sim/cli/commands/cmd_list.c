@@ -55,7 +55,11 @@ static bool list_scenarios_of(const char *argument, const char *view)
         argument = cli_keep(sim_format("%s/", argument)); /* A scenario has the same name. */
     }
     const char *located = cli_scenarios_locate(argument);
-    const bool is_word = !is_markdown && argument[0] != '\0' && cli_is_missing(located) &&
+    /* A single word, such as "replay", is searched for even if one scenario's file has that name. */
+    const bool is_single_word =
+        cli_is_missing(argument) && !path_is_folder(located) && strpbrk(argument, "-_") == NULL;
+    const bool is_word = !is_markdown && argument[0] != '\0' &&
+                         (cli_is_missing(located) || is_single_word) &&
                          strchr(argument, '/') == NULL && !cli_has_ending(argument, ".lua");
     const bool is_terminal = isatty(STDOUT_FILENO);
     /* In a CI log, cli_scenarios_find must get the argument, to print that it uses a bundled folder. */
