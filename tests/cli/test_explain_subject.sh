@@ -78,4 +78,10 @@ run explain "$sources/scenarios/security/leave_replayed.lua" --set release=phase
 says 'attacker-[0-9]+ repeats the leave request that reader-1 sent'
 follows_no_file
 
+name="a check that fails because of a forged request"
+run explain "$sources/scenarios/security/heartbeat_as_leave.lua" --set release=phase3 --property scenario-check \
+    -q -j 1 --tries 1
+says 'attacker-[0-9]+ repeats the join request that reader-1 sent'
+follows_no_file
+
 finish

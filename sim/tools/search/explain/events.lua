@@ -24,6 +24,7 @@ local GOOD_OUTCOMES = { queued = true, ok = true, pulled = true, present = true,
 ---@field path? string
 ---@field peer? string
 ---@field is_problem? boolean something failed, or was refused or lost
+---@field is_replay? boolean
 ---@field is_message? boolean
 ---@field arrived_s? number
 ---@field [string] any

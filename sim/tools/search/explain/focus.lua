@@ -247,6 +247,8 @@ function focus.weigh(found, event)
   if is_here and found.log_index and event.index == found.log_index then
     weight = math.max(weight, event.kind == "applied" and 12 or 7)
   end
+  -- A replay may have harmed a node other than its recipient.
+  if event.is_replay and found.topics.requests then weight = math.max(weight, 7) end
   if event == found.last then return 20 end
   if found.last and time_on(found.node, event) == found.last_s then
     local is_cause = event.kind == "applied" and event.index == found.last.index

@@ -88,6 +88,7 @@ local function describe_replay(witness, event, request, seen)
     if sent.nonce == request.nonce then frame = sent end
   end
   event.is_message, event.is_problem, event.topic = frame ~= nil, true, "requests"
+  event.is_replay = true
   event.time_s, event.node = (frame or seen).time_s, (frame or seen).node
   event.sender, event.sent = request.node, ("%.3f s"):format(request.time_s)
   event.text = (frame and "repeats" or "receives a replay of")
