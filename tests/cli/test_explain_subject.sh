@@ -58,9 +58,6 @@ for limit in stale.max behind incomplete; do
 done
 explain --set cluster.release=arc --at-most missing=0
 says 'the file is db/cpu/b.parquet' 'reader-2 .*gives up pulling the file'
-name="the subjects in the result"
-run run case.lua --at-most lag.p99=3s --json
-says '"subjects":\{"files":\["db/cpu/b.parquet"\],"nodes":\["reader-2"\]'
 
 explain --at-most bytes=1
 follows_no_file

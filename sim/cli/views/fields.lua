@@ -64,8 +64,7 @@ guarantees.starts: for `readable`, `{judged, excused, not_judged}`: the processe
 violations: `{property, rank, time_s, final_checks, node, pod, place, detail, tolerated}`. `place`
   is equal for equal causes; `tolerated` ones do not fail the run. `detail` is for people; programs
   should read the following fields, which only some violations have
-violations.subjects: `{files, nodes, log_entries}`, lists of what the violation is about. For a
-  limit, they name its worst sample, such as the slowest copy
+violations.subjects: `{files, nodes, log_entries}`, lists of what the violation is about
 violations.message, violations.file, violations.line: the text of a failed `c:check` or `c:always`,
   or the summary of a wait; the position of a `c:check`
 violations.wait, violations.awaited: the kind of a wait that timed out; what it waited for. That is

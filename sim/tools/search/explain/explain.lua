@@ -134,7 +134,7 @@ local function run_with_witness(small, trials, is_reduced)
   local recorder = witness.new(failure, earlier)
   recorder.is_reduced = is_reduced
   local function simulate(job)
-    local time_s, course = earlier.sample_s or earlier.time_s, 0
+    local time_s, course = recorder.failure_s, 0
     if failure.is_crash then time_s, course = math.huge, earlier.course end
     return native.witness(recorder, failure.property, failure.place, time_s, course, job)
   end

@@ -103,8 +103,8 @@ local function find_oldest_missing(all, own, latest_s)
   end
 end
 
---- Returns the files of the violation's log entry, or else one that the node failed on or lacks. Guarantees and limits
---- name their files. A scenario's own check can be about anything, so only a dropped file is assumed to matter.
+--- Returns the files of the violation's log entry, or else one that the node failed on or lacks. Guarantees and most
+--- limits have a file of their own. A scenario's check can be about anything, so only a dropped file counts for it.
 local function guess_files(found, failure, all, own)
   if LIMITS_ON_MISSING[failure.limit] then
     return { find_oldest_missing(all, own, found.time_s) }
@@ -155,8 +155,8 @@ end
 function focus.find(witness, all)
   local run, failure = witness.run, witness.failure
   local found = {
-    node = run.subjects.nodes[1] or "", nodes = {}, path = witness.files[1], files = {},
-    log_index = run.subjects.log_entries[1], time_s = run.sample_s or run.time_s,
+    node = witness.node or "", nodes = {}, path = witness.files[1], files = {},
+    log_index = run.subjects.log_entries[1], time_s = witness.failure_s,
     is_loss = failure.is_loss or failure.limit == "avoidable_loss", last_s = witness.last_s,
   }
   local own

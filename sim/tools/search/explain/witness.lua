@@ -4,6 +4,7 @@ local events = require "sim.tools.search.explain.events"
 local faults = require "sim.tools.search.explain.faults"
 local messages = require "sim.tools.search.explain.messages"
 local story = require "sim.tools.search.explain.story"
+local worst_sample = require "sim.tools.search.explain.worst_sample"
 
 local on = {
   fault = faults.add, process_changed = faults.process_changed, copy_lost = faults.copy_lost,
@@ -18,8 +19,10 @@ local function ring(capacity) return { capacity = capacity, count = 0 } end
 ---@param run shrink.Report an earlier run of the same scenario, which has shown how it fails
 ---@return explain.Witness
 function on.new(failure, run)
-  local files = run.subjects.files
+  local sample = failure.limit and worst_sample(failure.limit, run) or {}
+  local files = sample.path and { sample.path } or run.subjects.files
   local witness = {
+    failure_s = sample.time_s or run.time_s, node = sample.node or run.subjects.nodes[1],
     failure = failure, run = run, files = files, is_subject = {},
     rings = { subjects = ring(4096), nodes = ring(8192), files = ring(32768), routine = ring(256) },
     number = 0, -- Events are numbered in the order in which they end.
@@ -65,7 +68,7 @@ function on.failure_reached(witness, last)
   if witness.failure.is_crash then -- The subjects of a crash are those of the last observation.
     local seen = witness.last_seen
     witness.files = { seen.path }
-    witness.run.time_s, witness.run.subjects.nodes = last.time_s, { seen.node }
+    witness.failure_s, witness.node = last.time_s, seen.node
   end
   witness.story = story.select(witness)
 end

@@ -27,7 +27,7 @@
 ---@field time_s number
 ---@field node string
 ---@field subjects { files: string[], nodes: string[], log_entries: integer[] }
----@field sample_s? number for a limit, the time of its worst sample (sim/result/worst_sample.h)
+---@field samples? table for a limit: the slowest `copy` and `write`, and the `staleness` and `service` of the result
 ---@field last_words? string the last line that a crashed run printed, such as a failed assertion
 ---@field detail string
 ---@field message string the detail without its position in the scenario file

@@ -24,11 +24,10 @@ local function describe_violation(run, violation)
   run.time_s, run.node, run.pod = violation.time_s, violation.node, violation.pod or violation.node
   run.detail, run.message = violation.detail, violation.message
   run.final_checks, run.subjects = violation.final_checks, violation.subjects
-  run.sample_s = violation.sample_s
 end
 
---- Returns the violation that the run's reason describes, or else the first one of the property. Losses are listed last,
---- but count from when they happened. With `prefers_loss`, a lost file comes before all others.
+--- Returns the violation that the run's reason describes, or else the first one of the property. Losses are listed
+--- last, but count from when they happened. With `prefers_loss`, a lost file comes before all others.
 local function find_violation(violations, property, prefers_loss)
   if not property then return ranking.by_rank(violations)[1] end
   local first
@@ -125,6 +124,7 @@ function report.of_facts(facts, wanted)
       describe_violation(run, violation)
     end
   end
+  run.samples = first and first.limit and result.samples
   run.symptoms, run.is_of_arc = find_symptoms(result, first), first and first.is_of_arc
   if wanted.target and wanted.target.file ~= "" then
     run.has_target = find_target_loss(run, result.losses, wanted.target)

@@ -11,7 +11,6 @@
 #include "sim/engine/trace.h"
 #include "sim/result/expect.h"
 #include "sim/result/failure.h"
-#include "sim/result/worst_sample.h"
 #include "sim/run/run.h"
 #include "sim/script/script.h"
 #include "sim/tools/search/shrink/mechanism.h"
@@ -120,8 +119,7 @@ static void world_begins(void *context, struct sim_world *world)
 
 /* ---- Facts ------------------------------------------------------------------------------------ */
 
-static json_t *violation_json(const struct sim_violation *violation,
-                              const struct sim_result *result, const struct watched *watched)
+static json_t *violation_json(const struct sim_violation *violation, const struct watched *watched)
 {
     const char *place = violation->place, *detail = violation->detail;
     const json_t *fields = violation->fields;
@@ -141,10 +139,6 @@ static json_t *violation_json(const struct sim_violation *violation,
     const enum sim_rank rank = sim_violation_rank(violation->property, place);
     json_object_update_new(facts, json_pack("{ss si sb}", "rank", sim_rank_name(rank), "rank_index",
                                             rank, "is_expected", violation->is_awaited));
-    if (sim_limit_at(place) != NULL) {
-        json_object_set_new(facts, "sample_s",
-                            sim_json_real(sim_worst_sample(result, sim_limit_at(place)).time_s));
-    }
     json_object_set_new(facts, "subjects",
                         sim_subjects_json(&violation->subjects, json_string_nocheck));
     free(check);
@@ -157,8 +151,7 @@ static json_t *result_json(const struct script_outcome *outcome, const struct wa
     json_t *violations = json_array(), *losses = json_array(), *limits = json_object();
     for (size_t row = 0; row < result->violation_count; row += 1) {
         if (!result->violations[row].is_tolerated) {
-            json_array_append_new(violations,
-                                  violation_json(&result->violations[row], result, watched));
+            json_array_append_new(violations, violation_json(&result->violations[row], watched));
         }
     }
     for (size_t row = 0; row < result->lost_listed_count; row += 1) {
@@ -181,6 +174,11 @@ static json_t *result_json(const struct script_outcome *outcome, const struct wa
         "lost_count", sim_json_count(result->lost_count), "virtual_s", result->virtual_seconds,
         "no_leader", result->no_leader, "remarks", report_remarks_document(&remarks), "config",
         result->config_json != NULL ? json_loads(result->config_json, 0, NULL) : NULL);
+    json_object_set_new(facts, "samples",
+                        json_pack("{sO* sO* sO* sO*}", "copy",
+                                  json_array_get(result->lag.slow_copies, 0), "write",
+                                  result->visible.slowest, "staleness", result->lag.staleness,
+                                  "service", result->service));
     report_remarks_clear(&remarks);
     json_decref(stored);
     return facts;

@@ -75,7 +75,7 @@ end
 function runs.overload(run)
   local window = load.choose(result.load(run.load), result.recovery(run.recovery) ~= nil)
   if not window or not load.is_overloaded(window) then return nil end
-  return { limit = window.limit and load.resource(window.limit) or "the time lost to failed fetches" }
+  return { limit = window.limit and load.resource(window.limit) or "the time of failed fetches" }
 end
 
 --- Returns how much the run lost, and its first lost file. Returns nil if it lost nothing.
