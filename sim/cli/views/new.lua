@@ -47,22 +47,26 @@ function new.scenario(out, scenario)
   out.write((SCENARIO:gsub("%u+", { FILE = scenario.file, NAME = scenario.name })))
 end
 
---- Prints the original with the new name. Commands in its comments that ran the original then run the copy.
+--- Prints the original with the new name, also in the commands of its comments.
 ---@param out terminal.Output
 ---@param scenario cli.NewScenario
 function new.copy(out, scenario)
   local original = assert(scenario.original)
   local declaration = "(name%s*=%s*[\"'])" .. original.name:gsub("%p", "%%%0") .. "([\"'])"
   local source = original.source:gsub(declaration, "%1" .. scenario.name .. "%2", 1)
-  out.write((source:gsub("(replisim %l+ )([%w_./-]*%w)", function(command, word)
-    if word == original.name or word:match("[^/]*$") == original.file then return command .. scenario.file end
-  end)))
+  source = source:gsub("(replisim %l+ )([%w_./-]*%w)", function(command, word)
+    local is_original = word == original.name or word:match("[^/]*$") == original.file
+    return command .. (is_original and scenario.file or word)
+  end)
+  out.write(source)
 end
 
 ---@param out terminal.Output
 ---@param scenario cli.NewScenario
 function new.editor_settings(out, scenario)
-  local escaped = scenario.types:gsub('[%c"\\]', function(byte) return ("\\u%04x"):format(byte:byte()) end)
+  local escaped = scenario.types:gsub('[%c"\\]', function(byte)
+    return ("\\u%04x"):format(byte:byte())
+  end)
   out.raw('{\n  "runtime.version": "Lua 5.4",\n  "workspace.library": ["%s"]\n}', escaped)
 end
 
