@@ -11,7 +11,7 @@
 
 #define KEY_BYTES 256
 #define HOSTILE_KIND(name, text, ...)                                                              \
-    {text, "answer", "forged", "the node was asked for no file that it would forge", false},
+    {text, "answer", "forged", "nobody fetched a file to which `" text "` applied", false},
 #define IS_DELAY(value) ((value) == FAULT_VALUE_DURATION || (value) == FAULT_VALUE_PERIOD)
 #define DISK_KIND(name, key, value, ...)                                                           \
     {"disk." key, "disk call", IS_DELAY(FAULT_VALUE_##value) ? "delayed" : "failed",               \
@@ -55,9 +55,9 @@ static const struct kind {
     {"capture", "message", "captured", "the attacker saw no matching message", false},
     {"tamper", "message", "altered", "the attacker saw no matching message", false},
     {"drop", "message", "dropped", "the attacker saw no matching message", false},
-    {"send", "request", "forged", "it reached no running node", false},
-    {"replay", "request", "replayed", "it reached no running node", false},
-    {"flood", "connection", "opened", "it reached no running node", false},
+    {"send", "request", "forged", "no running node accepted the connection", false},
+    {"replay", "request", "replayed", "no running node accepted the connection", false},
+    {"flood", "connection", "opened", "no running node accepted the connection", false},
     {"trigger", "action", "triggered", "the node never reached that event", false},
 };
 

@@ -98,6 +98,9 @@ static void syn_send(struct net_conn *conn, rp_time_ns at_ns)
         return;
     }
     struct net_link *link = net_link(net, conn->from, host->site);
+    if (link->trouble->faults.has_latency || link->trouble->stalled_until_ns > at_ns) {
+        net_count_effect(net, "link", link);
+    }
     rp_time_ns arrive_ns =
         net_later(at_ns + net_latency(net, link), link->trouble->stalled_until_ns);
     for (rp_time_ns wait_ns = RP_NS_PER_S;

@@ -50,7 +50,7 @@ static int node_stop(lua_State *lua)
     script_read_options(lua, &spec);
     if (spec.is_volume_lost && !sim_pod_is_gone(pod)) {
         sim_must_succeed(sim_pod_replace(pod, &spec, &pod));
-    } else if (sim_pod_state(pod) == SIM_POD_DOWN) {
+    } else if (sim_pod_stays_down(pod)) {
         (void)script_expect_effect(lua, "stop", pod);
     }
     struct sim_wait wait = script_task_wait(lua);
