@@ -6,7 +6,8 @@ return {
     .. "effect on later restarts.",
   phase = 3,
   cluster = { writers = 2, readers = 3, release = "current" },
-  expect = { lost = 0 },
+  -- The leader need not send a snapshot, and the last rule only observes.
+  expect = { lost = 0, may_have_no_effect = { "a:drop" } },
 
   run = function(c)
     local option = { force_new_cluster = 2 }

@@ -5,6 +5,7 @@ return {
   about = "A node runs out of slots for partial files and for inbound connections. It rejects the excess and leaks no slot.",
   cluster = { writers = 1, readers = 1 },
   closing = "short",
+  expect = { may_have_no_effect = { "a:send" } }, -- The first request must find no slot.
 
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")

@@ -7,6 +7,7 @@ return {
   params = {},
   cluster = { name = "prod", writers = 1, readers = 1 },
   closing = "short",
+  expect = { may_have_no_effect = { "a:capture" } }, -- Nobody fetches a path that was refused.
   breaks = { phase2 = "scenario-check", phase3 = "scenario-check" },
 
   run = function(c)

@@ -2,6 +2,9 @@
 -- reader-2, which was down while they were written, starts and requests them.
 local M = {}
 
+-- The rule in `listen` only observes.
+M.expect = { may_have_no_effect = { "a:drop" } }
+
 local function sum_of(c, paths)
   local wanted, bytes = {}, 0
   for _, path in ipairs(paths) do wanted[path] = true end

@@ -24,6 +24,7 @@ return {
     follower:disk{ stat_error = 0.3, read_error = 0.3 }
     member:flood(follower, { kind = "fetches", rate = c.params.rate, for_ = "3s" })
     c:sleep("3s")
+    c:flush{ files = 12, bytes = "1KiB", every = "50ms" } -- A pull first checks whether its file exists.
     follower:disk{}
     c:flush{ files = 2 }
     c:settle("2m")

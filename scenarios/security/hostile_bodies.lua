@@ -10,6 +10,7 @@ return {
   params = { files = 3 },
   cluster = { writers = 1, readers = 2 },
   closing = "short",
+  expect = hostile.expect,
   breaks = { arc = "converges", phase3 = "converges" },
 
   run = function(c)

@@ -10,6 +10,7 @@ return {
   params = { files = 3 },
   cluster = { writers = 1, readers = 2 },
   closing = "short",
+  expect = hostile.expect,
 
   run = function(c)
     for _, kind in ipairs{ "garbage-frame", "huge-frame", "zero-frame", "wrong-type", "malformed-json" } do

@@ -12,6 +12,7 @@ return {
     return { writers = 1, readers = 2, config = { replication_fetch_timeout_ms = params.timeout_s * 1000 } }
   end,
   closing = "short",
+  expect = hostile.expect,
   breaks = { arc = "liveness", phase3 = "liveness" },
 
   run = function(c)

@@ -11,6 +11,7 @@ return {
   cluster = { writers = 2, readers = 3,
     config = { replication_pull_workers = 4, replication_fetch_timeout_ms = 2000 } },
   closing = "short",
+  expect = { may_have_no_effect = { "n:hostile" } }, -- A drawn kind may go unused; the last check is enough.
   limit = "2h",
   breaks = { arc = "every-wait-bounded" },
 

@@ -7,6 +7,7 @@ return {
   params = {},
   cluster = { writers = 1, readers = 1, tls = true },
   closing = "short",
+  expect = { may_have_no_effect = { "a:capture", "a:tamper", "a:drop" } },
 
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")

@@ -22,6 +22,7 @@ return {
     writer:rewrite(over, { bytes = "12KiB" })
     writer:flush{ path = again, bytes = "12KiB" }
     local new = { [over] = writer:sha256(over), [again] = writer:sha256(again) }
+    c:sleep("10ms") -- A message that is still on its way would arrive after the heal.
     writer:kill{ host = false }
     c.net:heal()
     c:sleep(c.params.down)

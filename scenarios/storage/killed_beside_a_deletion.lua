@@ -16,6 +16,7 @@ return {
     c:settle("1m")
     c.net:isolate(writer)
     local new = writer:flush{ bytes = "30KiB" }[1]
+    c:sleep("10ms") -- A message that is still on its way would arrive after the heal.
     writer:kill{ host = false }
     c.net:heal()
     c:delete(old)

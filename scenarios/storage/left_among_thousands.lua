@@ -15,9 +15,10 @@ return {
       c.net:isolate(writer)
       local left = writer:flush{ files = 20, bytes = 100, measurement = "mem" }
       writer:kill{ host = true }
+      writer:disk{ list_error = fault.list_error or false } -- it lists its files only when it starts
       writer:start{ config = config }
       c:sleep("10s")
-      writer:disk(fault) -- it has read its notes of unregistered files by now
+      if fault.read_error then writer:disk(fault) end -- it has read its notes of unregistered files by now
       c.net:heal()
       c:sleep("20s")
       writer:disk{}

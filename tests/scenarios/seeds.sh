@@ -6,6 +6,7 @@
 #   without scenarios: all of scenarios/. The program is REPLISIM_PROGRAM, or the first that is built
 #   of build/release, build/check and build/dev.
 # A run also fails if its summary contradicts itself (summary.awk).
+# A scenario also fails if each of several seeds warns that the same call had no effect.
 # One run in fifty has --check-hashes, chosen by the name of its file and its seed.
 # Exit codes: 0 every run passed, 1 some did not, 2 the command is wrong.
 set -eu
@@ -51,12 +52,14 @@ if [ $# -eq 0 ]; then
 fi
 
 said=$(mktemp)
-trap 'rm -f "$said"' EXIT INT TERM
+idle=$(mktemp)
+trap 'rm -f "$said" "$idle"' EXIT INT TERM
 
 passed=0
 failed=0
 for scenario in "$@"; do
     seed=$first
+    : >"$idle"
     turn=$(printf %s "${scenario##*/}" | cksum)
     turn=$((${turn%% *} % 50))
     while [ "$seed" -le "$last" ]; do
@@ -77,8 +80,13 @@ for scenario in "$@"; do
             grep -q '^ *reproduce: ' "$said" ||
                 echo "reproduce: replisim run $scenario --seed $seed"
         fi
+        sed -n 's/^ *warning  *\(.* had no effect: .*\)/\1/p' "$said" | sort -u >>"$idle"
         seed=$((seed + 1))
     done
+    if [ "$first" -lt "$last" ] && sort "$idle" | uniq -c | grep "^ *$((last - first + 1)) "; then
+        failed=$((failed + 1))
+        echo "FAILED: $scenario: a fault had no effect with any seed"
+    fi
 done
 echo "$passed runs passed, $failed failed"
 [ "$failed" -eq 0 ]

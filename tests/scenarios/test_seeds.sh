@@ -18,6 +18,11 @@ cat >broken.lua <<'LUA'
 return { name = "broken", about = "Stops with an error.", closing = "short",
   cluster = { writers = 1, readers = 1 }, run = function(c) error("no story") end }
 LUA
+cat >idle.lua <<'LUA'
+return { name = "idle", about = "The fault comes with seed 3 alone.", closing = "short",
+  cluster = { writers = 1, readers = 1 },
+  run = function(c) c:at(c.seed == 3 and 1 or 9, function() c:node("reader-1"):pause(1) end) c:sleep(2) end }
+LUA
 
 # seeds CODE PATTERN NAME ARGUMENT...: the output matches, whatever the stream.
 seeds()
@@ -36,6 +41,8 @@ seeds 1 '^5 runs passed, 1 failed$' "one fails" 1 3 good.lua odd.lua
 seeds 1 'reproduce: replisim run odd.lua --seed 2' "the repeat line" 2 2 odd.lua
 seeds 1 '^FAILED: broken.lua with seed 7: exit code 2$' "an error" 7 7 broken.lua
 seeds 1 'reproduce: replisim run gone.lua --seed 1' "an absent scenario" 1 1 gone.lua
+seeds 1 '^FAILED: idle.lua: a fault had no effect' "a fault without an effect" 1 2 idle.lua
+seeds 0 '^3 runs passed, 0 failed$' "an effect with one seed" 1 3 idle.lua
 seeds 2 '^seeds.sh: usage' "no numbers" one 2 good.lua
 seeds 2 '^seeds.sh: usage' "the wrong way round" 2 1 good.lua
 
