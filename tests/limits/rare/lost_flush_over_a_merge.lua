@@ -1,0 +1,17 @@
+-- A reader keeps the source of a merged file that it never receives. A flush overwrites the merged
+-- file, and is lost. The manifest links merges by path, so the source seems to stand in for the flush.
+return {
+  name = "limit-lost-flush-over-a-merge",
+  about = "Nodes return overwritten rows in place of a lost flush to the path of a merged file.",
+  cluster = { writers = 1, readers = 2, leader = "writer-1" },
+  closing = "short",
+  run = function(c)
+    c:flush{ bytes = 100 }
+    c:settle()
+    c.net:isolate("reader-2")
+    local merged = assert(c:compact{ inputs = 1 })
+    c:flush{ path = merged, bytes = 50 }
+    c:sleep("2s")
+    for _, id in ipairs{ "writer-1", "reader-1" } do assert(c:node(id):remove(merged)) end
+  end,
+}
