@@ -124,4 +124,25 @@ function guarantees.of_runs(counts, names_scenario)
   end, {})
 end
 
+--- Returns at most four lines about many runs: those of `of_runs` if they are as few, and else one for each guarantee.
+---@param counts guarantees.Count[]
+---@param names_scenario boolean
+---@return string[]
+function guarantees.briefly(counts, names_scenario)
+  local lines = guarantees.of_runs(counts, names_scenario)
+  if #lines <= 4 then return lines end
+  local function label(count) return caveats.LABELS[count.cause] or LABELS[count.status] or count.status end
+  local judged = list.filter(subtract_caveats(counts), function(count) return count.status ~= "unmet" end)
+  list.sort_by(judged, function(count) return guarantees.ORDER[count.name] end)
+  return list.map(list.group(judged, function(count) return count.name end), function(own)
+    local parts = list.map(list.group(own, label), function(alike, index)
+      local runs = 0
+      for _, count in ipairs(alike) do runs = runs + count.runs end
+      local noun = index > 1 and "" or runs == 1 and " run" or " runs"
+      return ("%s in %d%s"):format(label(alike[1]), runs, noun)
+    end)
+    return own[1].name .. ": " .. table.concat(parts, ", ")
+  end)
+end
+
 return guarantees

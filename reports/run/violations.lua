@@ -13,20 +13,34 @@ local ORIGINS = { ["expect/lost"] = 1, ["expect/at"] = 2, ["story/check"] = 3, [
 local CONDITIONS = { condition = true, rotate = true, successor = true }
 local NODES_NAMED = 4
 
---- Returns a copy of a list in which the items that fail a run come first, and within them the worst rank. The sort is
---- stable.
+local function origin_of(item) return ORIGINS[(item.place or ""):match("^%l+/%l*")] or 4 end
+
+--- Returns whether an item is harm that clients can see: a broken guarantee, or an exceeded limit.
+---@param item { property: string?, place: string? }
+---@return boolean
+function violations.is_harm(item)
+  local origin = origin_of(item)
+  return guarantees.ORDER[item.property] ~= nil or origin == ORIGINS["expect/lost"]
+    or origin == ORIGINS["expect/at"]
+end
+
+--- Returns whether an item violates an internal property that its release is known to violate.
+---@param item { property: string?, place: string?, known_in: string? }
+---@return boolean
+function violations.is_only_known(item) return item.known_in ~= nil and not violations.is_harm(item) end
+
+--- Returns a copy of a list in which the items that fail a run come first. Among them, harm to clients is first, and
+--- known violations are last, especially those of the final checks. The rank decides otherwise. The sort is stable.
 ---@generic T: { rank: string?, tolerated: boolean?, is_expected: boolean? }
 ---@param items T[]
 ---@return T[]
 function violations.by_rank(items)
-  local sorted, keys = {}, {}
-  for index, item in ipairs(items) do
-    local rank = (RANKS[item.rank] or 5) + ((item.tolerated or item.is_expected) and 5 or 0)
-    local origin = ORIGINS[(item.place or ""):match("^%l+/%l*")] or 4
-    sorted[index], keys[item] = item, (rank * 4 + origin) * #items + index
-  end
-  table.sort(sorted, function(left, right) return keys[left] < keys[right] end)
-  return sorted
+  return list.sort_by(list.extend({}, items), function(item)
+    local class = violations.is_harm(item) and 1 or 2
+    if violations.is_only_known(item) then class = item.final_checks and 4 or 3 end
+    return (item.tolerated or item.is_expected) and 1 or 0, class, RANKS[item.rank] or 5,
+      origin_of(item)
+  end)
 end
 
 --- Sorts like by_rank, except that broken guarantees precede the other items that fail a run, and tolerated guarantees
@@ -59,6 +73,18 @@ end
 ---@return string
 function violations.subject(node, pod)
   return pod and pod ~= node and ("%s (%s)"):format(pod, node) or node
+end
+
+--- Returns a text in which each word that is the name of a node is replaced by the name of that node's pod.
+---@param text string
+---@param pods { name: string, node: string? }[]? the member `service.pods` of a result
+---@param subject { node: string, pod: string? } its pod takes precedence over later ones of the same node
+---@return string
+function violations.name_pods(text, pods, subject)
+  local names = {}
+  for _, pod in ipairs(pods or {}) do names[pod.node or pod.name] = pod.name end
+  names[subject.node] = subject.pod or names[subject.node]
+  return (text:gsub("[%w_./-]*[%w_]", names))
 end
 
 --- Returns whether the detail of a violation is only the condition that a scenario waited for.

@@ -8,6 +8,18 @@ local reason = {}
 
 local QUOTE_BYTES_MAX, OTHERS_NAMED_MAX = 300, 5
 
+--- Says what a broken guarantee means to a client, by its place or else by its name.
+local HARMS = {
+  kept = "acknowledged rows were lost",
+  ["guarantee/one-copy"] = "acknowledged rows were never replicated",
+  ["guarantee/stranded"] = "acknowledged rows are stranded on a volume that no pod uses",
+  readable = "queries returned incomplete results",
+  ["guarantee/doubled"] = "queries counted rows twice",
+  ["nothing-else"] = "a node accepted corrupt data",
+  ["guarantee/deleted"] = "queries returned deleted rows",
+  available = "the cluster did not recover",
+}
+
 --- Returns the first line of a text without its final period. A long one is truncated at a character boundary.
 local function excerpt(text)
   local line = text:match("[^\n]*")
@@ -17,6 +29,10 @@ local function excerpt(text)
 end
 
 local function describe_loss(lost)
+  if lost.on_claims and lost.on_claims.count == lost.count then
+    local subject, is_singular = clients.lost_subject(lost.count, 0)
+    return ("%s %s stranded on retained claims"):format(subject, is_singular and "is" or "are")
+  end
   local files, writes = lost.count, 0
   for _, entry in ipairs(lost.files) do
     if entry.writes then files, writes = files - 1, writes + entry.writes end
@@ -52,8 +68,8 @@ local function describe_wait(cause)
   return lead .. excerpt(cause.message) .. (pod and "; " .. excerpt(pod) or "")
 end
 
-local function describe_violation(cause)
-  local place, detail = cause.place, cause.detail
+local function describe_violation(cause, pods)
+  local place, detail = cause.place, violations.name_pods(cause.detail, pods, cause)
   if cause.measure then return "a limit was exceeded: " .. excerpt(detail) end
   if place == "expect/not-seen" then return "the scenario " .. excerpt(detail) end
   if cause.wait then return describe_wait(cause) end
@@ -61,26 +77,42 @@ local function describe_violation(cause)
     return ("a check of the scenario failed at %.3f s: %s"):format(cause.time_s,
       excerpt(cause.message))
   end
-  local lead = guarantees.ORDER[cause.property] and "the guarantee %s was broken"
-    or "the property %s was violated"
-  return ("%s%s at %.3f s%s: %s"):format(lead:format(cause.property),
+  local where = ("%s at %.3f s%s"):format(
     cause.node == "" and "" or " on " .. (cause.pod or cause.node):sub(1, 100), cause.time_s,
-    cause.final_checks and ", in the final checks" or "", excerpt(detail))
+    cause.final_checks and ", in the final checks" or "")
+  if guarantees.ORDER[cause.property] then
+    return ("%s, which breaks `%s`%s: %s"):format(HARMS[place] or HARMS[cause.property],
+      cause.property, where, excerpt(detail))
+  end
+  return ("the property %s was violated%s%s: %s"):format(cause.property, where,
+    cause.known_in and ", which is a known defect of " .. cause.known_in or "", excerpt(detail))
+end
+
+--- Returns whether all guarantees were judged, and held without a caveat.
+local function is_harmless(result)
+  local held = list.filter(result.guarantees or {},
+    function(item) return item.status == "held" and not item.caveat end)
+  return #held == 4
 end
 
 local function explain_failure(result, failures)
-  local damage, text = describe_damage(result), describe_violation(failures[1])
-  local is_loss, first = failures[1].place:find("^expect/lost%-"), result.lost.files[1]
+  local worst, first = failures[1], result.lost.files[1]
+  local damage, text = describe_damage(result), describe_violation(worst, result.pods)
+  local is_loss = worst.place:find("^expect/lost%-")
+  local why = first and excerpt(violations.name_pods(first.reason, result.pods, first))
   if is_loss and first.writes then
-    text = ("%s%s %s"):format(damage, result.lost.count == 1 and ":" or ". At first,",
-      excerpt(first.reason))
+    text = ("%s%s %s"):format(damage, result.lost.count == 1 and ":" or ". At first,", why)
   elseif is_loss then
     text = ("%s. The %sfile is lost because %s"):format(damage,
-      result.lost.count == 1 and "" or "first ", excerpt(first.reason))
+      result.lost.count == 1 and "" or "first ", why)
   elseif damage then
     text = damage .. ", and " .. text
+  elseif violations.is_only_known(worst) and is_harmless(result) then
+    text = "no client was harmed, but " .. text
   end
-  local groups = list.group(failures, function(failure) return failure.property end)
+  local groups = list.group(failures, function(failure)
+    return (failure == worst or not violations.is_only_known(failure)) and failure.property
+  end)
   local others, rest = list.head(
     list.map(groups, function(group, index) return index > 1 and group[1].property end),
     OTHERS_NAMED_MAX)
@@ -101,8 +133,19 @@ local function explain_pass(result)
   return table.concat(parts, " ")
 end
 
+--- Returns the position of the violation that the reason describes, as a decimal number, or "0" if none fails the run.
+---@param items table[] the run's violations, each with `is_expected`
+---@return string
+function reason.position(items)
+  local worst = violations.by_rank(items)[1]
+  for index, item in ipairs(items) do
+    if item == worst and not (item.tolerated or item.is_expected) then return tostring(index) end
+  end
+  return "0"
+end
+
 --- Returns the reason in one line, or "" for a pass that needs no explanation.
----@param result table some members of result.json, `no_leader`, `no_leader_since_s`, and `is_expected` in each
+---@param result table some members of result.json, `pods`, `no_leader`, `no_leader_since_s`, and `is_expected` in each
 --- violation
 ---@return string
 function reason.text(result)

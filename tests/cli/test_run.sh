@@ -91,7 +91,7 @@ cmp -s last.txt there.txt || fail "the end of a failing run: $(cat last.txt)"
 run run failing.lua -q
 [ "$(tail -n 1 out.txt)" = 'reproduce: replisim run failing.lua --seed 1' ] || fail "-q of a failing run: $(cat out.txt)"
 run run failing.lua --without converges
-grep -q 'explain:' out.txt && fail "explain does not take --without"
+grep -q 'explain: .*--without converges' out.txt || fail "the command that explains lacks --without"
 
 # A shell takes these lines as they are, whatever is in a name or a value.
 mkdir "a b"

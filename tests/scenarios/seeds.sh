@@ -66,7 +66,7 @@ for scenario in "$@"; do
         code=0
         check=
         [ $((seed % 50)) -ne "$turn" ] || check=--check-hashes
-        "$program" run "$scenario" --seed "$seed" ${check:+"$check"} >"$said" 2>&1 || code=$?
+        "$program" run "$scenario" --seed "$seed" --verbose ${check:+"$check"} >"$said" 2>&1 || code=$?
         [ "$code" -ne 0 ] || awk -f "$root/tests/scenarios/summary.awk" "$said" || code=1
         if [ "$code" -eq 0 ]; then
             passed=$((passed + 1))

@@ -129,14 +129,20 @@ static void world_ends(void *context, struct sim_world *world)
         !(search_parting_detach(run->parting, is_complete, &error) || cli_fail_with(&error));
 }
 
-/* The sinks of `run` are set, everything else in it is zero. The caller clears the outcome. */
-static void run_once(struct run *run, FILE *log)
+static struct script_options given_script(void)
 {
     struct script_options script = given.script;
     script.sets = given.sets.list;
     script.set_count = given.sets.count;
     script.withouts = given.withouts.items;
     script.without_count = given.withouts.count;
+    return script;
+}
+
+/* The sinks of `run` are set, everything else in it is zero. The caller clears the outcome. */
+static void run_once(struct run *run, FILE *log)
+{
+    struct script_options script = given_script();
     script.log = log;
     script.watch_context = run;
     script.world_begins = world_begins;
@@ -322,7 +328,8 @@ static void print_outcome(struct run *run, const char *out)
             cli_error("%s: the result could not be printed", given.script.path);
         }
     } else if (!is_wrong && outcome->result != NULL) { /* A wrong scenario was not judged. */
-        const struct cli_summary summary = {.script = &given.script,
+        const struct script_options script = given_script();
+        const struct cli_summary summary = {.script = &script,
                                             .report = out,
                                             .is_quiet = given.is_quiet,
                                             .is_verbose = given.is_verbose,

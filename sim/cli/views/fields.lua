@@ -64,6 +64,7 @@ guarantees.starts: for `readable`, `{judged, excused, not_judged}`: the processe
 violations: `{property, rank, time_s, final_checks, node, pod, place, detail, tolerated}`. `place`
   is equal for equal causes; `tolerated` ones do not fail the run. `detail` is for people; programs
   should read the following fields, which only some violations have
+violations.known_in: the release of the node, if that release is known to violate the property
 violations.subjects: `{files, nodes, log_entries}`, lists of what the violation is about
 violations.message, violations.file, violations.line: the text of a failed `c:check` or `c:always`,
   or the summary of a wait; the position of a `c:check`

@@ -1,6 +1,7 @@
 -- Reports a sweep or a check to GitHub Actions: annotations, and the summary page of the job.
 local answer = require "reports.check.answer"
 local clients = require "reports.run.clients"
+local sweep_table = require "sim.cli.views.sweep_table"
 local sweep_view = require "sim.cli.views.sweep"
 local terminal = require "sim.cli.views.terminal"
 local upgrade = require "reports.check.upgrade"
@@ -8,8 +9,8 @@ local wording = require "reports.check.wording"
 local count, head = terminal.count, terminal.head
 local github = {}
 
--- GitHub shows ten annotations of each level for a step, and accepts a page of 1 MiB.
-local ANNOTATIONS_MAX, GROUPS_ON_PAGE = 10, 500
+-- GitHub shows ten annotations of each level for a step.
+local ANNOTATIONS_MAX = 10
 
 local function percent_encode(character) return ("%%%02X"):format(character:byte()) end
 
@@ -61,10 +62,15 @@ end
 ---@param sweep sweep.Summary
 function github.page(out, sweep)
   local fence = ("~"):rep(16)
-  sweep.is_quiet = false
-  out.raw("### replisim sweep\n\n%stext", fence)
-  sweep_view.summary(out, sweep, GROUPS_ON_PAGE)
-  out.raw("\n  version: %s\n%s\n", sweep.program, fence)
+  sweep.is_quiet, sweep.is_verbose = false, false
+  out.raw("### replisim sweep\n")
+  if sweep.varied then sweep_table.markdown(out, sweep) end
+  out.raw("%stext", fence)
+  sweep_view.summary(out, sweep)
+  sweep.is_verbose = true
+  out.raw("%s\n\n<details><summary>With --verbose</summary>\n\n%stext", fence, fence)
+  sweep_view.summary(out, sweep)
+  out.raw("\n  version: %s\n%s\n\n</details>\n", sweep.program, fence)
 end
 
 local function annotate_place(out, level, name, message, place)

@@ -52,11 +52,13 @@ local function print_stages(out, label, stages, rows)
     local share = 100 * (seconds[stage.key] or 0) / total
     return share >= 1 and ("%s %.0f %%"):format(stage.description, share)
   end)
+  out.item("verbose")
   if total > 0 then out.raw("  %-12s %s", label, table.concat(shares, ", ")) end
 end
 
 local function print_visible(out, result)
   local visible = result.visible_seconds
+  out.item("medium")
   if visible.count == 0 then
     return out.raw("  visible      no acknowledged write had to become visible")
   end
@@ -66,6 +68,7 @@ end
 
 local function print_lag(out, result)
   local refills = result.refill_seconds
+  out.item("medium")
   if result.lag_seconds.count > 0 then
     out.raw("  lag          %s", describe_totals(out, delays.lag, result.lag_seconds))
     print_stages(out, "lag stages", result.stage_names.lag, result.stages)
@@ -74,6 +77,7 @@ local function print_lag(out, result)
       result.lost.count > 0 and "was" or "had to be")
   end
   if refills.count > 0 then
+    out.item("low")
     out.raw("  refill       time to refill after a loss: %s",
       describe_totals(out, delays.lag, refills))
   end
@@ -89,6 +93,7 @@ local function print_primaries(out, primaries)
     return text
   end), PRIMARIES_SHOWN)
   if #shown < 2 then return end
+  out.item("verbose")
   out.line("  primary      %s%s", table.concat(shown, ", then "),
     rest > 0 and ", and " .. terminal.count(rest, "more change") or "")
 end
@@ -97,7 +102,10 @@ end
 ---@param out terminal.Output
 ---@param result run.Result
 function lag.load(out, result)
+  local importance = "verbose"
   for _, line in ipairs(load.lines(results.load(result.load), results.recovery(result.recovery))) do
+    if line.is_bad then importance = "high" end
+    out.item(line.label == "load" and "low" or importance)
     out.raw("  %s %s", out.paint(line.is_bad and "red" or "plain", ("%-12s"):format(line.label)),
       terminal.escape(line.text))
   end
@@ -110,8 +118,10 @@ function lag.of_run(out, result)
   if result.visible_seconds then print_visible(out, result) end
   print_lag(out, result)
   local stale = lag_sections.stale_nodes(read)
+  out.item(result.service and "verbose" or "medium") -- With pods, `incomplete` says what clients saw.
   if stale then out.line("  stale        %s", stale) end
   for _, problem in ipairs(clients.problems(read)) do
+    out.item(problem.is_normal and "low" or "medium", "problem")
     out.raw("  %s %s", out.paint("yellow", ("%-12s"):format(problem.label)),
       terminal.escape(problem.text))
   end

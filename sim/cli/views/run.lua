@@ -1,10 +1,13 @@
--- The summary of one run.
+-- The summary of one run: one screen, or everything with --verbose.
 local clients = require "reports.run.clients"
 local cut_off = require "sim.result.cut_off"
+local effects = require "reports.run.effects"
 local format = require "sim.base.lua.format"
 local guarantees = require "reports.run.guarantees"
+local known_defects = require "sim.cli.views.known_defects"
 local lag = require "sim.cli.views.lag"
 local remarks = require "reports.run.remarks"
+local screen = require "sim.cli.views.screen"
 local terminal = require "sim.cli.views.terminal"
 local verdict = require "sim.cli.views.verdict"
 local violations = require "reports.run.violations"
@@ -15,20 +18,31 @@ local run = {}
 
 local CAUSES_SHOWN, SAMPLES_SHOWN, CUT_OFFS_SHOWN, UNRECOVERABLE_SHOWN = 5, 3, 12, 5
 
+local PASS_LINES, FAIL_LINES = 16, 25
+
 local VERDICT_COLOURS = { pass = "green", inconclusive = "yellow" }
 
 local function label_prefix(name) return name and name .. ": " or "" end
 
 local function print_run_header(out, result)
+  out.item("essential")
   out.raw("%s  %s  seed %s",
     out.paint(VERDICT_COLOURS[result.verdict] or "red", result.verdict:upper()),
     out.paint("bold", result.scenario or ""), result.seed)
   verdict.remarks(out, result, guarantees.of_run(result.guarantees))
+end
+
+--- Prints the load, the settings, and the size of the run.
+local function print_circumstances(out, result)
   lag.load(out, result)
   local config, params = remarks.settings(result.config), remarks.settings(result.params)
+  out.item("low")
   if config then out.line("  config       %s", config) end
+  out.item("verbose")
   out.line("  scenario     %s", result.path)
+  out.item("low")
   if params then out.line("  parameters   %s", params) end
+  out.item("low")
   if result.live then
     out.line("  ran          live with the driver %s: %s for the scenario, %s in total",
       result.live.driver, format.seconds(result.virtual_seconds),
@@ -37,6 +51,7 @@ local function print_run_header(out, result)
     out.raw("  ran          %s of virtual time in %s, %d events",
       format.seconds(result.virtual_seconds), format.seconds(result.wall_seconds), result.events)
   end
+  out.item("low")
   out.raw("  cluster      %s, %s, %s replicated", count(result.nodes, "node"),
     count(result.files, "registered file"), format.bytes(result.bytes_replicated))
 end
@@ -44,12 +59,15 @@ end
 --- Returns the number of acknowledged writes that were lost from buffers. Live runs do not record it.
 local function lost_writes(result) return result.writes and result.writes.lost or 0 end
 
+local function pods_of(result) return result.service and result.service.pods end
+
 local function print_lost_files(out, result)
   local lost = result.lost
   if lost.count == 0 then return end
   local may_be_on_disk = #lost.files < lost.count or map(lost.files,
     function(file) return file.cause == "undone" or file.cause == "stranded" end)[1]
   local buffers = map(lost.files, function(file) return file.writes end)
+  out.item("high")
   if lost_writes(result) > 0 then
     out.raw("  %s         %s", out.paint("red", "lost"), clients.lost_writes(lost_writes(result)))
   end
@@ -59,6 +77,12 @@ local function print_lost_files(out, result)
       lost.count == 1 and "is" or "are",
       may_be_on_disk and "not returned by any query" or "on no disk any more")
   end
+  if result.verdict == "pass" and not result.is_verbose then
+    out.item("medium")
+    out.line("%15s%s: %s", "", lost.files[1].path,
+      violations.name_pods(lost.files[1].reason, pods_of(result), lost.files[1]))
+  end
+  out.item("verbose")
   for _, file in ipairs((head(lost.files, SAMPLES_SHOWN))) do
     out.line("    %10.3f s  %s%s", file.time_s, label_prefix(file.cluster), file.path)
     out.line("%18s%s%s", "", file.reason, file.pod and file.pod ~= file.node
@@ -67,6 +91,7 @@ local function print_lost_files(out, result)
   if lost.count > SAMPLES_SHOWN then
     out.raw("%18sand %d more; --json lists them under `lost`", "", lost.count - SAMPLES_SHOWN)
   end
+  out.item(result.verdict == "pass" and "medium" or "verbose")
   if #map(result.violations, function(violation) return violation.is_loss end) == 0 then
     verdict.loss_command(out, result.arguments, (" "):rep(18))
   end
@@ -74,7 +99,8 @@ end
 
 local function print_cut_off_nodes(out, sentences)
   local shown, rest = head(sentences, CUT_OFFS_SHOWN)
-  for _, sentence in ipairs(shown) do
+  for index, sentence in ipairs(shown) do
+    out.item(index == 1 and "high" or "low", "cut-off node")
     out.raw("  %s      %s", out.paint("yellow", "cut off"), terminal.escape(sentence))
   end
   if rest > 0 then out.raw("%15sand %d more; --json lists all", "", rest) end
@@ -88,29 +114,33 @@ local function print_unrecoverable(out, result)
   local shown, rest = head(map(result.unrecoverable, function(item)
     return not is_lost[name(item)] and name(item) .. item.reason
   end), UNRECOVERABLE_SHOWN)
-  for _, text in ipairs(shown) do
+  for index, text in ipairs(shown) do
+    out.item(index == 1 and "high" or "low", "unrecoverable item")
     out.raw("  %s  %s", out.paint("yellow", "no recovery"), terminal.escape(text))
   end
   if rest > 0 then
     out.raw("%15sand %d more; --json lists them under `unrecoverable`", "", rest)
   end
   if #shown == 0 then return end
+  out.item("verbose")
   out.raw("%15sThe running nodes cannot repair this. %s", "",
     "It fails the run only if the scenario waits for the repair.")
 end
 
 --- Prints what the run exercised and checked.
 local function print_coverage(out, result)
-  local function print_list(template, names)
+  local function print_list(importance, template, names)
+    out.item(importance)
     if #names > 0 then out.raw(template, table.concat(map(names, terminal.escape), ", ")) end
   end
   -- c:nemesis records each action as a state of c:sometimes.
-  print_list("  actions      %s",
+  print_list("high", "  tested       %s", effects.summary(result))
+  print_list("low", "  actions      %s",
     map(result.reached, function(name) return name:match("^action (.*)") end))
-  print_list("  seen         c:sometimes: %s",
+  print_list("low", "  seen         c:sometimes: %s",
     map(result.reached, function(name) return not name:find("^action ") and name end))
-  print_list("  never seen   c:sometimes: %s", result.missed)
-  print_list("  not checked  %s (--without)", map(result.without, function(name)
+  print_list("high", "  never seen   c:sometimes: %s", result.missed)
+  print_list("high", "  not checked  %s (--without)", map(result.without, function(name)
     return name == "scenario-check" and name .. ", except `expect` and limits" or name
   end))
   if result.random_faults then
@@ -119,14 +149,17 @@ local function print_coverage(out, result)
       total = total + number
       if number > 0 then kinds[#kinds + 1] = number .. " " .. kind end
     end
+    out.item("medium")
     out.raw("  faults       %d at random%s%s", total, total > 0 and ": " or "",
       table.concat(kinds, ", "))
   end
+  out.item("high")
   if result.vacuous then
     out.raw("  %s    c:nemesis caused no fault, or no file was fetched, so this run",
       out.paint("yellow", "no effect"))
     out.raw("               proves little. Give it more time or more files.")
   end
+  out.item("medium")
   if result.closing == "short" then
     out.raw("  final checks short: they ran once, without restarting the nodes")
   end
@@ -162,12 +195,35 @@ local function print_property(out, causes)
   if rest > 0 then out.raw("%18sand %s; --json lists all", "", count(rest, "more cause")) end
 end
 
---- Prints the `explain` and `shrink` commands for each failed property, because each may have its own cause.
+--- Prints one line for each cause that the reason does not describe, and the names of the other violated properties.
+local function print_other_violations(out, result)
+  local ranked, accepted = violations.by_rank(result.violations), {}
+  for _, causes in ipairs(violations.fold(ranked)) do
+    local first = causes[1][1]
+    if first.tolerated or first.is_expected then accepted[#accepted + 1] = first.property end
+    for index, cause in ipairs((first.tolerated or first.is_expected) and {} or causes) do
+      local item = cause[1]
+      local is_told = item == ranked[1] or violations.is_only_known(item)
+      if not is_told and (index == 1 or item.property == "scenario-check") then
+        local pod = item.node ~= "" and " on " .. (item.pod or item.node) or ""
+        out.item("medium", "violation")
+        out.line("  %-12s %s%s: %s", "also", item.property, pod, item.message
+          or violations.name_pods(item.detail, pods_of(result), item))
+      end
+    end
+  end
+  out.item("high")
+  known_defects.violations(out, ranked)
+  if accepted[1] then out.line("  accepted     violations of %s", table.concat(accepted, ", ")) end
+end
+
+--- Prints the `explain` and `shrink` commands. Without a property, they take the violation of the reason. Each other
+--- property may have its own cause.
 local function print_next_commands(out, result)
-  local groups = terminal.group(violations.guarantees_first(result.violations), function(violation)
+  local groups = terminal.group(violations.by_rank(result.violations), function(violation)
     return not violation.tolerated and violation.property
   end)
-  if #groups <= 1 then return verdict.next_commands(out, result) end
+  if #groups <= 1 or not result.is_verbose then return verdict.next_commands(out, result) end
   for _, group in ipairs(groups) do
     verdict.next_commands(out, { arguments = result.arguments, property = group[1].property })
   end
@@ -183,31 +239,47 @@ local function print_state_command(out, result)
     format.exact_seconds(gravest.time_s))
 end
 
----@param out terminal.Output
----@param result run.Result
-function run.summary(out, result)
+local function print_summary(out, result)
   print_run_header(out, result)
+  if not result.is_verbose then print_other_violations(out, result) end
   print_lost_files(out, result)
   lag.of_run(out, result)
   print_cut_off_nodes(out, cut_off.sentences(result))
   print_unrecoverable(out, result)
   print_coverage(out, result)
-  if not result.live then out.raw("  fingerprint  %s", result.fingerprint) end
+  print_circumstances(out, result)
+  out.item("essential")
   if result.live and result.live.compared then print_comparison(out, result.live.compared) end
+  out.item("verbose")
+  if not result.live then out.raw("  fingerprint  %s", result.fingerprint) end
   for _, causes in ipairs(violations.fold(result.violations)) do print_property(out, causes) end
   if result.verdict ~= "pass" or result.violations[1] then out.raw("") end
   verdict.late_warnings(out, result)
+  out.item("essential")
   if result.is_repeated then out.raw("  determinism: a second run had the same events") end
   if result.hashes_compared then
     out.raw("  hashes       %d verified against the file contents, %d wrong",
       result.hashes_compared, result.hashes_wrong)
   end
-  if result.report then out.line("  report: %s/index.html", result.report) end
+  if result.report then out.command("  report: %s/index.html", result.report) end
+  out.item("verbose")
   out.raw("  version: %s", result.program)
-  out.line("  reproduce: replisim run %s", result.arguments.text)
+  out.item("essential")
+  out.command("  reproduce: replisim run %s", result.arguments.text)
   if result.verdict ~= "fail" then return end
+  out.item("verbose")
   print_state_command(out, result)
+  out.item("essential")
   print_next_commands(out, result)
+end
+
+---@param out terminal.Output
+---@param result run.Result
+function run.summary(out, result)
+  if result.is_verbose then return print_summary(out, result) end
+  local page = screen.new(out)
+  print_summary(page, result)
+  page.finish(result.verdict == "pass" and PASS_LINES or FAIL_LINES, result.violations[1] ~= nil)
 end
 
 --- Prints only warnings, violations and lost files: `run --quiet`.

@@ -4,6 +4,7 @@
 #include "reports/run/stages.h"
 #include "sim/base/json_value.h"
 #include "sim/cli/common/cli.h"
+#include "sim/cli/views/diagnosis.h"
 #include "sim/nemesis/nemesis.h"
 #include "sim/result/expect.h"
 
@@ -40,6 +41,10 @@ void cli_summary_print(const struct sim_result *result, const struct cli_summary
     brief.lag.parts = brief.lag.transfers = brief.lag.slow_copies = brief.visible.parts = NULL;
     json_t *document = sim_result_members(&brief);
     annotate_violations(result, json_object_get(document, "violations"));
+
+    if (result->verdict == SIM_VERDICT_FAIL && !summary->is_quiet) {
+        cli_diagnose_run(document, summary->script);
+    }
 
     char fingerprint[33];
     sim_fingerprint_text(result->fingerprint, fingerprint);

@@ -1,9 +1,12 @@
--- The summary of a sweep.
+-- The summary of a sweep: one screen, or everything with --verbose.
 local clients = require "reports.run.clients"
 local coverage = require "sim.cli.views.coverage"
 local each_step = require "sim.cli.views.each_step"
 local format = require "sim.base.lua.format"
 local guarantees = require "reports.run.guarantees"
+local known_defects = require "sim.cli.views.known_defects"
+local screen = require "sim.cli.views.screen"
+local sweep_table = require "sim.cli.views.sweep_table"
 local terminal = require "sim.cli.views.terminal"
 local times = require "sim.cli.views.sweep_times"
 local verdict = require "sim.cli.views.verdict"
@@ -14,7 +17,8 @@ local view = {}
 --- A seed is an integer, or a string if it exceeds 2^63-1.
 ---@alias sweep.Summary table the `document` of a summary.Result, and what cmd_sweep.c adds
 
-local GROUPS_SHOWN, ROWS_SHOWN, NAMES_SHOWN, WARNINGS_SHOWN = 20, 12, 6, 5
+local SCREEN_LINES, TABLE_ROWS_SHOWN, NAMES_SHOWN = 40, 10, 6
+local GROUPS_SHOWN = 500 -- The summary page of a GitHub job holds 1 MiB.
 local EXIT_PASS, EXIT_FAIL, EXIT_WRONG = 0, 1, 2
 local ENDS = {
   pass = "passed", fail = "failed", error = "had an error in the scenario",
@@ -29,6 +33,14 @@ local STOPS = {
   broken = ": the sweep could not continue",
 }
 
+--- Returns how many rows of a list are printed.
+local function rows_shown(sweep) return sweep.is_verbose and 12 or 2 end
+
+--- Returns the number of scenarios, or of their combinations with --vary, that were planned and have no run.
+local function count_unrun(sweep)
+  return #map(sweep.outcomes, function(outcome) return outcome.runs == 0 and outcome.is_partial end)
+end
+
 --- Returns the verdict in its colour. An interrupted sweep without a failure has neither passed nor failed.
 local function coloured_verdict(out, sweep)
   local code = sweep.exit_code
@@ -39,13 +51,26 @@ local function coloured_verdict(out, sweep)
     return out.paint("red", "INCOMPLETE")
   end
   -- A sweep that only summarizes a database lacks runs if, for example, a shard was lost.
-  if (sweep.each_step or sweep.ran == 0) and code == EXIT_PASS and #sweep.not_reached > 0 then
+  local lacks_runs = (sweep.each_step or sweep.ran == 0) and #sweep.not_reached > 0
+  if code == EXIT_PASS and (lacks_runs or count_unrun(sweep) > 0) then
     return out.paint("yellow", "INCOMPLETE")
   end
   local word = code == EXIT_PASS and "PASS" or code == EXIT_WRONG and "ERROR" or "FAIL"
   if sweep.runs == 0 and code == EXIT_PASS then word = "NOTHING TO RUN" end
   if sweep.runs == 0 and #sweep.not_reached > 0 then word = "NO RESULT" end
   return out.paint(code == EXIT_PASS and "green" or "red", word)
+end
+
+--- Returns the end of the first line, which says what was planned and did not run.
+local function describe_gaps(sweep)
+  local unrun, missing = count_unrun(sweep), 0
+  if unrun > 0 then
+    return (": %d of %d %s not run"):format(unrun, #sweep.outcomes,
+      sweep.varied and "combinations" or "scenarios")
+  end
+  for _, range in ipairs(sweep.not_reached) do missing = missing + (tonumber(range.runs) + 0.0) end
+  return missing > 0 and not sweep.is_explored
+    and (": only %d of %.0f runs were made"):format(sweep.runs, sweep.runs + missing) or ""
 end
 
 local function print_sweep_header(out, sweep)
@@ -59,8 +84,9 @@ local function print_sweep_header(out, sweep)
     subject = ("%s with %d %s of %s"):format(sweep.only_name or subject, sweep.combinations,
       sweep.varied[2] and "combinations" or "values", table.concat(sweep.varied, " and "))
   end
-  out.raw("%s  %s, %s%s", coloured_verdict(out, sweep), terminal.escape(subject), seeds,
-    sweep.shard[2] > 1 and (", shard %d/%d"):format(table.unpack(sweep.shard)) or "")
+  out.raw("%s  %s, %s%s%s", coloured_verdict(out, sweep), terminal.escape(subject), seeds,
+    sweep.shard[2] > 1 and (", shard %d/%d"):format(table.unpack(sweep.shard)) or "",
+    describe_gaps(sweep))
 end
 
 local function print_runs(out, sweep)
@@ -105,10 +131,26 @@ local function list_names(names, limit, noun)
     .. (rest > 0 and (" and %d more%s"):format(rest, noun) or "")
 end
 
+local function list_scenarios(group, limit)
+  return list_names(group.scenarios[1] and group.scenarios or { group.scenario }, limit, "")
+end
+
+--- Prints the runs that failed for one reason, with an example. Its command prints the commands that follow it.
+local function print_reason(out, group, is_first)
+  local title = group.property == "" and group["end"] or violations.title(group)
+  out.raw("\n  %s in %s of %s", out.paint("red", title), count(group.runs, "run"),
+    list_scenarios(group, 2))
+  out.line("  reason       %s",
+    group.reason ~= "" and group.reason or violations.sentence(group):match("[^\n]*"))
+  known_defects.diagnosis(out, group.diagnosis)
+  out.command("  reproduce: %s", group["repeat"])
+  if is_first and group["end"] == "fail" then verdict.explain_command(out, group.arguments) end
+end
+
 --- Prints the failures that have one cause.
-local function print_failure_group(out, group)
+local function print_failure_group(out, group, sweep)
   local runs = ("    %s of %s"):format(count(group.runs, "run"),
-    list_names(group.scenarios[1] and group.scenarios or { group.scenario }, ROWS_SHOWN, ""))
+    list_scenarios(group, rows_shown(sweep)))
   local example = violations.sentence(group):match("[^\n]*")
   if group.property == "" then
     out.raw("\n  %s %s\n%s", out.paint("red", group["end"]), terminal.escape(example), runs)
@@ -117,6 +159,11 @@ local function print_failure_group(out, group)
       out.paint("bold", violations.title(group)), group.place)
     out.raw("%s, for example%s:", runs, group.final_checks and " in the final checks" or "")
     out.line("    %s", example)
+  end
+  for _, reason in ipairs(sweep.reasons) do
+    local is_same = reason.property == group.property and reason.place == group.place
+      and reason["repeat"] == group["repeat"]
+    if is_same then known_defects.diagnosis(out, reason.diagnosis) end
   end
   out.line("    reproduce: %s", group["repeat"])
   if group["end"] == "fail" then verdict.next_commands(out, group, "    ") end
@@ -136,12 +183,14 @@ end
 
 local function print_losses(out, sweep)
   local lost = sweep.lost
-  local shown, rest = head(lost.scenarios, ROWS_SHOWN)
+  local shown, rest = head(lost.scenarios, rows_shown(sweep))
   if #shown == 0 then return end
+  out.item("high")
   out.raw("\n  %s %d %s (%s) in %s%s", out.paint("red", "lost"), lost.files,
     clients.lost_noun(lost.files, lost.writes), format.bytes(lost.bytes), count(lost.runs, "run"),
     lost.writes > 0 and "; " .. clients.lost_writes(lost.writes) or "")
   for _, loss in ipairs(shown) do
+    out.item(sweep.groups[1] and "low" or "medium", "loss")
     local runs = ("%s %s%s"):format(count(loss.runs, "run, seed", "runs, seeds"),
       table.concat(loss.seeds, ", "), loss.runs > #loss.seeds and ", ..." or "")
     out.line("    %s: %d %s in %s", loss.scenario, loss.files,
@@ -150,6 +199,7 @@ local function print_losses(out, sweep)
     out.line("      %s", loss.example)
     verdict.loss_command(out, loss.arguments, "      ")
   end
+  out.item("medium", "loss")
   if rest > 0 then out.raw("    and in %d more scenarios; --json and --db list all", rest) end
 end
 
@@ -162,24 +212,26 @@ end
 --- come first.
 local function print_not_reached(out, sweep)
   if #sweep.not_reached == 0 then return end
+  out.item("essential")
   local why = sweep.missing_shards
     and ": " .. count(sweep.missing_shards, "shard is", "shards are") .. " missing or interrupted"
   out.raw("\n  %s%s", out.paint("yellow", "not run"), why or STOPS[sweep.stop] or "")
   local groups, rows = terminal.group(sweep.not_reached, seeds_of), 0
   for _, has_run in ipairs { false, true } do
     for _, ranges in ipairs(groups) do
-      if ranges[1].has_run == has_run and rows < ROWS_SHOWN then
+      if ranges[1].has_run == has_run and rows < rows_shown(sweep) then
         local names = map(ranges, function(range) return range.scenario end)
         out.raw("    %s of %s", seeds_of(ranges[1]), list_names(names, NAMES_SHOWN, " scenarios"))
         rows = rows + 1
       end
     end
   end
-  if rows == ROWS_SHOWN then out.raw("    (--json lists all)") end
+  if rows < #groups then out.raw("    (--json lists all)") end
 end
 
-local function print_unseen_states(out, states)
-  local shown, rest = head(states, ROWS_SHOWN)
+local function print_unseen_states(out, sweep)
+  local shown, rest = head(sweep.never_reached_states, rows_shown(sweep))
+  out.item("high")
   if #shown > 0 then out.raw("\n  conditions that no run met (c:sometimes):") end
   for _, state in ipairs(shown) do out.line("    %-24s %s", state.scenario, state.name) end
   if rest > 0 then out.raw("    and %d more; --json lists all", rest) end
@@ -191,42 +243,83 @@ local function print_next_command(out, sweep)
   elseif sweep.shard[2] > 1 then
     out.raw("\nnext: combine the shards with `replisim merge`, and run `replisim report` on that")
   elseif sweep.ends.pass + sweep.ends.fail > 0 then
-    out.raw("\nnext: %s", terminal.escape(sweep.report_command))
+    out.raw("")
+    out.command("next: %s", sweep.report_command)
   end
+end
+
+--- Prints what the runs have in common: the warnings, the guarantees and the measurements.
+local function print_totals(out, sweep)
+  local names_scenario = sweep.scenarios * sweep.combinations > 1
+  local describe = sweep.is_verbose and guarantees.of_runs or guarantees.briefly
+  -- On a screen, the failures have their own reasons.
+  local document = { remarks = sweep.remarks,
+    reason = (sweep.is_verbose or not sweep.reasons[1]) and sweep.reason or nil }
+  if not sweep.is_quiet or document.reason or #sweep.warnings > 0 then
+    verdict.remarks(out, document, describe(sweep.is_quiet and {} or sweep.guarantees, names_scenario))
+  end
+  verdict.late_warnings(out, document)
+  times.overload(out, sweep)
+  if not sweep.is_quiet then
+    out.item("essential")
+    print_runs(out, sweep)
+    out.item("low")
+    print_times(out, sweep)
+    times.delays(out, sweep)
+    out.item("high")
+    if sweep.is_explored then coverage.explored(out, sweep) end
+  end
+  out.item("essential") -- The user has asked for this list.
+  if sweep.is_reach_listed then coverage.reach(out, sweep) end
+end
+
+--- Prints each reason once, and one line for the known violations that clients cannot see.
+local function print_reasons(out, sweep)
+  for index, group in ipairs((head(sweep.reasons, GROUPS_SHOWN))) do
+    out.item(index == 1 and "essential" or index <= 3 and "high" or "medium", "reason")
+    print_reason(out, group, index == 1)
+  end
+  out.item("essential")
+  if sweep.reasons[1] then out.raw("") end
+  out.item("high")
+  known_defects.violations(out, sweep.groups)
+end
+
+local function print_groups(out, sweep)
+  local groups, rest = head(view.groups_by_rank(sweep), GROUPS_SHOWN)
+  for _, group in ipairs(groups) do print_failure_group(out, group, sweep) end
+  if rest > 0 then out.raw("\n  and %d more causes; --json, --junit and --db list all", rest) end
+end
+
+local function print_summary(out, sweep)
+  out.item("essential")
+  if not sweep.is_quiet then print_sweep_header(out, sweep) end
+  if sweep.varied and not sweep.is_quiet then
+    sweep_table.print(out, sweep, not sweep.is_verbose and TABLE_ROWS_SHOWN or nil)
+    if not sweep.reasons[1] or sweep.is_verbose then out.raw("") end
+  end
+  if not sweep.is_verbose then print_reasons(out, sweep) end
+  print_totals(out, sweep)
+  print_losses(out, sweep)
+  if sweep.is_verbose then print_groups(out, sweep) end
+  -- Neither of these two kinds of sweep works through a list of seeds.
+  if not (sweep.is_explored or sweep.each_step) then print_not_reached(out, sweep) end
+  if not sweep.is_quiet then print_unseen_states(out, sweep) end
+  out.item("essential")
+  if sweep.each_step then each_step(out, sweep) end
+  if sweep.varied and not sweep.is_quiet then print_next_command(out, sweep) end
 end
 
 ---@param out terminal.Output
 ---@param sweep sweep.Summary
----@param group_limit? integer how many causes of failures are printed
-function view.summary(out, sweep, group_limit)
+function view.summary(out, sweep)
   if sweep.exit_code == EXIT_FAIL and sweep.ends.fail == 0 then
     sweep.reason = "The runs reached some checks, faults or states too rarely (--reach)."
   end
-  local warning_limit = not sweep.is_verbose and WARNINGS_SHOWN or nil
-  if not sweep.is_quiet then print_sweep_header(out, sweep) end
-  if not sweep.is_quiet or sweep.reason or #sweep.warnings > 0 then
-    verdict.remarks(out, sweep, guarantees.of_runs(sweep.is_quiet and {} or sweep.guarantees,
-      sweep.scenarios * sweep.combinations > 1), warning_limit)
-  end
-  times.overload(out, sweep)
-  if not sweep.is_quiet then
-    print_runs(out, sweep)
-    print_times(out, sweep)
-    times.delays(out, sweep)
-    if sweep.is_explored then coverage.explored(out, sweep) end
-  end
-  if sweep.is_reach_listed then coverage.reach(out, sweep) end
-  print_losses(out, sweep)
-  local groups, rest = head(view.groups_by_rank(sweep), group_limit or GROUPS_SHOWN)
-  for _, group in ipairs(groups) do print_failure_group(out, group) end
-  if rest > 0 then out.raw("\n  and %d more causes; --json, --junit and --db list all", rest) end
-  if sweep.reason and #sweep.warnings > 0 then out.raw("") end
-  verdict.late_warnings(out, sweep, warning_limit)
-  -- Neither of these two kinds of sweep works through a list of seeds.
-  if not (sweep.is_explored or sweep.each_step) then print_not_reached(out, sweep) end
-  if not sweep.is_quiet then print_unseen_states(out, sweep.never_reached_states) end
-  if sweep.each_step then each_step(out, sweep) end
-  if sweep.varied and not sweep.is_quiet then print_next_command(out, sweep) end
+  if sweep.is_verbose then return print_summary(out, sweep) end
+  local page = screen.new(out)
+  print_summary(page, sweep)
+  page.finish(SCREEN_LINES, sweep.groups[1] ~= nil)
 end
 
 return view

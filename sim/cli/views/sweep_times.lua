@@ -32,6 +32,7 @@ end
 local function print_delay(out, delay, sweep)
   local rows, limit = sweep[delay.key], sweep.varied and COMBINATIONS_SHOWN or SCENARIOS_SHOWN
   if #rows == 0 then return end
+  out.item((sweep.varied or #rows == 1) and "medium" or "low")
   local is_ordered = sweep.varied and #rows <= limit
   local shown, rest = terminal.head(is_ordered and rows or slowest_first(rows), limit)
   out.raw("  %-12s by %s, over all %s of all runs%s:", delay.key,
@@ -46,6 +47,7 @@ end
 --- Prints in how many runs something happened, and names the run in which it lasted longest.
 local function print_longest(out, kind, rows)
   if #rows == 0 then return end
+  out.item("medium", "problem")
   local runs, worst = 0, slowest_first(rows)[1]
   for _, row in ipairs(rows) do runs = runs + row.runs end
   out.line("  %-12s %s in %s, %s (%s, seed %s)", kind.label, kind.text,
@@ -57,15 +59,16 @@ end
 ---@param out terminal.Output
 ---@param sweep sweep.Summary
 function times.overload(out, sweep)
-  local shown, rest = terminal.head(sweep.overloaded, COMBINATIONS_SHOWN)
+  local shown, rest = terminal.head(sweep.overloaded,
+    sweep.is_verbose and COMBINATIONS_SHOWN or SCENARIOS_SHOWN)
   if #shown == 0 then return end
+  out.item("high")
   out.raw("  %s   the backlog was still growing when the load ended:",
     out.paint("red", "overloaded"))
   print_rows(out, shown, function(row)
     return ("%d of %s; %s%s"):format(row.runs,
       terminal.count(row.all_runs, sweep.each_step and "run" or "seed"),
-      row.limit and "the limit is " .. terminal.escape(row.limit) or "no resource was full",
-      row.limit and row.limit_runs < row.runs and (" in %d of them"):format(row.limit_runs) or "")
+      "the limit is " .. terminal.escape(row.limit), row.limit_runs < row.runs and (" in %d of them"):format(row.limit_runs) or "")
   end)
   if rest > 0 then out.raw("    and %d more; --json lists all", rest) end
 end

@@ -15,6 +15,8 @@ terminal.escape = native.one_line
 ---@class terminal.Output
 ---@field line fun(template: string, ...) prints an escaped line; text from a scenario or a user needs this
 ---@field raw fun(template: string, ...) prints a line as it is, such as one with colours
+---@field command fun(template: string, ...) prints an escaped line with a command, which must not be wrapped
+---@field item fun(importance: screen.Importance, noun?: string) starts an item of a screen; elsewhere it does nothing
 ---@field write fun(text: string) prints text as it is, without a line end
 ---@field colour fun(name: string): string returns the code that starts a colour, or "" without colours
 ---@field paint fun(name: string, text: string): string returns the text in a colour
@@ -27,6 +29,8 @@ function terminal.render(request)
   function out.write(text) parts[#parts + 1] = text end
   function out.raw(template, ...) out.write(template:format(...) .. "\n") end
   function out.line(template, ...) out.write(terminal.escape(template:format(...)) .. "\n") end
+  out.command = out.line
+  function out.item() end
   function out.colour(name) return request.has_colour and COLOURS[name] or "" end
   function out.paint(name, text) return out.colour(name) .. text .. out.colour("plain") end
   local module, name = request.view:match("(.*)%.(.*)")

@@ -137,8 +137,10 @@ static json_t *violation_json(const struct sim_violation *violation, const struc
         violation->has_release && violation->release != RP_RELEASE_CURRENT, "mechanism",
         shrink_mechanism_of(&watched->mechanisms, violation));
     const enum sim_rank rank = sim_violation_rank(violation->property, place);
-    json_object_update_new(facts, json_pack("{ss si sb}", "rank", sim_rank_name(rank), "rank_index",
-                                            rank, "is_expected", violation->is_awaited));
+    json_object_update_new(facts,
+                           json_pack("{ss si sb ss*}", "rank", sim_rank_name(rank), "rank_index",
+                                     rank, "is_expected", violation->is_awaited, "known_in",
+                                     sim_violation_known_in(violation)));
     json_object_set_new(facts, "subjects",
                         sim_subjects_json(&violation->subjects, json_string_nocheck));
     free(check);

@@ -18,6 +18,7 @@ local runs = {}
 ---@field file string with `line`, the position of a failed c:check, or ""
 ---@field line integer
 ---@field rank string
+---@field known_in? string
 ---@field severity integer from 1; higher is worse
 
 ---@alias summary.Run table see run_json in summary.c

@@ -22,6 +22,7 @@ function scenarios.new(planned)
     name = name, base_name = planned.name, varied = planned.varied, path = planned.path,
     written_names = planned.written_names,
     is_reached = {}, name_count = 0, times = {}, lost_bytes = 0, overloads = {},
+    tolerating_runs = 0,
     case = {
       scenario = name, path = planned.path, runs = 0, passed = 0, errors = 0, seconds = 0,
       lost_runs = 0, lost_files = 0, lost_writes = 0, failures = {}, losses = {},
@@ -142,6 +143,31 @@ function scenarios.loss_row(scenario)
     ["repeat"] = run["repeat"], arguments = run.arguments,
     seeds = list.map(list.head(case.losses, LOSS_SEEDS_MAX), function(loss) return loss.seed end),
     example = case.losses[1].path .. ": " .. case.losses[1].reason,
+  }
+end
+
+---@class summary.Outcome
+---@field name string
+---@field base_name string
+---@field path string
+---@field values string those of --vary, separated by spaces
+---@field runs integer
+---@field passed integer
+---@field errors integer runs without a verdict
+---@field lost_runs integer
+---@field tolerating_runs integer runs that passed with a violation
+---@field is_partial boolean some planned runs are missing
+
+---@param scenario summary.Scenario
+---@param is_partial boolean
+---@return summary.Outcome
+function scenarios.outcome(scenario, is_partial)
+  local case, values = scenario.case, {}
+  for _, value in pairs(scenario.varied or {}) do values[#values + 1] = value end
+  return {
+    name = scenario.name, base_name = scenario.base_name, path = scenario.path,
+    values = table.concat(values, " "), runs = case.runs, passed = case.passed, errors = case.errors,
+    lost_runs = case.lost_runs, tolerating_runs = scenario.tolerating_runs, is_partial = is_partial,
   }
 end
 

@@ -55,18 +55,20 @@ static json_t *violations_json(const struct sweep_run *run)
                    *place = sim_json_get_text(row, "place");
         const char *detail = sim_json_get_text(row, "detail"), *pod = sim_json_get_text(row, "pod");
         const enum sim_rank rank = sim_violation_rank(property, place);
+        json_t *known_in = json_object_get(row, "known_in");
         char *message = sweep_failure_kind(run->result, row);
         json_array_append_new(
             list,
-            json_pack("{ss ss so ss ss? ss sf sb sb ss si ss ss sI}", "property", property, "place",
-                      place, "message", sim_json_text(message), "node",
+            json_pack("{ss ss so ss ss? ss sf sb sb ss si ss ss sI sO*}", "property", property,
+                      "place", place, "message", sim_json_text(message), "node",
                       sim_json_get_text(row, "node"), "pod", pod[0] != '\0' ? pod : NULL, "detail",
                       detail, "time_s", json_number_value(json_object_get(row, "time_s")),
                       "final_checks", json_is_true(json_object_get(row, "final_checks")),
                       "is_own_check", sim_failure_is_own(place), "rank", sim_rank_name(rank),
                       "severity", (int)(SIM_RANK_COUNT - rank), "wait",
                       sim_json_get_text(row, "wait"), "file", sim_json_get_text(row, "file"),
-                      "line", (json_int_t)sim_json_get_count(row, "line")));
+                      "line", (json_int_t)sim_json_get_count(row, "line"), "known_in",
+                      json_is_string(known_in) ? known_in : NULL));
         free(message);
     }
     return list;
@@ -112,6 +114,7 @@ static json_t *run_json(const struct sweep_run *run)
         {"repeat", json_string(sim_json_get_text(result, "repeat"))},
         {"arguments", sim_arguments_of(result)},
         {"guarantees", json_incref(json_object_get(result, "guarantees"))},
+        {"releases", json_incref(json_object_get(result, "releases"))},
         {"reached", json_incref(json_object_get(result, "reached"))},
         {"missed", json_incref(json_object_get(result, "missed"))},
         {"visible", json_incref(json_object_get(result, "visible_seconds"))},

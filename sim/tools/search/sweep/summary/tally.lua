@@ -81,7 +81,7 @@ function tally.new(plan)
   return {
     scenarios = all, combinations = combinations,
     started = {}, -- the scenarios that have runs, in the order of their paths, or of the values of --vary
-    groups = {}, exit_code = 0, violating_runs = 0, tolerating_runs = 0,
+    groups = {}, reasons = {}, exit_code = 0, violating_runs = 0, tolerating_runs = 0,
     document = {
       summary = true, runs = 0, ends = plan.ends, seeds = plan.seeds, shard = plan.shard,
       varied = varied, combinations = #all // file_count,
@@ -105,6 +105,7 @@ end
 ---@param run summary.Run
 function tally.add(sum, index, run)
   local document, scenario, ending = sum.document, sum.scenarios[index], run["end"]
+  run.index = index
   run.base_name, run.scenario = run.scenario, scenario.varied and scenario.name or run.scenario
   document.runs, document.ends[ending] = document.runs + 1, document.ends[ending] + 1
   document.vacuous = document.vacuous + (run.is_vacuous and 1 or 0)
@@ -119,9 +120,10 @@ function tally.add(sum, index, run)
   end
   if violates_property(run) then sum.violating_runs = sum.violating_runs + 1 end
   if ending ~= "pass" then
-    groups.add(sum.groups, scenario.path, run)
+    groups.add(sum.groups, sum.reasons, scenario.path, run)
   elseif run.has_violations then
     sum.tolerating_runs = sum.tolerating_runs + 1
+    scenario.tolerating_runs = scenario.tolerating_runs + 1
   end
   if scenario.case.runs == 0 then table.insert(sum.started, scenario) end
   scenarios.add(scenario, run)
@@ -172,6 +174,10 @@ function tally.finish(sum, totals)
   document.overloaded = list.map(sum.started, scenarios.overload_row)
   document.lost = sum_losses(list.map(sum.started, scenarios.loss_row))
   document.groups = groups.sorted(sum.groups)
+  document.reasons = groups.worst_first(groups.sorted(sum.reasons))
+  document.outcomes = list.map(sum.scenarios, function(scenario, index)
+    return scenarios.outcome(scenario, totals.scenarios[index].unreached ~= 0)
+  end)
   document.not_reached = list.map(totals.missing, function(range)
     local scenario = sum.scenarios[range.index]
     return {

@@ -1,0 +1,65 @@
+#!/bin/sh
+# A summary names a known defect of Arc only if a rerun without it removes the harm.
+set -eu
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+# shellcheck source=tests/cli/lib_text.sh
+. "$2/tests/cli/lib_text.sh"
+
+# summarize ARGUMENT...: runs a command that must fail, and joins the wrapped lines of its output in said.txt.
+summarize()
+{
+    title="$*"
+    run "$@"
+    expect 1 '' "$title"
+    tr -s ' \n' '  ' <out.txt >said.txt
+}
+
+cat >own_file.lua <<'END'
+return { name = "own-file", cluster = { writers = 3, readers = 1 }, params = { fails = false },
+  run = function(c)
+    c:node("writer-2"):flush{ files = 2 }
+    c:settle()
+    if c.params.fails then return c:check(false, "this check fails on any release") end
+    c:node("writer-2"):replace{ identity = "stable", volume = "lost" }
+    c:sleep("1m")
+  end }
+END
+
+# The most common defects are tried first, and are innocent here.
+summarize run own_file.lua --release arc
+has said.txt 'reason Queries returned incomplete results' 'defect own-files-not-pulled (known'
+lacks said.txt registration-not-retried
+summarize sweep own_file.lua --seeds 1 --vary release=current,arc
+has said.txt 'defect own-files-not-pulled (known'
+
+# No defect is blamed for what stays without all of them, or for a failure of `current`.
+for release in arc current; do
+    summarize run own_file.lua --release "$release" --set fails=true
+    lacks said.txt ' defect '
+done
+
+cat >hostile.lua <<'END'
+return { name = "hostile", cluster = { writers = 3, readers = 2 }, run = function(c)
+  c:flush{ files = 5 }
+  c:settle()
+  c:node("writer-1"):hostile{ kind = "corrupt-body" }
+  c:node("reader-2"):replace{ identity = "stable", volume = "lost" }
+  c:sleep("30s")
+end }
+END
+
+# This release survives the hostile peer, and fails only through known violations. The printed advice tolerates them.
+summarize run hostile.lua --release arc-26.09
+has said.txt 'reason No client was harmed' 'unrelated to the hostile peer' 'expect.accept = { "arc-26.09" }'
+[ "$(grep -c '^  known  *mac-binds-all' out.txt)" -eq 1 ] || fail "the known violations are not on one line"
+sed 's/run = /expect = { accept = { "arc-26.09" } }, &/' hostile.lua >accepted.lua
+run run accepted.lua --release arc-26.09
+expect 0 '' "expect.accept"
+has out.txt 'accepted     violations of '
+
+# This one does not survive it, so the harm comes before the known violations.
+summarize run hostile.lua --release arc
+has said.txt 'reason Queries returned incomplete results'
+lacks said.txt 'No client was harmed' unrelated
+finish
