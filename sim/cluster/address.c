@@ -101,10 +101,8 @@ void sim_pod_new_address(struct sim_pod *pod)
 void sim_world_stale_names(struct sim_world *world, rp_time_ns stale_ns, bool is_address_reused)
 {
     struct sim_run *run = world->run;
-    struct json_t *effect =
-        stale_ns == 0 ? NULL
-                      : sim_effects_expect(sim_world_reach(world), "stale_dns", rp_view_text(""));
-    sim_dns_set_stale(run->dns, stale_ns, effect);
+    struct sim_reach *reach = stale_ns != 0 ? sim_world_reach(world) : NULL;
+    sim_dns_set_stale(run->dns, stale_ns, sim_effects_expect(reach, "stale_dns", rp_view_text("")));
     run->is_address_reused = is_address_reused;
     if (is_address_reused) {
         return;

@@ -222,9 +222,8 @@ static void judge(struct script_outcome *outcome)
         sim_world_story_error(outcome->world, outcome->script->error);
     }
     /* An error has cut the scenario short, which explains any lack of effects. */
-    const bool is_error = result->verdict == SIM_VERDICT_ERROR;
-    sim_effects_warn(result->effects, is_error ? json_true() : outcome->script->excused_effects,
-                     &result->warnings);
+    const json_t *excused = result->error != NULL ? json_true() : outcome->script->excused_effects;
+    sim_effects_warn(result->effects, excused, &result->warnings);
     outcome->steps = outcome->script->steps;
     if (result->verdict == SIM_VERDICT_PASS || result->verdict == SIM_VERDICT_FAIL) {
         outcome->end = result->verdict == SIM_VERDICT_PASS ? SCRIPT_END_PASS : SCRIPT_END_FAIL;

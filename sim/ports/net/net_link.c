@@ -487,8 +487,7 @@ void sim_net_partition(struct sim_net *net, const sim_site *sources, size_t sour
     struct net_partition *partition =
         partition_new(net, 2 * source_count * target_count, duration_ns);
     publish_partition(partition, sources, source_count, targets, target_count, is_oneway);
-    (void)sim_effects_expect(net->spec.reach, "partition",
-                             rp_view_text("")); /* It may cut no link. */
+    (void)sim_effects_expect(net->spec.reach, "partition", rp_view_text(""));
     for (size_t source = 0; source < source_count; source += 1) {
         for (size_t target = 0; target < target_count; target += 1) {
             if (sources[source] == targets[target]) {

@@ -213,7 +213,7 @@ function write.texts(incident)
     application = application, purpose = "incident", more_params = ', after = "1m"',
     about = ("The incident of %s that began at %s."):format(application,
       native.format_time(incident.begin_s + steps.LEAD_S)),
-    span_s = incident.end_s - incident.begin_s,
+    span_s = incident.end_s - incident.begin_s, more_expect = ", may_have_no_effect = true",
   }
   cluster.combine(incident.cluster)
   note_assumptions(tally)

@@ -61,7 +61,7 @@ local TEMPLATE = [[
     %s,
   },
   limit = "%dh",
-  expect = { lost = 0 }, -- the run fails if a file is lost
+  expect = { lost = 0%s }, -- the run fails if a file is lost
   run = function(c)
 %s    c:go(function() c:flush{ files = c.params.files, bytes = c.params.bytes } end)
 %s  end,
@@ -73,7 +73,7 @@ local TEMPLATE = [[
 ---   application, purpose  the two parts of the scenario's name
 ---   about
 ---   load                  replaces the entries `every` and `bytes` of `params`
----   more_params           extra entries of `params`, each preceded by a comma
+---   more_params, more_expect: extra entries of `params` and `expect`, each preceded by a comma
 ---   span_s                roughly how long the scenario takes
 ---@param cluster table see cluster.new
 ---@param heading table
@@ -96,7 +96,8 @@ function scenario.format(cluster, heading, steps)
       or ('every = "%ds", bytes = "64KiB"'):format(scenario.flush_every_s(heading.span_s)),
     heading.more_params or "",
     size .. ",\n    " .. table.concat(cluster.keys, ",\n    "),
-    1 + (heading.span_s + LIMIT_SPARE_S) // 3600, table.concat(warnings), steps)
+    1 + (heading.span_s + LIMIT_SPARE_S) // 3600, heading.more_expect or "",
+    table.concat(warnings), steps)
 end
 
 return scenario
