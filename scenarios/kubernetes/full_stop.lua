@@ -8,8 +8,9 @@
 --
 -- Verdicts, with seeds 1 to 20:
 --   current    passes
---   arc-26.09  violates query-complete: there is no deadlock, because pod 0 calls itself ready without a leader
---   arc        violates query-complete: likewise
+--   arc-27.01  passes: there is no deadlock, because /ready needs no leader
+--   arc-26.09  may violate no-vain-election, lists-members: likewise, but the pods hold elections before DNS knows them
+--   arc        violates query-complete: pod 0 calls itself ready without a leader
 --   phase3     violates query-complete: likewise
 --   phase2     violates query-complete: likewise
 local load, watch = require("_load"), require("_watch")
@@ -22,9 +23,7 @@ return {
   cluster = { writers = 3, readers = 0 },
   closing = "short",
   expect = { lost = 0 },
-  breaks = { ["phase2.."] = "query-complete" },
-  source = "Stays in 27.01: coordinator.go, runCatchUpOnce, walks the manifest even if no leader "
-    .. "appears.",
+  breaks = { ["phase2..arc"] = "query-complete" },
 
   run = function(c)
     local old = c:flush{ files = 10, bytes = "4KiB" }

@@ -8,8 +8,8 @@
 --
 -- Verdicts, with seeds 1 to 20:
 --   current    passes
---   arc-26.09  passes
---   arc        violates query-complete: the pod is never killed, because it is ready without the file
+--   arc-26.09  passes: the pod is never killed, because /ready does not wait for the file
+--   arc        violates query-complete: likewise, and it reports that it has caught up without the file
 --   phase3     violates query-complete: likewise
 --   phase2     violates query-complete: likewise
 local load = require("_load")

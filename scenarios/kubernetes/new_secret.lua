@@ -7,12 +7,12 @@
 --
 -- Verdicts, with seeds 1 to 20:
 --   current    passes
---   arc-27.01  may violate query-complete, liveness: it also ignores the second secret, but registers the
---              files afterwards
+--   arc-27.01  may violate query-complete, liveness, cancel-stops-work: it also ignores the second secret, but
+--              registers the files afterwards
 --   arc-26.09  violates registers-all, liveness; may violate query-complete: it ignores the second secret, so pods
 --              refuse each other in the second round
 --   arc        violates registers-all, query-complete, liveness: likewise
---   phase3     violates registers-all, query-complete, liveness: likewise
+--   phase3     violates registers-all, liveness; may violate query-complete: likewise
 --   phase2     violates registers-all, query-complete, liveness: likewise
 local load, watch = require("_load"), require("_watch")
 
@@ -34,7 +34,7 @@ return {
   cluster = { writers = 3, readers = 0, config = { shared_secret = OLD } },
   closing = "short",
   expect = { lost = 0 },
-  breaks = { ["phase2..arc-26.09"] = "registers-all", ["arc-27.01.."] = "query-complete" },
+  breaks = { ["phase2..arc-26.09"] = "registers-all" },
   source = "In 27.01 a journal retries the registrations (registration_outbox.go, run). There is "
     .. "still one secret (coordinator.go, handleJoinRequest), and a refused pod reports ready "
     .. "(runCatchUpOnce).",
