@@ -175,8 +175,8 @@ const struct rp_store_port *fault_disk_port(const struct fault_disk *disk);
 void fault_disk_drop(struct fault_disk *disk);
 
 /* From now on; a copy is kept. `medium_free_bytes`: what the port's store has free at this moment,
- * from which free_bytes is counted. `stuck_ns` counts from here unless it is what was set already; 0
- * lets go at once what is stuck, and a smaller delay what has waited so long. */
+ * from which free_bytes is counted. `stuck_ns` counts from here unless it is what was set already, and never
+ * shortens an earlier one; 0 lets go at once what is stuck, and a smaller delay what has waited so long. */
 void fault_disk_set(struct fault_disk *disk, const struct fault_disk_spec *spec,
                     uint64_t medium_free_bytes);
 const struct fault_disk_spec *fault_disk_spec(const struct fault_disk *disk); /* as it was set */

@@ -199,7 +199,8 @@ static int call_manifest(lua_State *lua)
 static int call_events(lua_State *lua)
 {
     struct sim_pod *pod = script_take_node(lua, 2, "c:events");
-    lua_pushinteger(lua, (lua_Integer)sim_pod_event_count(pod));
+    lua_pushinteger(lua,
+                    script_awaits_predecessor(lua, 2) ? 0 : (lua_Integer)sim_pod_event_count(pod));
     return 1;
 }
 
