@@ -90,7 +90,7 @@ is_quiet "a fault that was set before the volume arrived"
 scenario 'c:warn("other") w:hostile{ kind = "corrupt-body" }'
 run run s.lua --json --out page
 has '"warnings":\["s.lua:4: n:hostile[^"]*","other"\]' "the order of warnings"
-grep -q 'Effects of faults' page/index.html && grep -q 's.lua:4' page/index.html || fail "the page has no effects"
+sed -n '/Effects of faults/,/<\/section>/p' page/index.html | grep -q 's.lua:4' || fail "the page has no effects"
 
 # ---- Faults that no line asked for, and faults that need no effect ----
 scenario 'c:nemesis{ faults = { "crash", "drop" }, swarm = false, every = 2, heal = 1 } c:sleep(20)'
