@@ -49,7 +49,7 @@ seeds 2 '^seeds.sh: usage' "the wrong way round" 2 1 good.lua
 # Of fifty seeds one is run with --check-hashes: this program fails just then.
 cat >picky <<'SH'
 #!/bin/sh
-[ "${5:-}" != --check-hashes ]
+case $* in *--check-hashes*) exit 1 ;; esac
 SH
 chmod +x picky
 REPLISIM_PROGRAM=./picky
