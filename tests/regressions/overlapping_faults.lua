@@ -42,6 +42,7 @@ return {
   cluster = { writers = 1, readers = 1, consensus = "ideal" },
   closing = "short",
   limit = "6h",
+  expect = { may_have_no_effect = { "net:partition", "net:isolate" } }, -- They end at once.
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")
     local function check_lasts(what)
@@ -81,6 +82,7 @@ return {
     end
 
     c.net:refuse(writer, true)
+    check_lasts("a refusal")
     c.net:blackhole(writer)
     c.net:refuse(writer, false)
     check_lasts("a blackhole after the end of a refusal")
