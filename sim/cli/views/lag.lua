@@ -102,10 +102,11 @@ end
 ---@param out terminal.Output
 ---@param result run.Result
 function lag.load(out, result)
-  local importance = "verbose"
+  local importance = "medium"
   for _, line in ipairs(load.lines(results.load(result.load), results.recovery(result.recovery))) do
     if line.is_bad then importance = "high" end
-    out.item(line.label == "load" and "low" or importance)
+    if line.label == "simulated" then importance = "verbose" end
+    out.item(line.label == "recovery" and "medium" or importance)
     out.raw("  %s %s", out.paint(line.is_bad and "red" or "plain", ("%-12s"):format(line.label)),
       terminal.escape(line.text))
   end

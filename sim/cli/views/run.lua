@@ -40,7 +40,6 @@ local function print_circumstances(out, result)
   if config then out.line("  config       %s", config) end
   out.item("verbose")
   out.line("  scenario     %s", result.path)
-  out.item("low")
   if params then out.line("  parameters   %s", params) end
   out.item("low")
   if result.live then
