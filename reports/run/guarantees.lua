@@ -72,6 +72,10 @@ local function subtract_caveats(counts)
   end)
 end
 
+local function label(count)
+  return caveats.LABELS[count.cause] or LABELS[count.status] or count.status
+end
+
 --- Returns a line for each outcome. Guarantees share a line if the rest of its text is the same.
 ---@param counts guarantees.Count[]
 ---@param describe_runs fun(count: guarantees.Count): string
@@ -79,9 +83,8 @@ end
 ---@return string[]
 local function describe(counts, describe_runs, facts)
   local function line(count, names)
-    local label = caveats.LABELS[count.cause] or LABELS[count.status] or count.status
     local reason = count.reason and ", because " .. count.reason or ""
-    return ("%s%s: %s%s%s"):format(label, describe_runs(count), names, reason,
+    return ("%s%s: %s%s%s"):format(label(count), describe_runs(count), names, reason,
       facts[count.name] and "; " .. facts[count.name] or "")
   end
   local groups = list.group(subtract_caveats(counts), function(count) return line(count, "") end)
@@ -131,8 +134,8 @@ end
 function guarantees.briefly(counts, names_scenario)
   local lines = guarantees.of_runs(counts, names_scenario)
   if #lines <= 4 then return lines end
-  local function label(count) return caveats.LABELS[count.cause] or LABELS[count.status] or count.status end
-  local judged = list.filter(subtract_caveats(counts), function(count) return count.status ~= "unmet" end)
+  local judged = list.filter(subtract_caveats(counts),
+    function(count) return count.status ~= "unmet" end)
   list.sort_by(judged, function(count) return guarantees.ORDER[count.name] end)
   return list.map(list.group(judged, function(count) return count.name end), function(own)
     local parts = list.map(list.group(own, label), function(alike, index)

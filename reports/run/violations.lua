@@ -27,7 +27,9 @@ end
 --- Returns whether an item violates an internal property that its release is known to violate.
 ---@param item { property: string?, place: string?, known_in: string? }
 ---@return boolean
-function violations.is_only_known(item) return item.known_in ~= nil and not violations.is_harm(item) end
+function violations.is_only_known(item)
+  return item.known_in ~= nil and not violations.is_harm(item)
+end
 
 --- Returns a copy of a list in which the items that fail a run come first. Among them, harm to clients is first, and
 --- known violations are last, especially those of the final checks. The rank decides otherwise. The sort is stable.

@@ -16,7 +16,7 @@ try()
 {
     title=$1 wanted=$2
     shift 2
-    run run "$scenario" --set "case=$title" "$@"
+    run run --verbose "$scenario" --set "case=$title" "$@"
     expect "$wanted" '' "$title"
     awk -f "$sources/tests/scenarios/summary.awk" out.txt || fail "$title"
 }
@@ -68,7 +68,7 @@ try sole_voter_crashes 0 --set voters=1
 has out.txt 'held: kept'
 
 title="a sweep"
-sweep() { run sweep "$scenario" --vary case=crash,behind --seeds 1..1 --jobs 1 --db all.db "$@"; }
+sweep() { run sweep --verbose "$scenario" --vary case=crash,behind --seeds 1..1 --jobs 1 --db all.db "$@"; }
 sweep --json
 tail -n 1 out.txt >sweep.json
 holds sweep.json "$title" '[(g["status"], g["cause"], g["runs"]) for g in r["guarantees"] if g["name"] == "kept"] ==

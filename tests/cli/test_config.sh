@@ -181,7 +181,7 @@ far=$(print_of --set network.latency=40ms)
 [ "$far" = "$(print_of --set far.toml)" ] || fail "a file says something else than its key"
 [ "$far" = "$(print_of --set network.latency=1ms --set ./far.toml)" ] || fail "the later key does not count"
 printf 'files = 3\n[storage]\nwrite = "1MB/s"\n' >files.toml
-run run one.lua --set files.toml
+run run --verbose one.lua --set files.toml
 expect 0 '' "a file with a parameter"
 grep -q '^  parameters   files=3 storage.write=1MB/s$' out.txt || fail "the parameters are not told: $(cat out.txt)"
 grep -q 'reproduce: replisim run one.lua --seed 1 --set files=3 --set storage.write=1MB/s$' out.txt ||

@@ -9,7 +9,7 @@ says() { # PATTERN WHAT
 
 count=': [1-9][0-9]* requests? (was|were) refused'
 
-run run "$sources/scenarios/mixed/cut_off.lua"
+run run --verbose "$sources/scenarios/mixed/cut_off.lua"
 expect 0 '' "the cluster that is cut in two"
 says "reader-2 ran phase3, which signs requests differently from arc on writer-1$count" "the releases"
 
@@ -18,7 +18,7 @@ grep -Eq '"cut_off":\[\{"nodes":\["reader-2","writer-1"\],"releases":\["phase3",
     fail "the result does not tell who is cut off: $(grep -o '"cut_off".*' out.txt)"
 grep -Eq '"cause":"release","odd":\["reader-2"\]' out.txt || fail "the result does not tell why: $(cat out.txt)"
 
-run run "$sources/scenarios/rotation/to_arc_26_09_rolling.lua"
+run run --verbose "$sources/scenarios/rotation/to_arc_26_09_rolling.lua"
 expect 0 '' "a rolling upgrade that gets stuck"
 says "reader-1 ran arc-26.09, which signs requests differently from arc on .*$count" "the releases of the upgrade"
 
@@ -34,10 +34,10 @@ return { name = "differs", about = "x", params = { who = "writer-1", key = "shar
   run = function(c) c:node(c.params.who):restart{ config = { [c.params.key] = "other" } } end }
 LUA
 for key in shared_secret cluster_name; do
-    run run differs.lua --set "key=$key"
+    run run --verbose differs.lua --set "key=$key"
     expect 0 '' "writer-1 with another $key"
     says "writer-1 had a different $key from reader-1 and reader-2$count" "writer-1 and its $key"
-    run run differs.lua --set "key=$key" --set who=reader-2
+    run run --verbose differs.lua --set "key=$key" --set who=reader-2
     expect 0 '' "reader-2 with another $key"
     says "reader-2 had a different $key from writer-1 and reader-1$count" "reader-2 and its $key"
 done
@@ -46,7 +46,7 @@ done
 sed 's/end }$/c:sleep("20s") c:node(c.params.who):flush{} c:sleep("20s") end }/;s/"differs"/"flushes"/' differs.lua >flushes.lua
 for who in writer-1 writer-2; do
     sed -i 's/writers = 1/writers = 2/' flushes.lua
-    run run flushes.lua --set "who=$who"
+    run run --verbose flushes.lua --set "who=$who"
     expect 0 '' "$who flushes while it is cut off"
     says "$who had a different shared_secret from .*$count" "$who, which flushed"
 done
@@ -60,7 +60,7 @@ return { name = "halves", about = "x", cluster = { writers = 2, readers = 2 }, c
     c:sleep("20s")
   end }
 LUA
-run run halves.lua
+run run --verbose halves.lua
 expect 0 '' "two halves"
 says "reader-1 had a different shared_secret from writer-1 and writer-2$count" "reader-1"
 says "reader-2 had a different shared_secret from writer-1 and writer-2$count" "reader-2"
@@ -78,15 +78,15 @@ return { name = "clocks", about = "x", params = { one = "0s", two = "0s", jump =
   end }
 LUA
 limit='and current accepts a difference of 5 min'
-run run clocks.lua --set one=6m
+run run --verbose clocks.lua --set one=6m
 says "the clock of reader-1 was 6 min ahead, $limit$count" "a clock that is ahead"
-run run clocks.lua --set one=-6m
+run run --verbose clocks.lua --set one=-6m
 says "the clock of reader-1 was 6 min behind, $limit$count" "a clock that is behind"
-run run clocks.lua --set jump=3h
+run run --verbose clocks.lua --set jump=3h
 says "the clock of reader-1 was 3 h ahead, $limit$count" "a clock that jumped"
-run run clocks.lua --set one=3m --set two=-4m
+run run --verbose clocks.lua --set one=3m --set two=-4m
 says "the clock of reader-2 was 4 min behind and that of reader-1 3 min ahead, $limit$count" "two clocks"
-run run clocks.lua --set drift=100000 --set wait=1h
+run run --verbose clocks.lua --set drift=100000 --set wait=1h
 says "the clock of reader-1 was 5[.0-9]* min ahead, $limit$count|the clock of reader-1 was 6[.0-9]* min ahead, $limit$count" \
     "a clock that drifts"
 run run clocks.lua --set one=4m --json
@@ -100,7 +100,7 @@ cat >waits.lua <<'LUA'
 return { name = "waits", about = "x", cluster = { writers = 1, readers = 2 }, closing = "short",
   run = function(c) c:node("reader-2"):clock{ skew = "6m" } c:flush() c:settle("10s") end }
 LUA
-run run waits.lua
+run run --verbose waits.lua
 expect 1 '' "a file that cannot come"
 grep -q 'settle timed out: reader-2: .*; the clock of reader-2 was 6 min ahead' out.txt ||
     fail "the violation does not name the clock: $(cat out.txt)"
@@ -114,7 +114,7 @@ return { name = "left", about = "x", cluster = { writers = 2, readers = 1 }, clo
     c:settle("1m")
   end }
 LUA
-run run left.lua
+run run --verbose left.lua
 says "writer-2 was missing from the member list of writer-1$count" "a node that was removed"
 
 cat >alone.lua <<'LUA'
@@ -125,12 +125,12 @@ return { name = "alone", about = "x", params = { license = true, secret = "" }, 
   end,
   run = function(c) c:sleep("1s") end }
 LUA
-run run alone.lua
+run run --verbose alone.lua
 says 'reader-2: shared_secret is empty or blank: refusing to start' "a node without a secret"
 run run alone.lua --json
 grep -q '"cut_off":\[\],"alone":\[{"node":"reader-2","release":"[a-z]*","cause":"not-started","note":"shared_secret' out.txt ||
     fail "a node alone is no pair: $(grep -o '"cut_off".*' out.txt | head -c 300)"
-run run alone.lua --set license=false
+run run --verbose alone.lua --set license=false
 says 'writer-1, reader-1 and reader-2: no license for clustering: running standalone' "nodes without a license"
 
 # Who could be let in and was not still keeps a scenario from starting.
@@ -138,7 +138,7 @@ cat >slow.lua <<'LUA'
 return { name = "slow", about = "x", cluster = { writers = 1, readers = 1 },
   network = { latency = "30s" }, run = function(c) end }
 LUA
-run run slow.lua
+run run --verbose slow.lua
 expect 2 'reader-1 was not ready when set-up ended \(1 of 2 were\): it has not joined the cluster' "a network that lets nobody in"
 
 finish

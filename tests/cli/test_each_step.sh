@@ -68,7 +68,7 @@ sqlite3 all.db "UPDATE run SET path = id WHERE path LIKE '%=stop:%'" 2>/dev/null
 }
 
 # After a crash, Arc reports ready before it has replayed its log.
-sweep tiny.lua --set release=arc --fail-fast
+sweep tiny.lua --set release=arc --fail-fast --verbose
 expect 1 '' "a violation"
 says '^  1 run violated a property' "a violation"
 says '^  reason .*seed 1, fault_at=' "the reason names the fault"

@@ -156,7 +156,7 @@ holds()
     grep -qF -- "$2" "$1" || fail "$1: without $2: $(head -c 2000 "$1")"
 }
 tab=$(printf '\t')
-run run odd.lua --set release=phase2 --out out --trace trace.jsonl
+run run --verbose odd.lua --set release=phase2 --out out --trace trace.jsonl
 expect 1 '' "odd bytes"
 holds err.txt "\\x1b[31m$tab\\xfc$tab\\x5cxfc${tab}a\\x00b"
 holds out.txt 'odd.lua:10: \x1b[31m \xfc \x00 <&>'

@@ -54,7 +54,7 @@ sweep --shard 0/2 --db 0.db
 sweep --shard 1/2 --db 1.db
 run merge all.db 1.db 0.db
 run report all.db --out report
-GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary.md sweep --db all.db --resume
+GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary.md sweep --db all.db --resume --verbose
 for file in out.txt summary.md report/index.html; do
     has "$file" 'broken in 2 runs (first: case kind=broken, seed 1): kept, readable' 'broken but tolerated in 2 runs' \
         'held in 6 runs: nothing-else' 'seed 1): all four, because a disk' 'not judged and not met in 2 runs'

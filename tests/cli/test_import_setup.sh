@@ -238,10 +238,10 @@ begin "variables override --config FILE, but not --config KEY=VALUE"
 replicas=2
 imports
 printf '[cluster]\nreplication_enabled = false\nreplication_pull_workers = 2\n' >arc.toml
-run run s.lua --config arc.toml
+run run --verbose s.lua --config arc.toml
 lacks out.txt ' 0 B replicated' replication_enabled=false
 has out.txt replicated replication_pull_workers=2
-run run s.lua --config replication_enabled=false
+run run --verbose s.lua --config replication_enabled=false
 has out.txt ' 0 B replicated'
 sed '/^    env = /d; s/name = "metrics-rollout"/name = "other"/' s.lua >other.lua
 run sweep s.lua other.lua --seeds 1..2 --config arc.toml
@@ -541,7 +541,7 @@ END
 begin "a writer that the importer adds takes the load"
 base=$(variables ENABLED=true ROLE=reader SHARED_SECRET=hunter2)
 imports
-run run s.lua --set files=1 --set every=1s
+run run s.lua --verbose --set files=1 --set every=1s
 grep -qE 'cluster .* [0-9]{2,} registered files' out.txt || fail "$title: $(cat out.txt)"
 
 title="a standalone pod needs no consensus"

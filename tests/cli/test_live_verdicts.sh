@@ -40,7 +40,7 @@ scenario differs 'c:check(c:flush{}[1]:find("/2026/04/11/"), "another date") c:s
 stalled=$!
 "$program" run killed.lua --live replisim >killed.txt 2>&1 &
 killed=$!
-"$program" run differs.lua --live replisim --compare --out differs >differs.txt 2>&1 &
+"$program" run differs.lua --live replisim --compare --verbose --out differs >differs.txt 2>&1 &
 differs=$!
 "$program" run broken.lua --live replisim --out broken >broken.txt 2>&1 &
 broken=$!

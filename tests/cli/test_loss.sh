@@ -38,7 +38,7 @@ lacks()
 }
 
 # ---- A run ----
-run run lost.lua --out out
+run run --verbose lost.lua --out out
 expect 0 '' "a loss by itself fails no run"
 has out.txt 'lost +1 file \(64.0 KiB\) is on no disk any more' summary
 has out.txt "$why" summary
@@ -53,7 +53,7 @@ lacks out/index.html '<b>.?"?it' "a path is no markup"
 run run lost.lua -q
 has out.txt "^lost 1 file: .*$why" quiet
 
-run run kept.lua --out kept
+run run --verbose kept.lua --out kept
 expect 0 '' "nothing is lost"
 lacks out.txt 'lost|no recovery.*copy' "nothing is named where nothing was lost"
 has kept/result.json '"lost":\{"count":0,"bytes":0,"files":\[\]\}' "nothing lost"
@@ -83,38 +83,38 @@ return { name = "late", closing = "short", network = { bandwidth = "1Mbit/s" },
     end
   end }
 LUA
-run run late.lua
+run run --verbose late.lua
 lacks out.txt 'on no disk' "an unset timeout follows the grace period"
-run run late.lua --set timeout=25 --out late
+run run --verbose late.lua --set timeout=25 --out late
 has out.txt 'never replicated; shutdown_timeout \(25 s\) ended the handover' "a timeout that is set to its default"
 has late/result.json '"shutdown_timeout_s":25' "the timeout in result.json"
-run run late.lua --set controller=true
+run run --verbose late.lua --set controller=true
 has out.txt 'shutdown_timeout \(25 s\) ended' "under a controller it does not follow the grace period"
-run run late.lua --set grace=15s
+run run --verbose late.lua --set grace=15s
 has out.txt 'shutdown_timeout \(10 s, derived from .grace.\) ended' "a short grace period"
-run run late.lua --set timeout=0
+run run --verbose late.lua --set timeout=0
 has out.txt 'shutdown_timeout is 0' "a disabled handover"
 for cause in reader=down grace=5s; do
-    run run late.lua --set timeout=25 --set $cause
+    run run --verbose late.lua --set timeout=25 --set $cause
     has out.txt 'on no disk' "$cause"
     lacks out.txt '; shutdown_timeout' "$cause is the cause"
 done
 
 # ---- A loss fails the run ----
-run run lost.lua --no-loss
+run run --verbose lost.lua --no-loss
 expect 1 '' "--no-loss"
 has out.txt 'violated scenario-check \(data lost\)' "--no-loss"
 has out.txt ' at expect/lost-volume' "--no-loss"
 has out.txt 'db/cpu/.* is lost: writer-1 .*\(1 file lost, none allowed\)' "--no-loss"
 has out.txt 'reproduce: replisim run lost.lua --seed 1 --no-loss' "--no-loss"
 has out.txt 'explain: replisim explain lost.lua --seed 1 --no-loss' "--no-loss"
-run run none.lua
+run run --verbose none.lua
 expect 1 '' "expect = { lost = 0 }"
-run run one.lua
+run run --verbose one.lua
 expect 0 '' "as many as may be"
-run run one.lua --no-loss
+run run --verbose one.lua --no-loss
 expect 1 '' "--no-loss is the stricter"
-run run kept.lua --no-loss
+run run --verbose kept.lua --no-loss
 expect 0 '' "nothing to fail by"
 
 # ---- Files that nobody could register ----
@@ -131,7 +131,7 @@ return { name = "cut", about = "A writer without a leader loses its volume.", cl
     c:settle()
   end }
 LUA
-run run cut.lua
+run run --verbose cut.lua
 expect 0 '' "unregistered files fail no run by themselves"
 has out.txt 'lost +2 files \(128 KiB\) are on no disk any more' "unregistered files"
 has out.txt 'writer-1 was killed and lost its volume before the file was registered' "unregistered files"
@@ -140,22 +140,22 @@ run run cut.lua -q --out cut
 has out.txt '^lost 2 files, the first: db/cpu.*registered$' "unregistered files, quiet"
 has cut/result.json '"committed_s":null,.*"node":"writer-1","cause":"unregistered"' "unregistered files, result.json"
 has cut/index.html 'Lost files \(2\)' "unregistered files, page"
-run sweep cut.lua --seeds 1..2 --db cut.db --junit cut.xml
+run sweep --verbose cut.lua --seeds 1..2 --db cut.db --junit cut.xml
 has out.txt 'lost 2 files \(128 KiB\) in 1 run' "unregistered files, sweep"
 has cut.xml 'seed 1: 2 lost, at .*before the file was registered' "unregistered files, JUnit"
 if command -v sqlite3 >/dev/null 2>&1; then
     [ "$(sqlite3 cut.db 'SELECT count(*), cause, node FROM lost_file')" = '2|unregistered|writer-1' ] ||
         fail "unregistered files in the view lost_file"
 fi
-run run cut.lua --no-loss
+run run --verbose cut.lua --no-loss
 expect 1 '' "unregistered files with --no-loss"
 has out.txt 'at expect/lost-unregistered' "unregistered files with --no-loss"
-run run cut.lua --no-loss --seed 2
+run run --verbose cut.lua --no-loss --seed 2
 expect 0 '' "the disk stays, and the next life registers them"
 
 for value in -1 1.5 '"many"' '{}' 1e30; do
     scenario bad.lua bad "{ lost = $value }" 0
-    run run bad.lua
+    run run --verbose bad.lua
     expect 2 '^bad.lua: expect.lost: .*\(line 1\)$' "lost = $value"
     [ "$(wc -l <err.txt)" -eq 1 ] || fail "lost = $value: more than one line: $(cat err.txt)"
 done
@@ -224,11 +224,11 @@ run shrink lost.lua --no-loss -q --out small.lua
 expect 0 '' shrink
 has small.lua 'expect = \{ lost = 0 \}' "the small one says itself what it expects"
 lacks small.lua 'pause' "the small one"
-run run small.lua
+run run --verbose small.lua
 expect 1 '' "the small one"
 
 # ---- A sweep ----
-run sweep lost.lua kept.lua --seeds 1..3 --db sweep.db --junit junit.xml
+run sweep --verbose lost.lua kept.lua --seeds 1..3 --db sweep.db --junit junit.xml
 expect 0 '' "a sweep"
 has out.txt 'lost 3 files \(192 KiB\) in 3 runs' "a sweep"
 has out.txt 'lost: 3 files in 3 runs, seeds 1, 2, 3' "a sweep"
@@ -270,7 +270,7 @@ return { name = "claimed", about = "A size is wrong.", closing = "short", expect
   end }
 LUA
 for size in -1 4611686018427387904; do
-    run sweep claimed.lua --seeds 1..2 --set size=$size
+    run sweep --verbose claimed.lua --seeds 1..2 --set size=$size
     has out.txt 'lost 2 files \(1.95 KiB\)' "a registered size of $size"
 done
 
@@ -279,7 +279,7 @@ run run merged.lua --json
 has out.txt '"size_bytes":2000,' "a merge of a file with a negative size"
 
 # Sources are not a copy of a merged file once the manifest has forgotten the merge.
-run run "$2/tests/regressions/forgotten_source_is_kept.lua" --no-loss
+run run --verbose "$2/tests/regressions/forgotten_source_is_kept.lua" --no-loss
 expect 1 '' "forgotten sources"
 has out.txt 'lost +2 files' "forgotten sources"
 

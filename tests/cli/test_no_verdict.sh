@@ -87,7 +87,7 @@ python3 -c 'import json; assert "oops" in str(json.load(open("t.json")))' || fai
 # ---- Warnings that differ in a name ----
 scenario 'for id = 1, c.seed do c:node("reader-" .. id):resize("1KiB") end' \
     'writers = 1, readers = 5'
-run sweep s.lua --seeds 1..5 --jobs 1 --db s.db
+run sweep --verbose s.lua --seeds 1..5 --jobs 1 --db s.db
 folded='not judged on reader-1, reader-2, reader-3 or 2 others, for lack of room for the data.$'
 has out.txt "$folded" "a sweep"
 [ "$(grep -c 'were not judged on' out.txt)" -eq 1 ] || fail "a sweep: $(cat out.txt)"
@@ -101,7 +101,7 @@ expect 0 '' "--without scenario-check"
 run run s.lua --without scenario-check --at-most lag.max=1us
 expect 1 '' "a limit still applies"
 scenario 'c:wait(function() return false end, "1s", "the impossible")'
-run run s.lua --without liveness
+run run --verbose s.lua --without liveness
 expect 0 '' "--without liveness"
 has out.txt 'warning .*cut the scenario short: the impossible' "--without liveness"
 

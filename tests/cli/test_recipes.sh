@@ -44,8 +44,8 @@ verdict()
 {
     case $2 in
     good*) [ "$1" -eq 0 ] && grep -q '^PASS  ' out.txt ;;
-    failing*) [ "$1" -eq 1 ] && grep -q '^FAIL  ' out.txt && grep -q '^    reproduce: replisim run ' out.txt ;;
-    wrong*) [ "$1" -eq 2 ] && grep -q '; all other runs passed$' out.txt && grep -q '^  error .*typo.lua:3: ' out.txt ;;
+    failing*) [ "$1" -eq 1 ] && grep -q '^FAIL  ' out.txt && grep -q '^  reproduce: replisim run ' out.txt ;;
+    wrong*) [ "$1" -eq 2 ] && grep -q '; all other runs passed$' out.txt && grep -q '^  reason .*typo.lua:3: ' out.txt ;;
     esac || fail "$2: exit code $1: $(cat out.txt err.txt)"
 }
 

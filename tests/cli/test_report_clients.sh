@@ -94,7 +94,7 @@ return {
 END
 
 # ---- One run ----
-run run outage.lua --out page
+run run --verbose outage.lua --out page
 expect 0 '' "a run"
 says '^  visible  .* max 2[0-9.]* s; 5 samples$' "a run"
 says '^    stages  .*waiting for commit (9[0-9]|100) %' "a run"
@@ -126,11 +126,11 @@ says '^  refill  .* p99 (2[0-9.]* s), max \1$' "the report of a refill"
 ! grep -qi 'no file had to' out.txt || fail "a refill is denied by its report"
 
 lost='[1-3] acknowledged writes? (was|were) lost from a buffer'
-run run crash.lua
+run run --verbose crash.lua
 says "^  lost  *$lost" "a crash"
 says '^  visible  .*never became visible' "a crash"
 says '^  refused  *2 of [3-5] attempts' "a crash"
-run sweep crash.lua --seeds 1 --db crash.db --junit junit.xml
+run sweep --verbose crash.lua --seeds 1 --db crash.db --junit junit.xml
 says "^  lost 1 buffer .*; $lost" "the sweep of a crash"
 says "^$lost" "JUnit of a crash" junit.xml
 run report crash.db
@@ -157,18 +157,18 @@ return {
 }
 END
 # Any loss of a buffer breaks `kept`, which would hide the effect of the limits.
-run run buffer.lua --without kept --at-most avoidable_loss=0
+run run --verbose buffer.lua --without kept --at-most avoidable_loss=0
 expect 1 '' "a buffer that is older than the tolerance"
 says '^  reason  *20 acknowledged writes were lost, .* 20 acknowledged writes are lost with' "an avoidable loss"
-run run buffer.lua --without kept --no-loss
+run run --verbose buffer.lua --without kept --no-loss
 says '^  reason  *20 acknowledged writes were lost: writer-1 ' "--no-loss"
 says 'the write buffer of db/cpu/ is lost: .*\(1 buffer lost, none allowed\)' "--no-loss"
 # The writes are flushed after 15 s, and the file is lost a second later.
-run run buffer.lua --without kept --at-most avoidable_loss=0 --set after=16s --set volume=lost --config ingest.max_buffer_size=15000
+run run --verbose buffer.lua --without kept --at-most avoidable_loss=0 --set after=16s --set volume=lost --config ingest.max_buffer_size=15000
 expect 1 '' "a new file with writes that are older than the tolerance"
-run run buffer.lua --without kept --at-most avoidable_loss=0 --set after=9s
+run run --verbose buffer.lua --without kept --at-most avoidable_loss=0 --set after=9s
 expect 0 '' "a buffer that is younger than the tolerance"
-run run buffer.lua --without kept --at-most avoidable_loss=0 --set after=5s --set full=true --config ingest.max_buffer_size=2000
+run run --verbose buffer.lua --without kept --at-most avoidable_loss=0 --set after=5s --set full=true --config ingest.max_buffer_size=2000
 expect 1 '' "a buffer that does not fit on the disk"
 
 cat >wrong.lua <<'END'
@@ -190,9 +190,9 @@ PATH=/nonexistent "$program" run wrong.lua --set wal=true --out wrong >out.txt 2
     fail "rows that stay doubled pass"
 says '^  incomplete  *queries on reader-1 had duplicate rows for 2[0-9.]* s, from ' "duplicate rows"
 says 'Queries on reader-1 had duplicate rows for ' "the page of duplicate rows" wrong/index.html
-run run wrong.lua
+run run --verbose wrong.lua
 says '^  incomplete  *queries on reader-1 had missing rows for ' "missing rows"
-run sweep wrong.lua --seeds 1..2 --junit junit.xml --db wrong.db
+run sweep --verbose wrong.lua --seeds 1..2 --junit junit.xml --db wrong.db
 says '^  incomplete  *queries had missing or duplicate rows in 2 runs' "the sweep of missing rows"
 says '^queries had missing or duplicate rows in 2 runs' "JUnit of missing rows" junit.xml
 
@@ -241,7 +241,7 @@ PATH=/nonexistent "$program" run unregistered.lua --out unregistered >out.txt 2>
 says '^  unregistered 3 acknowledged files were never registered' "unregistered files"
 says '3 acknowledged files were never registered' "their page" unregistered/index.html
 says '>files never registered<' "their page" unregistered/index.html
-run sweep unregistered.lua --seeds 1..2 --junit junit.xml --db unregistered.db
+run sweep --verbose unregistered.lua --seeds 1..2 --junit junit.xml --db unregistered.db
 says '^  unregistered .* never registered in 2 runs, up to 3 in one' "their sweep"
 says '^acknowledged files were never registered in 2 runs' "their JUnit" junit.xml
 reported unregistered.db unregistered 'Acknowledged files were never registered in 2 of 2 runs, up to 3 in one' 2
@@ -267,10 +267,10 @@ says '^  warning  *Writes waited for an answer' "hanging writes"
 says '^  no writer  .* for (19|20)[0-9.]* s, .* had not ended' "hanging writes"
 says '^  unanswered  *2 of 2 attempts' "hanging writes"
 says '2 of 2 attempts to write were still waiting' "the page of hanging writes" stall/index.html
-run run stall.lua --set bytes=8KB --at-most no_writer=1s
+run run --verbose stall.lua --set bytes=8KB --at-most no_writer=1s
 expect 1 '' "a write that is answered late"
 says '^  no writer  .* for [4-7][0-9.]* s, from [0-9.]* s$' "a write that is answered late"
-run run stall.lua --set bytes=2KB --at-most no_writer=0
+run run --verbose stall.lua --set bytes=2KB --at-most no_writer=0
 expect 0 '' "writes that are answered in time"
 ! grep -Eq '^  (warning|unanswered)' out.txt || fail "writes that are answered in time: $(cat out.txt)"
 
@@ -287,13 +287,13 @@ return {
   end,
 }
 END
-run run leaderless.lua --set after=30
+run run --verbose leaderless.lua --set after=30
 says '^  reason  *The cluster has had no leader since 2[0-9.]* s ' "no leader"
-run run leaderless.lua
+run run --verbose leaderless.lua
 says '^  reason  *The cluster has no leader in the final checks ' "no leader after the scenario"
 
 # ---- A sweep ----
-run sweep outage.lua refill.lua --seeds 1..2 --junit junit.xml
+run sweep --verbose outage.lua refill.lua --seeds 1..2 --junit junit.xml
 precedes '^  visible ' '^  lag ' "a sweep"
 says '^  refill  .* in 2 runs, for up to 2[0-9.]* s \(refill, seed [12]\)$' "a sweep"
 says '^  no writer  .* in 2 runs, .*\(outage, seed [12]\)$' "a sweep"

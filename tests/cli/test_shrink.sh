@@ -216,7 +216,7 @@ return { name = "both", about = "A check fails, and a reader never gets a file."
     c:sleep("5s")
   end }
 LUA
-run run both.lua
+run run both.lua --verbose
 for property in scenario-check converges; do
     explain=$(sed -n "s/^  explain: replisim \(.* --property $property\)$/\1/p" out.txt)
     shrink=$(sed -n "s/^  shrink: replisim \(.* --property $property --out small.lua\)$/\1/p" out.txt)

@@ -24,7 +24,7 @@ return { name = "split", cluster = { writers = 3, readers = 3 }, closing = "shor
     c:check(false, "look here")
   end }
 LUA
-run run split.lua
+run run split.lua --verbose
 command=$(sed -n 's/^  state: replisim //p' out.txt)
 eval "run $command"
 expect 1 '' "the suggested command"

@@ -18,7 +18,8 @@ local function describe_defects(names)
   end
   local card = defect_cards.get(names[1])
   local fix = card.fixed_in and not card.fixed_in_preview and ", fixed in " .. card.fixed_in or ""
-  return ("%s (known%s): %s. A rerun without it has no such harm."):format(card.name, fix, card.text)
+  return ("%s (known%s): %s. A rerun without it has no such harm.")
+    :format(card.name, fix, card.text)
 end
 
 --- Prints what the reruns have shown, if anything.

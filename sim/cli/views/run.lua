@@ -32,9 +32,8 @@ local function print_run_header(out, result)
   verdict.remarks(out, result, guarantees.of_run(result.guarantees))
 end
 
---- Prints the load, the settings, and the size of the run.
+--- Prints the settings and the size of the run.
 local function print_circumstances(out, result)
-  lag.load(out, result)
   local config, params = remarks.settings(result.config), remarks.settings(result.params)
   out.item("low")
   if config then out.line("  config       %s", config) end
@@ -197,17 +196,20 @@ end
 --- Prints one line for each cause that the reason does not describe, and the names of the other violated properties.
 local function print_other_violations(out, result)
   local ranked, accepted = violations.by_rank(result.violations), {}
+  local worst = result.verdict == "fail" and ranked[1] or {}
+  out.item("high")
+  if worst.line then out.line("  failed check %s:%d", worst.file, worst.line) end
   for _, causes in ipairs(violations.fold(ranked)) do
     local first = causes[1][1]
     if first.tolerated or first.is_expected then accepted[#accepted + 1] = first.property end
     for index, cause in ipairs((first.tolerated or first.is_expected) and {} or causes) do
       local item = cause[1]
-      local is_told = item == ranked[1] or violations.is_only_known(item)
-      if not is_told and (index == 1 or item.property == "scenario-check") then
+      local has_line = item == worst or violations.is_only_known(item)
+      if not has_line and (index == 1 or item.property == "scenario-check") then
         local pod = item.node ~= "" and " on " .. (item.pod or item.node) or ""
         out.item("medium", "violation")
         out.line("  %-12s %s%s: %s", "also", item.property, pod, item.message
-          or violations.name_pods(item.detail, pods_of(result), item))
+          and violations.sentence(item) or violations.name_pods(item.detail, pods_of(result), item))
       end
     end
   end
@@ -241,6 +243,7 @@ end
 local function print_summary(out, result)
   print_run_header(out, result)
   if not result.is_verbose then print_other_violations(out, result) end
+  lag.load(out, result)
   print_lost_files(out, result)
   lag.of_run(out, result)
   print_cut_off_nodes(out, cut_off.sentences(result))

@@ -1,5 +1,5 @@
 -- Fits a summary on one screen. A view prints items of different importance; the screen wraps their lines, keeps the
--- most important items that fit, and says what it has omitted. An item is printed whole or not at all, and in its order.
+-- most important items that fit, and says what it has omitted. An item is printed whole or not at all.
 local list = require "sim.base.lua.list"
 local terminal = require "sim.cli.views.terminal"
 local screen = {}

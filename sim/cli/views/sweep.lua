@@ -100,7 +100,7 @@ local function print_runs(out, sweep)
   end
   out.raw("  runs         %s", table.concat(ends, ", "))
   if sweep.wrong_scenarios > 0 then
-    out.raw("  errors       in %s, named below%s",
+    out.raw("  errors       in %s%s",
       count(sweep.wrong_scenarios, sweep.varied and "combination" or "scenario"),
       passed > 0 and passed == sweep.runs - sweep.ends.error and "; all other runs passed" or "")
   end
@@ -253,10 +253,11 @@ local function print_totals(out, sweep)
   local names_scenario = sweep.scenarios * sweep.combinations > 1
   local describe = sweep.is_verbose and guarantees.of_runs or guarantees.briefly
   -- On a screen, the failures have their own reasons.
-  local document = { remarks = sweep.remarks,
+  local document = { remarks = sweep.remarks, has_printed_previews = true,
     reason = (sweep.is_verbose or not sweep.reasons[1]) and sweep.reason or nil }
   if not sweep.is_quiet or document.reason or #sweep.warnings > 0 then
-    verdict.remarks(out, document, describe(sweep.is_quiet and {} or sweep.guarantees, names_scenario))
+    local counts = sweep.is_quiet and {} or sweep.guarantees
+    verdict.remarks(out, document, describe(counts, names_scenario))
   end
   verdict.late_warnings(out, document)
   times.overload(out, sweep)
@@ -294,6 +295,8 @@ end
 local function print_summary(out, sweep)
   out.item("essential")
   if not sweep.is_quiet then print_sweep_header(out, sweep) end
+  verdict.previews(out, sweep.remarks)
+  out.item("essential")
   if sweep.varied and not sweep.is_quiet then
     sweep_table.print(out, sweep, not sweep.is_verbose and TABLE_ROWS_SHOWN or nil)
     if not sweep.reasons[1] or sweep.is_verbose then out.raw("") end

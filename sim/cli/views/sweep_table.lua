@@ -19,7 +19,9 @@ local function describe(outcome)
   local remarks = { "pass" }
   remarks[#remarks + 1] = outcome.lost_runs > 0 and "data lost"
     or outcome.tolerating_runs > 0 and "with violations" or nil
-  remarks[#remarks + 1] = outcome.is_partial and "only " .. terminal.count(outcome.runs, "run") or nil
+  if outcome.is_partial then
+    table.insert(remarks, "only " .. terminal.count(outcome.runs, "run"))
+  end
   return table.concat(remarks, ", ")
 end
 

@@ -23,7 +23,16 @@ local function print_warnings(out, collected, kind)
   end
 end
 
----@alias verdict.Document { remarks: remarks.Remarks, reason: string?, diagnosis: known_defects.Diagnosis? }
+---@class verdict.Document
+---@field remarks remarks.Remarks
+---@field reason? string
+---@field diagnosis? known_defects.Diagnosis
+---@field has_printed_previews? boolean
+
+--- Prints the notice of each release that is only a preview.
+---@param out terminal.Output
+---@param collected remarks.Remarks
+function verdict.previews(out, collected) print_warnings(out, collected, "previews") end
 
 --- Prints the lines below a verdict. If it has a reason, the caller prints the violations and then `late_warnings`.
 ---@param out terminal.Output
@@ -35,7 +44,7 @@ function verdict.remarks(out, document, guarantee_lines)
     out.line("  reason       %s", document.reason)
     known_defects.diagnosis(out, document.diagnosis)
   end
-  print_warnings(out, document.remarks, "previews")
+  if not document.has_printed_previews then verdict.previews(out, document.remarks) end
   if not document.reason then print_warnings(out, document.remarks, "others") end
   for index, line in ipairs(guarantee_lines or {}) do
     out.item(index == 1 and "essential" or "high", "guarantee")

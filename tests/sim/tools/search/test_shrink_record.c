@@ -230,7 +230,7 @@ static void ignore_progress(const struct shrink_progress *progress)
     (void)progress;
 }
 
-/* The recorder of `explain` follows the nodes of the failure, so it raises a Lua error if they are absent. */
+/* The recorder of `explain` follows the log entries of the failure, so it raises a Lua error if they are absent. */
 TEST(an_error_in_the_recorder_of_events_is_reported)
 {
     const struct shrink_request request = {.path = REPLISIM_SOURCE_DIR
@@ -245,7 +245,7 @@ TEST(an_error_in_the_recorder_of_events_is_reported)
                                            .on_progress = ignore_progress};
     json_t *small = shrink_make_small(&request);
     json_t *subjects = json_object_get(json_object_get(small, "last"), "subjects");
-    ck_assert_int_eq(json_object_del(subjects, "nodes"), 0);
+    ck_assert_int_eq(json_object_del(subjects, "log_entries"), 0);
     explain_failure(&request, small);
     const char *error = sim_json_get_text(small, "error");
     ck_assert_msg(strstr(error, "internal error") != NULL && strstr(error, "a nil value") != NULL,

@@ -166,8 +166,9 @@ function scenarios.outcome(scenario, is_partial)
   for _, value in pairs(scenario.varied or {}) do values[#values + 1] = value end
   return {
     name = scenario.name, base_name = scenario.base_name, path = scenario.path,
-    values = table.concat(values, " "), runs = case.runs, passed = case.passed, errors = case.errors,
-    lost_runs = case.lost_runs, tolerating_runs = scenario.tolerating_runs, is_partial = is_partial,
+    values = table.concat(values, " "), runs = case.runs, passed = case.passed,
+    errors = case.errors, lost_runs = case.lost_runs,
+    tolerating_runs = scenario.tolerating_runs, is_partial = is_partial,
   }
 end
 
