@@ -638,7 +638,7 @@
 ---@field p? replisim.Probability # probability for each fetch
 ---@field for_? replisim.Duration
 ---@field paths? string[]|string # a list of paths, or one Lua pattern
----@field after_bytes? replisim.Size # correct bytes before the body changes: by default 0, random for `short-body`, and all for `long-body`
+---@field after_bytes? replisim.Size # correct bytes in each answer before its body changes: by default 0, random for `short-body`, and all for `long-body`
 
 ---@class (exact) replisim.Node.delete_pod
 ---@field grace? replisim.Duration

@@ -45,15 +45,15 @@ function violations.by_rank(items)
   end)
 end
 
---- Sorts like by_rank, except that broken guarantees precede the other items that fail a run, and tolerated guarantees
---- the other items that do not.
+--- Returns a copy in the order of a complete list: the items that fail a run, and then the others. Both begin with the
+--- guarantees, and continue by rank.
 ---@generic T: { property: string, tolerated: boolean?, is_expected: boolean? }
 ---@param items T[]
 ---@return T[]
 function violations.guarantees_first(items)
-  return list.sort_by(violations.by_rank(items), function(item)
+  return list.sort_by(list.extend({}, items), function(item)
     return (item.tolerated or item.is_expected) and 1 or 0,
-      guarantees.ORDER[item.property] or math.huge
+      guarantees.ORDER[item.property] or math.huge, RANKS[item.rank] or 5, origin_of(item)
   end)
 end
 

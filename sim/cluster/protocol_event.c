@@ -14,8 +14,8 @@ static const struct row {
 } rows[] = {
     {"started", RP_SEE_STARTED, ALWAYS, "the process has started"},
     {"join-begin", RP_SEE_JOIN_BEGIN, ALWAYS, "the node asks to join the cluster"},
-    {"join-failed", RP_SEE_JOIN_END, HAS_ERROR, "a join request has failed"},
-    {"join-end", RP_SEE_JOIN_END, ALWAYS, "the node has joined"},
+    {"join-failed", RP_SEE_JOIN_END, HAS_ERROR, "a join request got no answer"},
+    {"join-end", RP_SEE_JOIN_END, ALWAYS, "a join request was accepted, refused or redirected"},
     {"join-refused", RP_SEE_JOIN_REFUSED, ALWAYS,
      "a leader of arc-27.01 refuses the node, because it cannot stage compaction"},
     {"peer-changed", RP_SEE_PEER, ALWAYS, "a peer was added or removed, or its health changed"},

@@ -73,7 +73,10 @@ local function describe_violation(cause, pods)
   if cause.measure then return "a limit was exceeded: " .. excerpt(detail) end
   if place == "expect/not-seen" then return "the scenario " .. excerpt(detail) end
   if cause.wait then return describe_wait(cause) end
-  if cause.message then
+  if place == "story/always" then
+    return ("a condition of the scenario did not hold at %.3f s: %s"):format(cause.time_s,
+      excerpt(cause.message))
+  elseif cause.message then
     return ("a check of the scenario failed at %.3f s: %s"):format(cause.time_s,
       excerpt(cause.message))
   end

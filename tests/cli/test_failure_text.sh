@@ -42,7 +42,7 @@ for text in 'one; two' 'the load timed out: twice' 'the rollout of db ends; pod 
     has out.txt "timed out waiting until: $text"
     has page/index.html "timed out waiting until: $text"
     scenario text.lua "c:always('$text', never)"
-    reason text.lua "A check of the scenario failed at 0.000 s: $text."
+    reason text.lua "A condition of the scenario did not hold at 0.000 s: $text."
     scenario 'a:1: b.lua' "c:check(false, '$text')"
     reason 'a:1: b.lua' "A check of the scenario failed at 0.000 s: $text."
     has out.txt "\"message\":\"$text\",\"file\":\"a:1: b.lua\",\"line\":3"

@@ -122,13 +122,13 @@ grep -q 'replisim run bad/fails.lua --seed 4' j.xml || fail "JUnit without the l
 mkdir causes
 story causes/two.lua two 'for i = 1, 3 do c:check(false, "one " .. i) end
   c:check(false, "two")'
-run sweep causes --seeds 1 --junit causes.xml
+run sweep --verbose causes --seeds 1 --junit causes.xml
 expect 1 '' "two causes"
 [ "$(grep -c 'scenario-check at story/check: two.lua:[0-9]*: ' causes.xml)" -eq 2 ] || fail "causes in JUnit: $(cat causes.xml)"
 grep -q '^  also scenario-check at story/check: two.lua:4: two$' causes.xml || fail "no second cause: $(cat causes.xml)"
 [ "$(grep -c '^    explain: .* --seed 1 --property scenario-check$' out.txt)" -eq 2 ] || fail "commands: $(cat out.txt)"
 
-GITHUB_ACTIONS=true "$program" sweep bad --seeds 1..4 --set files=2 >out.txt 2>err.txt && fail "it passed"
+GITHUB_ACTIONS=true "$program" sweep --verbose bad --seeds 1..4 --set files=2 >out.txt 2>err.txt && fail "it passed"
 grep -q '^  violated scenario-check at story/check$' out.txt || fail "the group: $(cat out.txt)"
 grep -q '^    4 runs of fails, for example:$' out.txt || fail "its runs: $(cat out.txt)"
 grep -q '^    fails  *not-once$' out.txt || fail "a state: $(cat out.txt)"
@@ -151,8 +151,8 @@ run sweep broken.lua good/a.lua --seeds 1..2 -q
 expect 2 '' "wrong scenarios beside good ones"
 run sweep broken.lua good/a.lua --seeds 1..2
 expect 2 '' "the same, not quietly"
-grep -q '^ERROR  2 scenarios' out.txt && grep -q '^  errors  *in 1 scenario, .*; all other runs passed$' out.txt &&
-    grep -q '^  error broken.lua:3: ' out.txt || fail "which file is wrong: $(cat out.txt)"
+grep -q '^ERROR  2 scenarios' out.txt && grep -q '^  errors  *in 1 scenario; all other runs passed$' out.txt &&
+    grep -q '^  reason .* broken.lua:3: ' out.txt || fail "which file is wrong: $(cat out.txt)"
 run sweep bad/fails.lua --seeds 1..1000 --fail-fast --jobs 1
 expect 1 '' "the first failure"
 grep -Eq '^    seeds 2\.\.1000 \(999 runs\) of fails$' out.txt || fail "what was left: $(cat out.txt)"

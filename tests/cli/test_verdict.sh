@@ -41,7 +41,7 @@ grep fingerprint out.txt | cmp -s - plain.txt || fail "a warning changes the fin
 has warned/result.json '"warnings":\["Not reproduced.","a <guess>[^"]*"\],"warnings_first":1' result.json
 
 scenario many 'for i = 1, 100 do c:warn(i .. ("\u{e9}"):rep(900)) end c:warn("last", { first = true })'
-run run many.lua
+run run --verbose many.lua
 line out.txt 2 'warning +last$' "a first warning in a full list"
 line out.txt 34 'Further warnings were dropped' "a full list"
 lacks out.txt '\\x|.{1100}' "long warnings"
@@ -50,11 +50,10 @@ scenario noisy 'for i = 1, 7 do c:warn("w" .. i, { first = i == 7 }) end c:check
 # order: prints the labels of the reason and the violations, and the warnings.
 order() { sed -En 's/^  (reason|violated) .*/\1/p; s/^  warning +//p' out.txt | xargs; }
 run sweep noisy.lua --seeds 1 --db noisy.db
-[ "$(order)" = 'reason violated w7 w1 w2 w3 w4' ] || fail "the order of a sweep: $(order)"
-has out.txt 'and 2 more; --verbose' "omitted warnings"
+[ "$(order)" = 'reason w7 w1 w2 w3 w4 w5 w6' ] || fail "the order of a sweep: $(order)"
 run sweep noisy.lua --seeds 1 --verbose
 has out.txt 'warning +w6' "sweep --verbose"
-run run noisy.lua
+run run --verbose noisy.lua
 [ "$(order)" = 'reason violated w7 w1 w2 w3 w4 w5 w6' ] || fail "the order of a run: $(order)"
 for form in '' --markdown; do
     run report noisy.db ${form:+"$form"}
@@ -129,12 +128,12 @@ fails()
 {
     name=$1 reason=$2
     shift 2
-    run run "$name.lua" --out "$name" "$@"
+    run run --verbose "$name.lua" --out "$name" "$@"
     expect 1 '' "$name"
     line out.txt 2 "^  reason +$reason" "$name"
     grep -A 1 '<h1>' "$name/index.html" >head.html
     line head.html 2 "answer\">$reason" "the page of $name"
-    run sweep "$name.lua" --seeds 1 --junit "$name.xml" --db "$name.db" "$@"
+    run sweep --verbose "$name.lua" --seeds 1 --junit "$name.xml" --db "$name.db" "$@"
     expect 1 '' "the sweep of $name"
     line out.txt 2 "^  reason +$reason" "the sweep of $name"
     has "$name.xml" "<failure message=\"$reason" "JUnit of $name"
@@ -152,7 +151,7 @@ lose='c:node("reader-1"):stop{} c:flush{ path = "db/x.parquet" } c:sleep(1)
 one_voter='cluster = { writers = 1, readers = 1, voters = 1 },'
 scenario lossy "$lose" "$one_voter"
 fails lossy '1 file was lost.*\. The file is lost because writer-1' --no-loss
-run run lossy.lua --out passed
+run run --verbose lossy.lua --out passed
 expect 0 '' "a loss alone"
 line out.txt 2 'reason +1 file was lost.*, which does not fail the run by itself' "a loss alone"
 run report lossy.db --out lossy-pages
@@ -188,19 +187,19 @@ in_order()
 }
 config='--config replication_pull_workers=3'
 # shellcheck disable=SC2086
-fails ranks 'The property registers-all was violated on db-[0-2] at .* s, in the final checks: ' $config
+fails ranks 'Acknowledged rows were never replicated, .* on db-[0-2] at .* s, in the final checks: ' $config
 in_order out.txt report
 in_order ranks.xml JUnit
 in_order ranks/index.html "the page of a run"
 has ranks/index.html '<dt>configuration</dt><dd>replication_pull_workers=3<' "the page of a run"
 has ranks/result.json '"tolerated":false,"rank":"data lost","final_checks":true,"pod":"db-' result.json
 has ranks/result.json '"rank":"unavailable","final_checks":false,"pod":null' result.json
-run run ranks.lua
+run run --verbose ranks.lua
 in_order out.txt run
 has out.txt ' s  db-[0-2] \(writer-[1-3]\): db/' "the pod of a violation"
 has out.txt '^ +2 violations on db-., db-.; in the final checks; at writer/' "repeated violations"
 has out.txt '^ +3 violations; at story/check$' "a repeated check"
-run sweep ranks.lua --seeds 1
+run sweep --verbose ranks.lua --seeds 1
 in_order out.txt sweep
 has out.txt 'for example in the final checks:' sweep
 run report ranks.db --out ranks-pages

@@ -8,7 +8,7 @@
 #include "sim/cli/common/options.h"
 #include "sim/tools/search/known_defect.h"
 
-#define REASONS_MAX 5   /* No more fit on the screen. */
+#define REASONS_MAX 3   /* as many as sweep.lua prints in full */
 #define BUDGET_S    6.0 /* of real time, for all reruns of a command */
 
 static bool must_stop(void)
@@ -55,9 +55,11 @@ void cli_diagnose_sweep(json_t *document, const struct sweep_drive_spec *spec)
         return;
     }
     const json_t *reasons = json_object_get(document, "reasons");
+    const size_t count =
+        json_array_size(reasons) < REASONS_MAX ? json_array_size(reasons) : REASONS_MAX;
     const double end_s = cli_watch_now() + BUDGET_S;
     const char **sets = sim_calloc(spec->script.set_count + SWEEP_VARIED_MAX, sizeof *sets);
-    for (size_t at = 0; at < json_array_size(reasons) && at < REASONS_MAX; at++) {
+    for (size_t at = 0; at < count; at++) {
         json_t *reason = json_array_get(reasons, at);
         const size_t index = sim_json_get_count(reason, "index") - 1;
         RP_ASSERT(index < spec->plan->scenario_count);
@@ -68,7 +70,7 @@ void cli_diagnose_sweep(json_t *document, const struct sweep_drive_spec *spec)
         sweep_add_sets(&script, spec->plan->scenarios[index].sets, sets);
         if (strcmp(sim_json_get_text(reason, "end"), sweep_end_name(SWEEP_END_FAIL)) == 0) {
             /* One difficult reason must leave time for the others. */
-            const double share = at + 1 < json_array_size(reasons) ? 0.5 : 1;
+            const double share = at + 1 < count ? 0.5 : 1;
             diagnose(reason, &script, reason, share * (end_s - cli_watch_now()));
         }
     }

@@ -17,7 +17,7 @@ local view = {}
 --- A seed is an integer, or a string if it exceeds 2^63-1.
 ---@alias sweep.Summary table the `document` of a summary.Result, and what cmd_sweep.c adds
 
-local SCREEN_LINES, TABLE_ROWS_SHOWN, NAMES_SHOWN = 40, 10, 6
+local SCREEN_LINES, FULL_REASONS, TABLE_ROWS_SHOWN, NAMES_SHOWN = 40, 3, 10, 6
 local GROUPS_SHOWN = 500 -- The summary page of a GitHub job holds 1 MiB.
 local EXIT_PASS, EXIT_FAIL, EXIT_WRONG = 0, 1, 2
 local ENDS = {
@@ -135,16 +135,18 @@ local function list_scenarios(group, limit)
   return list_names(group.scenarios[1] and group.scenarios or { group.scenario }, limit, "")
 end
 
---- Prints the runs that failed for one reason, with an example. Its command prints the commands that follow it.
-local function print_reason(out, group, is_first)
+--- Prints the runs that failed for one reason, with an example. Later reasons get less room.
+local function print_reason(out, group, position)
   local title = group.property == "" and group["end"] or violations.title(group)
   out.raw("\n  %s in %s of %s", out.paint("red", title), count(group.runs, "run"),
     list_scenarios(group, 2))
-  out.line("  reason       %s",
-    group.reason ~= "" and group.reason or violations.sentence(group):match("[^\n]*"))
-  known_defects.diagnosis(out, group.diagnosis)
+  if position <= FULL_REASONS then
+    out.line("  reason       %s",
+      group.reason ~= "" and group.reason or violations.sentence(group):match("[^\n]*"))
+    known_defects.diagnosis(out, group.diagnosis)
+  end
   out.command("  reproduce: %s", group["repeat"])
-  if is_first and group["end"] == "fail" then verdict.explain_command(out, group.arguments) end
+  if position == 1 and group["end"] == "fail" then verdict.explain_command(out, group.arguments) end
 end
 
 --- Prints the failures that have one cause.
@@ -277,8 +279,8 @@ end
 --- Prints each reason once, and one line for the known violations that clients cannot see.
 local function print_reasons(out, sweep)
   for index, group in ipairs((head(sweep.reasons, GROUPS_SHOWN))) do
-    out.item(index == 1 and "essential" or index <= 3 and "high" or "medium", "reason")
-    print_reason(out, group, index == 1)
+    out.item(index == 1 and "essential" or index <= FULL_REASONS and "high" or "medium", "reason")
+    print_reason(out, group, index)
   end
   out.item("essential")
   if sweep.reasons[1] then out.raw("") end

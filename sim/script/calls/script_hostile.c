@@ -112,7 +112,8 @@ static const struct script_option hostile_options[] = {
      .summary = "a list of paths, or one Lua pattern"},
     {"after_bytes", SCRIPT_SIZE, .to = HOSTILE(spec.after_bytes),
      .given = HOSTILE(spec.has_after_bytes),
-     .summary = "correct bytes before the body changes: by default 0, random for `short-body`, and "
+     .summary = "correct bytes in each answer before its body changes: by default 0, random for "
+                "`short-body`, and "
                 "all for `long-body`"},
     {0},
 };
@@ -151,6 +152,8 @@ const struct script_call script_hostile_calls[] = {
                 .options = hostile_options, .works_in_drills = true,
                 .details =
                     "The fault survives restarts, and the checks do not count the node as a holder "
-                    "of its files. [faults.md](faults.md#hostile-members) explains the kinds."),
+                    "of its files. A node may resume a download at the same peer, so `after_bytes` "
+                    "must be small to force it to another. A second call ends the answers that are "
+                    "stalled. [faults.md](faults.md#hostile-members) explains the kinds."),
     {0},
 };
