@@ -112,7 +112,7 @@ if command -v gnuplot >/dev/null 2>&1; then
 fi
 
 # Pages without plots are cheaper.
-PATH=/nonexistent "$program" run failover.lua --out failover >out.txt 2>err.txt
+PATH=/nonexistent "$program" run failover.lua --verbose --out failover >out.txt 2>err.txt
 says '^  primary  *writer-1, then writer-[23] from ' "a failover"
 ! grep -q 'no reader' out.txt || fail "an outage that did not happen: $(cat out.txt)"
 precedes 'Who was the primary' '>writer-[23]</th>' "a failover" failover/index.html

@@ -47,7 +47,7 @@ done
 title=--verbose
 run run noisy.lua --verbose
 [ "$(grep -c '^  warning ' out.txt)" -eq 20 ] || fail "--verbose omits warnings"
-has out.txt fingerprint
+has out.txt 'version: '
 lacks out.txt '--verbose shows' '[...]'
 
 # ---- The reason names pods, not nodes

@@ -151,7 +151,7 @@ set_tests_properties(sim.prefix_states PROPERTIES LABELS slow TIMEOUT 300)
 set_tests_properties(sim.catalog sim.chosen sim.clusters sim.faults sim.shown PROPERTIES LABELS slow)
 # The judge finds a deletion that real nodes of phase2 only log.
 add_test(NAME sim.judge_live COMMAND replisim run ${CMAKE_SOURCE_DIR}/scenarios/reference/deletes_only_logged.lua
-    --set release=phase2 --live replisim)
+    --set release=phase2 --live replisim --verbose)
 set_tests_properties(sim.judge_live PROPERTIES LABELS long TIMEOUT 600 PASS_REGULAR_EXPRESSION "violated no-resurrection")
 
 # This program has one more release, `heir`, which only inherits from the newest one. Its copy of release.c replaces the

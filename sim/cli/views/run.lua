@@ -252,8 +252,9 @@ local function print_summary(out, result)
   print_circumstances(out, result)
   out.item("essential")
   if result.live and result.live.compared then print_comparison(out, result.live.compared) end
-  out.item("verbose")
+  out.item("low")
   if not result.live then out.raw("  fingerprint  %s", result.fingerprint) end
+  out.item("verbose")
   for _, causes in ipairs(violations.fold(result.violations)) do print_property(out, causes) end
   if result.verdict ~= "pass" or result.violations[1] then out.raw("") end
   verdict.late_warnings(out, result)

@@ -7,7 +7,8 @@
 #include "sim/base/json_value.h"
 #include "sim/base/process/pool.h"
 
-#define POLL_S 0.1
+#define POLL_S  0.1
+#define STUCK_S 60 /* A rerun uses no CPU time while it waits for a scenario from a pipe. */
 
 /* What a rerun says about the violation. It is unclear if the rerun ended early, or had no result. */
 enum answer { ANSWER_UNCLEAR, ANSWER_STAYS, ANSWER_GONE };
@@ -20,8 +21,9 @@ struct report {
 struct search {
     struct script_options script;
     const char *property, *place; /* borrowed */
-    const struct search_deadline *deadline;
+    const struct search_budget *budget;
     struct report report; /* of the latest rerun */
+    double spent_s;       /* before the latest rerun */
     bool is_unfinished;
 };
 
@@ -51,6 +53,7 @@ static int run_in_worker(void *context, void *job, int result_file)
 {
     (void)job;
     const struct search *search = context;
+    search->budget->end_after(search->budget->limit_s - search->spent_s);
     struct script_outcome outcome;
     sim_must_succeed(script_run_file(&search->script, &outcome));
     const struct report report = {judge_rerun(search, &outcome), outcome.has_skipped_hostile};
@@ -61,21 +64,23 @@ static int run_in_worker(void *context, void *job, int result_file)
 static bool take_report(void *context, const struct process_ended *ended)
 {
     struct search *search = context;
-    (void)process_take_report(ended, &search->report, sizeof search->report);
+    search->is_unfinished |= !process_take_report(ended, &search->report, sizeof search->report);
     return true;
 }
 
 static bool has_time(struct search *search)
 {
-    const struct search_deadline *deadline = search->deadline;
-    search->is_unfinished |= deadline->now() >= deadline->end_s || deadline->is_interrupted();
+    const struct search_budget *budget = search->budget;
+    search->spent_s = budget->spent_s();
+    search->is_unfinished |= search->spent_s >= budget->limit_s || budget->is_interrupted();
     return !search->is_unfinished;
 }
 
 static enum answer rerun(struct search *search)
 {
     const struct process_pool_spec spec = {.jobs = 1,
-                                           .now = search->deadline->now,
+                                           .kill_after_s = STUCK_S,
+                                           .now = search->budget->now,
                                            .work = run_in_worker,
                                            .ended = take_report,
                                            .context = search};
@@ -184,12 +189,12 @@ static json_t *names_of(rp_defect_set defects)
 }
 
 json_t *search_known_defects(const struct script_options *script, const json_t *violation,
-                             const json_t *releases, const struct search_deadline *deadline)
+                             const json_t *releases, const struct search_budget *budget)
 {
     struct search search = {.script = *script,
                             .property = sim_json_get_text(violation, "property"),
                             .place = sim_json_get_text(violation, "place"),
-                            .deadline = deadline};
+                            .budget = budget};
     RP_ASSERT(script->log == NULL && script->record == NULL && script->world_begins == NULL);
     const rp_defect_set present = defects_of(releases);
     /* Neither real processes nor replayed decisions can be reproduced from the options alone. */

@@ -9,10 +9,13 @@
 
 #include "sim/script/script.h"
 
-struct search_deadline {
+/* The budget is CPU time, so that a busy host gives the same answer. */
+struct search_budget {
     double (*now)(void); /* seconds of a monotonic clock */
     bool (*is_interrupted)(void);
-    double end_s;
+    double (*spent_s)(void);         /* the CPU time of all child processes that have ended */
+    void (*end_after)(double cpu_s); /* Ends the calling process after this much CPU time. */
+    double limit_s;                  /* of `spent_s` */
 };
 
 /* Examines a violation that fails the run of `script`. The violation is an object with `property`, `place` and perhaps
@@ -23,6 +26,6 @@ struct search_deadline {
  *   is_unrelated  the violation is known, and it also occurs if no peer turns hostile
  *   is_unfinished the time ran out */
 json_t *search_known_defects(const struct script_options *script, const json_t *violation,
-                             const json_t *releases, const struct search_deadline *deadline);
+                             const json_t *releases, const struct search_budget *budget);
 
 #endif
