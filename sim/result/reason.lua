@@ -10,7 +10,7 @@ local QUOTE_BYTES_MAX, OTHERS_NAMED_MAX = 300, 5
 
 --- Says what a broken guarantee means to a client, by its place or else by its name.
 local HARMS = {
-  kept = "acknowledged rows were lost",
+  kept = "acknowledged rows are gone",
   ["guarantee/one-copy"] = "acknowledged rows were never replicated",
   ["guarantee/stranded"] = "acknowledged rows are stranded on a volume that no pod uses",
   readable = "queries returned incomplete results",
