@@ -672,7 +672,7 @@
 ---@field replace fun(self: replisim.Node, options?: replisim.Node.replace): replisim.Node, string
 --- Skews the wall clock. An empty table corrects it.
 ---@field clock fun(self: replisim.Node, options: replisim.Node.clock)
---- Returns whether the node has caught up, or whether a probe of a path would succeed.
+--- Returns whether the node has caught up, or would pass a probe of a path.
 ---@field ready fun(self: replisim.Node, probe_path?: string): boolean
 --- Returns whether the disk holds a file intact.
 ---@field has fun(self: replisim.Node, path: string): boolean

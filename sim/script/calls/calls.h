@@ -33,9 +33,9 @@ struct script_hostile_options {
 };
 
 /* The row of the option `for_`. It is read last, so that a range does not shift the draws of other options. */
-#define SCRIPT_FOR(member)                                                                         \
+#define SCRIPT_FOR(...)                                                                            \
     {                                                                                              \
-        "for_", SCRIPT_DURATION, .to = member, .read = script_read_fault_duration, .pass = 2       \
+        "for_", SCRIPT_DURATION, .to = __VA_ARGS__, .read = script_read_fault_duration, .pass = 2  \
     }
 
 #define SCRIPT_GRACE_NS (30 * RP_NS_PER_S) /* the default of the option `grace` */

@@ -630,10 +630,9 @@ const struct script_call script_node_calls[] = {
                     "Skews may be negative. `for_` ends a skew or a drift, but keeps what the "
                     "drift has added up. For the final checks, all clocks are set to the "
                     "one furthest ahead."),
-    SCRIPT_CALL(
-        "n:ready", node_ready, LOOK, UNGUARDED,
-        "Returns whether the node has caught up, or whether a probe of a path would succeed.",
-        SCRIPT_PARAMETERS({"probe_path?", SCRIPT_TEXT}), .result = "boolean"),
+    SCRIPT_CALL("n:ready", node_ready, LOOK, UNGUARDED,
+                "Returns whether the node has caught up, or would pass a probe of a path.",
+                SCRIPT_PARAMETERS({"probe_path?", SCRIPT_TEXT}), .result = "boolean"),
     SCRIPT_CALL("n:has", node_has, LOOK, UNGUARDED, "Returns whether the disk holds a file intact.",
                 SCRIPT_PARAMETERS({"path", SCRIPT_PATH}), .result = "boolean"),
     SCRIPT_CALL("n:sha256", node_sha256, LOOK, UNGUARDED,
