@@ -80,8 +80,9 @@ local function describe_violation(cause, pods)
     return ("a check of the scenario failed at %.3f s: %s"):format(cause.time_s,
       excerpt(cause.message))
   end
+  local pod = cause.pod or violations.name_pods(cause.node, pods, cause)
   local where = ("%s at %.3f s%s"):format(
-    cause.node == "" and "" or " on " .. (cause.pod or cause.node):sub(1, 100), cause.time_s,
+    cause.node == "" and "" or " on " .. pod:sub(1, 100), cause.time_s,
     cause.final_checks and ", in the final checks" or "")
   if guarantees.ORDER[cause.property] then
     return ("%s, which breaks `%s`%s: %s"):format(HARMS[place] or HARMS[cause.property],
@@ -106,8 +107,8 @@ local function explain_failure(result, failures)
   if is_loss and first.writes then
     text = ("%s%s %s"):format(damage, result.lost.count == 1 and ":" or ". At first,", why)
   elseif is_loss then
-    text = ("%s. The %sfile is lost because %s"):format(damage,
-      result.lost.count == 1 and "" or "first ", why)
+    text = ("%s. The %sfile is %s because %s"):format(damage,
+      result.lost.count == 1 and "" or "first ", first.on_claim and "stranded" or "lost", why)
   elseif damage then
     text = damage .. ", and " .. text
   elseif violations.is_only_known(worst) and is_harmless(result) then

@@ -93,7 +93,7 @@ run "$@"
 expect 1 '' "$title"
 has out/check.json scale/unregistered/arc-writer
 lacks out/check.json scale/lost
-run run out/scale.lua --seed 2
+run run --verbose out/scale.lua --seed 2
 has out.txt 'its claim has the file'
 run "$@" --at-most unregistered=9 --at-most incomplete=1h
 expect 0 '' "$title"

@@ -63,7 +63,7 @@ for side in parent heir; do
         sed 's/{"scenario"/\n/g' matrix.json | tail -n +2 | grep -F "\"release\":\"$release\"" | sed 's/}[],}]*$//'
         "$program" matrix "$@" --release "$release" --json
         "$program" describe "$release" | grep -A 20 'Known to violate'
-        "$program" run accepts.lua --seed 1 --set "release=$release" 2>&1 |
+        "$program" run accepts.lua --seed 1 --verbose --set "release=$release" 2>&1 |
             grep -Ev '^  (ran|fingerprint) |] (version|first_version|preview)\b'
     } | sed -E 's/(Arc |"version":")[0-9.]+/\1VERSION/g' >$side.txt
 done

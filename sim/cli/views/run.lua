@@ -206,7 +206,8 @@ local function print_other_violations(out, result)
       local item = cause[1]
       local has_line = item == worst or violations.is_only_known(item)
       if not has_line and (index == 1 or item.property == "scenario-check") then
-        local pod = item.node ~= "" and " on " .. (item.pod or item.node) or ""
+        local pod = item.node == "" and ""
+          or " on " .. (item.pod or violations.name_pods(item.node, pods_of(result), item))
         out.item("medium", "violation")
         out.line("  %-12s %s%s: %s", "also", item.property, pod, item.message
           and violations.sentence(item) or violations.name_pods(item.detail, pods_of(result), item))
