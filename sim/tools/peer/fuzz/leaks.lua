@@ -24,6 +24,7 @@ local PAUSE_NS, FORWARD_PAUSE_NS = 12 * SECOND, 32 * SECOND -- wire.md 6
 local INVESTIGATION_NS, REDUCTION_NS = 90 * SECOND, 10 * SECOND
 local REST_FACTOR = 50 -- Sampling and false alarms each take at most about 1/50 of the time.
 local BATCH_COUNT_MAX = 32 -- limits the rise between two samples if a leak is faster than it seemed
+local WARM_UP_COUNT = 128
 local SUSPECT_SAMPLES_MAX, REPEAT_COUNT, ROUND_COUNT, HIGH_EFFORT = 8, 8, 8, 5
 -- One case for each usual way in which a request ends. Repeated alone, each shows a leak more clearly than a mixture.
 local USUAL_CASES = {
@@ -194,6 +195,9 @@ end
 -- Returns the first of the usual cases that raises the use twice in a row, or nil.
 local function try_usual_cases(resource)
   for _, list in ipairs(USUAL_CASES) do
+    -- A leak first fills the allocator's free memory, and on a busy host a measurement ends before that is used up.
+    local is_padded = (list[2] or ""):find("^pad ")
+    if resource == MEMORY and is_padded then repeat_cases({ list }, WARM_UP_COUNT) end
     if measure(resource, { list }, 1) >= 2 * resource.rate_min
       and measure(resource, { list }, 2) >= 2 * resource.rate_min then
       return list
