@@ -76,10 +76,10 @@ LUA
 times=$(seq -f '--at %.3f' 0 0.171 20; seq -f '--at %.0f' 20 7 200)
 for arguments in short.lua "short.lua --set release=arc-26.09" "$sources/scenarios/nemesis/everything.lua"; do
     # shellcheck disable=SC2086
-    run run $arguments
+    run run --verbose $arguments
     before=$(grep '^  fingerprint' out.txt)
     # shellcheck disable=SC2086
-    run run $arguments $times
+    run run --verbose $arguments $times
     has "^$before$" "the fingerprint of $arguments"
 done
 finish

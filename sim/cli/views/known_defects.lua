@@ -33,7 +33,7 @@ function known_defects.diagnosis(out, diagnosis)
     out.line("  defect       This known defect is unrelated to the hostile peer: %s",
       "a rerun without that fault has it too.")
   elseif diagnosis.is_unfinished then
-    out.line("  defect       not identified: the reruns without Arc's known defects did not finish in time")
+    out.line("  defect       not identified: the reruns without known defects ran out of time")
   end
 end
 

@@ -280,10 +280,13 @@ end
 ---@param out terminal.Output
 ---@param result run.Result
 function run.summary(out, result)
-  if result.is_verbose then return print_summary(out, result) end
-  local page = screen.new(out)
-  print_summary(page, result)
-  page.finish(result.verdict == "pass" and PASS_LINES or FAIL_LINES, result.violations[1] ~= nil)
+  if result.is_verbose then
+    print_summary(out, result)
+  else
+    local page = screen.new(out)
+    print_summary(page, result)
+    page.finish(result.verdict == "pass" and PASS_LINES or FAIL_LINES, result.violations[1] ~= nil)
+  end
 end
 
 --- Prints only warnings, violations and lost files: `run --quiet`.

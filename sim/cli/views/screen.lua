@@ -36,6 +36,7 @@ end
 
 --- Breaks a line at spaces, if possible not between a number and its unit. No new line begins with a colon, which a CI
 --- system could take for a command.
+---@param text string
 ---@return string[] lines
 ---@return boolean is_truncated
 local function wrap(text)

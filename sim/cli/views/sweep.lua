@@ -321,10 +321,13 @@ function view.summary(out, sweep)
   if sweep.exit_code == EXIT_FAIL and sweep.ends.fail == 0 then
     sweep.reason = "The runs reached some checks, faults or states too rarely (--reach)."
   end
-  if sweep.is_verbose then return print_summary(out, sweep) end
-  local page = screen.new(out)
-  print_summary(page, sweep)
-  page.finish(SCREEN_LINES, sweep.groups[1] ~= nil)
+  if sweep.is_verbose then
+    print_summary(out, sweep)
+  else
+    local page = screen.new(out)
+    print_summary(page, sweep)
+    page.finish(SCREEN_LINES, sweep.groups[1] ~= nil)
+  end
 end
 
 return view

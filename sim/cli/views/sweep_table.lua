@@ -11,6 +11,7 @@ local sweep_table = {}
 local CELL_COLUMNS_MAX = 44
 
 ---@param outcome summary.Outcome
+---@return string
 local function describe(outcome)
   local failed = outcome.runs - outcome.passed
   if outcome.runs == 0 then return "not run" end
@@ -35,9 +36,8 @@ local function build(corner, groups, row_key, column_key)
   return {
     header = cells(corner, groups[1], function(outcome) return outcome[column_key] end),
     rows = list.map(groups, function(outcomes)
-      local row = cells(outcomes[1][row_key], outcomes, describe)
-      row.is_bad = list.filter(outcomes, is_bad)[1] ~= nil
-      return row
+      return list.copy(cells(outcomes[1][row_key], outcomes, describe),
+        { is_bad = list.filter(outcomes, is_bad)[1] ~= nil })
     end),
   }
 end

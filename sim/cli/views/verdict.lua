@@ -23,11 +23,8 @@ local function print_warnings(out, collected, kind)
   end
 end
 
----@class verdict.Document
----@field remarks remarks.Remarks
----@field reason? string
----@field diagnosis? known_defects.Diagnosis
----@field has_printed_previews? boolean
+--- A document may also have `diagnosis`, a known_defects.Diagnosis, and `has_printed_previews`.
+---@alias verdict.Document { remarks: remarks.Remarks, reason: string?, [string]: any }
 
 --- Prints the notice of each release that is only a preview.
 ---@param out terminal.Output
