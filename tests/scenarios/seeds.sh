@@ -6,7 +6,8 @@
 #   without scenarios: all of scenarios/. The program is REPLISIM_PROGRAM, or the first that is built
 #   of build/release, build/check and build/dev.
 # A run also fails if its summary contradicts itself (summary.awk).
-# A scenario also fails if each of several seeds warns that the same call had no effect.
+# A scenario also fails if each of several seeds warns that the same call had no effect. Regression scenarios are exempt,
+# since a fix often consists of avoiding the call that their fault would hit.
 # One run in fifty has --check-hashes, chosen by the name of its file and its seed.
 # Exit codes: 0 every run passed, 1 some did not, 2 the command is wrong.
 set -eu
@@ -83,6 +84,7 @@ for scenario in "$@"; do
         sed -n 's/^ *warning  *\(.* had no effect: .*\)/\1/p' "$said" | sort -u >>"$idle"
         seed=$((seed + 1))
     done
+    case $scenario in tests/regressions/*) continue ;; esac
     if [ "$first" -lt "$last" ] && sort "$idle" | uniq -c | grep "^ *$((last - first + 1)) "; then
         failed=$((failed + 1))
         echo "FAILED: $scenario: a fault had no effect with any seed"

@@ -10,7 +10,7 @@
 #define POLL_S  0.1
 #define STUCK_S 60 /* A rerun uses no CPU time while it waits for a scenario from a pipe. */
 
-/* What a rerun says about the violation. It is unclear if the rerun ended early, or had no result. */
+/* The answer of a rerun about the violation is unclear if the rerun ended early, or had no result. */
 enum answer { ANSWER_UNCLEAR, ANSWER_STAYS, ANSWER_GONE };
 
 struct report {
