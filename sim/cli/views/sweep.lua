@@ -17,7 +17,8 @@ local view = {}
 --- A seed is an integer, or a string if it exceeds 2^63-1.
 ---@alias sweep.Summary table the `document` of a summary.Result, and what cmd_sweep.c adds
 
-local SCREEN_LINES, FULL_REASONS, TABLE_ROWS_SHOWN, NAMES_SHOWN = 40, 3, 10, 6
+local SCREEN_LINES = 38 -- The command may add a line about a folder's name, and one about --out.
+local FULL_REASONS, TABLE_ROWS_SHOWN, NAMES_SHOWN = 3, 10, 6
 local GROUPS_SHOWN = 500 -- The summary page of a GitHub job holds 1 MiB.
 local EXIT_PASS, EXIT_FAIL, EXIT_WRONG = 0, 1, 2
 local ENDS = {
