@@ -246,7 +246,8 @@ edit deployment.yaml 's/replicas: 1/replicas: 3/; s/^  volumeClaimTemplates.*/  
 check 1 rolling-restart edited.yaml
 has check.json '"rolling-restart/incomplete/store"' '"rolling-restart/incomplete/cache"' \
     's. Across all pods, results are incomplete for '
-has out.txt 'queries on store-' 'queries on cache-'
+tr -s ' \n' '  ' <out.txt >joined.txt # The summary wraps its lines.
+has joined.txt 'queries on store-' 'queries on cache-'
 
 edit arc.yaml 's/26.09.4/26.06.3/; s/replicas: 1/replicas: 3/'
 run check edited.yaml --only partition --seeds 1 --data 10MiB --ingest 1/10s --json
