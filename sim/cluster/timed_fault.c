@@ -89,7 +89,8 @@ static void end_fault(void *context, uint64_t argument)
     RP_LIST_REMOVE(pod->timed_faults, fault);
     if (newer != NULL) {
         newer->covered = fault->covered;
-    } else if (read_setting(pod, fault->setting, fault->key).is_fault) { /* Else it was healed. */
+    } else if (read_setting(pod, fault->setting, fault->key).is_fault) {
+        /* A setting that the scenario has healed meanwhile stays healed. */
         /* Some setters call sim_timed_fault_begin, which must not drop the remaining faults. */
         struct sim_timed_fault *remaining = pod->timed_faults;
         pod->timed_faults = NULL;
