@@ -30,10 +30,15 @@ jobs:
       # The checkout is the merge of the pull request, so its first parent is the base branch.
       - name: sweep
         run: |
-          replisim sweep scenarios --seeds 1..20 --no-verdict --db new.db
+          # Without the folder, replisim would sweep its own scenarios.
+          sweep() {
+            [ -d scenarios ] || { echo "::error::The $1 has no folder named scenarios."; exit 1; }
+            replisim sweep scenarios --seeds 1..20 --no-verdict --db "$2"
+          }
+          sweep "pull request" new.db
           git worktree add --detach "$RUNNER_TEMP/base" HEAD^1
           cd "$RUNNER_TEMP/base"
-          replisim sweep scenarios --seeds 1..20 --no-verdict --db "$GITHUB_WORKSPACE/main.db"
+          sweep "base branch" "$GITHUB_WORKSPACE/main.db"
       - name: compare
         env: { GH_TOKEN: "${{ github.token }}", PULL: "${{ github.event.number }}" }
         run: |

@@ -1,4 +1,5 @@
 -- Selects the data from the results of --against that the pages of a comparison draw.
+local course = require "reports.lag.course"
 local histogram = require "reports.lag.histogram"
 local list = require "sim.base.lua.list"
 local read = require "reports.lag.read"
@@ -7,7 +8,8 @@ local summary = require "reports.lag.summary"
 local baseline = {}
 
 local function describe_delay(runs, delay)
-  return { band = histogram.band(histogram.pool(runs, delay.missing)), seeds = #runs }
+  local pool = histogram.pool(runs, delay.missing)
+  return { curve = histogram.curve(pool), course = course.combine(runs), copies = pool.size }
 end
 
 --- Returns the member `baseline` of a scenario. It is shaped like a scenario, so that its `worst` can be rerun, but
@@ -17,7 +19,7 @@ end
 ---@return table
 function baseline.of(old, scenario)
   local described = describe_delay(old.runs, old.delay)
-  described.is_healthy = summary.is_healthy(old.runs)
+  described.is_healthy, described.marks = summary.is_healthy(old.runs), course.marks(old.runs)
   described.visible =
     describe_delay(list.map(old.runs, function(run) return run.visible end), old.visible.delay)
   for _, run in ipairs(not (old.is_traced or scenario.is_traced) and old.runs or {}) do

@@ -27,7 +27,6 @@ local document = {}
 ---@class lag.Report
 ---@field scenarios lag.Scenario[]
 ---@field ranked lag.Scenario[] those that replicated anything, by most missing copies and then by greatest lag
----@field ranked_visible lag.Scenario[] their members `visible`, ranked likewise
 ---@field studies lag.Study[]
 ---@field totals lag.Totals
 ---@field [string] any
@@ -72,6 +71,9 @@ local function sum_scenario_totals(scenarios)
   local totals = {}
   for _, scenario in ipairs(scenarios) do
     for _, key in ipairs(SUMMED) do totals[key] = (totals[key] or 0) + scenario[key] end
+    for _, key in ipairs({ "is_slowest_open", "is_stalest_open" }) do
+      totals[key] = totals[key] or scenario[key]
+    end
     for _, key in ipairs({ "ready_stalest", "slowest_s", "refill_max" }) do
       if scenario[key] then totals[key] = math.max(totals[key] or -math.huge, scenario[key]) end
     end
@@ -90,6 +92,18 @@ local function rank_scenarios_worst_first(scenarios)
   return ranked
 end
 
+--- Sets `is_lower_bound` in the estimates and outages that the member `lower_bounds` names.
+local function mark_lower_bounds(scenario)
+  for _, figure in ipairs(scenario.lower_bounds) do
+    local delay, key = figure:match("^(%l+)%.(.*)")
+    local samples = ({ lag = scenario, visible = scenario.visible })[delay]
+    local marked = samples and samples.lag[key] or scenario[figure] or {}
+    marked.is_lower_bound, scenario.median_run[figure].is_lower_bound = true, true
+  end
+  scenario.is_slowest_open = scenario.lag.max.is_lower_bound
+  scenario.is_stalest_open = scenario.median_run["stale.max"].is_lower_bound
+end
+
 ---@param report table the document, which is changed in place
 ---@return lag.Report
 function document.load(report)
@@ -102,6 +116,7 @@ function document.load(report)
       scenario.visible.name, scenario.visible.index = scenario.name, index
       scenario.visible.slowest_s = scenario.visible.lag.max[1] or nil
     end
+    mark_lower_bounds(scenario)
     has_traces = has_traces or scenario.is_traced
   end
   assign_page_file_names(scenarios)
@@ -116,10 +131,10 @@ function document.load(report)
   report.is_study = studied_count == #scenarios and not report.comparison and not report.by
   report.totals = #scenarios == 1 and scenarios[1] or sum_scenario_totals(scenarios)
   report.ranked = rank_scenarios_worst_first(scenarios)
-  report.ranked_visible =
-    rank_scenarios_worst_first(list.map(scenarios, function(scenario) return scenario.visible end))
   report.is_side_by_side = has_traces and #scenarios > 1
   report.exceeded = list.map(report.limits, function(limit) return limit.exceeded and limit end)
+  report.undecided = list.filter(report.limits, function(limit) return limit.undecided end)
+  report.unmet = list.extend(list.extend({}, report.exceeded), report.undecided)
   return report
 end
 
@@ -156,7 +171,7 @@ function document.by_rank(report)
 end
 
 --- Returns the changes with the given outcomes, in that order.
----@param report lag.Report
+---@param report lag.Report|lag.Effect
 ---@param outcomes ("slower"|"faster"|"same"|"cannot tell")[]
 ---@return table[]
 function document.changes(report, outcomes)

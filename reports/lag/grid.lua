@@ -1,5 +1,6 @@
 -- A table that can be shown on a terminal, in Markdown and on a page. User text is never treated as markup.
 local html = require "reports.run.html"
+local list = require "sim.base.lua.list"
 
 local grid = {}
 
@@ -42,27 +43,46 @@ function grid.width(text)
   return #text:gsub("[\128-\191]", "")
 end
 
+grid.COLUMNS = 120
+
+--- Returns lists of column numbers that each fit on a terminal, and begin with the columns that name a row.
+local function split_columns(widths, key_count)
+  local parts, used = {}, math.huge
+  for at = key_count + 1, #widths do
+    if used + widths[at] > grid.COLUMNS then
+      parts[#parts + 1], used = {}, 0
+      for key = 1, key_count do parts[#parts][key], used = key, used + widths[key] + 2 end
+    end
+    table.insert(parts[#parts], at)
+    used = used + widths[at] + 2
+  end
+  return parts
+end
+
 --- Returns the table as aligned lines, without a final newline.
 ---@param source grid.Grid
 ---@param paint fun(tone: string, text: string): string
+---@param key_count integer? splits a wide table, and repeats this many columns in each part
 ---@return string
-function grid.terminal(source, paint)
+function grid.terminal(source, paint, key_count)
   local rows = table.move(source.rows, 1, #source.rows, 2, { source.columns })
-  local widths, lines = {}, {}
+  local widths = {}
   for _, row in ipairs(rows) do
     for at, cell in ipairs(row) do widths[at] = math.max(widths[at] or 0, grid.width(cell.text)) end
   end
-  for index, row in ipairs(rows) do
-    local texts = {}
-    for at, cell in ipairs(row) do
+  local function align(row, columns)
+    return table.concat(list.map(columns, function(at, place)
+      local cell = row[at]
       local text = cell.tone and paint(cell.tone, cell.text) or cell.text
       local blank = (" "):rep(widths[at] - grid.width(cell.text))
-      local padded = at < #row and text .. blank or text
-      texts[at] = source.columns[at].is_number and blank .. text or padded
-    end
-    lines[index] = table.concat(texts, "  ")
+      local padded = place < #columns and text .. blank or text
+      return source.columns[at].is_number and blank .. text or padded
+    end), "  ")
   end
-  return table.concat(lines, "\n")
+  local parts = split_columns(widths, math.min(key_count or #widths, #widths - 1))
+  return table.concat(list.map(parts, function(columns)
+    return table.concat(list.map(rows, function(row) return align(row, columns) end), "\n")
+  end), "\n\n")
 end
 
 --- Returns the text as a Markdown code span, so that nothing in it renders as markup, a link or an @mention.

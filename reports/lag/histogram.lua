@@ -9,6 +9,7 @@ local histogram = {}
 ---@field counts table<integer, integer> the copies that arrived, by bucket
 ---@field missing number the copies that never arrived, whose lag is infinite
 ---@field max number? the greatest lag, which a bucket's bound may exceed
+---@field late integer? the copies that arrived in the final checks
 
 local NAN = statistics.NAN
 
@@ -122,32 +123,18 @@ function histogram.pooled_quantile(pool, share, values, max_s)
     function(lag_s) return max_s and lag_s > max_s and max_s or lag_s end)
 end
 
---- Returns the percentage of copies that arrived within each bucket's bound, as rows { bound, 5th percentile over the
---- runs, median, 95th percentile }. The rows cover the range of lags that occur. Returns nil without histograms.
+--- Returns the distribution over all runs, or nil if no copy arrived.
 ---@param pool lag.Pool
----@return number[][]?
-function histogram.band(pool)
-  local first, last = bucket_range(pool.counts)
-  if first > last or #pool.runs == 0 then return nil end
-  local rows, arrived, levels = {}, {}, { 0.0, 0.0, 0.0 }
-  for bucket = math.max(first - 1, 0), math.min(last + 1, native.BUCKET_COUNT - 1) do
+---@return run.Curve?
+function histogram.curve(pool)
+  local points, sum, first, last = {}, 0, bucket_range(pool.counts)
+  for bucket = first, last do
     if pool.counts[bucket] then
-      local percents = {}
-      for index, run in ipairs(pool.runs) do
-        arrived[index] = (arrived[index] or 0) + (run.counts[bucket] or 0)
-        percents[index] = 100.0 * arrived[index] / run.size
-      end
-      table.sort(percents)
-      levels = list.map({ 0.05, 0.5, 0.95 },
-        function(share) return percents[math.ceil(share * #percents - 1e-9)] end)
+      sum = sum + pool.counts[bucket]
+      points[#points + 1] = { native.bound_s(bucket), 100 * sum / pool.size }
     end
-    rows[#rows + 1] = { native.bound_s(bucket), table.unpack(levels) }
   end
-  while #rows > 1 and rows[2][4] == 0 do table.remove(rows, 1) end
-  while #rows > 2 and rows[#rows - 1][2] == levels[1] and rows[#rows - 1][4] == levels[3] do
-    rows[#rows] = nil
-  end
-  return rows
+  return points[1] and points
 end
 
 --- The bucket bounds that metrics exporters commonly use.

@@ -1,6 +1,9 @@
 -- A report over many runs as a comment on a pull request.
+local answer = require "reports.lag.answer"
 local document = require "reports.lag.document"
+local effect = require "reports.lag.effect"
 local grid = require "reports.lag.grid"
+local list = require "sim.base.lua.list"
 local remarks = require "reports.run.remarks"
 local tables = require "reports.lag.tables"
 local varied_words = require "reports.lag.varied_words"
@@ -48,7 +51,7 @@ end
 
 --- Returns everything that precedes the tables.
 local function render_summary(report)
-  local paragraphs, answer = {}, words.answer(report, report.totals)
+  local paragraphs, copies = {}, words.answer(report, report.totals)
   local function add(template, text)
     if text then table.insert(paragraphs, template:format(text)) end
   end
@@ -61,20 +64,23 @@ local function render_summary(report)
   add("**%s**", words.limits(report))
   if report.comparison then
     add("**Replication lag: %s**", words.verdicts(report))
+    add("%s.", (effect.sentence(assert(effect.of_report(report)), grid.code)))
+    add("**Warning:** %s.", words.weak_gates(report.comparison, grid.code))
+    add("%s", words.counted_otherwise(report.changes))
     add("What differs: %s", grid.code(words.differences(report)))
   elseif report.sides then
-    add("%s", ("**%s.** %s"):format(words.headline(report, grid.code)))
+    add("%s", ("**%s.** %s"):format(effect.sentence(report.sides, grid.code)))
   end
   add("**Overloaded.** %s", varied_words.overload(report, report.scenarios, grid.code))
   add_conclusions(paragraphs, report)
   if report.comparison then
     add("%s", words.unmatched(report.comparison))
     add("After the change: %s", words.clients(report.scenarios))
-    add("After the change: %s", answer)
+    add("After the change: %s", copies)
     add("%s", words.COMPARED_VALUES)
   elseif not report.is_study then
     add("**What clients saw.** %s", words.clients(report.scenarios))
-    add("**Replication lag.** %s", answer)
+    add("**Replication lag.** %s", copies)
   end
   add_warnings(paragraphs, report, false)
   add("release %s\n\n", grid.code(remarks.release(report.remarks)))
@@ -83,7 +89,7 @@ end
 
 local function choose_tables(report)
   local parts = {}
-  if #report.exceeded > 0 then parts[1] = { grid = tables.exceeded_limits(report) } end
+  if report.unmet[1] then parts[1] = { grid = tables.unmet_limits(report) } end
   if report.comparison then parts[#parts + 1] = { grid = tables.changes(report) } end
   if report.is_side_by_side then parts[#parts + 1] = { grid = tables.side_by_side(report) } end
   for _, study in ipairs(report.by and {} or report.studies) do
@@ -167,10 +173,7 @@ local function render_first_tables_only(parts, room)
   return table.concat(blocks, "\n")
 end
 
----@param source table the document of report.lua
----@return string
-function markdown.render(source)
-  local report = document.load(source)
+local function render(report)
   local text, parts, command = render_summary(report), choose_tables(report), worst_command(report)
   local room = CHARACTERS_MAX - COMMAND_MAX - HEADINGS_MAX - grid.width(text)
   if empty_tables_length(parts) <= CHARACTERS_MAX then
@@ -178,6 +181,26 @@ function markdown.render(source)
     if grid.width(comment) <= CHARACTERS_MAX then return comment end
   end
   return text .. render_first_tables_only(parts, room) .. command
+end
+
+---@param source table the document of report.lua
+---@return string
+function markdown.render(source) return render(document.load(source)) end
+
+--- Returns report.md, which begins like the page.
+---@param report lag.Report
+---@param pictures { file: string, title: string, caption: string? }[]
+---@return string
+function markdown.file(report, pictures)
+  local made = answer.of(report, grid.code)
+  local parts = { "# " .. (made.sentence or "Replication lag"), made.remark }
+  parts[#parts + 1] = select(2, words.verdict(report, report.scenarios))
+  parts[#parts + 1] =
+    made.sentence and "**Assumed:** " .. answer.assumptions(report, made, grid.code)
+  for _, picture in ipairs(pictures) do
+    list.extend(parts, { ("![%s](%s)"):format(picture.title, picture.file), picture.caption })
+  end
+  return table.concat(list.extend(parts, { "## Details", render(report) }), "\n\n")
 end
 
 return markdown

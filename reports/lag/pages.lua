@@ -1,11 +1,15 @@
--- Writes a report over many runs as files that open offline: index.html, a page for each scenario, and report.csv.
+-- Writes a report over many runs as files that open offline: index.html, a page for each scenario, report.csv,
+-- and report.md with its pictures.
+local answer = require "reports.lag.answer"
 local csv = require "reports.lag.csv"
+local delays = require "reports.run.delays"
 local document = require "reports.lag.document"
 local gnuplot = require "reports.run.gnuplot"
 local grid = require "reports.lag.grid"
 local guarantees = require "reports.run.guarantees"
 local html = require "reports.run.html"
 local list = require "sim.base.lua.list"
+local markdown = require "reports.lag.markdown"
 local plots = require "reports.lag.plots"
 local remarks = require "reports.run.remarks"
 local reruns = require "reports.lag.reruns"
@@ -41,40 +45,55 @@ local function describe_guarantees(scenarios)
   return guarantees.of_runs(counts, #scenarios > 1)
 end
 
---- Returns the title of a page, and for a comparison the numbers behind its verdict.
-local function choose_title(report, scenarios)
-  if scenarios ~= report.scenarios then return scenarios[1].name end
-  local headline, detail = words.headline(report, tostring)
-  if headline or #scenarios == 1 then return headline or scenarios[1].name, detail end
-  local study = report.studies[1]
-  if report.is_study then
-    return report.studies[2] and words.counted(#report.studies, "scenario") .. " by "
-      .. table.concat(study.keys, " and ") or varied_words.title(study)
-  end
-  local conclusions = report.by and #report.studies == 1
-    and varied_words.conclusions(study, tostring) or {}
-  return #conclusions == 1 and conclusions[1][1] or #scenarios .. " scenarios"
+--- Adds the chart of a delay over time. `suffix` selects the plots of one scenario.
+local function put_course(page, made, key, output, suffix)
+  gnuplot.put_figure(page, output, ("%s/%s-over-time%s"):format(output.folder, key, suffix),
+    ("The %s during the scenario. The tables have the numbers."):format(delays[key].name))
+  page:paragraph("soft", plots.caption(made.sides, key))
 end
 
-local function write_header(page, report, scenarios, collected)
-  ---@type string, string?
+--- Names the settings whose runs failed, unless all did, and gives one reason.
+local function explain_failures(scenarios)
+  local names = list.map(scenarios, function(each) return next(each.troubles) and each.name end)
+  local failures = words.failures(scenarios)
+  local reason = failures[1] and failures[#failures].reason
+  local where = names[1] and #names < math.min(#scenarios, 4)
+    and " This happened only in " .. table.concat(names, ", ") .. "." or ""
+  return where .. (reason and " One reason: " .. reason or "")
+end
+
+--- Begins the page of a comparison. Whether the runs passed is another question, and has its own line.
+local function write_effect(page, report, made, output)
+  local verdict, reason = words.verdict(report, report.scenarios)
+  page:put("<h1>%s</h1>\n", made.sentence)
+  page:paragraph(nil, made.remark)
+  if verdict == "pass" and not report.comparison then verdict = words.origin(report.scenarios) end
+  page:put("<p>%s %s%s</p>\n", html.verdict(verdict), reason, explain_failures(report.scenarios))
+  for _, text in ipairs(remarks.warnings(report.remarks, true)) do page:paragraph("warn", text) end
+  put_course(page, made, made.delay, output, "")
+  page:rows { { "what differs", { report.comparison and words.differences(report) } },
+    { "assumed", { answer.assumptions(report, made, tostring) } } }
+end
+
+--- Adds the verdict and its circumstances. Below the effect of a comparison, only the circumstances remain.
+local function write_header(page, report, scenarios, collected, has_effect)
   local verdict, reason = words.verdict(report, scenarios)
-  local title, detail = choose_title(report, scenarios)
   local failures = words.failures(scenarios)
   local overload = varied_words.overload(report, scenarios, tostring)
   -- PASS would suggest that the cluster kept up with every load.
-  if verdict == "pass" and (overload or #scenarios > 1 and (report.studies[1] or report.sides)) then
-    verdict, reason = overload and "overloaded" or words.origin(scenarios), overload or nil
+  if verdict == "pass" and overload then
+    verdict, reason = "overloaded", overload
   elseif overload then
     reason = reason .. " " .. overload
   end
-  if detail then reason = reason and reason .. " " .. detail or detail end
-  page:header({
-    verdict = verdict, title = title, reason = reason, remarks = collected,
+  if has_effect then page:paragraph("warn", overload) end
+  local put = has_effect and page.circumstances or page.header
+  put(page, {
+    verdict = verdict, title = scenarios[2] and #scenarios .. " scenarios" or scenarios[1].name,
+    reason = reason, remarks = collected,
     guarantees = describe_guarantees(scenarios),
   }, {
     { "violated", list.map(failures, function(failure) return failure.violated end) },
-    { "what differs", { detail and report.comparison and words.differences(report) } },
     { "configuration", { common_text(scenarios, function(scenario)
       local is_known = next(scenario.config) or
         scenario.remarks.releases[1] and not scenario.is_traced
@@ -99,14 +118,16 @@ local function write_failures(page, scenarios)
   end
 end
 
---- Adds the plot and the answer for each delay. `suffix` selects the plots of one scenario.
-local function write_answers(page, report, scenarios, output, suffix)
-  gnuplot.put_figure(page, output, output.folder .. "/visible" .. suffix,
-    "Share of the writes that were visible within a given time. The tables have the numbers.")
-  page:paragraph("answer", words.clients(scenarios))
-  gnuplot.put_figure(page, output, output.folder .. "/lag" .. suffix,
-    "Share of the copies that had arrived within a given lag. The tables below have the numbers.")
-  page:paragraph("answer", words.answer(report, #scenarios == 1 and scenarios[1] or report.totals))
+--- Adds the sentences on both delays, and the charts that the page does not have yet.
+local function write_delays(page, report, scenarios, made, output, suffix)
+  local totals = #scenarios == 1 and scenarios[1] or report.totals
+  local sentences = { visible = words.clients(scenarios), lag = words.answer(report, totals) }
+  for _, key in ipairs { made.delay, made.delay == "lag" and "visible" or "lag" } do
+    if #scenarios == 1 or not report.is_study then page:paragraph("answer", sentences[key]) end
+    if not made.sentence or key ~= made.delay then put_course(page, made, key, output, suffix) end
+    gnuplot.put_figure(page, output, ("%s/%s-percentiles%s"):format(output.folder, key, suffix),
+      ("The %s by percentile. The tables have the numbers."):format(delays[key].name))
+  end
 end
 
 local function write_visible(page, report, visible)
@@ -126,7 +147,7 @@ local function write_worst_run(page, report, scenario, output)
     if scenario.slowest_s == math.huge then
       page:put("<p>Some of its copies never arrived. ")
     elseif scenario.slowest_s then
-      page:put("<p>Its slowest copy took %s. ", words.seconds(scenario.slowest_s))
+      page:put("<p>Its slowest copy took %s. ", words.estimate(scenario.lag.max))
     else
       page:put("<p>It replicated no file. ")
     end
@@ -136,6 +157,7 @@ local function write_worst_run(page, report, scenario, output)
     end
     page:put("</p>\n")
   end
+  page:paragraph("soft", report.window and "The timeline shows the whole run.")
   report.warning = reruns.put(page, scenario, output) or report.warning
   if scenario.seeds > 1 or not scenario.is_traced then
     page:put("<p>%s:</p>\n<pre>%s</pre>\n",
@@ -185,7 +207,8 @@ end
 local function scenario_page(report, scenario, output)
   local page = html.page()
   write_header(page, report, { scenario }, scenario.remarks)
-  write_answers(page, report, { scenario }, output, "-" .. scenario.index)
+  write_delays(page, report, { scenario }, answer.of_scenario(report, scenario), output,
+    report.scenarios[2] and "-" .. scenario.index or "")
   write_failures(page, { scenario })
   write_scenario_details(page, report, scenario, output)
   return page
@@ -206,7 +229,6 @@ end
 
 local function write_comparison(page, report)
   page:put("<h2>What changed: %s</h2>\n", words.verdicts(report))
-  page:put("<p>What differs: %s</p>\n", words.differences(report))
   page:paragraph("soft", 'Each run is compared with the earlier run of the same seed. A metric is \z
     slower or faster only if its whole 95 % confidence interval lies beyond the limit.')
   grid.put(page, tables.changes(report))
@@ -215,28 +237,8 @@ local function write_comparison(page, report)
   page:paragraph("soft", words.unmatched(report.comparison))
 end
 
---- Draws both sides of the scenario that matters most: one that got slower, or else the slowest.
-local function write_both_sides(page, report, output)
-  local slower, chosen = document.changes(report, { "slower" })[1], nil
-  for _, scenario in ipairs(report.ranked) do
-    if scenario.baseline and (not chosen or slower and scenario.name == slower.scenario) then
-      chosen = scenario
-    end
-  end
-  if not chosen then return end
-  if #report.scenarios > 1 then
-    page:put('<h2>Before and now: <a href="%s">%s</a></h2>\n', chosen.page, chosen.name)
-    page:paragraph("soft", "The page of each scenario draws both of its sides.")
-    write_answers(page, report, { chosen }, output, "-" .. chosen.index)
-  end
-  write_worst_run(page, report, chosen, output)
-end
-
-local function write_overview(page, report, output)
-  if report.comparison then
-    write_comparison(page, report)
-    write_both_sides(page, report, output)
-  end
+local function write_overview(page, report, made, output)
+  if report.comparison then write_worst_run(page, report, made.scenarios[1], output) end
   if report.is_side_by_side then
     page:put("<h2>Side by side</h2>\n")
     grid.put(page, tables.side_by_side(report))
@@ -258,24 +260,44 @@ local function write_overview(page, report, output)
     parentheses if there are enough seeds. A copy that never arrived has infinite lag.")
 end
 
-local function index_page(report, output)
+local function index_page(report, made, output)
   local page = html.page()
-  write_header(page, report, report.scenarios, report.remarks)
-  gnuplot.put_figure(page, output, output.folder .. "/change",
-    "Ratio of new to old with its confidence interval. The table below has the numbers.")
-  varied_page.put(page, report, output)
-  if not report.is_study then write_answers(page, report, report.scenarios, output, "") end
-  write_failures(page, report.scenarios)
+  if made.sentence then
+    write_effect(page, report, made, output)
+  else
+    write_header(page, report, report.scenarios, report.remarks)
+  end
   page:paragraph(#report.exceeded > 0 and "bad" or nil, words.limits(report))
-  if #report.exceeded > 0 then grid.put(page, tables.exceeded_limits(report)) end
+  if report.unmet[1] then grid.put(page, tables.unmet_limits(report)) end
+  if report.comparison then write_comparison(page, report) end
+  varied_page.put(page, report, output)
+  write_delays(page, report, report.scenarios, made, output, "")
+  if made.sentence then write_header(page, report, report.scenarios, report.remarks, true) end
+  write_failures(page, report.scenarios)
   if report.is_study then return page end
   write_worst_scenarios(page, report)
   if is_single_run(report) then
     write_scenario_details(page, report, report.scenarios[1], output)
   else
-    write_overview(page, report, output)
+    write_overview(page, report, made, output)
   end
   return page
+end
+
+--- Writes report.md, and removes the plots that it does not show. The pages embed theirs.
+local function write_markdown(report, made, script, output)
+  local pictures = {}
+  for _, name in ipairs(script.files) do
+    local kind = not report.warning and name:match("^" .. made.delay .. "%-(.*)%.svg$")
+    if kind == "over-time" or kind == "percentiles" then
+      output.write(kind .. ".svg", assert(output.read(output.folder .. "/" .. name)))
+      table.insert(pictures, { file = kind .. ".svg",
+        title = delays[made.delay].name .. ", " .. kind:gsub("-", " "),
+        caption = kind == "over-time" and plots.caption(made.sides, made.delay) or nil })
+    end
+    output.remove(name)
+  end
+  output.write("report.md", markdown.file(report, pictures))
 end
 
 --- Writes all files. Returns a warning if gnuplot is missing or failed.
@@ -287,17 +309,22 @@ function pages.write(source, output)
   local function write_page(name, page, subject)
     output.write(name, page:document(template, "Replication lag: " .. subject))
   end
-  local script = plots.script(report, output)
+  local script, made = gnuplot.script(output), answer.of(report, tostring)
+  plots.draw(script, made.sides, "", report.window ~= nil)
+  for index, scenario in ipairs(report.scenarios[2] and report.scenarios or {}) do
+    plots.draw(script, answer.of_scenario(report, scenario).sides, "-" .. index,
+      report.window ~= nil)
+  end
   varied_page.draw(script, report)
   report.warning = script:run()
-  write_page("index.html", index_page(report, output),
+  write_page("index.html", index_page(report, made, output),
     is_single_run(report) and report.scenarios[1].name
     or report.is_study and varied_words.title(report.studies[1]) or "many runs")
   for _, scenario in ipairs(report.scenarios) do
     write_page(scenario.page, scenario_page(report, scenario, output), scenario.name)
   end
   output.write("report.csv", csv.text(report))
-  for _, name in ipairs(script.files) do output.remove(name) end -- The pages embed these plots.
+  write_markdown(report, made, script, output)
   return report.warning
 end
 

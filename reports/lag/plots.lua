@@ -1,118 +1,140 @@
--- The script for the plots of a report over many runs: "lag" and "visible" for the slowest scenarios, "lag-N" and
--- "visible-N" for the Nth one and its baseline, and "change" for a comparison.
+-- The charts of a report over many runs, which overlay some settings: a delay over time, and its percentiles.
 local delays = require "reports.run.delays"
-local document = require "reports.lag.document"
+local format = require "sim.base.lua.format"
 local gnuplot = require "reports.run.gnuplot"
 local list = require "sim.base.lua.list"
 local palette = require "reports.run.palette"
+local percentiles = require "reports.run.percentiles"
 
 local plots = {}
 
---- Returns the curves of one scenario, each with the band of its runs: that of the baseline first, if there is one.
-local function curves_of(samples, old)
-  local function curve(side, name, colour, dash)
-    return side and side.band and { band = side.band, colour = colour, dash = dash, name = name,
-      band_name = side.seeds < 2 and "" or side.seeds < 20 and "all runs" or "90 % of all runs" }
-  end
-  local before = curve(old, "before", palette.light.neutral, 2)
-  local now = curve(samples, before and "now" or samples.seeds > 1 and "median run" or "the run",
-    palette.light.ink, 1)
-  return before and { before, now } or { now }
+local VARIANTS = { gnuplot.WIDE, gnuplot.NARROW }
+local KEY_LINES_MAX = 3 -- Each line of the key names several marks.
+
+--- Returns a curve for each side whose delay has the member `kind`.
+local function curves_of(sides, key, kind)
+  return list.map(sides, function(side, index)
+    local samples = side.scenario
+    if key == "visible" then samples = samples.visible end
+    return samples and samples[kind] and { name = side.name, points = samples[kind],
+      count = samples.copies, marks = side.scenario.marks, colour = palette.SERIES[index],
+      dash = palette.DASHES[index] }
+  end)
 end
 
---- Plots the median run of each curve.
-local function add_lag_plot(script, name, delay, curves)
-  local low_s, high_s = math.huge, 0
-  script:name_delay(delay)
-  script:line("$lags << EOD")
+--- Numbers the marks. Sides share a number for the same step.
+local function number_marks(curves)
+  local numbers, texts = {}, {}
   for _, curve in ipairs(curves) do
-    local band = curve.band
-    for _, point in ipairs(band) do script:line("%.6g %.5g %.5g %.5g", table.unpack(point)) end
+    for _, mark in ipairs(curve.marks) do
+      if not numbers[mark.text] then
+        numbers[mark.text] = #texts + 1
+        texts[#texts + 1] = ("%d %s"):format(#texts + 1, gnuplot.shorten(mark.text, 32))
+      end
+    end
+  end
+  return numbers, texts
+end
+
+local function wrap_key(texts, letters_max)
+  local lines = {}
+  for _, text in ipairs(texts) do
+    local last = lines[#lines]
+    if last and #last.text + #text + 6 <= letters_max then
+      last.text = last.text .. ", " .. text
+    elseif #lines < KEY_LINES_MAX then
+      lines[#lines + 1] = { text = text }
+    else
+      last.text = last.text .. " ..."
+      break
+    end
+  end
+  return lines
+end
+
+--- Returns the marks of all sides. A number is omitted if it would touch the one before it.
+local function place_marks(curves, numbers, from_s, to_s, variant)
+  local placed = {}
+  for lane, curve in ipairs(curves) do
+    local free_s = -math.huge
+    for _, mark in ipairs(curve.marks) do
+      if mark.at_s >= from_s and mark.at_s <= to_s then
+        placed[#placed + 1] = { at = mark.at_s, lane = lane,
+          text = mark.at_s >= free_s and tostring(numbers[mark.text]) or "" }
+        if mark.at_s >= free_s then free_s = mark.at_s + 24 * (to_s - from_s) / variant.width end
+      end
+    end
+  end
+  return placed
+end
+
+local function draw_course(script, name, curves, is_window)
+  local from_s, to_s, values = is_window and math.huge or 0, 0, {}
+  local slowest = 1 -- The marks of this curve continue through the chart.
+  for index, curve in ipairs(curves) do
+    local rows, peak = curve.points.rows, curve.points.peak
+    if peak.wait_s > curves[slowest].points.peak.wait_s then slowest = index end
+    from_s, to_s = math.min(from_s, 0.99 * rows[1][1]), math.max(to_s, 1.02 * rows[#rows][1])
+    for _, mark in ipairs(is_window and {} or curve.marks) do to_s = math.max(to_s, mark.at_s) end
+    for _, row in ipairs(rows) do list.extend(values, { table.unpack(row, 2) }) end
+    curve.peak = ("typical peak: %s, at %s")
+      :format(format.seconds(peak.wait_s), format.rough_seconds(peak.at_s))
+  end
+  local place = percentiles.delay_axis(script, values, true)
+  script:line("$course << EOD")
+  for _, curve in ipairs(curves) do
+    for _, row in ipairs(curve.points.rows) do
+      script:line("%.6g %.5g %.5g %.5g", row[1], place(row[2]), place(row[3]), place(row[4]))
+    end
     script:line("\n")
-    low_s, high_s = math.min(low_s, band[1][1]), math.max(high_s, band[#band][1] * 1.1)
   end
-  script:line("EOD\nlow_s = %.6g\nhigh_s = %.6g", low_s, high_s)
-  script:columns("curve", curves, { "name", "band_name", "colour", "dash" })
-  local legend_rows = #curves > 1 and #curves or 0
-  script:draw("lags", name, gnuplot.WIDE, 340 + 22 * ((legend_rows + 1) // 2))
-  script:draw("lags", name, gnuplot.NARROW, 300 + 20 * legend_rows)
+  script:line("EOD\nfrom_s = %.6e\nto_s = %.6e\nslowest = %d", from_s, to_s, slowest)
+  script:columns("curve", curves, { "name", "peak", "colour", "dash" })
+  local numbers, texts = number_marks(curves)
+  for _, variant in ipairs(VARIANTS) do
+    local marks = place_marks(curves, numbers, from_s, to_s, variant)
+    local key = wrap_key(marks[1] and texts or {}, variant.is_narrow and 50 or 110)
+    local lines = #curves * ((variant.is_narrow and 2 or 1) + (marks[1] and 1 or 0)) + #key
+    script:columns("mark", marks, { "at", "lane", "text" })
+    script:columns("key", key, { "text" })
+    script:draw("course", name, variant, (20 + 1.3 * lines) * variant.font)
+  end
 end
 
-local CHANGES_MAX = 40
-local FACTOR_MAX = 16 -- A change by a greater factor is drawn at the edge of the plot.
-local COLOURS = { slower = "bad", faster = "good", same = "neutral", ["cannot tell"] = "warn" }
-
-local function clip(factor)
-  return math.min(FACTOR_MAX, math.max(1 / FACTOR_MAX, factor or 0))
-end
-
---- Plots how each metric changed, as a ratio of new to old. Absolute differences are skipped: they need another axis.
---- With too few seeds, a change has no interval.
-local function add_change_plot(script, report)
-  local drawn, widest = {}, 1.25
-  local changes = document.changes(report, { "slower", "faster", "same", "cannot tell" })
-  for _, change in ipairs(changes) do
-    local value, low, high = table.unpack(change.change)
-    if change.gate.factor > 0 and value and #drawn < CHANGES_MAX then
-      drawn[#drawn + 1] = change
-      widest = math.max(widest, clip(high or value), 1 / clip(low or value))
+--- Draws DELAY-over-time and DELAY-percentiles for both delays, as far as the results have their data.
+---@param script gnuplot.Script
+---@param sides lag.Side[]
+---@param suffix string ends the names of the plots
+---@param is_window boolean
+function plots.draw(script, sides, suffix, is_window)
+  for key, delay in pairs(delays) do
+    local courses, curves = curves_of(sides, key, "course"), curves_of(sides, key, "curve")
+    script:name_delay(delay)
+    if courses[1] then draw_course(script, key .. "-over-time" .. suffix, courses, is_window) end
+    if curves[1] then
+      percentiles.draw(script, key .. "-percentiles" .. suffix, curves, VARIANTS)
     end
   end
-  if #drawn == 0 then return end
-  script:columns("row", list.map(drawn,
-    function(change) return { names = change.figure .. " " .. change.scenario } end), { "names" })
-  script:line("$changes << EOD")
-  for row, change in ipairs(drawn) do
-    local value, low, high = table.unpack(change.change)
-    script:line("%d %.6g %.6g %.6g %d", row - 1, clip(value), clip(low or value),
-      clip(high or value), tonumber(palette.light[COLOURS[change.outcome]]:sub(2), 16))
-  end
-  script:line("EOD\n$limits << EOD")
-  for row, change in ipairs(drawn) do
-    local factor = clip(change.gate.factor)
-    script:line("%.6g %.6g %.1f", 1 / factor, factor, row - 1.5)
-  end
-  script:line("EOD\nlow = %.6g\nhigh = %.6g", 1 / widest / 1.1, widest * 1.1)
-  script:draw("change", "change", gnuplot.WIDE, 5 * gnuplot.WIDE.font + 26 * #drawn)
-  script:draw("change", "change", gnuplot.NARROW, 5 * gnuplot.NARROW.font + 44 * #drawn)
 end
 
---- Numbers the scenarios that are slowest in either delay, so that each has the same style in both plots.
-local function number_slowest(report)
-  local numbers, count = {}, 0
-  for rank = 1, #palette.SERIES do
-    for _, ranked in ipairs { report.ranked_visible, report.ranked } do
-      if ranked[rank] and not numbers[ranked[rank].index] and count < #palette.SERIES then
-        numbers[ranked[rank].index], count = count + 1, count + 1
-      end
-    end
-  end
-  return numbers
-end
-
----@param report lag.Report
----@param output report.Output
----@return gnuplot.Script
-function plots.script(report, output)
-  local script, numbers = gnuplot.script(output), number_slowest(report)
-  for key, ranked in pairs { visible = report.ranked_visible, lag = report.ranked } do
-    local slowest = list.map(ranked, function(samples) return samples.band and samples end)
-    local overview = {}
-    for _, samples in ipairs(slowest) do
-      local old, number = report.scenarios[samples.index].baseline, numbers[samples.index]
-      local curves = curves_of(samples, key == "visible" and old and old.visible or old)
-      add_lag_plot(script, key .. "-" .. samples.index, delays[key], curves)
-      if #report.scenarios == 1 then
-        overview = curves
-      elseif number then
-        overview[#overview + 1] = { band = samples.band, name = samples.name, band_name = "",
-          colour = palette.SERIES[number], dash = palette.DASHES[number] }
-      end
-    end
-    if overview[1] then add_lag_plot(script, key, delays[key], overview) end
-  end
-  add_change_plot(script, report)
-  return script
+--- Explains the chart over time, and names the sides that it lacks.
+---@param sides lag.Side[]
+---@param key "visible"|"lag"
+---@return string?
+function plots.caption(sides, key)
+  local absent = list.map(sides, function(side)
+    return curves_of({ side }, key, "curve")[1] and not curves_of({ side }, key, "course")[1]
+  end)
+  local spans = list.group(list.map(curves_of(sides, key, "course"),
+    function(curve) return format.seconds(curve.points.span_s) end), tostring)
+  local parts = { spans[1] and ("Each point is the longest wait of the %s in the %s before it. \z
+    A line ends with its load. The typical peak, and the time of any numbered stop or fault, are \z
+    medians over the seeds.")
+    :format(key == "lag" and "copies due" or "writes acknowledged",
+      table.concat(list.map(spans, function(alike) return alike[1] end), " or ")) }
+  parts[#parts + 1] = absent[1] and ("%d of %d settings have no curve over time, because traces \z
+    and older sweeps do not record one."):format(#absent, #sides)
+  return parts[1] and table.concat(parts, " ")
 end
 
 return plots

@@ -12,6 +12,7 @@ local read = {}
 ---@field seed integer unsigned
 ---@field group lag.Group
 ---@field values table<string, number> the known metrics
+---@field ceilings table<string, number> for those that are lower bounds (measurement.lua)
 ---@field copies integer the copies behind the lag quantiles, arrived or missing
 ---@field lags lag.Histogram? without the copies that replace a lost file
 ---@field visible lag.Run? the same members for the time until writes were visible, if the run measured it
@@ -183,7 +184,7 @@ local function read_runs(results, source, groups, window)
       local run = {
         group = group, source = source, seed = seed, fingerprint = fingerprint,
         is_failed = ending == "fail", ["repeat"] = printable(command), loss = printable(loss),
-        values = { lost = lost }, copies = 0, wall_s = wall_s or 0,
+        values = { lost = lost }, ceilings = {}, copies = 0, wall_s = wall_s or 0,
       }
       if not window then
         run.copies, run.values.bytes, run.values.missing = details.whole(copies), bytes, missing

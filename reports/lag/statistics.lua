@@ -66,17 +66,6 @@ function statistics.median(values, risk)
   return { median, sorted[cut + 1] or NAN, sorted[count - cut] or NAN }
 end
 
---- Returns the median of `new` minus that of `old`, for unpaired samples. Each median gets a 97.5 % interval, so that
---- both together have at least 95 % confidence.
----@param old number[]
----@param new number[]
----@return lag.Estimate
-function statistics.median_difference(old, new)
-  local before, now = statistics.median(old, 0.025), statistics.median(new, 0.025)
-  local subtract = statistics.subtract
-  return { subtract(now[1], before[1]), subtract(now[2], before[3]), subtract(now[3], before[2]) }
-end
-
 --- Returns the probability that a normal variable lies beyond `z` on either side.
 local function normal_p_value(z)
   return native.erfc(math.abs(z) / math.sqrt(2))

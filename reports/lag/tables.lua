@@ -73,10 +73,12 @@ end
 --- Returns the titles and cell functions of what clients saw. A problem that no scenario measured is omitted.
 local function client_rows(scenarios)
   local rows = list.map(clients.PROBLEMS, function(kind)
-    local show = kind.is_count and words.count or words.seconds
     local measured = list.map(scenarios, function(scenario) return scenario[kind.key] end)
     return measured[1] and { kind.label, if_known(kind.key,
-      function(found) return bad_if(found.max > (kind.normal_s or 0), show(found.max)) end) }
+      function(found)
+        return bad_if(found.max > (kind.normal_s or 0),
+          words.value(found.max, kind.is_count and "count" or "seconds", found.is_lower_bound))
+      end) }
   end)
   return { { "never visible", if_known("visible", member("missing", failure_count_cell)) },
     { "visible max", if_known("visible", worst) }, { "visible p99", if_known("visible", p99) },
@@ -159,6 +161,7 @@ local TONES = { slower = "bad", faster = "good", ["cannot tell"] = "warn" }
 local function verdict_cell(change)
   local remark = change.closed and ": gate failed" or ""
   if change.seeds_needed > 0 then remark = ("; try %d seeds"):format(change.seeds_needed) end
+  if change.undecided then remark = ": " .. change.undecided end
   if change.is_split then remark = " in a typical run" .. remark end
   return { text = change.verdict .. remark, tone = TONES[change.outcome] }
 end
@@ -172,8 +175,10 @@ function tables.changes(report)
     left("scenario", member("scenario", name)),
     left("metric", member("figure", tostring)),
     left("verdict", verdict_cell),
-    right("before", function(row) return words.value(row.pooled_before, row.gate.unit) end),
-    right("now", function(row) return words.value(row.pooled_now, row.gate.unit) end),
+    right("before",
+      function(row) return words.value(row.pooled_before, row.gate.unit, row.is_before_bound) end),
+    right("now",
+      function(row) return words.value(row.pooled_now, row.gate.unit, row.is_now_bound) end),
     right("change", words.pooled_change),
     right("per run", function(row) return row.is_exact and "" or words.change(row) end),
     right("limit", member("gate", words.gate)),
@@ -183,13 +188,17 @@ end
 
 ---@param report lag.Report
 ---@return grid.Grid
-function tables.exceeded_limits(report)
-  return grid.new("Limits exceeded", report.exceeded, {
+function tables.unmet_limits(report)
+  return grid.new("Limits that were not met", report.unmet, {
     left("scenario", member("scenario", name)),
     left("metric", member("figure", tostring)),
     right("at most", member("gate", words.gate)),
-    right("worst run",
-      function(limit) return bad_if(true, words.value(limit.worst, limit.gate.unit)) end),
+    right("worst run", function(limit)
+      local text =
+        words.value(limit.worst, limit.gate.unit, limit.lower_bound or not limit.exceeded)
+      return { text = limit.worst and text or "no samples",
+        tone = limit.exceeded and "bad" or "warn" }
+    end),
     left("reproduce", function(limit) return name(limit["repeat"] or "") end),
   })
 end
@@ -211,7 +220,10 @@ function tables.quantiles(scenario)
     columns[3] = right("in the median run",
       function(row) return words.estimate(scenario.median_run[delay.key .. "." .. row]) end)
     columns[4] = right("in the worst run",
-      function(row) return seconds(scenario.worst[row]) end)
+      function(row)
+        return estimate_cell { scenario.worst[row],
+          is_lower_bound = scenario.lag[row].is_lower_bound }
+      end)
   end
   return grid.new("Quantiles of " .. delay.name, QUANTILES, columns)
 end

@@ -1,7 +1,9 @@
 -- The summary of a report over many runs on the terminal. The conclusion comes first.
+local answer = require "reports.lag.answer"
 local clients = require "reports.run.clients"
 local delays = require "reports.run.delays"
 local document = require "reports.lag.document"
+local effect = require "reports.lag.effect"
 local grid = require "reports.lag.grid"
 local list = require "sim.base.lua.list"
 local remarks = require "reports.run.remarks"
@@ -14,13 +16,21 @@ local terminal = {}
 -- Up to this many scenarios are described in full. With more there is a table, and only the worst is described.
 local DESCRIBED_MAX = 6
 
+--- Breaks a sentence before words, so that no new line begins like a command of a CI system.
+local function wrap(text)
+  local cut = #text > grid.COLUMNS and text:sub(1, grid.COLUMNS + 2):match("^.*[^%s%d]() %w")
+  return cut and text:sub(1, cut - 1) .. "\n" .. wrap("   " .. text:sub(cut)) or text
+end
+
 ---@param colours table<string, string> the escape sequences that begin each tone, and `plain`, which ends it
 ---@return table screen collects the lines
 local function new_screen(colours)
   local screen = { lines = {} }
   function screen.line(template, ...) table.insert(screen.lines, template:format(...)) end
   function screen.paint(tone, text) return colours[tone] .. text .. colours.plain end
-  function screen.grid(source) screen.line("%s", grid.terminal(source, screen.paint)) end
+  function screen.grid(source, key_count)
+    screen.line("%s", grid.terminal(source, screen.paint, key_count))
+  end
   return screen
 end
 
@@ -29,7 +39,7 @@ local function print_delay(screen, samples, seeds_min)
   local delay, has_p99 = delays[samples.delay], samples.copies >= words.P99_COPIES_MIN
   screen.line("  %-12s p50 %s%s, max %s (%s)", delay.key, words.estimate(samples.lag.p50),
     has_p99 and ", p99 " .. words.estimate(samples.lag.p99) or "",
-    words.seconds(samples.slowest_s), words.worst_run(samples))
+    words.estimate(samples.lag.max), words.worst_run(samples))
   if not samples.is_distributed and samples.seeds > 1 then
     screen.line("               of the median run: these results have no lag histograms")
   elseif samples.seeds >= seeds_min then
@@ -101,9 +111,10 @@ local function print_scenario(screen, report, scenario)
   end
   print_refills_and_outages(screen, scenario)
   if scenario.behind_runs > 0 then
-    screen.line("  stale        a ready node was more than %s behind in %s%s",
+    screen.line("  stale        a ready node was more than %s behind in %s%s%s",
       words.seconds(report.fresh_s), words.behind_runs(scenario),
-      scenario.ready_stalest and ", by up to " .. words.seconds(scenario.ready_stalest) or "")
+      scenario.ready_stalest and ", by up to " .. words.seconds(scenario.ready_stalest) or "",
+      scenario.is_stalest_open and " or more" or "")
   end
   if scenario.copies > 0 then
     screen.line("  worst run    %s", scenario.worst["repeat"] or "not known")
@@ -129,9 +140,9 @@ local function print_failures_and_limits(screen, report)
     if failure.command then screen.line("  %s", failure.command) end
   end
   print_warnings(screen, report, true)
-  if #report.exceeded > 0 then
-    screen.line("%s\n", screen.paint("bad", limits))
-    screen.grid(tables.exceeded_limits(report))
+  if report.unmet[1] then
+    screen.line("%s\n", screen.paint(report.exceeded[1] and "bad" or "warn", limits))
+    screen.grid(tables.unmet_limits(report))
     screen.line("")
   elseif limits then
     screen.line("%s", screen.paint("good", limits))
@@ -142,9 +153,12 @@ local function print_changes(screen, report)
   local wall_time = words.wall_time(report.comparison)
   local unmatched = words.unmatched(report.comparison)
   screen.line("Replication lag: %s", words.verdicts(report))
+  screen.line("%s.", wrap((effect.sentence(assert(effect.of_report(report)), tostring))))
   screen.line("What differs: %s\n", words.differences(report))
   screen.grid(tables.changes(report))
   screen.line("\n%s", words.COMPARED_VALUES)
+  local counted_otherwise = words.counted_otherwise(report.changes)
+  if counted_otherwise then screen.line("%s", wrap(counted_otherwise)) end
   if wall_time then screen.line("%s", wall_time) end
   if unmatched then screen.line("%s", unmatched) end
 end
@@ -154,12 +168,14 @@ local function print_studies(screen, report)
   if overload then screen.line("%s %s", screen.paint("bad", "Overloaded."), overload) end
   for _, study in ipairs(report.studies) do
     for _, sentences in ipairs(varied_words.conclusions(study, tostring)) do
-      screen.line("%s%s", report.studies[2] and study.scenario .. ": " or "",
-        table.concat(sentences, "\n  "))
+      local prefix = report.studies[2] and study.scenario .. ": " or ""
+      for index, sentence in ipairs(sentences) do
+        screen.line("%s", wrap((index == 1 and prefix or "  ") .. sentence))
+      end
     end
     screen.line("\n%s%s", varied_words.title(study),
       study.params == "" and "" or ", " .. study.params)
-    screen.grid(varied_words.table(study, false))
+    screen.grid(varied_words.table(study, false), #study.keys)
     screen.line("%s", varied_words.note(report, study) or "")
   end
 end
@@ -171,7 +187,10 @@ function terminal.render(source)
   local screen = new_screen(report.colours)
   print_failures_and_limits(screen, report)
   if report.comparison then print_changes(screen, report) end
-  if report.sides then screen.line("%s.\n  %s", words.headline(report, tostring)) end
+  if report.sides then
+    local sentence, remark = effect.sentence(report.sides, tostring)
+    screen.line("%s\n%s", wrap(sentence .. "."), wrap("  " .. remark))
+  end
   print_studies(screen, report)
   local prefix = report.comparison and "After the change: " or ""
   local seen = words.clients(report.scenarios)
@@ -187,21 +206,29 @@ function terminal.render(source)
   end
   for _, by in ipairs(tables.by(report)) do
     screen.line("\n%s", by.heading)
-    screen.grid(by.grid)
+    screen.grid(by.grid, 1)
   end
   local is_long = #report.scenarios > DESCRIBED_MAX
   if is_long and not report.by and not report.is_study then
     if seen then
       screen.line("")
-      screen.grid(tables.clients(report, false))
+      screen.grid(tables.clients(report, false), 1)
     end
     screen.line("")
-    screen.grid(tables.scenarios(report, false))
+    screen.grid(tables.scenarios(report, false), 1)
   end
   local described = (is_long or report.by or report.is_study) and { report.ranked[1] }
     or document.by_rank(report)
   for _, scenario in ipairs(described) do print_scenario(screen, report, scenario) end
   return table.concat(screen.lines, "\n") .. "\n"
+end
+
+--- Returns the sentence that a sweep prints below its summary, or "" if it compared nothing.
+---@param source table the document of report.lua
+---@return string
+function terminal.answer(source)
+  local sentence = answer.of(document.load(source), tostring).sentence
+  return sentence and wrap("effect: " .. sentence .. ".") .. "\n" or ""
 end
 
 return terminal

@@ -1,7 +1,8 @@
 -- Draws the conclusions from runs that differ in the values of one or two keys. Where a key changes the load, they are
--- the highest load that is sustained and its limit. For any other key, they say which value is best.
+-- the highest load that is sustained and its limit. For any other key, they say which value has the least delay.
 local compare = require "reports.lag.compare"
 local document = require "reports.lag.document"
+local effect = require "reports.lag.effect"
 local list = require "sim.base.lua.list"
 
 local varied = {}
@@ -45,6 +46,7 @@ local varied = {}
 ---@field points lag.Point[]
 ---@field capacities lag.Capacity[]
 ---@field choices lag.Choice[]
+---@field effects lag.Effect[] one for each key and value of the other key
 
 local NEAR_SHARE = 0.8 -- A resource that is this busy, relative to the limit, is named too.
 
@@ -172,17 +174,74 @@ local function is_sound(point)
   return next(point.scenario.troubles) == nil
 end
 
+--- Returns a quantile of a delay for each point, or nil if some point has no samples.
+local function quantiles_of(points, delay, key)
+  local values = list.map(points, function(point)
+    local samples = point.scenario
+    if delay == "visible" then samples = samples.visible end
+    return samples and samples.copies > 0 and samples.lag[key][1]
+  end)
+  return #values == #points and values or nil
+end
+
 --- Returns the metric and its value for each point: the time until writes are visible, which includes the wait for the
---- commit, or else the lag. Returns nil if some point has no samples of either.
+--- commit, or else the lag. The percentile is the highest that is finite somewhere. Returns nil if there is none.
 local function choose_figure(points)
   for _, delay in ipairs { "visible", "lag" } do
-    local values = list.map(points, function(point)
-      local samples = point.scenario
-      if delay == "visible" then samples = samples.visible end
-      return samples and samples.copies > 0 and samples.lag.p99[1]
-    end)
-    if #values == #points then return delay .. ".p99", values end
+    for _, key in ipairs { "p99", "p90", "p50" } do
+      local values = quantiles_of(points, delay, key)
+      if values and math.min(table.unpack(values)) < math.huge then
+        return delay .. "." .. key, values
+      end
+    end
   end
+end
+
+--- Overload in every run against none needs no statistics.
+local function is_plainly_slower(point, other)
+  return load_of(other, "backlog") == "sustained"
+    and load_of(point, "growing_runs") == point.scenario.seeds
+end
+
+local function compare_points(old, new)
+  local changes = compare.groups(old.group, new.group)
+  for _, change in ipairs(changes) do
+    if change.outcome == "cannot tell" and change.figure:find("%.p%d+$")
+      and not change.undecided then
+      local outcome = change.pooled_now > change.pooled_before and "slower" or "faster"
+      local is_plain =
+        { slower = is_plainly_slower(new, old), faster = is_plainly_slower(old, new) }
+      if is_plain[outcome] then
+        change.outcome, change.verdict, change.seeds_needed = outcome, outcome, 0
+      end
+    end
+  end
+  return changes
+end
+
+--- Compares the two points of a series whose delays differ most, in their own order.
+---@param series lag.Point[]
+---@param key integer
+---@param name string
+---@return lag.Effect
+local function find_effect(series, key, name)
+  local old, new, widest = series[1], series[#series], 0
+  for _, delay in ipairs { "visible", "lag" } do
+    for _, quantile in ipairs { "p99", "p50" } do
+      local values, low, high = quantiles_of(series, delay, quantile) or { 0 }, 1, 1
+      for at, value in ipairs(values) do
+        low, high = value < values[low] and at or low, value > values[high] and at or high
+      end
+      local size = effect.size(delay, values[low], values[high])
+      if size > widest then
+        old, new, widest = series[math.min(low, high)], series[math.max(low, high)], size
+      end
+    end
+  end
+  return { key = name, with = old.values[3 - key], old = name .. "=" .. old.values[key],
+    new = name .. "=" .. new.values[key], changes = compare_points(old, new),
+    old_value = old.values[key],
+    indexes = list.map(series, function(point) return point.index end) }
 end
 
 ---@param all lag.Point[]
@@ -214,11 +273,9 @@ local function find_best(all, key, name)
     -- The pooled percentile and the single runs may disagree.
     local outcome = (change.outcome == "faster" or change.is_split) and "cannot tell"
       or change.outcome
-    -- Overload in every run against none needs no statistics.
-    if load_of(best, "backlog") == "sustained"
-      and load_of(others[index], "growing_runs") == others[index].scenario.seeds then
-      outcome = "slower"
-    end
+    -- Equal lower percentiles say nothing about the tail.
+    if outcome == "same" and not figure:find("p99$") then outcome = "cannot tell" end
+    if is_plainly_slower(others[index], best) then outcome = "slower" end
     choice.others[index] = { value = others[index].values[key], outcome = outcome,
       factor = values[at] > 0 and values[index < at and index or index + 1] / values[at] or nil,
       seeds_needed = change.seeds_needed }
@@ -235,9 +292,10 @@ end
 local function new_study(points, keys)
   local first = assert(points[1].scenario)
   local study = { scenario = first.base_name, params = first.params, keys = keys, points = points,
-    load_key = find_load_key(points, #keys), capacities = {}, choices = {} }
+    load_key = find_load_key(points, #keys), capacities = {}, choices = {}, effects = {} }
   for key, name in ipairs(keys) do
     for _, series in ipairs(document.series(points, key)) do
+      study.effects[#study.effects + 1] = series[2] and find_effect(series, key, name)
       if key == study.load_key then
         study.capacities[#study.capacities + 1] = find_capacity(series, key)
       else

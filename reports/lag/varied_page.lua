@@ -147,7 +147,7 @@ end
 ---@param report lag.Report
 function varied_page.draw(script, report)
   for index, study in ipairs((list.head(report.studies, DRAWN_STUDIES_MAX))) do
-    draw_study(script, study, index)
+    if #study.points > 2 then draw_study(script, study, index) end
   end
 end
 
@@ -168,7 +168,11 @@ function varied_page.put(page, report, output)
       page:put("<h2>%s%s</h2>\n", varied_words.title(study),
         study.params == "" and "" or ", " .. study.params)
     end
-    for _, sentences in ipairs(varied_words.conclusions(study, tostring)) do
+    grid.put(page, varied_words.table(study, true))
+    page:paragraph("soft", "Each value links to its details, and to the timeline of its worst run.")
+    -- The top of the page says all that there is to say about two values.
+    local is_said = #report.scenarios == 2 and report.is_study and not study.load_key
+    for _, sentences in ipairs(is_said and {} or varied_words.conclusions(study, tostring)) do
       page:put('<p class="answer"><strong>%s</strong> %s</p>\n', sentences[1],
         table.concat(sentences, " ", 2))
     end
@@ -176,10 +180,8 @@ function varied_page.put(page, report, output)
       gnuplot.put_figure(page, output, output.folder .. "/" .. plot_name(index, measure),
         title_of(study, measure) .. " for each value. The table below has the numbers.")
     end
-    put_legend(page, study)
-    grid.put(page, varied_words.table(study, true))
+    if #study.points > 2 then put_legend(page, study) end
     page:rows { { "note", { varied_words.note(report, study) } } }
-    page:paragraph("soft", "Each value links to its details, and to the timeline of its worst run.")
   end
 end
 

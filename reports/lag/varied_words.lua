@@ -1,5 +1,6 @@
 -- Puts overload and the conclusions of varied.lua into sentences and a table.
 local clients = require "reports.run.clients"
+local effect = require "reports.lag.effect"
 local format = require "sim.base.lua.format"
 local grid = require "reports.lag.grid"
 local list = require "sim.base.lua.list"
@@ -12,21 +13,22 @@ local varied_words = {}
 
 local function setting(key, value, quote) return quote(key .. "=" .. value) end
 
---- Returns a sentence on the files and the hardware that the scenarios have in common, or nil.
+--- Returns a sentence on the files and the hardware that the scenarios have in common, and on any other hardware that
+--- limited one of them. Returns nil if the results record none.
 ---@param scenarios lag.Scenario[]
+---@param quote lag.Quote
 ---@return string?
-local function describe_basis(scenarios)
-  local all = {}
-  local loads = list.map(scenarios, function(scenario)
-    return scenario.load and scenario.load.backlog ~= "unknown" and scenario.load
-  end)
-  for _, each in ipairs(loads) do
-    local phrases = load.basis(each)
-    table.move(phrases, 1, #phrases, #all + 1, all)
+function varied_words.basis(scenarios, quote)
+  local all, limits = {}, {}
+  for _, scenario in ipairs(scenarios) do
+    list.extend(all, load.basis(scenario.load or { machine = scenario.machine }))
+    list.extend(limits, load.other_hardware(scenario.load or {}, quote))
   end
-  local common =
-    list.map(list.group(all, tostring), function(alike) return #alike == #loads and alike[1] end)
-  return common[1] and "Simulated with " .. table.concat(common, ", ") .. "."
+  local phrases =
+    list.map(list.group(all, tostring),
+      function(alike) return #alike == #scenarios and alike[1] end)
+  list.extend(phrases, list.map(list.group(limits, tostring), function(alike) return alike[1] end))
+  return phrases[1] and "Simulated with " .. table.concat(phrases, ", ") .. "."
 end
 
 --- Returns a paragraph for the overloaded scenarios that belong to no study, or nil if there are none.
@@ -51,7 +53,7 @@ function varied_words.overload(report, scenarios, quote)
   if #found > 1 then
     parts[#parts + 1] = ("It also grew in %s."):format(words.counted(#found - 1, "other scenario"))
   end
-  parts[#parts + 1] = describe_basis { found[1] }
+  parts[#parts + 1] = varied_words.basis({ found[1] }, quote)
   return table.concat(parts, " ")
 end
 
@@ -60,7 +62,11 @@ local TOO_SHORT = "that needs 20 files and 20 s of load, without a node that is 
 local EXCEEDED = { overloaded = "overloads it", unclear = "overloads it in some runs",
   full = "leaves no room" }
 
-local function describe_bounds(key, capacity, quote)
+---@param key string
+---@param capacity lag.Capacity
+---@param quote lag.Quote
+---@return string
+function varied_words.bounds(key, capacity, quote)
   local exceeded = capacity.exceeded
     and ("%s %s"):format(setting(key, capacity.exceeded, quote), EXCEEDED[capacity.exceeded_as])
   if not capacity.sustained then
@@ -80,7 +86,7 @@ end
 ---@return string[]
 local function describe_capacity(study, capacity, quote)
   local key, parts = study.keys[study.load_key], {}
-  parts[1] = describe_bounds(key, capacity, quote) .. "."
+  parts[1] = varied_words.bounds(key, capacity, quote) .. "."
   local rate = capacity.files_per_s and load.rate(capacity.files_per_s, capacity.bytes_per_s)
     or capacity.bytes_per_s and format.bytes(capacity.bytes_per_s) .. "/s"
   local resource = capacity.limit and load.resource(capacity.limit, quote)
@@ -111,38 +117,39 @@ local function list_values(values, quote)
   return table.concat(list.map(values, quote), ", ")
 end
 
-local function with_outcome(choice, outcome, show)
-  return list.map(choice.others,
-    function(other) return other.outcome == outcome and show(other) end)
+--- Compares each value with the one whose delay is lowest.
+local function describe_ranking(choice, quote)
+  local parts = list.map(choice.others, function(other)
+    local factor, size = other.factor or math.huge, "higher"
+    if other.outcome ~= "slower" then
+      size = other.outcome == "same" and "within 5 %" or "not clearly different"
+    elseif factor < math.huge then
+      size = factor >= 2 and ("%.3g times as high"):format(factor)
+        or load.percent(factor - 1) .. " higher"
+    end
+    return ("%s with %s"):format(size, quote(other.value))
+  end)
+  return ("Compared with %s, %s is %s.")
+    :format(quote(choice.value), choice.figure:gsub("%.", " "), table.concat(parts, ", and "))
 end
 
----@param choice lag.Choice
+--- No value is called the best, because a key such as the number of readers has other purposes than a low delay.
+---@param study lag.Study
+---@param compared lag.Effect
 ---@param quote lag.Quote
 ---@return string[]
-local function describe_choice(choice, quote)
-  local metric, best = choice.figure:gsub("%.", " "), setting(choice.key, choice.value, quote)
-  local function value(other) return other.value end
-  local same = with_outcome(choice, "same", value)
-  local unclear = with_outcome(choice, "cannot tell", value)
-  local slower = with_outcome(choice, "slower", function(other)
-    local factor = other.factor or math.huge
-    return ("%s with %s"):format(factor == math.huge and "higher"
-      or factor >= 2 and ("%.3g times as high"):format(factor)
-      or load.percent(factor - 1) .. " higher", quote(other.value))
-  end)
-  local seeds = math.max(0, table.unpack(with_outcome(choice, "cannot tell",
-    function(other) return other.seeds_needed end)))
-  local parts = { choice.verdict == "best" and ("%s is best."):format(best)
-    or choice.verdict == "same" and ("%s is as good as %s."):format(best, list_values(same, quote))
-    or ("These runs cannot tell whether %s is better than %s%s."):format(best,
-      list_values(unclear, quote), seeds > 0 and ("; try %d seeds"):format(seeds) or "") }
-  if same[1] then table.insert(slower, 1, "within 5 % with " .. list_values(same, quote)) end
-  parts[2] = slower[1] and ("Compared with %s, %s is %s.")
-    :format(quote(choice.value), metric, table.concat(slower, ", and "))
-  parts[#parts + 1] = choice.excluded[1] and ("Runs failed or lost files with %s.")
-    :format(list_values(choice.excluded, quote))
-  parts[#parts + 1] = choice.overloaded[1] and ("The cluster is overloaded with %s.")
-    :format(setting(choice.key, table.concat(choice.overloaded, ","), quote))
+local function describe_effect(study, compared, quote)
+  local sentence, remark = effect.sentence(compared, quote)
+  local parts = { sentence .. ".", remark ~= "" and remark or nil }
+  for _, choice in ipairs(study.choices) do
+    if choice.key == compared.key and choice.with == compared.with then
+      parts[#parts + 1] = choice.others[2] and describe_ranking(choice, quote)
+      parts[#parts + 1] = choice.excluded[1] and ("Runs failed or lost files with %s.")
+        :format(list_values(choice.excluded, quote))
+      parts[#parts + 1] = choice.overloaded[1] and ("The cluster is overloaded with %s.")
+        :format(setting(choice.key, table.concat(choice.overloaded, ","), quote))
+    end
+  end
   return parts
 end
 
@@ -159,12 +166,15 @@ function varied_words.conclusions(study, quote)
   if study.load_key and #found == 0 then
     found[1] = { sentences = { "No value is judged for overload, because " .. TOO_SHORT } }
   end
-  for _, choice in ipairs(study.choices) do
-    found[#found + 1] = { key = study.keys[study.keys[1] == choice.key and 2 or 1],
-      with = choice.with, sentences = describe_choice(choice, quote) }
+  for _, compared in ipairs(study.effects) do
+    if compared.key ~= study.keys[study.load_key] or not study.capacities[1] then
+      found[#found + 1] = { key = study.keys[study.keys[1] == compared.key and 2 or 1],
+        with = compared.with, sentences = describe_effect(study, compared, quote) }
+    end
   end
   local groups = list.group(found, function(each) return table.concat(each.sentences) end)
-  local basis = describe_basis(list.map(study.points, function(point) return point.scenario end))
+  local basis =
+    varied_words.basis(list.map(study.points, function(point) return point.scenario end), quote)
   return list.map(groups, function(alike)
     local values, first = list.map(alike, function(each) return each.with end), alike[1]
     if values[1] then
@@ -182,7 +192,8 @@ end
 ---@return string?
 function varied_words.note(report, study)
   local first = assert(study.points[1].scenario)
-  return first.recovery and first.load and first.load.window == "steady" and not report.window
+  if first.recovery and report.window then return "The recovery is that of the whole run." end
+  return first.recovery and first.load and first.load.window == "steady"
     and "The delays include those during the recovery. To omit them, use --window steady." or nil
 end
 
@@ -239,15 +250,18 @@ local function outage_column(kind)
   return { kind.label, function(row)
     local found = row[kind.key]
     return found and found.max > 0
-      and bad_if(true, (kind.is_count and words.count or words.seconds)(found.max))
+      and bad_if(found.max > (kind.normal_s or 0),
+        words.value(found.max, kind.is_count and "count" or "seconds", found.is_lower_bound))
   end }
 end
 
 --- Each column is omitted if no point has a cell for it.
 local COLUMNS = {
   { "failures", failures_cell, is_text = true },
-  { "backlog", function(row) return row.load and backlog_cell(row) end, is_text = true },
-  { "load", function(row) return row.load and format.bytes(row.load.bytes_per_s) .. "/s" end },
+  { "backlog", function(row) return row.load and backlog_cell(row) end, is_text = true,
+    is_of_load = true },
+  { "load", function(row) return row.load and format.bytes(row.load.bytes_per_s) .. "/s" end,
+    is_of_load = true },
   { "between zones", function(row)
     local bytes_per_s = row.load and row.load.zone_bytes_per_s or 0
     return bytes_per_s > 0 and format.bytes(bytes_per_s) .. "/s"
@@ -259,8 +273,9 @@ local COLUMNS = {
 }
 for _, kind in ipairs(clients.PROBLEMS) do table.insert(COLUMNS, outage_column(kind)) end
 table.insert(COLUMNS,
-  { "busy", function(row) return busiest(row) and load.percent(busiest(row).busy) end })
-table.insert(COLUMNS, { "busiest resource", is_text = true, function(row)
+  { "busy", is_of_load = true,
+    function(row) return busiest(row) and load.percent(busiest(row).busy) end })
+table.insert(COLUMNS, { "busiest resource", is_text = true, is_of_load = true, function(row)
   return busiest(row) and { text = load.resource_name(busiest(row)), is_name = true }
 end })
 
@@ -282,9 +297,11 @@ function varied_words.table(study, has_pages)
     end }
   end
   if not study.load_key then table.insert(measures, 4, CAPACITY) end
+  local is_judged = study.load_key or list.filter(study.points,
+    function(point) return point.scenario.load and point.scenario.load.runs > 0 end)[1]
   for _, measure in ipairs(measures) do
     local function cell_of(point) return measure[2](point.scenario) end
-    if list.map(study.points, cell_of)[1] then
+    if list.map(study.points, cell_of)[1] and (is_judged or not measure.is_of_load) then
       table.insert(columns, { text = measure[1], is_number = not measure.is_text,
         cell_of = function(point) return cell_of(point) or "" end })
     end

@@ -1,4 +1,4 @@
-# One run over time: panels of curves, and lanes below them. reports/run/timeline_plot.lua computes the layout.
+# One run over time: lanes, and panels of curves below them. reports/run/timeline_plot.lua computes the layout.
 # When a page zooms, its script replaces the first plot, redraws the panels, and moves the data of all others.
 # It finds the curves by the order of these plots (panel_data in timeline_plot.lua).
 load here.'/style.gp'

@@ -34,17 +34,17 @@ local function describe_outages(item)
   local outages, rest = {}, ""
   for _, kind in ipairs(OUTAGES) do
     if item[kind.key] then
-      outages[#outages + 1] = kind.text .. " for " .. format.seconds(item[kind.key].seconds)
-      rest = item[kind.key].at_end and ", until the scenario ended" or rest
+      outages[#outages + 1] = kind.text .. " for " .. clients.duration(item[kind.key])
+      rest = item[kind.key].at_end and ", past the end of the scenario" or rest
     end
   end
   if item.held_after_s then
-    rest = ("%s (recovered within %s more)"):format(rest, format.seconds(item.held_after_s))
+    rest = ("%s (recovered within %s after it)"):format(rest, format.seconds(item.held_after_s))
   end
   return outages[1] and table.concat(outages, ", ") .. rest
 end
 
---- Outages and staleness omit uncommitted rows and the final checks, so a write can wait much longer.
+--- Outages and staleness omit uncommitted rows, so a write can wait much longer.
 local function describe_invisible(item)
   local shown_s = item.incomplete and item.incomplete.seconds or item.behind_s or 0
   if (item.invisible_s or 0) <= 2 * shown_s then return nil end

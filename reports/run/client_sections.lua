@@ -12,7 +12,9 @@ local function describe_visible(visible)
   if visible.count == 0 then return "No acknowledged write had to become visible." end
   if visible.unbounded > 0 then return "Some writes never became visible." end
   local slowest, unfinished = format.seconds(visible.max), visible.after_story + visible.cut_short
-  if unfinished == 0 then return ("Acknowledged writes were visible within %s."):format(slowest) end
+  if not visible.is_lower_bound.max then
+    return ("Acknowledged writes were visible within %s."):format(slowest)
+  end
   return ("The slowest write took at least %s: %.0f of %.0f samples were still waiting when the \z
     scenario ended, or when their node or rows were removed."):format(slowest, unfinished,
     visible.count)
@@ -25,13 +27,14 @@ local function key_numbers(result)
       is_bad = visible.count > 0 and visible[row[1]] == math.huge })
   end
   if result.service.pods[1] then
-    local seconds = result.service.incomplete.seconds
-    table.insert(figures, { "incomplete results", format.seconds(seconds), is_bad = seconds > 0 })
+    local outage = result.service.incomplete
+    table.insert(figures,
+      { "incomplete results", clients.duration(outage), is_bad = outage.seconds > 0 })
   end
   for _, kind in ipairs(result.availability and clients.OUTAGES or {}) do
-    local seconds = result.availability[kind.key].seconds
+    local outage = result.availability[kind.key]
     table.insert(figures,
-      { kind.label, format.seconds(seconds), is_bad = seconds > (kind.normal_s or 0) })
+      { kind.label, clients.duration(outage), is_bad = outage.seconds > (kind.normal_s or 0) })
   end
   return figures
 end

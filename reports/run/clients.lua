@@ -28,8 +28,10 @@ clients.PROBLEMS = {
 --- Returns "for up to 40 s" or "up to 3 in one run".
 ---@param kind clients.Problem
 ---@param worst number the metric in the worst run
+---@param is_lower_bound boolean?
 ---@return string
-function clients.extent(kind, worst)
+function clients.extent(kind, worst, is_lower_bound)
+  if is_lower_bound then return ("for at least %s in one"):format(format.seconds(worst)) end
   return kind.is_count and ("up to %.0f in one run"):format(worst)
     or "for up to " .. format.seconds(worst)
 end
@@ -68,9 +70,23 @@ function clients.lost_subject(files, writes)
   return table.concat(parts, " and "), files + writes == 1
 end
 
+--- Returns whether an outage is only a lower bound. Older versions never followed one beyond the scenario.
+---@param outage { at_end: boolean?, lower_bound: boolean? }
+---@return boolean
+function clients.is_open(outage)
+  return outage.lower_bound == true or outage.lower_bound == nil and outage.at_end == true
+end
+
+--- Returns "40 s" or "at least 40 s".
+---@param outage { seconds: number, at_end: boolean?, lower_bound: boolean? }
+---@return string
+function clients.duration(outage)
+  return (clients.is_open(outage) and "at least " or "") .. format.seconds(outage.seconds)
+end
+
 local function describe_outage(text, outage)
   local total, longest = format.seconds(outage.seconds), format.seconds(outage.longest_s)
-  return ("%s for %s%s, from %.3f s%s"):format(text, total,
+  return ("%s for %s%s, from %.3f s%s"):format(text, clients.duration(outage),
     longest == total and "" or (" in total (longest: %s)"):format(longest), outage.first_s,
     outage.at_end and "; this had not ended when the scenario did" or "")
 end

@@ -82,8 +82,7 @@ end
 --- Sets the words with which the following plots label a delay.
 ---@param delay run.Delay
 function Script:name_delay(delay)
-  self:line("delay = '%s'\nended = '%s %s'", delay.name, delay.samples, delay.done)
-  self:line("never = '%s never %s'", delay.samples, delay.done)
+  self:line("delay = '%s'\nsamples = '%s'", delay.name:gsub("^%l", string.upper), delay.samples)
 end
 
 ---@class gnuplot.Variant One size and format of a plot. Sizes are in pixels.

@@ -95,17 +95,31 @@ end
 
 local VERDICT_CLASSES = { pass = "pass", fail = "fail", error = "fail" }
 
+---@param verdict string
+---@return markup.Raw
+function html.verdict(verdict)
+  return html.fragment('<span class="verdict %s">%s</span>', VERDICT_CLASSES[verdict] or "open",
+    verdict)
+end
+
 --- Begins a page with its verdict, the reason, the guarantees, the release and further rows, such as the configuration.
 ---@param header { verdict: string, title: string, reason: string?, remarks: remarks.Remarks?, guarantees: string[]? }
 ---@param rows html.Row[]
 function Page:header(header, rows)
   local collected = header.remarks
-  self:put('<h1><span class="verdict %s">%s</span> %s</h1>\n',
-    VERDICT_CLASSES[header.verdict] or "open", header.verdict, header.title)
+  self:put("<h1>%s %s</h1>\n", html.verdict(header.verdict), header.title)
   self:paragraph("answer", header.reason and with_whole_options(header.reason))
   for _, text in ipairs(collected and remarks.warnings(collected, true) or {}) do
     self:paragraph("answer warn", text)
   end
+  self:circumstances(header, rows)
+end
+
+--- Adds only the rows of a header.
+---@param header { remarks: remarks.Remarks?, guarantees: string[]? }
+---@param rows html.Row[]
+function Page:circumstances(header, rows)
+  local collected = header.remarks
   if collected then
     table.insert(rows, 1, { "release", { remarks.release(collected) } })
     table.insert(rows, { "warning", remarks.warnings(collected, false) })
@@ -114,6 +128,7 @@ function Page:header(header, rows)
   self:rows(rows)
 end
 
+local TITLE_BYTES_MAX = 24 -- A longer title of a column, such as a configuration key, may wrap.
 local CLASSES = {
   text = markup.raw(""),
   path = markup.raw(' class="path"'),
@@ -130,7 +145,8 @@ function Page:table(label, columns, items)
   self:put('<div class="scroll" role="region" tabindex="0" aria-label="%s"><table>\n', label)
   self:put("<thead><tr>")
   for _, column in ipairs(columns) do
-    self:put('<th scope="col"%s>%s</th>', CLASSES[column[2]], column[1])
+    local is_long_name = column[2] == "name" and #column[1] > TITLE_BYTES_MAX
+    self:put('<th scope="col"%s>%s</th>', CLASSES[is_long_name and "path" or column[2]], column[1])
   end
   self:put("</tr></thead>\n<tbody>\n")
   for _, item in ipairs(items) do

@@ -10,9 +10,9 @@ local lag = {}
 
 ---@alias run.Group { name: string, slowest_s: number, shares: number[] } `shares` is by stage.
 ---@alias run.Curve number[][] A point is { lag, percent arrived }.
----@alias run.Distribution { all: run.Curve, nodes: { node: string, points: run.Curve }[] }
+---@alias run.Distribution { all: run.Curve, nodes: { node: string, count: integer, points: run.Curve }[] }
 
-local POINTS_MAX = 1000 -- Curves are thinned to about this many points.
+local STEP_SHARE = 0.01 -- The next point of a curve skips this share of the slower copies.
 
 -- Typical and slow copies wait for different things. With few copies, an earlier group is the last.
 local GROUPS = {
@@ -44,8 +44,7 @@ local function make_groups(copies, fastest_first)
   return groups
 end
 
---- Returns the curve of one node, or of all for nil. A curve that ends below 100 % has missing copies. The point at
---- 0 % keeps the curve of a node that got nothing from being empty.
+--- Returns the curve of one node, or of all for nil. A curve that ends below 100 % has missing copies.
 local function make_curve(copies, fastest_first, needed_count, node)
   local lags_s = {}
   for _, copy in ipairs(fastest_first) do
@@ -53,11 +52,10 @@ local function make_curve(copies, fastest_first, needed_count, node)
       lags_s[#lags_s + 1] = copies.lags_s[copy]
     end
   end
-  local points, stride = { { lags_s[1] or 0, 0 } }, #lags_s // POINTS_MAX + 1
-  for count, lag_s in ipairs(lags_s) do
-    if count % stride == 0 or count == #lags_s then
-      points[#points + 1] = { lag_s, 100 * count / needed_count }
-    end
+  local points, count = {}, 1
+  while count <= #lags_s do
+    points[#points + 1] = { lags_s[count], 100 * count / needed_count }
+    count = count + 1 + math.floor(STEP_SHARE * (#lags_s - count))
   end
   return points
 end
@@ -76,7 +74,7 @@ function lag.condense(copies, needed_count, shown)
     return a_s < b_s or a_s == b_s and a < b
   end)
   for _, node in ipairs(shown) do
-    curves[#curves + 1] = copies.counts[node] and { node = node,
+    curves[#curves + 1] = copies.counts[node] and { node = node, count = copies.counts[node],
       points = make_curve(copies, fastest_first, copies.counts[node], node) }
   end
   return make_groups(copies, fastest_first),

@@ -32,7 +32,8 @@ end
 ---@return string
 function lag_sections.quantile(totals, key)
   if totals.count <= 0 then return "none" end
-  return format.seconds(totals.unbounded >= totals.count and math.huge or totals[key])
+  return (totals.is_lower_bound[key] and "at least " or "")
+    .. format.seconds(totals.unbounded >= totals.count and math.huge or totals[key])
 end
 
 local function describe_refills(refills)
@@ -137,7 +138,7 @@ local KINDS = { lag = "new files", fill = "older than the node", refill = "lost 
 ---@param output report.Output
 function lag_sections.put_distribution(page, delay, all_parts, pods, output)
   gnuplot.put_figure(page, output, output.folder .. "/" .. delay.plots.distribution,
-    ("Share of the %s by their %s, for each node."):format(delay.samples, delay.name))
+    ("The %s by percentile, for each node."):format(delay.name))
   local parts = list.map(all_parts, function(part) return part.window == "" and part end)
   if #parts == 0 then return end
   local function quantile_getter(key)

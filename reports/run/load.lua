@@ -188,12 +188,12 @@ local MACHINE = {
   { "round_trip", "longest round trip %s", format.seconds },
   { "window", "TCP window %s", format.bytes }, { "write", "disk writes %s/s", format.bytes },
   { "read", "reads %s/s", format.bytes }, { "iops", "%s IOPS", whole_number, "unlimited IOPS" },
-  { "sync", "sync %s", format.seconds },
+  { "sync", "sync %s", format.seconds }, { "hash", "hashing %s/s", format.bytes },
   { "cache", "page cache %s", format.bytes, "no page cache" },
 }
 
 --- Returns the phrases that say which files and hardware a figure rests on.
----@param found { files_per_s: number, bytes_per_s: number, machine: table<string, number>? }
+---@param found { files_per_s: number?, bytes_per_s: number?, machine: table<string, number>? }
 ---@return string[]
 function load.basis(found)
   local machine = found.machine
@@ -201,10 +201,28 @@ function load.basis(found)
     local value = machine and machine[row[1]]
     return value and (value > 0 and row[2]:format(row[3](value)) or row[4])
   end)
-  if found.files_per_s > 0 then
+  if (found.files_per_s or 0) > 0 then
     local file_bytes = (found.bytes_per_s / found.files_per_s + 0.5) // 1
     table.insert(phrases, 1, "files of " .. format.bytes(file_bytes))
   end
+  return phrases
+end
+
+-- The member of `machine` that has the usual size of each kind of resource.
+local USUAL_SIZES = { ["link-out"] = "link", ["link-in"] = "link", ["zone-out"] = "zone_link",
+  ["zone-in"] = "zone_link", ["disk-operations"] = "iops", workers = "workers" }
+
+--- Returns phrases for what limited the load or was busiest, unless load.basis describes it.
+---@param found table a load.Finding with its `machine`
+---@param quote fun(text: string): string
+---@return string[]
+function load.other_hardware(found, quote)
+  local resource, phrases = found.limit or found.hardware, {}
+  local usual_size = resource and (found.machine or {})[USUAL_SIZES[resource.kind]]
+  if resource and (resource.size or 0) > 0 and resource.size ~= usual_size then
+    phrases[1] = load.resource(resource, quote)
+  end
+  phrases[#phrases + 1] = found.slow_disk and "slow calls to the disk of " .. quote(found.slow_disk)
   return phrases
 end
 
@@ -279,7 +297,8 @@ local function describe_window(window, lines)
   end
   add("zones", window.zone_bytes_per_s > 0
     and traffic(window.zone_bytes_per_s) .. " went from one zone to another")
-  for index, phrase in ipairs(window.machine and load.basis(window) or {}) do
+  local phrases = list.extend(load.basis(window), load.other_hardware(window, tostring))
+  for index, phrase in ipairs(window.machine and phrases or {}) do
     local last = lines[#lines]
     if index > 1 and #last.text + #", " + #phrase <= TEXT_COLUMNS then
       last.text = last.text .. ", " .. phrase

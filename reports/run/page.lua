@@ -190,19 +190,22 @@ function run_page.write(run, output)
   files.read(run, result, output)
   local figure, warning = plots.draw(run, result.pods, output)
   put_header(page, run, result)
+  client_sections.put_answer(page, result)
+  if warning then page:put("<section>%s</section>\n", warning) end
+  if figure and not warning then
+    timeline_plot.put(page, output, figure)
+    page:paragraph("soft", figure.about)
+    if run.timeline.idle[1] then
+      page:put("<details><summary>Resources that were never busy</summary><p>%s</p></details>\n",
+        table.concat(run.timeline.idle, "; "))
+    end
+  end
   put_lost_files(page, result.lost, result.writes.lost, run.arguments)
   if #result.violations > 0 then put_violations(page, result) end
-  client_sections.put_answer(page, result)
   lag_sections.put_answer(page, result)
   put_key_numbers(page, result)
   effects.put(page, run.result)
   put_comparison(page, result.live.compared)
-  if warning then page:put("<section>%s</section>\n", warning) end
-  if figure and not warning then
-    page:put("<h2>The run over time</h2>\n")
-    timeline_plot.put(page, output, figure)
-    page:paragraph("soft", figure.about)
-  end
   client_sections.put(page, run, result, output)
   lag_sections.put(page, run, result, output)
   page:put("<h2>Reproduce this run</h2>\n<pre>%s</pre>\n", result["repeat"])

@@ -4,28 +4,14 @@ local format = require "sim.base.lua.format"
 local gnuplot = require "reports.run.gnuplot"
 local list = require "sim.base.lua.list"
 local palette = require "reports.run.palette"
+local percentiles = require "reports.run.percentiles"
 local timeline_plot = require "reports.run.timeline_plot"
 
 local plots = {}
 
 local VARIANTS = { gnuplot.WIDE, gnuplot.NARROW, gnuplot.PNG }
 
--- Plot heights in lines of text, as pairs { height without the rows (lanes), height of one lane }.
-local HEIGHTS = {
-  stages = { wide = { 3.8, 1.7 }, narrow = { 3.8, 2.9 } },
-  distribution = { wide = { 30, 0 }, narrow = { 32, 0 } },
-}
-
-local function draw_plot_variants(script, kind, name, lane_count)
-  for _, variant in ipairs(VARIANTS) do
-    local heights = HEIGHTS[kind][variant.is_narrow and "narrow" or "wide"]
-    local lane_height = heights[2] * variant.font
-    script:draw(kind, name, variant, heights[1] * variant.font + lane_height * lane_count,
-      lane_height)
-  end
-end
-
-local function add_stages_plot_data(script, stages, groups)
+local function draw_stages(script, name, stages, groups)
   script:array("stages", list.map(stages, function(stage) return stage.description end))
   script:array("group_names", list.map(groups, function(group) return group.name end))
   script:array("group_bounds",
@@ -37,48 +23,30 @@ local function add_stages_plot_data(script, stages, groups)
     end
   end
   script:line("EOD")
-end
-
---- A logarithmic axis shows a lag of zero as 1 us.
-local function shown_lag_s(point)
-  return math.max(point[1], 1e-6)
-end
-
-local function add_lag_curve_points(script, points)
-  for _, point in ipairs(points) do
-    script:line(point[2] == 0 and "%.9f 0" or "%.9f %.6f", shown_lag_s(point), point[2])
+  for _, variant in ipairs(VARIANTS) do
+    local lane_height = (variant.is_narrow and 2.9 or 1.7) * variant.font
+    script:draw("stages", name, variant, 3.8 * variant.font + lane_height * #stages, lane_height)
   end
 end
 
-local function add_distribution_plot_data(script, samples, pods)
-  local all, nodes = samples.distribution.all, samples.distribution.nodes
-  table.sort(nodes, function(a, b) return a.node < b.node end)
-  script:line("sample_count = %d\nunbounded_count = %d", samples.count, samples.missing_count)
-  script:line("$all << EOD")
-  add_lag_curve_points(script, all)
-  -- Pass the extremes explicitly: gnuplot's `stats` command would ignore values outside the previous plot's axis range.
-  script:line("EOD\nfastest = %.9f\nslowest = %.9f", shown_lag_s(all[1]), shown_lag_s(all[#all]))
-  script:line("$nodes << EOD")
-  for _, curve in ipairs(nodes) do
-    add_lag_curve_points(script, curve.points)
-    script:line("\n")
-  end
-  script:line("EOD")
-  script:columns("node", list.map(nodes, function(curve)
-    local style = palette.node(curve.node)
-    return { name = pods[curve.node] or curve.node, colour = style.colour, dash = style.dash }
-  end), { "name", "colour", "dash" })
+local function draw_distribution(script, name, samples, pods)
+  local nodes = list.sort_by(samples.distribution.nodes, function(curve) return curve.node end)
+  local curves = list.map(nodes[2] and nodes or {}, function(curve)
+    return list.copy(palette.node(curve.node),
+      { name = pods[curve.node] or curve.node, points = curve.points, count = curve.count })
+  end)
+  table.insert(curves, { name = "all nodes", colour = palette.light.ink, dash = 1,
+    points = samples.distribution.all, count = samples.count })
+  percentiles.draw(script, name, curves, VARIANTS)
 end
 
 local function draw_delay(script, delay, samples, pods)
   script:name_delay(delay)
   if #samples.groups > 0 then
-    add_stages_plot_data(script, samples.stages, samples.groups)
-    draw_plot_variants(script, "stages", delay.plots.stages, #samples.stages)
+    draw_stages(script, delay.plots.stages, samples.stages, samples.groups)
   end
   if samples.distribution then
-    add_distribution_plot_data(script, samples, pods)
-    draw_plot_variants(script, "distribution", delay.plots.distribution, 0)
+    draw_distribution(script, delay.plots.distribution, samples, pods)
   end
 end
 

@@ -55,11 +55,11 @@ local PARTS = list(record { window = text("?"), node = text("?"), kind = TEXT, a
   after_story = NUMBER, missing = NUMBER, p50 = OPTIONAL_NUMBER, p99 = OPTIONAL_NUMBER,
   max = OPTIONAL_NUMBER })
 local TERMS = list(record { node = text("?"), from_s = NUMBER, to_s = NUMBER })
-local OUTAGE =
-  record { seconds = NUMBER, longest_s = NUMBER, first_s = NUMBER, at_end = boolean(false) }
+local OUTAGE = record { seconds = NUMBER, longest_s = NUMBER, first_s = NUMBER,
+  at_end = boolean(false), lower_bound = boolean(nil) }
 local TOTALS = record { count = NUMBER, arrived = OPTIONAL_NUMBER, after_story = NUMBER,
   unbounded = NUMBER, cut_short = NUMBER, p50 = number(math.huge), p99 = number(math.huge),
-  max = number(math.huge) }
+  p90 = number(math.huge), max = number(math.huge) }
 
 local RESOURCE = record { kind = text("?"), name = text("?"), size = NUMBER, busy = NUMBER }
 
@@ -67,7 +67,7 @@ local BURST = record { seconds = NUMBER, drain_s = NUMBER, cause = OPTIONAL_TEXT
   limit = optional(RESOURCE), slow_disk = OPTIONAL_TEXT, failing = NUMBER }
 local MACHINE = record { link = NUMBER, zone_link = NUMBER, round_trip = NUMBER, window = NUMBER,
   write = NUMBER, read = NUMBER, iops = NUMBER, sync = NUMBER, cache = NUMBER, writers = NUMBER,
-  readers = NUMBER, workers = NUMBER }
+  readers = NUMBER, workers = NUMBER, hash = NUMBER }
 
 --- These functions read the members `load` and `recovery` (load.lua).
 result.load = list(record { window = TEXT, backlog = text("unknown"), files = NUMBER,
@@ -96,6 +96,22 @@ local function totals(value)
   local read = TOTALS(value)
   if read.arrived then read.count = read.arrived + read.after_story + read.unbounded end
   return read
+end
+
+--- Returns the quantiles of a delay that may be more than 5 % too low.
+---@param document table the content of result.json
+---@param delay string
+---@return table<string, boolean> by their keys, such as "p99"
+function result.lower_bounds(document, delay)
+  local keys, values = {}, TOTALS(document[delay .. "_seconds"])
+  -- Older results do not say whether the final checks ended a fault.
+  keys.max = not document.lower_bounds and values.max < math.huge
+    and values.after_story + values.cut_short > 0
+  for _, bound in ipairs(map(record { ceiling = number(math.huge) })(document.lower_bounds)) do
+    local key = bound.name:match("^" .. delay .. "%.(.*)")
+    if values[key] then keys[key] = bound.value.ceiling > 1.05 * values[key] end
+  end
+  return keys
 end
 
 --- Returns the members of a result with their types checked.
@@ -139,6 +155,9 @@ function result.read(document, stages)
       compared = list(record { what = TEXT, simulated = TEXT, live = TEXT,
         agrees = boolean(false) }) },
   })(document)
+  for _, delay in ipairs { "visible", "lag", "refill" } do
+    (read[delay .. "_seconds"] or {}).is_lower_bound = result.lower_bounds(document, delay)
+  end
   read.pods = result.pods(read.service)
   return read
 end

@@ -31,6 +31,7 @@ local timeline = {}
 ---@field has_final boolean? Something is marked in the final checks.
 ---@field usage table<string, timeline.Points> the measures of usage.csv other than `busy`
 ---@field resources timeline.Curve[] the busiest ones, each of another kind
+---@field idle string[] describes the kinds of resource that were never busy
 ---@field nodes timeline.Lane[]
 ---@field events timeline.Lane[]
 ---@field stalest string[] the nodes that were most behind
@@ -263,11 +264,15 @@ local function choose_resources(busy, active_s)
   end
   list.sort_by(busy, function(series) return -((series.peak + 0.05) // 0.1) end)
   local kinds = list.group(busy, function(series) return series.kind end)
-  return list.map(list.head(kinds, RESOURCES_MAX), function(of_kind, rank)
-    local series, node = of_kind[1], load.node_of(of_kind[1])
-    return (rank == 1 or series.peak > IDLE_SHARE) and { name = load.resource_name(series),
-      style = node and palette.node(node), points = series.points }
+  local idle = list.map(kinds, function(of_kind)
+    return of_kind[1].peak <= IDLE_SHARE
+      and ("%s: at most %.1f %%"):format(load.resource_name(of_kind[1]), 100 * of_kind[1].peak)
   end)
+  return list.map(list.head(kinds, RESOURCES_MAX), function(of_kind)
+    local series, node = of_kind[1], load.node_of(of_kind[1])
+    return series.peak > IDLE_SHARE and { name = load.resource_name(series),
+      style = node and palette.node(node), points = series.points }
+  end), idle
 end
 
 --- Returns nil if there is nothing to draw.
@@ -295,7 +300,7 @@ function timeline.condense(history, result, is_healthy)
     end
   end
   find_activity(made, busy)
-  made.resources = choose_resources(busy, math.max(made.active_s, end_s / 1000))
+  made.resources, made.idle = choose_resources(busy, math.max(made.active_s, end_s / 1000))
   return made
 end
 

@@ -102,6 +102,10 @@ local function make_panels(drawn, axes)
     panels[#panels + 1] = axes.highest[quantity] >= 1e-9 and { title = title, quantity = quantity,
       highest = axes.highest[quantity], lines = lines, curves = curves } or nil
   end
+  add("Staleness", "seconds", 8,
+    list.map(drawn.nodes, function(lane)
+      return timeline.highest(lane.points) > 0 and curve(lane.name, lane.points, lane.style)
+    end))
   add("Throughput", "rate", 7, { curve("needed", smooth(usage.needed), nil, true),
     curve("copied", smooth(usage.copied), { colour = COLOURS.ink }) })
   add("Backlog", "bytes", 5, { curve("backlog", usage.backlog, nil, true) })
@@ -110,10 +114,6 @@ local function make_panels(drawn, axes)
     add(resource.name:gsub("^%l", string.upper), "share", 2.4,
       { curve(resource.name, smooth(resource.points), resource.style, true) })
   end
-  add("Staleness", "seconds", 8,
-    list.map(drawn.nodes, function(lane)
-      return timeline.highest(lane.points) > 0 and curve(lane.name, lane.points, lane.style)
-    end))
   return panels
 end
 
@@ -275,8 +275,7 @@ local function make_layout(drawn, panels, axes, variant)
     texts = {}, samples = {}, panels = {}, lanes = {},
     notes = { { at = 0, y = 0, text = "", is_last = 0 } }, -- gnuplot has no empty arrays.
   }, Layout)
-  for _, panel in ipairs(panels) do layout:panel(panel) end
-  layout.y = layout.y + 1.6 * font
+  layout.y = layout.y + 1.2 * font
   local is_drawn = {}
   for _, lane in ipairs(drawn.nodes) do
     for _, span in ipairs(lane.spans) do is_drawn[span.kind] = true end
@@ -286,6 +285,8 @@ local function make_layout(drawn, panels, axes, variant)
   layout.y = layout.y + 0.3 * font
   for _, lane in ipairs(drawn.nodes) do layout:lane(lane, axes) end
   for _, lane in ipairs(drawn.events) do layout:lane(lane, axes, true) end
+  layout.y = layout.y + 0.6 * font
+  for _, panel in ipairs(panels) do layout:panel(panel) end
   layout.bottom, layout.y = layout.y + font, layout.y + 3.6 * font
   for _, text in ipairs(describe_axis(drawn, axes)) do
     layout:text(layout.left, text)

@@ -16,7 +16,7 @@ return {
     local writers, readers = statefulset("writer"), statefulset("reader")
     c:flush{ files = c.params.files }
     -- Clients run in the background. The limit applies to ready readers.
-    c:clients{ rate = "60/min", writes = writers, queries = readers, ready_replicas = true }
+    c:clients{ rate = "60/min", writes = writers, queries = readers }
     c:sleep("10s")
     readers:rollout{} -- waits until every pod is replaced
     writers:rollout{}

@@ -109,6 +109,7 @@ struct sim_pod {
     const char *controller;    /* borrowed: the name of its pod's controller, or NULL */
     struct sim_ingest *ingest; /* the buffers and the write-ahead log, or NULL */
     struct sim_service_pod *service_pod; /* borrowed: the record of its Kubernetes pod, or NULL */
+    uint64_t final_service_life; /* the process that was in service when the scenario returned */
     struct sim_pod_answers answers;
     rp_time_ns refusing_until_ns; /* see sim_ledger_refused */
     /* Borrowed: the pod that replaced this one under a new identity, or NULL. */
@@ -207,7 +208,7 @@ struct sim_pod {
     } memory_fault;
 
     SIM_ARRAY(rp_time_ns)
-    readiness_changes; /* held by the world; the first one made the node ready */
+    readiness_changes; /* held by the world; after the first one, the node got queries */
     struct sim_store_meters disk_meters;
     struct sim_meter *hash_meter, *log_meter; /* borrowed; NULL until they are used */
 

@@ -60,6 +60,11 @@ void sim_lag_window_begins(struct sim_lag_copies *copies, const char *name, rp_t
         (struct lag_window){sim_arena_copy(&copies->arena, rp_view_text(name)), now_ns};
 }
 
+void sim_lag_set_assisted(struct sim_lag_copies *copies, bool is_assisted)
+{
+    copies->is_assisted = is_assisted;
+}
+
 void sim_lag_story_ends(struct sim_lag_copies *copies, rp_time_ns now_ns)
 {
     copies->over_ns = now_ns;

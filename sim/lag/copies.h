@@ -28,6 +28,8 @@ void sim_lag_story_begins(struct sim_lag_copies *copies, rp_time_ns now_ns);
 /* Begins a named time window, for which lag is reported separately. It lasts until the next window begins. */
 void sim_lag_window_begins(struct sim_lag_copies *copies, const char *name, rp_time_ns now_ns);
 void sim_lag_story_ends(struct sim_lag_copies *copies, rp_time_ns now_ns);
+/* Records whether the final checks speed up the copies that arrive in them, whose lags are then lower bounds. */
+void sim_lag_set_assisted(struct sim_lag_copies *copies, bool is_assisted);
 
 /* ---- Nodes. Records a process start. If this returns true, the caller must call `sim_lag_lacks` for each committed
  * file that the node is missing. `id` is the suffix of `label` by which other nodes know the node. */

@@ -87,7 +87,7 @@ struct sim_lag_copies {
     struct sim_paths *paths;      /* borrowed */
     struct sim_usage *usage;      /* borrowed, or NULL */
     struct rp_arena arena;        /* owns the nodes, versions and names */
-    bool is_begun, is_closed;
+    bool is_begun, is_closed, is_assisted;
     rp_time_ns zero_ns,
         over_ns; /* the scenario's beginning and end; `over_ns` is RP_TIME_NEVER until then */
     SIM_ARRAY(struct lag_window) windows; /* the first is the whole scenario */

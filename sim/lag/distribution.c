@@ -75,12 +75,28 @@ static double quantile(const struct lag_entry *members, uint64_t count, unsigned
     return count == 0 ? NAN : lag_seconds(members[(count * percent + 99) / 100 - 1].lag_ns);
 }
 
+/* Returns that quantile as if the lags that are lower bounds were infinite. */
+static double ceiling(const struct lag_entry *members, uint64_t count, unsigned percent)
+{
+    uint64_t rank = (count * percent + 99) / 100;
+    for (uint64_t row = 0; row < count; row += 1) {
+        if (!members[row].is_lower_bound && --rank == 0) {
+            return lag_seconds(members[row].lag_ns);
+        }
+    }
+    return INFINITY;
+}
+
 void lag_find_quantiles(struct sim_lag_statistics *sums, const struct lag_entry *members)
 {
     sums->p50_s = quantile(members, count_with_lag(sums), 50);
     sums->p90_s = quantile(members, count_with_lag(sums), 90);
     sums->p99_s = quantile(members, count_with_lag(sums), 99);
     sums->max_s = quantile(members, count_with_lag(sums), 100);
+    static const unsigned PERCENTS[] = {50, 90, 99, 100};
+    for (size_t row = 0; row < sizeof PERCENTS / sizeof PERCENTS[0]; row += 1) {
+        sums->ceilings_s[row] = ceiling(members, count_with_lag(sums), PERCENTS[row]);
+    }
 }
 
 void lag_set_outcomes(json_t *object, const struct sim_lag_statistics *sums)

@@ -13,6 +13,7 @@ struct lag_entry {
     uint64_t key;
     rp_time_ns lag_ns;                  /* RP_TIME_NEVER if it is infinite or unknown */
     const struct lag_ended_copy *ended; /* NULL unless it is the lag of a copy */
+    bool is_lower_bound;
 };
 
 static inline double lag_seconds(rp_time_ns span_ns)

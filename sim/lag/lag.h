@@ -17,6 +17,8 @@ struct sim_lag_statistics {
     /* The quantiles cover copies that arrived and copies that are still missing, which count as infinite lag. The
      * quantiles are NAN if there are no copies of either sort. */
     double p50_s, p90_s, p99_s, max_s;
+    /* The same four quantiles if every lag that is a lower bound were infinite. */
+    double ceilings_s[4];
 };
 
 /* The lag report of a run. A zeroed struct is an empty report. */
@@ -25,6 +27,7 @@ struct sim_lag_report {
     struct sim_lag_statistics refills; /* those refetches */
     /* The report owns these members of result.json. NULL stands for an empty one. */
     struct json_t *windows, *parts, *stages, *slow_copies; /* from copies.h */
+    struct json_t *course;                                 /* from course.h */
     struct json_t *staleness, *transfers;                  /* from staleness.h and transfers.h */
 };
 

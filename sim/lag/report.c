@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "sim/base/csv.h"
-#include "sim/lag/distribution.h"
+#include "sim/lag/course.h"
 
 /* ---- Sorting ---------------------------------------------------------------------------------- */
 
@@ -35,7 +35,8 @@ static struct lag_entry *list_by_lag(const struct sim_lag_copies *copies)
     rank_nodes_by_label(copies);
     for (size_t row = 0; row < copies->ended.count; row += 1) {
         const struct lag_ended_copy *ended = &copies->ended.items[row];
-        members[row] = (struct lag_entry){ended->lag_ns, ended->lag_ns, ended};
+        members[row] = (struct lag_entry){ended->lag_ns, ended->lag_ns, ended,
+                                          copies->is_assisted && ended->end == SIM_LAG_AFTER_STORY};
     }
     return lag_sort(members, copies->ended.count);
 }
@@ -58,7 +59,7 @@ static struct lag_entry make_sort_entry(size_t window, const struct lag_ended_co
 {
     return (struct lag_entry){(uint64_t)window << WINDOW_SHIFT |
                                   (uint64_t)ended->node->rank << NODE_SHIFT | ended->kind,
-                              ended->lag_ns, ended};
+                              ended->lag_ns, .ended = ended};
 }
 
 /* Returns how many leading members have the same key, apart from its lowest `shift` bits. */
@@ -214,6 +215,19 @@ static json_t *slow_copies_json(const struct sim_lag_copies *copies)
     return list;
 }
 
+static json_t *course_json(const struct sim_lag_copies *copies)
+{
+    struct lag_course course = {.copies = copies};
+    for (size_t row = 0; row < copies->ended.count; row += 1) {
+        const struct lag_ended_copy *ended = &copies->ended.items[row];
+        if (ended->kind != SIM_LAG_REFILL &&
+            (ended->lag_ns != RP_TIME_NEVER || ended->end == SIM_LAG_MISSING)) {
+            lag_course_add(&course, ended->from_ns, ended->lag_ns);
+        }
+    }
+    return lag_course_json(&course);
+}
+
 /* ---- Reports ---------------------------------------------------------------------------------- */
 
 void sim_lag_copies_report(const struct sim_lag_copies *copies, struct sim_lag_report *report)
@@ -228,6 +242,7 @@ void sim_lag_copies_report(const struct sim_lag_copies *copies, struct sim_lag_r
     report->windows = windows_json(copies);
     report->parts = parts_json(copies, members, count);
     report->stages = stages_json(copies, members, drop_refills(members, count));
+    report->course = course_json(copies);
     report->slow_copies = slow_copies_json(copies);
     free(members);
 }
@@ -271,6 +286,7 @@ void sim_lag_report_clear(struct sim_lag_report *report)
     json_decref(report->parts);
     json_decref(report->stages);
     json_decref(report->slow_copies);
+    json_decref(report->course);
     json_decref(report->staleness);
     json_decref(report->transfers);
     *report = (struct sim_lag_report){0};

@@ -30,6 +30,7 @@ struct node_staleness {
     uint32_t number;                   /* the batch number of batches[0] */
     struct node_state_change *moments; /* owned */
     size_t moment_count, moment_max;
+    rp_time_ns caught_up_ns; /* when the last file arrived that was missing at the end, or 0 */
 };
 
 struct sim_staleness {
@@ -132,7 +133,7 @@ static void add_missing_file(const struct sim_staleness *stale, struct node_stal
 void sim_staleness_lacks(struct sim_staleness *stale, uint64_t number, uint32_t file,
                          bool is_lacking, rp_time_ns now_ns)
 {
-    if (stale->is_over) {
+    if (stale->is_over && is_lacking) {
         return;
     }
     struct node_staleness *node = get_or_create_node(stale, number);
@@ -146,7 +147,11 @@ void sim_staleness_lacks(struct sim_staleness *stale, uint64_t number, uint32_t 
         node->batch_of[file] = 0;
         drop_empty_batches(node);
     }
-    record_state_change(stale, node, current_node_state(node), now_ns);
+    if (!stale->is_over) {
+        record_state_change(stale, node, current_node_state(node), now_ns);
+    } else if (node->first == node->batch_count) {
+        node->caught_up_ns = now_ns;
+    }
 }
 
 void sim_staleness_says(struct sim_staleness *stale, uint64_t number, enum sim_node_says state,
@@ -260,6 +265,19 @@ static json_t *summarize_node_staleness(const struct sim_staleness *stale,
                      (double)not_ready_ns / 1e9, "down", (double)down_ns / 1e9);
 }
 
+/* Returns how much staler the node may have become after the scenario, or NULL if it was missing nothing then. */
+static json_t *describe_end(const struct sim_staleness *stale, const struct node_staleness *node)
+{
+    const struct node_state_change *last = &node->moments[node->moment_count - 1];
+    if (last->state == SIM_NODE_ABSENT || last->since_ns == RP_TIME_NEVER) {
+        return NULL;
+    }
+    return json_pack(
+        "{sf so}", "staleness_s", staleness_s(last->since_ns, stale->end_ns), "after_s",
+        sim_json_real(node->caught_up_ns == 0 ? INFINITY
+                                              : staleness_s(stale->end_ns, node->caught_up_ns)));
+}
+
 void sim_staleness_report(const struct sim_staleness *stale, const struct rp_view *names,
                           struct sim_lag_report *report)
 {
@@ -267,8 +285,9 @@ void sim_staleness_report(const struct sim_staleness *stale, const struct rp_vie
     for (size_t number = 0; number < stale->node_count; number += 1) {
         if (has_started(&stale->nodes[number])) {
             char *name = sim_copy_view(names[number]);
-            json_object_set_new(report->staleness, name,
-                                summarize_node_staleness(stale, &stale->nodes[number]));
+            json_t *row = summarize_node_staleness(stale, &stale->nodes[number]);
+            json_object_set_new(row, "at_end", describe_end(stale, &stale->nodes[number]));
+            json_object_set_new(report->staleness, name, row);
             free(name);
         }
     }

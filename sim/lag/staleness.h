@@ -39,7 +39,7 @@ void sim_staleness_says(struct sim_staleness *stale, uint64_t number, enum sim_n
                         rp_time_ns now_ns);
 /* Records that a node that is down will not start again. It counts as absent since it went down. */
 void sim_staleness_retire_node(struct sim_staleness *stale, uint64_t number);
-/* Stops tracking staleness when the scenario ends. Later calls are ignored. */
+/* Stops tracking staleness when the scenario ends. Later calls only show when the missing files arrived. */
 void sim_staleness_end(struct sim_staleness *stale, rp_time_ns now_ns);
 
 /* Fills `staleness` in the report with a row for each node that ran. `names` is indexed by node number. */

@@ -3,6 +3,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "protocol/base/panic.h"
 #include "sim/base/json_value.h"
 
 static double seconds(rp_time_ns time_ns)
@@ -40,7 +41,10 @@ void sim_outage_record(struct sim_outage *outage, uint64_t file_count, rp_time_n
         rp_time_ns length_ns = now_ns - outage->since_ns;
         outage->total_ns += length_ns;
         outage->longest_ns = length_ns > outage->longest_ns ? length_ns : outage->longest_ns;
+        outage->followed_until_ns = outage->is_followed ? now_ns : outage->followed_until_ns;
+        outage->is_followed = false;
     } else if (!outage->is_ongoing && file_count != 0) {
+        outage->has_recurred = true;
         outage->since_ns = now_ns;
         outage->first_ns = outage->file_count_max == 0 ? now_ns : outage->first_ns;
     }
@@ -83,4 +87,25 @@ json_t *sim_outage_json(struct sim_outage outage, rp_time_ns end_ns)
                      seconds(outage.longest_ns), "first_s",
                      sim_json_real(outage.file_count_max == 0 ? NAN : seconds(outage.first_ns)),
                      "at_end", is_ongoing);
+}
+
+void sim_outage_follow(struct sim_outage *outage, rp_time_ns end_ns)
+{
+    outage->is_followed = outage->is_ongoing;
+    outage->has_recurred = false;
+    outage->followed_since_ns = outage->is_ongoing ? outage->since_ns : end_ns;
+    outage->followed_until_ns = end_ns;
+}
+
+void sim_outage_extend_json(const struct sim_outage *outage, rp_time_ns end_ns, rp_time_ns now_ns,
+                            json_t *member)
+{
+    const rp_time_ns until_ns = outage->is_followed ? now_ns : outage->followed_until_ns;
+    RP_ASSERT(until_ns >= end_ns);
+    json_t *total = json_object_get(member, "seconds");
+    json_t *longest = json_object_get(member, "longest_s");
+    json_real_set(total, json_real_value(total) + seconds(until_ns - end_ns));
+    json_real_set(longest,
+                  fmax(json_real_value(longest), seconds(until_ns - outage->followed_since_ns)));
+    json_object_set_new(member, "after_s", json_real(seconds(until_ns - end_ns)));
 }

@@ -26,6 +26,10 @@ struct sim_outage {
     bool is_ongoing;
     rp_time_ns first_ns, since_ns, total_ns, longest_ns;
     uint64_t file_count_max;
+    /* These members describe the time after sim_outage_follow. */
+    bool is_followed;  /* the period that was open then has not ended */
+    bool has_recurred; /* another period has begun */
+    rp_time_ns followed_since_ns, followed_until_ns;
 };
 
 /* Begins the span, unless the last one has the same text pointer. A full lane joins its shortest spans. */
@@ -38,5 +42,11 @@ void sim_lane_follow(struct sim_lane *lane, const struct sim_outage *outage, rp_
 /* These functions return members of result.json, which the caller releases. `key` names the text of a span. */
 json_t *sim_lane_json(const struct sim_lane *lane, const char *key, rp_time_ns end_ns);
 json_t *sim_outage_json(struct sim_outage outage, rp_time_ns end_ns);
+
+/* Starts to follow the period that is open when the scenario returns, if there is one. */
+void sim_outage_follow(struct sim_outage *outage, rp_time_ns end_ns);
+/* Adds the rest of that period to `member`, which sim_outage_json made at `end_ns`. */
+void sim_outage_extend_json(const struct sim_outage *outage, rp_time_ns end_ns, rp_time_ns now_ns,
+                            json_t *member);
 
 #endif

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "sim/base/csv.h"
-#include "sim/lag/distribution.h"
+#include "sim/lag/course.h"
 
 /* The samples of one node in one window, or those of the whole run. */
 struct part {
@@ -18,6 +18,7 @@ struct reporter {
     const struct sim_visible_source *source;
     struct sim_visible_report *report;
     struct part all;
+    struct lag_course course;
     struct sim_visible_sample slowest;
     const struct rp_view *slowest_node; /* NULL until a sample has a time */
 };
@@ -27,17 +28,19 @@ static bool has_time(const struct sim_visible_sample *sample)
     return sample->wait_ns != RP_TIME_NEVER || sample->end == SIM_LAG_MISSING;
 }
 
-static void add_wait(struct part *part, const struct sim_visible_sample *sample)
+static void add_wait(struct part *part, const struct sim_visible_sample *sample,
+                     bool is_lower_bound)
 {
     part->sums.ends[sample->end] += 1;
     if (has_time(sample)) {
-        *SIM_APPEND(part->waits) = (struct lag_entry){sample->wait_ns, sample->wait_ns, NULL};
+        *SIM_APPEND(part->waits) =
+            (struct lag_entry){sample->wait_ns, sample->wait_ns, NULL, is_lower_bound};
     }
 }
 
 static void add_sample(struct part *part, const struct sim_visible_sample *sample)
 {
-    add_wait(part, sample);
+    add_wait(part, sample, false);
     for (size_t stage = 0; sample->wait_ns != RP_TIME_NEVER && stage < SIM_VISIBLE_STAGE_COUNT;
          stage += 1) {
         part->stage_counts[stage] += sample->stages_ns[stage] != 0;
@@ -102,7 +105,11 @@ static void report_node(struct reporter *reporter, size_t node)
             add_sample(&in_window, &sample);
         }
         add_sample(&whole, &sample);
-        add_wait(&reporter->all, &sample);
+        add_wait(&reporter->all, &sample,
+                 sample.is_cut_short || (copies->is_assisted && sample.end == SIM_LAG_AFTER_STORY));
+        if (has_time(&sample)) {
+            lag_course_add(&reporter->course, sample.acknowledged_ns, sample.wait_ns);
+        }
         reporter->report->cut_short_count += sample.is_cut_short;
         const rp_time_ns hidden_ns =
             sample.wait_ns - sample.stages_ns[SIM_VISIBLE_LAG_FIRST + SIM_LAG_DOWN];
@@ -143,7 +150,8 @@ void sim_visible_report(const struct sim_lag_copies *copies,
                         const struct sim_visible_source *source,
                         struct sim_visible_report *report_out)
 {
-    struct reporter reporter = {.copies = copies, .source = source, .report = report_out};
+    struct reporter reporter = {
+        .copies = copies, .source = source, .report = report_out, .course.copies = copies};
     *report_out = (struct sim_visible_report){
         .is_measured = true, .parts = json_array(), .stages = json_array()};
     for (size_t node = 0; node < source->node_count; node += 1) {
@@ -152,6 +160,7 @@ void sim_visible_report(const struct sim_lag_copies *copies,
     sort_waits(&reporter.all);
     free(reporter.all.waits.items);
     report_out->all = reporter.all.sums;
+    report_out->course = lag_course_json(&reporter.course);
     report_out->slowest_ns = reporter.slowest.wait_ns;
     report_out->slowest = reporter.slowest_node == NULL ? NULL : slowest_json(&reporter);
 }
@@ -160,6 +169,7 @@ void sim_visible_report_clear(struct sim_visible_report *report)
 {
     json_decref(report->parts);
     json_decref(report->stages);
+    json_decref(report->course);
     json_decref(report->slowest);
     *report = (struct sim_visible_report){0};
 }

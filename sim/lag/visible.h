@@ -31,12 +31,12 @@ struct sim_visible_source {
 
 /* A zeroed struct is the report of a run that did not measure this. */
 struct sim_visible_report {
-    bool is_measured;
+    bool is_measured, counts_ready_replicas;
     struct sim_lag_statistics all;
     uint64_t cut_short_count;
     rp_time_ns slowest_ns; /* 0 without samples */
     rp_time_ns hidden_ns;  /* the longest wait that ended, less the time that its node was down */
-    struct json_t *parts, *stages, *slowest; /* owned; `slowest` is NULL without samples */
+    struct json_t *parts, *stages, *course, *slowest; /* owned; `slowest` is NULL without samples */
 };
 
 /* `copies` supplies the scenario's beginning and its windows. */

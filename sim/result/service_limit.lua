@@ -36,6 +36,7 @@ end
 --- Names a pod of every affected workload, because `replisim check` has a symptom for each.
 local function describe_incomplete(excess)
   local parts, total = {}, format.rough_seconds(excess.value)
+  if not excess.pod then return "results are incomplete for " .. total end
   for _, pod in ipairs(service_limit.worst_pods(excess.pods)) do
     table.insert(parts, pod.name == excess.pod.name and 1 or #parts + 1, ("%s for %s"):format(
       service_limit.wrong_answers(pod, pod.name), format.rough_seconds(pod.incomplete_s)))
@@ -46,10 +47,7 @@ local function describe_incomplete(excess)
   return table.concat(parts, "; ")
 end
 
---- `totals` is the measure's member of `service`; `pod` and `pods` are from `service.pods`.
----@param excess { measure: string, value: number, totals: table?, pod: table?, pods: table[]? }
----@return string
-function service_limit.text(excess)
+local function describe(excess)
   local measure, value = excess.measure, excess.value
   local name = excess.pod and excess.pod.name or "a node"
   if measure == "incomplete" then return describe_incomplete(excess) end
@@ -70,6 +68,17 @@ function service_limit.text(excess)
     clients.lost_subject(value - (totals.buffers or 0), totals.writes or 0)
   return ("%s %s lost with %s, although there was time to make a copy"):format(subject,
     is_singular and "is" or "are", name)
+end
+
+--- `totals` is the measure's member of `service`; `pod` and `pods` are from `service.pods`.
+---@param excess { measure: string, value: number, totals: table?, pod: table?, pods: table[]? }
+---@return string
+function service_limit.text(excess)
+  local totals = excess.totals or {}
+  if (totals.after_s or 0) == 0 then return describe(excess) end
+  excess.value = math.max(excess.value - totals.after_s, 0)
+  return ("%s, and for %s%s more after the scenario"):format(describe(excess),
+    totals.lower_bound and "at least " or "", format.rough_seconds(totals.after_s))
 end
 
 return service_limit

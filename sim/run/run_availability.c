@@ -2,6 +2,7 @@
  * its primary writer: the member `availability` of a result. It needs no Kubernetes controllers, and samples as
  * sim/truth/service.h does. */
 #include "sim/lag/timeline.h"
+#include "sim/result/measurement.h"
 #include "sim/run/run_internal.h"
 
 struct sim_availability {
@@ -80,6 +81,18 @@ void sim_availability_begin(struct sim_world *world)
     sim_service_changed(world);
 }
 
+/* Returns the record behind sim_measurement_member. */
+static struct sim_outage *outage_of(struct sim_world *world, enum sim_measure measure)
+{
+    if (measure == SIM_MEASURE_NO_WRITER) {
+        return &world->availability->no_writer;
+    }
+    if (measure == SIM_MEASURE_NO_READER && (world->service == NULL || world->kubernetes == NULL)) {
+        return &world->availability->no_reader;
+    }
+    return sim_service_outage(world->service, measure);
+}
+
 void sim_availability_end(struct sim_world *world)
 {
     const struct sim_availability *availability = world->availability;
@@ -110,5 +123,34 @@ void sim_availability_end(struct sim_world *world)
                             : json_real((double)availability->leaderless_ns / 1e9));
     json_object_set_new(result->availability, "leaders",
                         sim_lane_json(&availability->leaders, "node", end_ns));
+    for (enum sim_measure each = SIM_MEASURE_INCOMPLETE; each <= SIM_MEASURE_NO_LEADER; each++) {
+        if (sim_measurement_member(result, each) != NULL) {
+            sim_outage_follow(outage_of(world, each), end_ns);
+        }
+    }
+    sim_service_changed(world);
+}
+
+void sim_availability_close(struct sim_world *world)
+{
+    struct sim_run *run = world->run;
+    const rp_time_ns end_ns = run->story_end_ns - run->zero_ns;
+    for (enum sim_measure each = SIM_MEASURE_INCOMPLETE; each <= SIM_MEASURE_NO_LEADER; each++) {
+        json_t *member = sim_measurement_member(&run->result, each);
+        if (member == NULL || world->availability == NULL) {
+            continue;
+        }
+        const struct sim_outage *outage = outage_of(world, each);
+        /* An outage that ends together with the scenario has only become impossible to observe. */
+        const bool has_ended_itself =
+            !run->result.is_assisted && outage->followed_until_ns > end_ns;
+        const bool was_open = json_is_true(json_object_get(member, "at_end"));
+        /* Rows that were missing at the end may become overdue only later. */
+        const bool was_pending = each == SIM_MEASURE_INCOMPLETE && outage->has_recurred;
+        sim_outage_extend_json(outage, end_ns, sim_world_now(world), member);
+        json_object_set_new(member, "lower_bound",
+                            json_boolean((was_open && !has_ended_itself) || was_pending));
+    }
     world->availability = NULL;
+    world->service = NULL;
 }

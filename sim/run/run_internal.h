@@ -18,9 +18,10 @@ void sim_run_sum_up(struct sim_run *run); /* fills in the result's totals */
 /* Fills in the result's list of lost files (`lost`) when the run is over. */
 void sim_run_note_lost(struct sim_run *run);
 
-/* Stop measuring staleness when the scenario is over, and record it in the result when the run is over. */
+/* Stop measuring staleness when the scenario is over, and record it in the result before the final restarts. */
 void sim_run_end_staleness(struct sim_run *run);
 void sim_run_note_staleness(struct sim_run *run);
+void sim_run_note_transfers(struct sim_run *run); /* when the run is over */
 /* These functions record the load during the scenario, and judge it at its end. */
 void sim_run_begin_load(struct sim_run *run);
 void sim_run_end_load(struct sim_run *run);
@@ -34,6 +35,8 @@ void sim_run_begin_polling(struct sim_run *run);
 /* Records the state for the next time of sim_world_describe_at, or that the run has ended before that time. */
 void sim_run_describe_next(struct sim_run *run);
 
+/* Returns true if the final checks would end a fault, or start a pod sooner than Kubernetes. */
+bool sim_run_needs_assistance(const struct sim_run *run);
 /* Runs the final checks that follow the scenario. */
 void sim_run_close(struct sim_run *run);
 
@@ -62,6 +65,8 @@ void sim_run_measure(struct sim_run *run, rp_time_ns now_ns);
 void sim_availability_begin(struct sim_world *world);
 void sim_availability_advance(struct sim_availability *availability, rp_time_ns now_ns);
 void sim_availability_end(struct sim_world *world);
+/* Adds the rest of the outages that were open at sim_availability_end. Call it before the final restarts. */
+void sim_availability_close(struct sim_world *world);
 
 /* Ends the measurement of `visible`, and stores it in the result. Rows that a node cannot return by now never become
  * visible there. */

@@ -32,6 +32,7 @@ static json_t *machine_json(const struct sim_run *run)
         {"window", sim_json_count(spec->network.window_bytes)},
         {"write", sim_json_count(storage->write_bytes_per_s)},
         {"read", sim_json_count(storage->read_bytes_per_s)},
+        {"hash", sim_json_count(storage->hash_bytes_per_s)},
         {"iops", sim_json_count(storage->operations_per_s)},
         {"sync", json_real((double)(storage->sync_ns.low + storage->sync_ns.high) / 2e9)},
         {"cache", sim_json_count(storage->cache_bytes)},
@@ -56,7 +57,7 @@ void sim_run_end_load(struct sim_run *run)
     json_t *machine = machine_json(run);
     for (size_t row = 0; row < json_array_size(run->result.load); row += 1) {
         json_t *window = json_array_get(run->result.load, row);
-        if (json_object_get(window, "carried") != NULL) {
+        if (row == 0 || json_object_get(window, "carried") != NULL) {
             json_object_set(window, "machine", machine);
         }
     }

@@ -51,9 +51,13 @@ void sim_run_note_staleness(struct sim_run *run)
 {
     struct rp_view *names = list_pod_labels(run);
     sim_staleness_report(run->staleness, names, &run->result.lag);
+    free(names);
+}
+
+void sim_run_note_transfers(struct sim_run *run)
+{
     sim_transfers_report(run->transfers, &run->result.lag);
     note_waste(&run->result);
-    free(names);
 }
 
 int sim_world_write_staleness_csv(struct sim_world *world, FILE *file)

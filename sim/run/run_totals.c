@@ -51,6 +51,7 @@ void sim_run_sum_up(struct sim_run *run)
 {
     struct sim_result *result = &run->result;
     close_copies(run);
+    sim_run_note_staleness(run);
     result->nodes = run->pod_count;
     result->counters = sim_calloc(run->pod_count + 1, sizeof *result->counters);
     result->counters_count = run->pod_count;

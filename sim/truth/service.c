@@ -197,15 +197,24 @@ static bool has_controller(const struct sim_service_pod *pod)
     return pod->controller[0] != '\0';
 }
 
+bool sim_service_is_routed_to(const struct sim_pod *node)
+{
+    return sim_pod_is_in_service(node) || (node->keeper == NULL && node->state == SIM_POD_UP &&
+                                           node->life == node->final_service_life);
+}
+
 static enum pod_state state_of(const struct sim_pod *node)
 {
-    if ((node->keeper == NULL && sim_service_pod_name(node) != NULL) || node->is_gone) {
+    /* The final checks take the nodes away from their kubelets. */
+    const bool has_left_pod = node->keeper == NULL && sim_service_pod_name(node) != NULL &&
+                              node->world->run->phase == SIM_PHASE_STORY;
+    if (has_left_pod || node->is_gone) {
         return ABSENT;
     }
     if (!sim_pod_has_process(node)) {
         return DOWN;
     }
-    if (!(node->keeper != NULL ? node->is_in_service : sim_pod_is_ready(node)) || node->is_frozen) {
+    if (!sim_service_is_routed_to(node) || node->is_frozen) {
         return UNREADY;
     }
     return sim_pod_is_query_gated(node) ? REFUSING : ANSWERING;
@@ -481,5 +490,17 @@ void sim_service_end(struct sim_world *world)
         sim_lane_json(&service->leaders, "pod", end_ns));
     json_object_set_new(world->run->result.service, "no_reader_periods",
                         sim_lane_json(&service->no_reader_periods, "state", end_ns));
-    world->service = NULL;
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        struct sim_pod *node = world->pods[index];
+        node->final_service_life = node->keeper != NULL && node->is_in_service ? node->life : 0;
+    }
+}
+
+struct sim_outage *sim_service_outage(struct sim_service *service, enum sim_measure measure)
+{
+    if (measure == SIM_MEASURE_INCOMPLETE) {
+        return &service->incomplete;
+    }
+    RP_ASSERT(measure == SIM_MEASURE_NO_READER || measure == SIM_MEASURE_NO_LEADER);
+    return measure == SIM_MEASURE_NO_READER ? &service->no_reader : &service->no_leader;
 }

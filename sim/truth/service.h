@@ -6,6 +6,7 @@
 #ifndef REPLISIM_SIM_TRUTH_SERVICE_H
 #define REPLISIM_SIM_TRUTH_SERVICE_H
 
+#include "sim/base/limit.h"
 #include "sim/cluster/pod.h"
 #include "sim/truth/rows.h"
 
@@ -56,7 +57,12 @@ void sim_service_promised(struct sim_world *world, struct sim_rows *rows);
 
 /* Takes the samples that are due before `now_ns`. Call it before each event. */
 void sim_service_advance(struct sim_service *service, rp_time_ns now_ns);
-/* Ends the measurement after its last sample, and stores `service` in the result. */
+/* Stores `service` in the result when the scenario returns. Sampling continues until `world->service` is cleared. */
 void sim_service_end(struct sim_world *world);
+/* Returns the record of `incomplete`, `no_reader` or `no_leader`. */
+struct sim_outage *sim_service_outage(struct sim_service *service, enum sim_measure measure);
+/* Returns true if a Service sends requests to the node. The final checks run no probes, so there a process stays in
+ * service if it was when the scenario returned, and any other enters once it is ready. */
+bool sim_service_is_routed_to(const struct sim_pod *node);
 
 #endif

@@ -113,12 +113,12 @@ small="--set cluster.voters=1 --set readers=1 --set link=20Mbit/s --set file_siz
 run sweep capacity $small --set refill=10MB --seeds 1..2 --vary rate=1/s,1.6/s,3/s --db rates.db
 says 'rate=3/s +2 of 2 seeds; the limit is the (outgoing|incoming) link' "the summary of a sweep"
 run report rates.db --out rates
-[ "$(grep -c '<figure' rates/index.html)" -eq 3 ] || fail "the plots of delay, use and recovery: $(cat err.txt)"
+[ "$(grep -c '<figure' rates/index.html)" -eq 7 ] || fail "two plots of each delay, and those of load, use and recovery: $(cat err.txt)"
 says '^The cluster sustains rate=1.6/s, but rate=3/s overloads it' "the highest rate"
 says 'at about 1(19|20) files/min' "the estimate"
 says '^  Simulated with files of 1.19 MiB, .*links 20 Mbit/s' "the basis of the estimate"
 says '^3/s +growing .* never recovers ' "no recovery under overload"
-grep -q '<h1>.*capacity by rate</h1>' rates/index.html || fail "the title: $(grep '<h1>' rates/index.html)"
+grep -q '<h1>The cluster sustains rate=1.6/s, but rate=3/s overloads it' rates/index.html || fail "the title: $(grep '<h1>' rates/index.html)"
 ! grep -q 'class="verdict pass"' rates/index.html || fail "the page says PASS"
 run report rates.db --json
 # The reader loses 128 files. The link carries two a second, of which the load takes one, or 1.6.
@@ -148,16 +148,17 @@ far="--set zones=2 --set readers=1 --set zone_latency=50ms --set file_size=64KiB
 # shellcheck disable=SC2086
 run sweep capacity $far --seeds 1..7 --vary replication_pull_workers=1,4,8 --db workers.db -q
 run report workers.db
-says '^replication_pull_workers=[48] is as good as [48]' "enough workers"
-says 'times as high with 1\.' "too few workers"
+says 'Compared with [48], .* within 5 % with [48]' "enough workers"
+says 'times as high with 1,' "too few workers"
 # shellcheck disable=SC2086
 run sweep capacity $far --seeds 1..2 --vary replication_pull_workers=1,4 --db few.db -q
 run report few.db
-says '^replication_pull_workers=4 is best' "overload in every run"
+says '^replication_pull_workers=4 is faster than 1: ' "overload in every run"
 says 'overloaded with replication_pull_workers=1\.' "overload in every run"
 run sweep load.lua --set case=link --seeds 1..2 --vary link=50Mbit/s,100Mbit/s --db close.db -q
 run report close.db
-says '^These runs cannot tell whether link=100Mbit/s is better than 50Mbit/s; try 6 seeds' "two seeds"
+says '^These runs cannot tell whether link=100Mbit/s differs from 50Mbit/s' "two seeds"
+says 'Try [0-9]+' "two seeds"
 # shellcheck disable=SC2086
 run run --verbose capacity $far --config replication_pull_workers=1
 says 'advice +Raise replication_pull_workers' "too few workers"

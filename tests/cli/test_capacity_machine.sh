@@ -53,7 +53,8 @@ zones="--set zones=2 --set readers=1 --set zone_link=12.5MB/s"
         $zones --set rate=2/s --set merge=10 --set merge_every=40s
     holds "merges that overload a link" 'load["backlog"] == "growing" and load["limit"]["kind"].startswith("zone")' \
         $zones --set rate=4/s --set merge=10 --set merge_every=20s
-    holds "a reader is not queried during its refill" 'result["visible_seconds"]["max"] < 1 < result["recovery"]["seconds"] / 5' \
+    # The writes that it still lacks when it becomes ready do count.
+    holds "a reader is not queried during its refill" 'result["visible_seconds"]["max"] < result["recovery"]["seconds"] / 5' \
         $disk --set refill=200MB
     holds "a sole reader is awaited" 'result["visible_seconds"]["max"] > 5' $disk --set refill=200MB --set readers=1 \
         --set writers=2

@@ -46,7 +46,7 @@ has out.txt 'held: kept'
 try behind 0
 has out.txt 'held after recovery: readable; ready nodes were up to 20 s behind'
 try incomplete 0
-has out.txt 'held after recovery: readable; queries were incomplete for 10 s' 'recovered within'
+has out.txt 'held after recovery: readable; queries were incomplete for at least 10' 'recovered within'
 try uncommitted 0
 has out.txt 'held after recovery: readable; a write took'
 try deleted 0

@@ -112,7 +112,7 @@ awk -F , '$6 == "fill" && $4 < 5 { count++ } END { exit count != 5 }' late/lag.c
 [ ! -f none/index.html ] || grep -q 'median lag</dt><dd[^>]*>never arrived<' none/index.html || fail 'none: a median on the page'
 
 run run --verbose "$here/story.lua" --set story=cut_off
-for words in 'max 60.* s; 24 copies, 2 arrived only in the final checks$' 'stale .* 1 of 3 nodes reported ready while more than 1 s behind, reader-2 by up to 60' \
+for words in 'max at least 60.* s; 24 copies, 2 arrived only in the final checks$' 'stale .* 1 of 3 nodes reported ready while more than 1 s behind, reader-2 by up to 60' \
     'lag stages   retrying'; do
     grep -q "$words" out.txt || fail "the summary lacks $words: $(cat out.txt)"
 done

@@ -139,6 +139,8 @@ for set in good wrong; do
     git -C repository -c user.name=test -c user.email=test@example.com commit -qm $set
 done
 script docs/ci/lag.yml sweep
+! "$shell" -e script.sh >out.txt 2>&1 || fail "the workflow passes without scenarios"
+grep -q 'no folder named scenarios' out.txt || fail "no scenarios: $(cat out.txt)"
 (cd repository && "$shell" -e ../script.sh) >out.txt 2>&1 || fail "the sweeps: $(cat out.txt)"
 mv repository/*.db .
 

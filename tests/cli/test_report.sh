@@ -76,7 +76,7 @@ done
 grep -q 'href="scenario-one.html"' pages/index.html || fail "the index does not lead to the scenario"
 grep -q 'replisim run one.lua --seed' pages/scenario-one.html || fail "the page does not tell how to repeat the worst run"
 if command -v gnuplot >/dev/null 2>&1; then
-    sed '/<h2/q' pages/index.html | grep -q '<svg.* aria-label="Share of the copies' || fail "no chart at the top: $(cat err.txt)"
+    sed '/<h2/q' pages/index.html | grep -q '<svg.* aria-label="The .* during the scenario' || fail "no chart at the top: $(cat err.txt)"
     grep -q '<svg.* aria-label="Staleness of nodes' pages/scenario-one.html || fail "the worst run has no curves: $(cat err.txt)"
 fi
 

@@ -107,7 +107,7 @@ says '>waiting for commit</th>' "a page" page/index.html
 precedes 'What clients saw' '<h2>Replication</h2>' "a page" page/index.html
 if command -v gnuplot >/dev/null 2>&1; then
     says '>waiting for commit<' "a plot" page/visible-stages.svg
-    says '>time until visible \(logarithmic\)<' "a plot" page/visible.svg
+    says '>Time until visible( \(logarithmic\))?<' "a plot" page/visible.svg
     ! grep -q 'waiting for commit' page/stages.svg || fail "lag has a stage of visible"
 fi
 
@@ -188,7 +188,7 @@ return {
 END
 PATH=/nonexistent "$program" run wrong.lua --set wal=true --out wrong >out.txt 2>err.txt &&
     fail "rows that stay doubled pass"
-says '^  incomplete  *queries on reader-1 had duplicate rows for 2[0-9.]* s, from ' "duplicate rows"
+says '^  incomplete  *queries on reader-1 had duplicate rows for at least [0-9].*, from ' "duplicate rows"
 says 'Queries on reader-1 had duplicate rows for ' "the page of duplicate rows" wrong/index.html
 run run --verbose wrong.lua
 says '^  incomplete  *queries on reader-1 had missing rows for ' "missing rows"
@@ -212,12 +212,12 @@ reported()
     expect 1 '' "report --at-most $2"
     [ "$(member "scenarios[0].$2.runs")" = 2 ] || fail "$2 in --json: $(cat out.txt)"
 }
-reported wrong.db incomplete 'Queries had missing or duplicate rows in 2 of 2 runs, for up to ' 1s
+reported wrong.db incomplete 'Queries had missing or duplicate rows in 2 of 2 runs, for at least ' 1s
 cp wrong.db better.db
-sqlite3 better.db 'UPDATE service SET seconds = 0'
+sqlite3 better.db 'UPDATE service SET seconds = 0; DELETE FROM lower_bound'
 run report wrong.db --against better.db --gate incomplete=1s
 expect 0 '' "a gate on incomplete"
-says '^wrong +incomplete .* \+[0-9.]* s' "a gate on incomplete"
+says '^wrong +incomplete .* 0 s +at least 14[0-9.]* s' "a gate on incomplete"
 sqlite3 better.db 'DROP TABLE service'
 run report better.db
 says '^  incomplete  .* in 2 of 2 runs' "a database that has only the documents"
@@ -264,7 +264,7 @@ return {
 END
 PATH=/nonexistent "$program" run stall.lua --out stall >out.txt 2>err.txt
 says '^  warning  *Writes waited for an answer' "hanging writes"
-says '^  no writer  .* for (19|20)[0-9.]* s, .* had not ended' "hanging writes"
+says '^  no writer  .* for at least (19|20)[0-9.]* s, .* had not ended' "hanging writes"
 says '^  unanswered  *2 of 2 attempts' "hanging writes"
 says '2 of 2 attempts to write were still waiting' "the page of hanging writes" stall/index.html
 run run --verbose stall.lua --set bytes=8KB --at-most no_writer=1s

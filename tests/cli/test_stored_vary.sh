@@ -121,9 +121,11 @@ compare(old["studies"][0]["capacities"], new["studies"][0]["capacities"], "capac
 unpack capacity
 run merge capacity-merged.db capacity.db
 expect 0 '' "capacity: merge"
+# The released version repeated the staleness and the downtime of the whole run in the report of a window.
+grep -E ',([a-z_.]*stale[a-z_.]*|behind|down|not_ready),' capacity.csv | grep -vxFf - steady.csv >window.csv
 for database in capacity.db capacity-merged.db; do
     expect_report capacity.csv "$database"
-    expect_report steady.csv "$database" --window steady
+    expect_report window.csv "$database" --window steady
     expect_capacity "$database"
 done
 cmp -s capacity.db original.db || fail "capacity: reading changed the file"

@@ -92,7 +92,7 @@ run merge merged.db 0.db 1.db
 grid --db merged.db --resume --budget 0
 has out.txt 'PASS' '8 runs were already in the database'
 sweep --vary files=1,2 --budget 0
-has out.txt 'seeds 1..10 (10 runs) of tiny files=1, tiny files=2' 'next: add --db FILE'
+has out.txt 'seeds 1..10 (10 runs) of tiny files=1, tiny files=2' 'next: add --out DIR'
 
 # ---- Keys, files, several scenarios and failures ----
 printf 'files = 3\nbytes = 10\n' >set.toml

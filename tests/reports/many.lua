@@ -49,7 +49,7 @@ local function results(count, first_seed, draws, lag_s)
     runs = {}, by_seed = {} }
   local normal = normal_draws(draws)
   for seed = first_seed, first_seed + count - 1 do
-    group.by_seed[seed] = { seed = seed, wall_s = 0, copies = 1 }
+    group.by_seed[seed] = { seed = seed, wall_s = 0, copies = 1, ceilings = {} }
     set_lags(group.by_seed[seed], lag_s or math.exp(normal()))
     table.insert(group.runs, group.by_seed[seed])
   end
@@ -122,6 +122,57 @@ function tests.a_limit_decides()
     equal(change.outcome, outcome, name)
     equal(change.closed, outcome == "slower", name)
     assert(outcome ~= "cannot tell" or change.seeds_needed >= statistics.SEEDS_MIN)
+  end
+end
+
+-- Each of these makes a run's p99 later, infinite, or a lower bound of its true value.
+local DEGRADATIONS = {
+  function(value, size) return value * (1 + size) end,
+  function() return math.huge end,
+  function(value, size) return value / (1 + 3 * size), math.huge end,
+  function(value, size) return value / (1 + 3 * size), value * (1 + size) end,
+}
+
+function tests.worse_or_unknown_values_never_look_fine()
+  local normal, seen = normal_draws(89), {}
+  for round = 0, 599 do
+    local count, is_unpaired, gate = 8 + round % 13, round % 5 == 0, "lag.p99=5%"
+    local old, new = results(count, 1, round, 1), results(count, 1, round, 1)
+    scaled(new, 1.5 + math.abs(normal()), 0.05, normal)
+    local limit = { figure = "lag.p99", amount = 0.99 * new.runs[1].values["lag.p99"] }
+    equal(first_change(old, new, gate, is_unpaired).outcome, "slower")
+    local threshold = 2 * normal()
+    for index, run in ipairs(new.runs) do
+      if normal() > threshold then
+        local degrade = DEGRADATIONS[1 + (round + (round % 3 == 0 and index or 0)) % #DEGRADATIONS]
+        run.values["lag.p99"], run.ceilings["lag.p99"] =
+          degrade(run.values["lag.p99"], math.abs(normal()))
+        if round % 7 == 0 and run.values["lag.p99"] == math.huge then
+          old.runs[index].values["lag.p99"] = math.huge
+        end
+      end
+    end
+    local outcome = first_change(old, new, gate, is_unpaired).outcome
+    local checked = compare.with_limit(new.groups[1], limit)
+    assert(outcome == "slower" or outcome == "cannot tell", round .. ": " .. outcome)
+    assert(checked.exceeded or checked.undecided, round .. ": the limit is met")
+    seen[outcome], seen[checked.undecided or "exceeded"] = true, true
+  end
+  assert(seen.slower and seen["cannot tell"] and seen.exceeded and seen["lower bound"])
+end
+
+function tests.an_undecided_gate_uses_a_lower_percentile()
+  for factor, outcome in pairs { [1] = "same", [7] = "slower" } do
+    local old, new = results(10, 1, 7, 1), results(10, 1, 7, factor)
+    for index, run in ipairs(new.runs) do
+      run.values["lag.p99"], old.runs[index].values["lag.p99"] = math.huge, math.huge
+    end
+    local changes, _, comparison = compare.results(old, new, { parse_gate("lag.p99=5%") }, false)
+    equal(changes[1].outcome, "cannot tell")
+    equal(comparison.weak_gates[1].undecided, "never arrived")
+    equal(changes[2].figure, "lag.p90")
+    equal(changes[2].outcome, outcome)
+    equal(changes[2].closed, outcome == "slower")
   end
 end
 

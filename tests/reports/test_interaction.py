@@ -53,12 +53,13 @@ class Page:
         return {float(text.removesuffix(" s")): x for text, x in labels}
 
     def staleness_axis(self, figure: int = 0) -> tuple[str, dict[float, float]]:
-        """Returns the title of the last panel, and the position of each of its labels by value."""
+        """Returns the title of the first panel, and the position of each of its labels by value."""
         texts = self.browser.evaluate(f"""[...{SVG}[{figure}].querySelectorAll('text')]
             .map((text) => [text.textContent.trim(), text.getBoundingClientRect()]).filter(([, box]) => box.width > 0)
             .map(([text, box]) => [text, box.top + box.height / 2])""")
         title, top = next(text for text in texts if text[0].startswith("Staleness"))
-        return title, {float(text): y for text, y in texts if y > top and text.replace(".", "").isdigit()}
+        bottom = next(y for text, y in texts if text.startswith("Throughput"))
+        return title, {float(text): y for text, y in texts if top < y < bottom and text.replace(".", "").isdigit()}
 
     def x_of(self, time_s: float) -> float:
         (first, left), *_, (last, right) = sorted(self.ticks().items())

@@ -45,14 +45,14 @@ run sweep story.lua --seeds 1 --db old.db
 run sweep story.lua --seeds 1 --set down=40s --db new.db
 run report new.db --against old.db --out both
 for page in both/index.html both/scenario-story.html; do
-    has "$page" '<text>before<' '<text>now<' '>Before: seed 1<' '>Now: seed 1<'
+    has "$page" '<text>down=[0-9]*s; typical peak' '<text>down=40s<' '>Before: seed 1<' '>Now: seed 1<'
     [ "$(grep -o '{&quot;shown&quot;:[0-9.]*' "$page" | uniq -c | awk '{ print $1 }')" = 2 ] || fail "$page: the axes differ"
     ! grep -q 'more workers' "$page" || fail "$page gives advice that follows from nothing"
 done
 
 # gnuplot has colours of its own, which it uses for whatever a script leaves open.
 grep -ohE '(fill|stroke) ?= ?"#[0-9a-f]{6}"' run/index.html both/index.html | grep -o '#[0-9a-f]*' | sort -u >colours.txt
-grep -oE 'rgb\([0-9, ]*\)' "$sources/docs/staleness.svg" | tr -c '0-9\n' ' ' |
+grep -oE 'rgb\([0-9, ]*\)' "$sources/docs/over-time.svg" | tr -c '0-9\n' ' ' |
     awk '{ printf "#%02x%02x%02x\n", $1, $2, $3 }' | sort -u >>colours.txt
 while read -r colour; do
     grep -q "{ \"$colour\"" "$palette" || fail "$colour is drawn, and is not in the palette"
@@ -61,7 +61,7 @@ done <colours.txt
 # A baseline that ran differently is not drawn as if it were the same run.
 sqlite3 old.db "UPDATE run SET fingerprint = 'other'"
 run report new.db --against old.db --out changed
-has changed/index.html '<text>before<' 'No timeline of the baseline: this replisim does not reproduce' '>Now: seed 1<'
+has changed/index.html 'percentile of all' 'No timeline of the baseline: this replisim does not reproduce' '>Now: seed 1<'
 ! grep -q '>Before: seed' changed/index.html || fail "another run is drawn as the baseline's"
 sqlite3 old.db 'UPDATE run SET seed = 2'
 run report new.db --against old.db --unpaired --out unpaired
@@ -79,20 +79,20 @@ return { name = "steady", closing = "short", params = { link = "8KiB/s", rate = 
 LUA
 run sweep steady.lua --seeds 1 --vary rate=20/min,60/min --set files=25 --db varied.db
 run report varied.db --out varied
-has varied/index.html '<h1><span class="verdict open">simulated<'
+has varied/index.html '<p><span class="verdict open">simulated<'
 sqlite3 varied.db "UPDATE document SET result = json_set(result, '\$.live.driver', 'replisim')"
 run report varied.db --out live
-has live/index.html '<h1><span class="verdict open">measured<'
+has live/index.html '<p><span class="verdict open">measured<'
 
 # A comparison begins with its verdict.
 run sweep steady.lua --seeds 1..8 --label a --db a.db
 run sweep steady.lua --seeds 1..8 --label b --set link=1MiB/s --db b.db
 run report a.db b.db --out sides
-has sides/index.html '</span> link=1MiB/s is faster than the default configuration</h1>'
+has sides/index.html '<h1>link=1MiB/s is faster than the default configuration: '
 head -n 1 out.txt | grep -q '^link=1MiB/s is faster than' || fail "no verdict first: $(cat out.txt)"
 run report a.db b.db --by label --markdown
 head -n 1 out.txt | grep -q 'label=b.* is faster than .label=a' || fail "no verdict first: $(cat out.txt)"
-has both/index.html '</span> [^<]*story [^<]* the baseline</h1>'
+has both/index.html '<h1>[^<]*down=40s [^<]*: [^<]* is '
 run report varied.db --against varied.db --markdown
 head -n 1 out.txt | grep -q '^..Replication lag: ' || fail "no verdict first: $(cat out.txt)"
 

@@ -239,12 +239,18 @@ static int make_report(const char *form, json_t **outcome_out)
     return CLI_EXIT_PASS;
 }
 
-int cli_report_write_pages(const char *database, const char *folder)
+int cli_report_write_pages(const char *database, const char *folder, bool is_quiet)
 {
     json_t *outcome = NULL;
     *SIM_APPEND(given.paths) = database;
     given.out = folder;
     int code = make_report("terminal", &outcome);
+    if (code == CLI_EXIT_PASS && !is_quiet) {
+        (void)fputs(cli_keep(sim_lua_text("reports.lag.terminal", "answer",
+                                          json_incref(json_object_get(outcome, "document")))),
+                    stdout);
+        (void)fflush(stdout);
+    }
     if (code == CLI_EXIT_PASS && !write_report_folder(json_object_get(outcome, "document"))) {
         code = CLI_EXIT_BROKEN;
     }
@@ -296,10 +302,15 @@ static const struct cli_option option_rows[] = {
          "\"faster\" or \"same\" if the data proves it, and otherwise \"cannot tell\", with an "
          "estimate of the seeds needed. Differences below 1 ms or 1 KiB count as \"same\". A gate "
          "fails on \"slower\", or if more copies are missing than before. A gate on visible also "
-         "fails if more writes never became visible; `--gate missing=N` allows N more of each.\n\n"
+         "fails if more writes never became visible; `--gate missing=N` allows N more of each. A "
+         "limit or gate is "
+         "undecided, and does not fail, if a wait or an outage had not ended when measuring "
+         "stopped, or if data never arrived on both sides. A gate then also applies to the next "
+         "lower percentile that is exact.\n\n"
          "results:\n"},
     {CLI_OUT_FOLDER, .folder = &given.out,
-     .help = "writes DIR/index.html with plots and tables; it works offline. The plots rerun the "
+     .help = "writes DIR/index.html with plots and tables, and DIR/report.md with its pictures; "
+             "both work offline. The plots rerun the "
              "worst run of each scenario, and with --against the baseline's run with that seed, so "
              "use the folder in which the sweep ran"},
     CLI_HEADING("formats that replace the summary on standard output:"),
@@ -328,8 +339,8 @@ const struct cli_command cli_report_command = {
         "arrived within 9.1 s, and the range is the 95 % confidence interval. A copy that never "
         "arrived has infinite lag.\n\n"
         "For a sweep with --vary, it says which load is sustained, which resource limits it, and "
-        "how long a recovery takes. For a key that does not change the load, it says which value "
-        "is best, or that the runs cannot tell.\n",
+        "how long a recovery takes. For a key that does not change the load, it says how much the "
+        "delays differ, or that the runs cannot tell.\n",
     .options = option_rows,
     .epilogue = "exit codes:\n"
                 "  0  success\n"

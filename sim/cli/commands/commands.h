@@ -13,7 +13,7 @@ const struct cli_command *cli_command_find(const char *name);
 int cli_run_without_page(int argc, char **argv);
 
 /* Writes the pages of `replisim report DATABASE --out FOLDER`, without printing the report. Returns the exit code. */
-int cli_report_write_pages(const char *database, const char *folder);
+int cli_report_write_pages(const char *database, const char *folder, bool is_quiet);
 
 /* Returns a new document with the tables, other than that of the calls, that sim/cli/views/reference.lua renders.
  * Each table is an array of rows that have at least `name` and `about`. */

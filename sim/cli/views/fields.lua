@@ -5,6 +5,8 @@ return {
 index.html: a page that opens offline, from `--out DIR` of `run`, `report`, `explain` and `check`
 visible.svg, visible-stages.svg, staleness, stages, distribution, .svg, .png: the plots of
   `run --out DIR`, which need gnuplot. `staleness` is the whole timeline of the run
+report.md, over-time.svg, percentiles.svg: the report of `sweep --out DIR` or `report --out DIR` as
+  Markdown, and its pictures
 NODE.log: the last MiB of a real node's output, from `run --live DRIVER --out DIR`
 FILE.jsonl, FILE.json: a trace of `run --trace FILE`, with one event on each line, or for Perfetto
 FILE.db: the SQLite database of `sweep --db FILE`
@@ -107,6 +109,12 @@ visible_seconds: the time from the acknowledgement of a write until a node can r
 cut_short: the samples of `visible_seconds` whose node or rows were removed after they had waited
   longer than `lag_tolerance`, or than all others. They count as `arrived`, so their time is a lower
   bound
+lower_bounds: `{ceiling}` by the name of each metric that is only a lower bound; null is no ceiling
+measured: `{assisted, ready_replicas, cut_short, marks}`: whether the final checks ended a fault or
+  took over an unready pod; which pods `visible` counts; up to 60 stops and faults as `[time_s,
+  kind, pod]`
+course: `{slot_s, longest_us}` for `visible` and `lag`: the longest wait that began in each of up to
+  64 slots of time, in microseconds. 0 means none, and null one that never ended
 visible_parts, visible_stages: like `lag_parts` and `stages`, by the window of the acknowledgement
 slowest_write: `{node, writer, path, acknowledged_s, visible_s}` and its stages, or null. `writer`
   is null if the write was never acknowledged
@@ -155,7 +163,9 @@ lag_parts: lag by `{window, node, kind}`; `buckets` lists `[upper bound, count]`
 stages: where the lag went: `{window, node, stage, copies, seconds}`
 slow_copies: the 20 slowest: `{node, path, committed_s, from_s, lag_s, server, attempts,
   last_code}` and their stages. `lag_s` counts from `from_s`
-staleness: by node, in seconds: `{max, max_at, ready_max, ready_max_at, behind, not_ready, down}`
+staleness: by node, in seconds: `{max, max_at, ready_max, ready_max_at, behind, not_ready, down}`.
+  If it was missing files at the end, `at_end` has its `staleness_s` and the time `after_s` until
+  they arrived
 transfers: `{server, puller, files, bytes, wasted_bytes, refused, broken, retries}` for the 200
   largest pairs, and one unnamed row for the rest
 counters, metrics: the puller's counters by node; `{count, last, max}` of each `c:metric`
@@ -194,7 +204,8 @@ effects: what the faults, attacks and scheduled functions did, by line and kind:
 vacuous: true if `c:nemesis` did nothing or no file was fetched, so that the run proves little
 ]] },
   { "service", [[
-incomplete, no_reader, no_writer, no_leader: outages: `{seconds, longest_s, first_s, at_end}`.
+incomplete, no_reader, no_writer, no_leader: outages: `{seconds, longest_s, first_s, at_end,
+  after_s, lower_bound}`. `after_s` is the part of `seconds` that came after the scenario.
   `incomplete` names the `pod` that answered longest with missing or doubled rows
 lag_tolerance_s: the value of `expect.lag_tolerance`
 pods: `{name, controller, role, node, incomplete_s, missing, doubled, lane}`; `missing` and
@@ -254,6 +265,7 @@ violation, lag, counter, metric, stage, transfer, slow_copy, lag_part: as in res
 visible, visible_part, visible_stage, writes, outage: `visible_seconds`, `visible_parts`,
   `visible_stages`, `writes` and `availability`. Live runs and those of older versions have no rows
 service: the outages and numbers of files in `service`, by `name`, with `seconds` or `count`
+lower_bound, measured, course: as in result.json. Runs of older versions have no rows
 guarantee, caveat: the `guarantees` of a run, by `name`. Runs of older versions have no rows
 stretch, presence: the windows of a run; how long each node was down, unready or behind
 remark, document: `reason`, `releases` and `warnings` of a run; its whole `result`, and `extra`
@@ -292,9 +304,13 @@ capacities: along the key that changes the load, `with` each value of the other:
   `files_per_s`, `bytes_per_s` and a value of the key (`estimate`). `unjudged` values had too short
   a load, or were unsettled
 choices: along any other `key`: the `value` with the lowest `figure`, and the `verdict` on it:
-  `best`, `same` or `cannot tell`. `others` are `{value, outcome, factor, seeds_needed}`.
+  `best` (clearly the lowest), `same` or `cannot tell`.
+  `others` are `{value, outcome, factor, seeds_needed}`.
   `excluded` values had failed runs or lost files, and `overloaded` ones a growing backlog
-limits: `{scenario, figure, at_most, worst, seed, repeat, exceeded}` for each `--at-most`
+limits: `{scenario, figure, at_most, worst, seed, repeat, exceeded, undecided, lower_bound}` for
+  each `--at-most`
+undecided: why a limit or change is: `lower bound`, `never arrived`, `absent` or `counted otherwise`
+scenarios.lower_bounds: the names of the metrics whose values are only lower bounds
 ]] },
   { "sweep --json", [[
 summary, runs, ends, exit_code, stop: true on the last line; totals; why the sweep ended

@@ -22,13 +22,14 @@ local function unusual_ends(delay)
 end
 
 --- Returns the quantiles of a delay, the number of its samples, and how many of them ended in each unusual way.
-local function describe_totals(out, delay, totals)
+local function describe_totals(out, delay, totals, is_lower_bound)
   local counted = terminal.count(totals.count, delay.sample, delay.samples)
   local text = ("%s of %s %s"):format(out.paint("red", "none"), counted, delay.done)
   if totals.arrived + totals.after_story > 0 then
     local quantiles = terminal.map({ "p50", "p90", "p99", "max" }, function(key)
       local seconds = totals[key]
-      return key .. " " .. (seconds and format.seconds(seconds)
+      return key .. (is_lower_bound[key] and " at least " or " ")
+        .. (seconds and format.seconds(seconds)
         or out.paint("red", format.seconds(math.huge)))
     end)
     text = table.concat(quantiles, ", ") .. "; " .. counted
@@ -62,7 +63,8 @@ local function print_visible(out, result)
   if visible.count == 0 then
     return out.raw("  visible      no acknowledged write had to become visible")
   end
-  out.raw("  visible      %s", describe_totals(out, delays.visible, visible))
+  out.raw("  visible      %s",
+    describe_totals(out, delays.visible, visible, results.lower_bounds(result, "visible")))
   print_stages(out, "  stages", result.stage_names.visible, result.visible_stages)
 end
 
@@ -70,7 +72,8 @@ local function print_lag(out, result)
   local refills = result.refill_seconds
   out.item("medium")
   if result.lag_seconds.count > 0 then
-    out.raw("  lag          %s", describe_totals(out, delays.lag, result.lag_seconds))
+    out.raw("  lag          %s",
+      describe_totals(out, delays.lag, result.lag_seconds, results.lower_bounds(result, "lag")))
     print_stages(out, "lag stages", result.stage_names.lag, result.stages)
   elseif refills.count == 0 then
     out.raw("  lag          no file %s copied to another node",
@@ -79,7 +82,7 @@ local function print_lag(out, result)
   if refills.count > 0 then
     out.item("low")
     out.raw("  refill       time to refill after a loss: %s",
-      describe_totals(out, delays.lag, refills))
+      describe_totals(out, delays.lag, refills, {}))
   end
 end
 

@@ -18,6 +18,7 @@ local view = {}
 ---@alias sweep.Summary table the `document` of a summary.Result, and what cmd_sweep.c adds
 
 local SCREEN_LINES = 38 -- The command may add a line about a folder's name, and one about --out.
+local EFFECT_LINES = 3 -- With --vary and --out, it also adds the effect.
 local FULL_REASONS, TABLE_ROWS_SHOWN, NAMES_SHOWN = 3, 10, 6
 local GROUPS_SHOWN = 500 -- The summary page of a GitHub job holds 1 MiB.
 local EXIT_PASS, EXIT_FAIL, EXIT_WRONG = 0, 1, 2
@@ -242,7 +243,7 @@ end
 
 local function print_next_command(out, sweep)
   if not sweep.report_command then
-    out.raw("\nnext: add --db FILE to this sweep, so that `replisim report` can compare the values")
+    out.raw("\nnext: add --out DIR to this sweep, to compare the values and get a page with charts")
   elseif sweep.shard[2] > 1 then
     out.raw("\nnext: combine the shards with `replisim merge`, and run `replisim report` on that")
   elseif sweep.ends.pass + sweep.ends.fail > 0 then
@@ -327,7 +328,7 @@ function view.summary(out, sweep)
   else
     local page = screen.new(out)
     print_summary(page, sweep)
-    page.finish(SCREEN_LINES, sweep.groups[1] ~= nil)
+    page.finish(SCREEN_LINES - (sweep.varied and EFFECT_LINES or 0), sweep.groups[1] ~= nil)
   end
 end
 

@@ -39,7 +39,8 @@ local function print_delay(out, delay, sweep)
     sweep.varied and "value" or "scenario", delay.samples, rest > 0 and ", slowest first" or "")
   print_rows(out, shown, function(row)
     return ("p50 %s, p99 %s, max %s%s%s"):format(seconds(row.pooled_p50), seconds(row.pooled_p99),
-      seconds(row.max), sweep.each_step and "" or (" (seed %s)"):format(row.worst_seed),
+      (row.max and row.lower_bound and "at least " or "") .. seconds(row.max),
+      sweep.each_step and "" or (" (seed %s)"):format(row.worst_seed),
       row.missing > 0 and ", " .. out.paint("red", row.missing .. " missing") or "")
   end)
 end
@@ -52,8 +53,8 @@ local function print_longest(out, kind, rows)
   for _, row in ipairs(rows) do runs = runs + row.runs end
   out.line("  %-12s %s in %s, %s (%s, seed %s)", kind.label, kind.text,
     terminal.count(runs, "run"),
-    worst.max and clients.extent(kind, worst.max) or "and some never arrived", worst.scenario,
-    worst.worst_seed)
+    worst.max and clients.extent(kind, worst.max, worst.lower_bound) or "and some never arrived",
+    worst.scenario, worst.worst_seed)
 end
 
 ---@param out terminal.Output

@@ -50,8 +50,12 @@ struct sim_line;
 typedef uint32_t sim_site; /* index, from 0, in order of sim_net_site */
 #define SIM_SITE_NONE UINT32_MAX
 
-/* Whether a link's own latency and jitter count as a fault. */
-enum sim_net_distance { SIM_NET_DISTANCE_IS_FAULT, SIM_NET_DISTANCE_IS_NORMAL };
+/* Whether a link's own latency and jitter count as a fault. With the last value, its bandwidth does too. */
+enum sim_net_distance {
+    SIM_NET_DISTANCE_IS_FAULT,
+    SIM_NET_DISTANCE_IS_NORMAL,
+    SIM_NET_SPEED_IS_FAULT
+};
 
 struct sim_net_spec {
     const struct rp_alloc *alloc;

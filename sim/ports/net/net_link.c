@@ -223,8 +223,10 @@ static bool is_at_most_slow(const struct sim_net *net, const struct net_trouble 
         faults.has_latency = false;
         faults.jitter_ns.high = 0;
     }
-    faults.bandwidth_bytes_per_s = 0;
-    faults.pipe = NULL;
+    if (distance != SIM_NET_SPEED_IS_FAULT) {
+        faults.bandwidth_bytes_per_s = 0;
+        faults.pipe = NULL;
+    }
     return !sim_link_is_impaired(&faults) && faults.late_ns == 0 &&
            trouble->stalled_until_ns <= net_now(net);
 }

@@ -175,11 +175,12 @@ struct staleness_row {
 static struct staleness_row read_row(const struct sim_lag_report *report, const char *node)
 {
     struct staleness_row row;
-    json_t *max_at, *ready_max, *ready_max_at;
+    json_t *max_at, *ready_max, *ready_max_at, *at_end;
     ck_assert_int_eq(json_unpack(json_object_get(report->staleness, node),
-                                 "{sf so so so sf sf sf !}", "max", &row.max_s, "max_at", &max_at,
-                                 "ready_max", &ready_max, "ready_max_at", &ready_max_at, "behind",
-                                 &row.behind_s, "not_ready", &row.not_ready_s, "down", &row.down_s),
+                                 "{sf so so so sf sf sf s?o !}", "max", &row.max_s, "max_at",
+                                 &max_at, "ready_max", &ready_max, "ready_max_at", &ready_max_at,
+                                 "behind", &row.behind_s, "not_ready", &row.not_ready_s, "down",
+                                 &row.down_s, "at_end", &at_end),
                      0);
     ck_assert(json_is_real(ready_max_at) == (json_real_value(ready_max) > 0));
     row.max_at_s = json_is_null(max_at) ? NAN : json_real_value(max_at);

@@ -138,8 +138,10 @@ static const struct {
      {{"service.incomplete.seconds", 20, 25}, {"visible_seconds.max", 30, 35}}},
     {{"story=two_services", "after=1"}, {{"availability.no_reader.seconds", 7, 7}}},
     {{"story=two_services", "after=2"}, {{"service.no_reader.seconds", 7, 7}}},
-    /* The tolerance starts at the flush, 5 s after the first write. The scenario ends 24.5 s after that write. */
-    {{"story=buffered_cut_off", "release=arc-26.09"}, {{"service.incomplete.seconds", 9.4, 9.6}}},
+    /* The tolerance starts at the flush, 5 s after the first write. The scenario ends 24.5 s after that write, and the
+     * outage continues until the final checks have healed the network. */
+    {{"story=buffered_cut_off", "release=arc-26.09"},
+     {{"service.incomplete.seconds", 9.6, 9.8}, {"service.incomplete.after_s", 0.1, 0.3}}},
     {{"story=refill"}, {{"refill_seconds.arrived", 5, 5}, {"refill_seconds.max", 5, 20}}},
 };
 
@@ -219,8 +221,10 @@ static const struct {
     {{"story=reader_gone", "writers=3", "readers=1", LIMIT("visible.p90=1h")}, INVISIBLE, NULL},
     {{"story=reader_gone", LIMIT("visible.max=1s")}, NULL, NULL},
     {{"story=nobody_queried", "writers=3", LIMIT("visible.p50=1h")}, INVISIBLE, NULL},
-    {{"story=reader_replaced", "after=9", LIMIT("visible.max=8s")}, "visible.max is 9 s", NULL},
-    {{"story=deleted", "after=9", LIMIT("visible.max=8s")}, "visible.max is 9", NULL},
+    {{"story=reader_replaced", "after=9", LIMIT("visible.max=8s")},
+     "visible.max is at least 9 s",
+     NULL},
+    {{"story=deleted", "after=9", LIMIT("visible.max=8s")}, "visible.max is at least 9", NULL},
     {{"story=writer_down", LIMIT("no_writer=6s")},
      "writes are refused or unanswered for 7 s",
      NULL},

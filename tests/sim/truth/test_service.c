@@ -196,7 +196,7 @@ static void probe(void *context, uint64_t argument)
     struct probes *probes = context;
     struct sim_world *world = probes->world;
     (void)argument;
-    if (world->service != NULL) {
+    if (world->run->phase == SIM_PHASE_STORY) {
         const struct sim_pod *leader = sim_world_leader(world);
         probes->times_s[probes->count] = (double)sim_world_now(world) / 1e9;
         probes->leaders[probes->count++] =

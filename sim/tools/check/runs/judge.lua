@@ -141,7 +141,7 @@ local function title_of(context, pod)
 end
 
 --- Returns the run of a result, and sets `title` and `subject` in each pod of its `service`.
-local function read_run(context, result)
+local function read_run(context, result, limits)
   local run = { service = result.service, exceeds = {}, pods = {},
     workloads = context.model.workloads }
   run.result, run.stranded = loss.separate_stranded(result)
@@ -154,6 +154,14 @@ local function read_run(context, result)
       run.exceeds[measure] = true
     elseif not violation.tolerated then
       run.obstacle = run.obstacle or violation
+    end
+  end
+  for _, measure in ipairs { "incomplete", "no_reader", "no_writer", "no_leader" } do
+    -- How long the final checks wait for a stuck cluster says nothing about the manifests.
+    local outage = result.service[measure]
+    local own_s = outage.seconds - (outage.after_s or 0)
+    if not run.exceeds[measure] or own_s > (limits[measure] or 0) then
+      outage.seconds, outage.after_s = own_s, 0
     end
   end
   return run
@@ -445,7 +453,8 @@ function judge.judge(context, operation, results)
   for index, result in ipairs(results) do
     local seed = result.seed or context.seeds[index]
     outcome.seeds[index] = seed
-    local run = result.verdict ~= "error" and result.service and read_run(context, result)
+    local run = result.verdict ~= "error" and result.service
+      and read_run(context, result, operation.limits)
     outcome.milestones[#outcome.milestones + 1] = run and read_milestones(run, seed) or nil
     local is_exempt = run and (operation.is_trial
       or (operation.draft or {}).may_lock_out and result.metrics.locked_out_at)

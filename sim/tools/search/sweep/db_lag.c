@@ -136,6 +136,15 @@ static const struct lag_table lag_tables[] = {
       {"left_model_seconds", "REAL", "left_model_s"},
       {TEXT("unmet")}}},
     {"caveat", "guarantees", "name", {{NAME("name")}, {TEXT("caveat")}}},
+    {"lower_bound", "lower_bounds", "name", {{NAME("name")}, {REAL("ceiling")}}},
+    {"measured",
+     "measured",
+     NULL,
+     {{COUNT("assisted")}, {COUNT("ready_replicas")}, {COUNT("cut_short")}, {TEXT("marks")}}},
+    {"course",
+     "course",
+     "delay",
+     {{NAME("delay")}, {"slot_seconds", "REAL", "slot_s"}, {TEXT("longest_us")}}},
 };
 
 #define TABLE_COUNT (sizeof lag_tables / sizeof lag_tables[0])

@@ -1,4 +1,5 @@
 -- Describes one run of a sweep. A stored result is untrusted: the members that summary.c copies may hold anything.
+local clients = require "reports.run.clients"
 local load = require "reports.run.load"
 local result = require "reports.run.result"
 
@@ -36,7 +37,7 @@ local function cut(text, limit)
   return #text <= limit and text or text:sub(1, utf8.offset(text, 0, limit + 1) - 1)
 end
 
----@alias summary.Time { p50: number, p99: number, max: number, missing: integer }
+---@alias summary.Time { p50: number, p99: number, max: number, missing: integer, is_lower_bound: boolean? }
 
 --- Returns the quantiles of a delay, or nil if it has no samples. A missing sample has an infinite delay.
 local function delay(totals)
@@ -67,6 +68,10 @@ local TIMES = {
 function runs.times(run)
   local times = {}
   for name, read in next, TIMES do times[name] = read(table_or_empty(run[name])) end
+  local bounds = table_or_empty(run.lower_bounds)
+  for name, time in next, times do
+    time.is_lower_bound = bounds[name .. ".max"] ~= nil or clients.is_open(run[name])
+  end
   return times
 end
 

@@ -119,6 +119,7 @@ static json_t *run_json(const struct sweep_run *run)
         {"missed", json_incref(json_object_get(result, "missed"))},
         {"visible", json_incref(json_object_get(result, "visible_seconds"))},
         {"lag", json_incref(json_object_get(result, "lag_seconds"))},
+        {"lower_bounds", json_incref(json_object_get(result, "lower_bounds"))},
         {"refill", json_incref(json_object_get(result, "refill_seconds"))},
         {"incomplete", json_incref(json_object_get(service, "incomplete"))},
         {"unregistered", json_incref(json_object_get(service, "unregistered"))},

@@ -1,0 +1,119 @@
+-- Combines the courses of a delay (sim/lag/course.h) and the stops and faults of several runs.
+local list = require "sim.base.lua.list"
+local native = require "reports.lag.native"
+
+local course = {}
+
+---@class lag.Course
+---@field rows number[][] { time, median over the runs, least, greatest }, by time
+---@field span_s number A row has the longest wait that began within this time before it.
+---@field peak { at_s: number, wait_s: number } the medians of each run's longest wait and of its time
+
+---@alias lag.Mark { at_s: number, text: string }
+
+local SLOTS_MAX = 64
+-- Seeds shift a step of a rollout by some seconds, so the median of a single slot would miss a peak that all runs have.
+local SPAN_SLOTS = 4
+local MARKED_RUNS_MAX = 50 -- The marks are those of the first runs of a group.
+
+--- Gives the member `course` to the delays of some runs of the current database, and `marks` to the runs.
+---@param runs table<integer, lag.Run> by id
+---@param request lag.Request
+function course.read(runs, request)
+  for id, delay, slot_s, text, from_s, to_s in native.rows("itntnn", [[
+    SELECT course.run, delay, slot_seconds, longest_us, from_seconds, to_seconds FROM course
+    LEFT JOIN stretch ON stretch.run = course.run AND name = ?1
+    WHERE slot_seconds BETWEEN 1e-3 AND 1e9 AND (?1 IS NULL OR name = ?1)]], request.window) do
+    local samples = runs[id]
+    if samples and delay == "visible" then samples = samples.visible end
+    if samples then
+      samples.course = samples.course or { slot_s = slot_s }
+      local slot = 0
+      for micros in text:gmatch("%w+") do
+        -- A slot that crosses the edge of a window has waits from outside it.
+        local is_inside = not to_s or slot * slot_s >= (from_s or 0) and (slot + 1) * slot_s <= to_s
+        if micros ~= "0" and is_inside then
+          samples.course[slot] = (tonumber(micros) or math.huge) / 1e6
+        end
+        slot = slot + 1
+      end
+    end
+  end
+  for id, marks in native.rows("it", "SELECT run, marks FROM measured WHERE json_valid(marks)") do
+    if runs[id] then runs[id].marks = marks end
+  end
+end
+
+--- Adds the waits of one run to the lists in `slots`. Returns the longest, and its time.
+local function add_run(slots, own, slot_s)
+  local longest, last, peak = {}, -1, nil
+  for index = 0, SLOTS_MAX - 1 do
+    local wait_s = own[index]
+    if wait_s then
+      last = math.floor(index * own.slot_s / slot_s)
+      if not peak or wait_s > own[peak] then peak = index end
+      for slot = last, last + SPAN_SLOTS - 1 do
+        if wait_s > (longest[slot] or -1) then longest[slot] = wait_s end
+      end
+    end
+  end
+  for slot = 0, last do
+    local values = slots[slot] or {}
+    slots[slot], values[#values + 1] = values, longest[slot]
+  end
+  return own[peak], peak and (peak + 0.5) * own.slot_s
+end
+
+--- Sorts the values, and returns the upper median. Unlike a mean, it has occurred in some run.
+local function middle(values)
+  table.sort(values)
+  return values[#values // 2 + 1]
+end
+
+--- Returns nil unless all runs that have samples recorded a course.
+---@param runs lag.Run[]
+---@return lag.Course?
+function course.combine(runs)
+  local courses, slot_s = {}, 0
+  for _, run in ipairs(list.filter(runs, function(run) return run.copies > 0 end)) do
+    if not run.course then return nil end
+    courses[#courses + 1], slot_s = run.course, math.max(slot_s, run.course.slot_s)
+  end
+  local slots, peaks_s, times_s, rows = {}, {}, {}, {}
+  for _, own in ipairs(courses) do
+    peaks_s[#peaks_s + 1], times_s[#times_s + 1] = add_run(slots, own, slot_s)
+  end
+  for slot = 0, SLOTS_MAX - 1 do
+    local values = slots[slot] or {}
+    local median_s = middle(values)
+    rows[#rows + 1] = median_s and { (slot + 1) * slot_s, median_s, values[1], values[#values] }
+  end
+  return rows[1] and { rows = rows, span_s = SPAN_SLOTS * slot_s,
+    peak = { wait_s = middle(peaks_s), at_s = middle(times_s) } }
+end
+
+--- Returns the marks that most runs have, each at its median time. The Nth mark of a kind is the same in all runs.
+---@param runs lag.Run[]
+---@return lag.Mark[]
+function course.marks(runs)
+  local all = {}
+  runs = list.head(runs, MARKED_RUNS_MAX)
+  for _, run in ipairs(runs) do
+    local counts = {}
+    for kind, at_s, name in native.rows("tnt", [[SELECT json_extract(value, '$[1]'),
+      json_extract(value, '$[0]'), json_extract(value, '$[2]')
+      FROM json_each(?1) WHERE type = 'array']], run.marks) do
+      counts[kind] = (counts[kind] or 0) + 1
+      all[#all + 1] = { key = kind .. counts[kind], kind = kind, at_s = at_s or 0, name = name }
+    end
+  end
+  local marks = list.map(list.group(all, function(mark) return mark.key end), function(alike)
+    local first, names = alike[1], list.group(alike, function(mark) return mark.name end)
+    local name = not names[2] and first.name ~= "" and " " .. first.name or ""
+    return 2 * #alike > #runs and { text = native.printable(first.kind .. name),
+      at_s = middle(list.map(alike, function(mark) return mark.at_s end)) }
+  end)
+  return list.sort_by(marks, function(mark) return mark.at_s end)
+end
+
+return course

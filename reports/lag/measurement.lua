@@ -1,0 +1,108 @@
+-- A metric of a run is exact, a lower bound, or absent. sim/result/measurement.h decides which when the run ends, and
+-- this module applies that to limits and comparisons.
+local histogram = require "reports.lag.histogram"
+local native = require "reports.lag.native"
+
+local measurement = {}
+
+---@class lag.Measurement
+---@field value number math.huge for "never"
+---@field ceiling number the most that the true value can be; above `value` if that is a lower bound
+
+local NEGLIGIBLE_FACTOR = 1.05 -- A value is printed without "at least" if its ceiling is this close.
+
+--- Returns nil if the metric is absent.
+---@param run lag.Run
+---@param figure string
+---@return lag.Measurement?
+function measurement.of(run, figure)
+  local value, ceiling = run.values[figure], run.ceilings[figure]
+  return value and { value = value, ceiling = math.max(value, ceiling or value) }
+end
+
+---@param found lag.Measurement?
+---@param limit number
+---@return "exceeded"|"undecided"|"met"
+function measurement.judge(found, limit)
+  if found and found.value > limit then return "exceeded" end
+  return found and found.ceiling <= limit and "met" or "undecided"
+end
+
+--- Returns whether `value`, which summarizes a metric over some runs, is only a lower bound.
+---@param runs lag.Run[]
+---@param figure string
+---@param value number
+---@return boolean
+function measurement.is_lower_bound(runs, figure, value)
+  for _, run in ipairs(runs) do
+    local ceiling, own = run.ceilings[figure], run.values[figure]
+    if ceiling and own and ceiling > NEGLIGIBLE_FACTOR * math.max(value, own) then return true end
+  end
+  return false
+end
+
+--- Sets the ceilings of a delay from its histogram, as if `count` of the fastest samples had never ended.
+local function estimate_ceilings(run, samples, count)
+  if count == 0 or samples.copies == 0 then return end
+  local size = histogram.add(histogram.new_pool(), samples.lags.counts, samples.lags.missing)
+  for _, quantile in ipairs(samples.group.delay.quantiles) do
+    local share = quantile.share + count / size
+    run.ceilings[quantile.figure] =
+      share <= 1 and histogram.quantile(samples.lags, share) or math.huge
+  end
+end
+
+-- Older versions stopped measuring an outage when the scenario returned.
+local OPEN_OUTAGES = [[
+  SELECT run, key FROM document, json_each(result, ?1) WHERE instr(result, '"at_end":true')
+    AND type = 'object' AND json_extract(value, '$.at_end')]]
+local CUT_SHORT = [[
+  SELECT run, json_extract(result, '$.visible_seconds.cut_short') FROM document
+  WHERE result GLOB '*"cut_short":[1-9]*']]
+
+--- Reads what older runs say about their lower bounds. They do not say whether the final checks ended a fault.
+local function read_legacy(runs)
+  for _, member in ipairs { "$.service", "$.availability" } do
+    for id, name in native.rows("it", OPEN_OUTAGES, member) do
+      if runs[id] then runs[id].ceilings[name] = math.huge end
+    end
+  end
+  for id, count in native.rows("ic", CUT_SHORT) do
+    if runs[id] then runs[id].cut_short = count end
+  end
+  for _, run in next, runs do
+    if run.lags and run.lags.late + run.lags.missing > 0 then
+      run.ceilings["stale.max"], run.ceilings.behind = math.huge, math.huge
+    end
+  end
+end
+
+--- Sets the `ceilings` of some runs of the current database, whose histograms have been read.
+---@param runs table<integer, lag.Run> by id
+---@param window string?
+function measurement.read(runs, window)
+  if native.has_column("measured", "run") then
+    for id, assisted, ready_replicas, cut_short in native.rows("iiic",
+      "SELECT run, assisted, ready_replicas, cut_short FROM measured") do
+      local run = runs[id] or {}
+      run.has_bounds, run.is_unassisted = true, assisted == 0
+      run.counts_ready, run.cut_short = ready_replicas == 1, cut_short
+    end
+    for id, name, ceiling in native.rows("itn", "SELECT run, name, ceiling FROM lower_bound") do
+      if runs[id] and not window then runs[id].ceilings[name] = ceiling or math.huge end
+    end
+  end
+  local legacy = {}
+  for id, run in next, runs do legacy[id] = not run.has_bounds and run or nil end
+  if next(legacy) then read_legacy(legacy) end
+  for _, run in next, window and runs or legacy do
+    for _, samples in ipairs { run, run.visible } do
+      if samples.lags then
+        local cut_short = samples == run.visible and run.cut_short or 0
+        estimate_ceilings(run, samples, cut_short + (run.is_unassisted and 0 or samples.lags.late))
+      end
+    end
+  end
+end
+
+return measurement

@@ -1,0 +1,69 @@
+#!/bin/sh
+# One sweep answers with its effect, and `visible` is what clients can see.
+# usage: test_lag_answer.sh PROGRAM SOURCES
+set -eu
+. "$2/tests/cli/lib.sh"
+
+has() { grep -Eq -- "$2" "$1" || fail "$1 lacks $2"; }
+
+# The README's picture is the one that its command draws.
+# shellcheck disable=SC2046 # a list of words
+run $(sed -n 's/^\$ replisim \(sweep model-rollout .*\)/\1/p' "$sources/README.md")
+has out.txt '^effect: .*=30 is faster than 300: the p99 lag is'
+has lag/index.html '^<h1>[a-z_]*=30 is faster than 300: .* times lower\)</h1>'
+has lag/index.html '^<p><span class="verdict fail">fail</span> 20 of 20 runs failed'
+has lag/report.md '^!\[.*\]\(over-time.svg\)'
+has lag/percentiles.svg '>99\.9<'
+has lag/over-time.svg '5 stop arc-writer-0'
+texts() { grep -o '<text>.*</text>' "$1"; }
+[ "$(texts lag/over-time.svg)" = "$(texts "$sources/docs/over-time.svg")" ] || fail "docs/over-time.svg is outdated"
+
+cat >pods.lua <<'END'
+return {
+  name = "pods", closing = "short", params = { readers = 2, all = false, probe = 0, broken = false },
+  cluster = function(p) return { writers = 1, readers = p.readers } end,
+  expect = { properties = "report" },
+  run = function(c)
+    local set = c:statefulset{ name = "db", role = "reader", volumeClaimTemplates = {}, start_delay = "10s",
+      readinessProbe = not c.params.broken and { initialDelaySeconds = c.params.probe } or nil }
+    local clients = { rate = "60/min", queries = set }
+    if c.params.all then clients.ready_replicas = false end
+    clients = c:clients(clients)
+    c:window("calm")
+    c:sleep("15s")
+    c:window("rollout")
+    if c.params.broken then
+      c:go(function()
+        c:sleep("5s")
+        clients:stop()
+        c.net:isolate(c:node("reader-2"), { for_ = "60s" })
+      end)
+    end
+    set:rollout{}
+    c:sleep("70s")
+  end,
+}
+END
+while read -r wanted limit options; do
+    # shellcheck disable=SC2086 # a list of words
+    run run pods.lua --at-most "visible.max=$limit" $options
+    expect "$wanted" "" "visible.max=$limit $options"
+done <<'END'
+0 2s
+1 8s --set all=true
+1 35s --set readers=1 --set probe=30
+1 50s --set broken=true
+END
+
+run sweep pods.lua --seeds 1..2 --vary readers=1,3 --vary probe=0,30 --db grid.db
+run report grid.db
+[ "$(wc -L <out.txt)" -le 120 ] || fail "the report of a grid is wider than 120 columns: $(cat out.txt)"
+! grep -qw best out.txt || fail "a number of readers is called the best"
+run report grid.db --window calm --json
+jq -e '[.scenarios[] | .transfers[], (.nodes[] | .stalest, .down)] | length > 0 and all(. == null)' out.txt >/dev/null ||
+    fail "a window shows figures of the whole run"
+
+run sweep capacity --seeds 1 --set slow_link=50Mbit/s --vary rate=5/min,20/min --db slow.db
+run report slow.db --markdown
+has out.txt 'Simulated with .*\(50 Mbit/s\)'
+finish

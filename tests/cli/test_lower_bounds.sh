@@ -1,0 +1,63 @@
+#!/bin/sh
+# A run that ends during a wait or an outage never meets a limit that the whole outage exceeds.
+# usage: test_lower_bounds.sh PROGRAM SOURCES
+set -eu
+. "$2/tests/cli/lib.sh"
+
+cat >cut.lua <<'END'
+return {
+  name = "cut", closing = "short", expect = { properties = "report" },
+  params = { kind = "", tail = "15s..60s" },
+  cluster = function(p) return { writers = 1, readers = 1, voters = 1, release = p.kind == "rescan" and "arc-26.09" or "current" } end,
+  run = function(c)
+    local kind, reader, writer = c.params.kind, c:node("reader-1"), c:node("writer-1")
+    local set = c:statefulset{ name = "db", role = "reader", volumeClaimTemplates = {}, start_delay = "200s" }
+    c:clients{ rate = "6/min", queries = set }
+    c:sleep("1s")
+    if kind == "rescan" or kind == "disk" then reader:disk{ write_error = 1, for_ = kind == "disk" and "200s" or "12s" } end
+    if kind == "link" then c.net:link(writer, reader, { bandwidth = "4KiB/s" }) end
+    if kind == "rollout" then c:go(function() set:rollout{} end) end
+    if kind == "pause" then writer:pause("200s") else c:flush{ bytes = "1MiB" } end
+    c:sleep(c.params.tail)
+  end,
+}
+END
+
+# The seed chooses where each run is cut.
+while read -r kind metrics; do
+    for metric in $metrics; do
+        run run cut.lua --set kind="$kind" --set tail=310s --at-most "$metric=150s"
+        expect 1 "" "$kind: $metric of the whole outage"
+        run sweep cut.lua --set kind="$kind" --seeds 1..4 --at-most "$metric=150s" --json --db "$kind-$metric.db"
+        jq -se 'map(select(.seed)) | length == 4 and all(.verdict == "fail" or any(.warnings[]; test("undecided")))' \
+            out.txt >/dev/null || fail "$kind: a cut run meets its limit on $metric"
+        run report "$kind-$metric.db" --at-most "$metric=150s"
+        grep -Eq '^1 of 1 limit (exceeded|undecided)' out.txt || fail "$kind, $metric: $(cat out.txt err.txt)"
+    done
+done <<'END'
+rescan incomplete visible.max lag.max stale.max behind
+disk incomplete visible.max lag.p99 stale.max
+link incomplete lag.max
+rollout no_reader visible.max
+pause no_writer no_leader
+END
+
+# Without a fault at the end, the outage is followed and exact.
+outage() { "$program" run cut.lua --set kind=rescan --set tail="$1" --json | jq -c '.service.incomplete | [(.seconds | round), .lower_bound]'; }
+[ "$(outage 20s)" = "$(outage 310s)" ] || fail "a followed outage is $(outage 20s), and not $(outage 310s)"
+run report rescan-incomplete.db --at-most incomplete=10m --at-most stale.max=10m
+grep -q '^all limits met' out.txt || fail "limits above the whole outage: $(cat out.txt)"
+
+run report disk-incomplete.db --against disk-incomplete.db --gate incomplete=5% --at-most incomplete=10m --out page
+expect 0 'gate on incomplete of .* is undecided' "two lower bounds"
+grep -q 'verdict open">undecided' page/index.html || fail "the page of an undecided limit"
+
+# Older sweeps have neither lower bounds nor a record of which pods counted.
+cp rescan-incomplete.db old.db
+sqlite3 old.db 'DROP TABLE measured; DROP TABLE lower_bound; DROP TABLE course; UPDATE visible SET p50 = 30 * p50'
+run report old.db --at-most incomplete=10m
+grep -q 'limit undecided' out.txt || fail "an open outage of an older sweep: $(cat out.txt)"
+run report rescan-incomplete.db --against old.db --gate visible.p50=5% --out page
+expect 0 'may count different pods' "a baseline that counted otherwise"
+grep -q '1 of 2 settings have no curve' page/index.html || fail "the page does not name the absent curve"
+finish
