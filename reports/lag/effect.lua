@@ -11,6 +11,7 @@ local effect = {}
 ---@field new string
 ---@field old_value string? a shorter name of the old side, for use after `new`
 ---@field changes table[] from compare.lua
+---@field is_diluted boolean? the sides differ in their number of pods, but not in the longest wait
 ---@field key string? in a study, the key in which the sides differ
 ---@field with string? the value of its other key
 ---@field indexes integer[]? the scenarios of all values of `key`
@@ -130,7 +131,10 @@ function effect.sentence(compared, quote)
       .. effect.clause(change)
   end
   local template, clause = HEADLINES[lead.verdict], describe(lead)
-  if other and other.outcome == "faster" then
+  if compared.is_diluted and lead.verdict == "faster" and lead.figure:find("%.p%d+$") then
+    template = "%s has about the same longest wait as %s"
+    clause = "over its different number of pods, " .. clause
+  elseif other and other.outcome == "faster" then
     template = "%s is partly worse and partly better than %s"
     clause = clause .. ", but " .. describe(other)
   elseif lead.is_split then

@@ -11,6 +11,8 @@ local words = require "reports.lag.words"
 
 local markdown = {}
 
+local MARK = "<!-- replisim -->\n" -- Only a report.md that ends with this may be replaced.
+
 local CHARACTERS_MAX = 65536 -- GitHub's limit for a comment
 local COMMAND_MAX = 4000 -- A longer command is omitted from the pull request comment.
 local INLINE_MAX = 1000 -- the limit for a command or a reason inside a sentence
@@ -56,6 +58,7 @@ local function render_summary(report)
     if text then table.insert(paragraphs, template:format(text)) end
   end
   add("%s", words.unfinished(report))
+  add("Only the window %s counts.", report.window and grid.code(report.window))
   for _, failure in ipairs(words.failures(report.scenarios)) do
     add("**%s", failure.text .. "** " .. inline(failure.reason, " ") .. inline(failure.command, ""))
     add("Violated: %s.", failure.violated)
@@ -193,14 +196,15 @@ function markdown.render(source) return render(document.load(source)) end
 ---@return string
 function markdown.file(report, pictures)
   local made = answer.of(report, grid.code)
-  local parts = { "# " .. (made.sentence or "Replication lag"), made.remark }
+  local scope = report.window and (" (window %s)"):format(grid.code(report.window)) or ""
+  local parts = { "# " .. (made.sentence or "Replication lag") .. scope, made.remark }
   parts[#parts + 1] = select(2, words.verdict(report, report.scenarios))
   parts[#parts + 1] =
     made.sentence and "**Assumed:** " .. answer.assumptions(report, made, grid.code)
   for _, picture in ipairs(pictures) do
     list.extend(parts, { ("![%s](%s)"):format(picture.title, picture.file), picture.caption })
   end
-  return table.concat(list.extend(parts, { "## Details", render(report) }), "\n\n")
+  return table.concat(list.extend(parts, { "## Details", render(report), MARK }), "\n\n")
 end
 
 return markdown

@@ -203,6 +203,14 @@ local function is_plainly_slower(point, other)
     and load_of(point, "growing_runs") == point.scenario.seeds
 end
 
+--- More healthy pods lower every percentile, although no pod gets its data sooner.
+local function is_diluted(old, new)
+  local longest = quantiles_of({ old, new }, "visible", "max")
+    or quantiles_of({ old, new }, "lag", "max")
+  if not longest or #old.scenario.nodes == #new.scenario.nodes then return false end
+  return math.max(table.unpack(longest)) <= 1.1 * math.min(table.unpack(longest))
+end
+
 local function compare_points(old, new)
   local changes = compare.groups(old.group, new.group)
   for _, change in ipairs(changes) do
@@ -240,7 +248,7 @@ local function find_effect(series, key, name)
   end
   return { key = name, with = old.values[3 - key], old = name .. "=" .. old.values[key],
     new = name .. "=" .. new.values[key], changes = compare_points(old, new),
-    old_value = old.values[key],
+    old_value = old.values[key], is_diluted = is_diluted(old, new),
     indexes = list.map(series, function(point) return point.index end) }
 end
 

@@ -145,8 +145,11 @@ void sim_availability_close(struct sim_world *world)
         const bool has_ended_itself =
             !run->result.is_assisted && outage->followed_until_ns > end_ns;
         const bool was_open = json_is_true(json_object_get(member, "at_end"));
-        /* Rows that were missing at the end may become overdue only later. */
-        const bool was_pending = each == SIM_MEASURE_INCOMPLETE && outage->has_recurred;
+        /* Rows that were missing at the end may become overdue only later, or would have without help. */
+        const bool was_helped =
+            run->result.is_assisted && run->result.visible.all.ends[SIM_LAG_AFTER_STORY] > 0;
+        const bool was_pending =
+            each == SIM_MEASURE_INCOMPLETE && (outage->has_recurred || was_helped);
         sim_outage_extend_json(outage, end_ns, sim_world_now(world), member);
         json_object_set_new(member, "lower_bound",
                             json_boolean((was_open && !has_ended_itself) || was_pending));

@@ -66,4 +66,24 @@ jq -e '[.scenarios[] | .transfers[], (.nodes[] | .stalest, .down)] | length > 0 
 run sweep capacity --seeds 1 --set slow_link=50Mbit/s --vary rate=5/min,20/min --db slow.db
 run report slow.db --markdown
 has out.txt 'Simulated with .*\(50 Mbit/s\)'
+
+cat >one.lua <<'END'
+return { name = "one", closing = "short", params = { rate = "1/s" }, cluster = { writers = 1, readers = 2, voters = 1 },
+  run = function(c)
+    c:clients{ rate = c.params.rate }
+    c:node("reader-1"):pause("20s")
+    c:sleep("60s")
+    c:window("after")
+    c:sleep("20s")
+  end }
+END
+run sweep one.lua --vary cluster.readers=2,8 --out kept
+grep -q '^effect: .* same longest wait' out.txt || fail "healthy readers dilute a percentile: $(cat out.txt)"
+echo notes >kept/report.md
+run sweep one.lua --seeds 1 --set rate=bad --out kept
+run sweep one.lua --seeds 1 --set rate=bad --out kept
+run report kept/previous.db --window after --markdown --out kept
+expect 0 'report.md was not written by replisim' "results outlast sweeps that end with errors"
+[ "$(cat kept/report.md)" = notes ] || fail "the user's report.md is gone"
+head -n 1 out.txt | grep -q 'window .after' || fail "Markdown does not name the window: $(cat out.txt)"
 finish

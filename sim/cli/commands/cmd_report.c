@@ -8,6 +8,7 @@
 #include "sim/base/lua/host.h"
 #include "sim/base/process/temporary.h"
 #include "sim/cli/commands/commands.h"
+#include "sim/cli/commands/sweep_folder.h"
 #include "sim/tools/search/rerun.h"
 #include "sim/tools/search/sweep/load/load.h"
 
@@ -166,6 +167,12 @@ static bool write_pages(json_t *document, const char *plots)
     }
     if (note[0] != '\0') {
         cli_error("warning: %s", note);
+    }
+    if (cli_has_foreign_report(given.out)) {
+        cli_error("warning: %s/report.md was not written by replisim, and is kept; move it to get "
+                  "the report as Markdown",
+                  given.out);
+        (void)remove(cli_keep(sim_format("%s/report.md", folder.temporary)));
     }
     return cli_folder_commit(&folder);
 }

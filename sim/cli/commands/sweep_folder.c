@@ -4,11 +4,46 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/base/json_value.h"
+#include "sim/base/text.h"
 #include "sim/cli/commands/commands.h"
 
 static const char *path_in(const char *folder, const char *name)
 {
     return cli_keep(sim_format("%s%s%s", folder, cli_has_ending(folder, "/") ? "" : "/", name));
+}
+
+static bool note_result(void *has_result, const struct sweep_run *run)
+{
+    const char *verdict = sim_json_get_text(run->result, "verdict");
+    *(bool *)has_result = strcmp(verdict, "pass") == 0 || strcmp(verdict, "fail") == 0;
+    return !*(bool *)has_result;
+}
+
+/* Returns true if all runs in the database have ended with an error. */
+static bool has_only_errors(const char *path)
+{
+    char note[SWEEP_NOTE_BYTES];
+    struct sweep_db *db;
+    bool has_result = false;
+    if (sweep_db_read(path, &db, note) != SWEEP_OK) {
+        return false;
+    }
+    const int status = sweep_db_each(db, note_result, &has_result, note);
+    (void)sweep_db_close(db, note);
+    return status == SWEEP_OK && !has_result;
+}
+
+bool cli_has_foreign_report(const char *folder)
+{
+    /* reports/lag/markdown.lua ends the file with this line. */
+    static const char MARK[] = "<!-- replisim -->\n";
+    const char *path = path_in(folder, "report.md");
+    struct sim_text text;
+    if (sim_text_read_any(path, SIM_TEXT_BYTES_MAX, &text) != 0) {
+        return access(path, F_OK) == 0;
+    }
+    return !cli_has_ending(cli_keep(text.bytes), MARK);
 }
 
 bool cli_sweep_folder_open(const char *folder, const char **db_path,
@@ -25,7 +60,7 @@ bool cli_sweep_folder_open(const char *folder, const char **db_path,
     if (status == SWEEP_ERR_OTHER && is_replaced) {
         /* The earlier runs are kept, since they may have taken hours and --resume is easy to forget. */
         const char *previous = path_in(folder, "previous.db");
-        if (rename(*db_path, previous) != 0) {
+        if ((has_only_errors(*db_path) ? unlink(*db_path) : rename(*db_path, previous)) != 0) {
             return cli_refuse("%s: cannot be written: %s", previous, strerror(errno));
         }
         status = sweep_db_open(*db_path, identity, mode, db_out, note);
@@ -35,7 +70,9 @@ bool cli_sweep_folder_open(const char *folder, const char **db_path,
     }
     /* The verdict of an earlier sweep must not remain if this one writes no page. */
     (void)unlink(path_in(folder, "index.html"));
-    (void)unlink(path_in(folder, "report.md"));
+    if (!cli_has_foreign_report(folder)) {
+        (void)unlink(path_in(folder, "report.md"));
+    }
     return true;
 }
 

@@ -13,4 +13,7 @@ bool cli_sweep_folder_open(const char *folder, const char **db_path,
 /* Writes the pages from the closed database, and prints their path unless `is_quiet`. */
 bool cli_sweep_folder_finish(const char *folder, const char *db_path, bool is_quiet);
 
+/* Returns true if the folder has a report.md that replisim did not write, and must therefore keep. Prints nothing. */
+bool cli_has_foreign_report(const char *folder);
+
 #endif

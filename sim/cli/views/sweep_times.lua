@@ -38,7 +38,12 @@ local function print_delay(out, delay, sweep)
   out.raw("  %-12s by %s, over all %s of all runs%s:", delay.key,
     sweep.varied and "value" or "scenario", delay.samples, rest > 0 and ", slowest first" or "")
   print_rows(out, shown, function(row)
-    return ("p50 %s, p99 %s, max %s%s%s"):format(seconds(row.pooled_p50), seconds(row.pooled_p99),
+    local function percentile(rank)
+      local value = row["pooled_p" .. rank]
+      return (value and rank >= (row.lower_bound_from or 100) and "at least " or "")
+        .. seconds(value)
+    end
+    return ("p50 %s, p99 %s, max %s%s%s"):format(percentile(50), percentile(99),
       (row.max and row.lower_bound and "at least " or "") .. seconds(row.max),
       sweep.each_step and "" or (" (seed %s)"):format(row.worst_seed),
       row.missing > 0 and ", " .. out.paint("red", row.missing .. " missing") or "")

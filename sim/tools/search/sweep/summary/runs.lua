@@ -37,7 +37,8 @@ local function cut(text, limit)
   return #text <= limit and text or text:sub(1, utf8.offset(text, 0, limit + 1) - 1)
 end
 
----@alias summary.Time { p50: number, p99: number, max: number, missing: integer, is_lower_bound: boolean? }
+---@alias summary.Time { p50: number, p99: number, max: number, missing: integer, is_lower_bound: boolean?,
+--- open_from: integer? } the last is the lowest percentile that is only a lower bound
 
 --- Returns the quantiles of a delay, or nil if it has no samples. A missing sample has an infinite delay.
 local function delay(totals)
@@ -71,6 +72,7 @@ function runs.times(run)
   local bounds = table_or_empty(run.lower_bounds)
   for name, time in next, times do
     time.is_lower_bound = bounds[name .. ".max"] ~= nil or clients.is_open(run[name])
+    time.open_from = bounds[name .. ".p50"] and 50 or bounds[name .. ".p99"] and 99
   end
   return times
 end

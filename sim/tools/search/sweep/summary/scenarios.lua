@@ -47,6 +47,7 @@ local function add_time(times, name, run, time)
   table.insert(sum.p99s, time.p99)
   times[name], sum.missing = sum, sum.missing + time.missing
   sum.is_lower_bound = sum.is_lower_bound or time.is_lower_bound
+  sum.open_from = time.open_from and math.min(sum.open_from or 100, time.open_from) or sum.open_from
   if not sum.slowest or time.max > sum.max then sum.slowest, sum.max = run, time.max end
   local counts = run[name .. "_counts"]
   if counts and (run["end"] == "pass" or run["end"] == "fail") then
@@ -117,7 +118,7 @@ function scenarios.time_rows(scenario)
       pooled_p50 = pooled_quantile(name, sum, "p50", 0.5),
       pooled_p99 = pooled_quantile(name, sum, "p99", 0.99), missing = sum.missing,
       worst = sum.slowest["repeat"], worst_seed = sum.slowest.seed,
-      lower_bound = sum.is_lower_bound,
+      lower_bound = sum.is_lower_bound, lower_bound_from = sum.open_from,
     }
   end
   return rows
