@@ -10,6 +10,7 @@ local answer = {}
 
 answer.NOT_JUDGED = "What was not judged"
 local DEFAULT_SEEDS = 10
+local STOPPERS = { signal = "a signal", budget = "--budget", fail_fast = "--fail-fast" }
 
 --- A title may name the release as %s. Findings that a baseline accepts are a part of their own.
 local PARTS = {
@@ -56,6 +57,13 @@ function answer.open_items(check)
   return filter(check.not_judged, function(item) return not item.is_accepted end)
 end
 
+--- Returns the first word of the answer.
+---@param check table
+---@return string
+function answer.verdict(check)
+  return check.stopped_by and check.verdict == "error" and "incomplete" or check.verdict
+end
+
 --- Returns the counts of all parts: "2 findings in your manifests, 1 in Arc 26.09.4, 3 items not judged".
 ---@param check table
 ---@return string
@@ -88,7 +96,10 @@ end
 ---@return string?
 function answer.reason(check)
   local fails, _, parts = failing_parts(check), answer.parts(check)
-  if check.verdict == "error" then
+  if check.stopped_by then
+    return ("The answer is incomplete, because %s stopped the check after %s.")
+      :format(STOPPERS[check.stopped_by], counted(check.work.runs, "run"))
+  elseif check.verdict == "error" then
     local broken = list.map(check.operations,
       function(operation) return operation.verdict == "error" and operation.name end)
     return ("The answer is incomplete, because these operations ended with an error: %s.")
@@ -162,6 +173,11 @@ end
 --- Returns a sentence that says what to do next, and perhaps its command.
 local function advise(check)
   local fails = failing_parts(check)
+  if check.stopped_by == "fail_fast" then
+    return "For the whole answer, check again without --fail-fast."
+  elseif check.stopped_by then
+    return "For the whole answer, allow more time, or check a part with --only or --no-fixes."
+  end
   if check.verdict == "error" then return "Reproduce the error with the command above." end
   if (check.upgrade or {}).release_change == "locked_out" and fails.manifests then
     return "Do not apply these manifests to this cluster."
@@ -197,37 +213,6 @@ end
 function answer.next(check)
   local text, command = advise(check)
   return { { "next", { text } }, { "", { command }, is_command = true } }
-end
-
---- Each row says what a passing check shows about one kind of symptom. %s is its limit.
-local CLAIMS = {
-  { "lost", text = "No acknowledged data is lost" },
-  { "unregistered", text = "Every acknowledged file is registered" },
-  { "stuck", text = "The cluster recovers" },
-  { "incomplete", text = "Queries get incomplete results for at most %s" },
-  { "no_reader", text = "Queries find no reader for at most %s" },
-  { "no_writer", text = "Writes are refused for at most %s" },
-  { "no_leader", text = "The cluster has no leader for at most %s" },
-}
-
---- Returns a sentence for each property that holds in some operation, with the exceptions.
----@param check table
----@return string[]
-function answer.claims(check)
-  local ran = filter(check.operations, wording.is_judged)
-  return list.map(CLAIMS, function(claim)
-    local kind, limit_s = claim[1], check.limits_s[claim[1]]
-    local exceptions = list.map(ran, function(operation)
-      local symptom = filter(operation.symptoms, function(each)
-        return each.kind == kind and (each.is_failure or wording.is_tolerated(check, each))
-      end)[1]
-      return symptom and ("%s (%s)"):format(operation.title, not symptom.is_failure and "tolerated"
-        or symptom.is_accepted and "accepted" or "the release")
-    end)
-    if #exceptions == #ran or claim.text:find("%%s") and not limit_s then return nil end
-    return claim.text:format(("%g s"):format(limit_s or 0))
-      .. (exceptions[1] and ", except in " .. table.concat(exceptions, ", ") or "") .. "."
-  end)
 end
 
 return answer

@@ -14,20 +14,41 @@ local MEASURES = {
   { "no writer", "no_writer", "no_writer_s", 1 }, { "no leader", "no_leader", "no_leader_s", 1 },
 }
 
---- Returns the cell "OLD -> NEW", or one value if both are the same.
-local function compare(operation, cell_of)
+local SIGNS = { smaller = " -> ", larger = " -> ", unsure = " ? " }
+
+--- Returns the cell "OLD -> NEW" for an effect, "OLD ? NEW" if that may be luck, or else that of the checked manifests.
+local function compare(operation, contrast, cell_of)
   local old = cell_of(operation.before or operation)
   local new = cell_of(operation.with_fixes or operation)
-  local is_same = not old.text or old.text == new.text
-    or operation.before and old.text .. "*" == new.text
-  return { text = is_same and new.text or old.text .. " -> " .. new.text, tone = new.tone }
+  if contrast == "same" or not old.text or old.text:gsub("%*$", "") == new.text:gsub("%*$", "") then
+    return cell_of(operation)
+  end
+  return { text = old.text .. (SIGNS[contrast] or " -> ") .. new.text, tone = new.tone }
 end
 
-local function result_cell(side)
-  local result = side.verdict and wording.result(side) or {}
-  local is_stuck = side.is_stuck or side.verdict == "fail"
-    and list.filter(side.symptoms, function(symptom) return symptom.kind == "stuck" end)[1]
-  return { text = is_stuck and "stuck" or result.text, tone = result.tone }
+local function contrast_of(operation, metric) return (operation.contrast or {})[metric] end
+
+--- A verdict has changed for certain if a failure on either side needs no run, or has clearly changed.
+local function result_cell(operation)
+  if not operation.with_fixes then return wording.result(operation) end
+  local symptoms = list.extend(list.copy(operation.symptoms), operation.with_fixes.symptoms)
+  local causes = list.filter(symptoms, function(symptom)
+    local contrast = symptom.mean and contrast_of(operation, symptom.kind)
+    return symptom.is_failure and contrast ~= "same" and contrast ~= "unsure"
+  end)
+  local is_luck = not causes[1] and (operation.verdict == "pass"
+    or operation.with_fixes.verdict == "pass")
+  return compare(operation, is_luck and "unsure", wording.result)
+end
+
+local function is_stuck(side)
+  return side.is_stuck
+    or list.filter(side.symptoms or {}, function(each) return each.kind == "stuck" end)[1]
+end
+
+local function stuck_cell(operation)
+  return compare(operation, contrast_of(operation, "stuck"),
+    function(side) return { text = is_stuck(side) and "yes" or "no" } end)
 end
 
 local function amount_cell(check, side, kind, amount)
@@ -58,13 +79,17 @@ function comparison.table(check)
     rows = check.operations -- The row "start" has no figures, but may be the only one that fails.
   end
   local columns = { { text = "operation", cell_of = function(row) return row.title end },
-    { text = "result", cell_of = function(row) return compare(row, result_cell) end } }
+    { text = "result", cell_of = result_cell } }
+  columns[3] = list.filter(rows, function(row)
+    return is_stuck(row) or is_stuck(row.before or row.with_fixes or row)
+  end)[1] and { text = "stuck", cell_of = stuck_cell }
   local function add(title, kind, amount_of)
     local occurs = list.filter(rows, function(row)
       return amount_of(row) ~= 0 or amount_of(row.before or row.with_fixes or row) ~= 0
     end)[1]
     columns[#columns + 1] = occurs and { text = title, cell_of = function(row)
-      return compare(row, function(side) return amount_cell(check, side, kind, amount_of(side)) end)
+      return compare(row, contrast_of(row, kind == "visible" and title or kind),
+        function(side) return amount_cell(check, side, kind, amount_of(side)) end)
     end }
   end
   local has_sizes = false
@@ -83,7 +108,8 @@ function comparison.table(check)
   end
   local title = check.change and "Old -> new manifests" or "Now -> with the fixes"
   return grid.new(title, rows, columns),
-    ("%s, in seconds%s. * unavoidable or allowed"):format(title,
+    ("%s, in seconds%s. * unavoidable or allowed\n\z
+      One figure: no difference was found. A ? B: too few seeds to tell."):format(title,
       has_sizes and " (destroyed, unregistered: MiB of rows)" or "")
 end
 

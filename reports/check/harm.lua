@@ -4,6 +4,8 @@ local list = require "sim.base.lua.list"
 
 local harm = {}
 
+harm.GATED = " because of ARC_CLUSTER_QUERY_GATE_ON_CATCHUP"
+
 --- The kinds of symptom, the worst first: destroyed rows, rows that queries do not return, and outages. Manifests that
 --- do not work follow the destroyed rows, because all simulated harm assumes that they are corrected.
 --- %s stands for the amount.
@@ -42,6 +44,26 @@ function harm.worst(symptoms)
     function(symptom) return symptom.is_failure and 0 or 1, harm.rank(symptom) end)[1]
 end
 
+--- Returns the failure of the worst kind in the most routine operation.
+---@param symptoms table[] in the order of the operations, which begins with the most routine
+---@return table
+function harm.most_routine(symptoms)
+  local worst = assert(harm.worst(symptoms))
+  local alike = list.filter(symptoms, function(each)
+    return each.is_failure == worst.is_failure and harm.rank(each) == harm.rank(worst)
+  end)
+  return assert(harm.worst(
+    list.filter(alike, function(each) return each.operation == alike[1].operation end)))
+end
+
+--- Returns the symptom with the amount of a typical run among those that show it, but no more than in the worst.
+---@param symptom table
+---@return table
+function harm.typical(symptom)
+  local key, typical = symptom.bytes and "bytes" or "seconds", symptom.typical or math.huge
+  return list.copy(symptom, { [key] = symptom[key] and math.min(typical, symptom[key]) })
+end
+
 --- Returns the size or duration of a symptom, if it has one. Files are not counted, since a fix can change their size.
 ---@param symptom table
 ---@return string?
@@ -62,7 +84,7 @@ function harm.clause(symptom)
     or is_stranded(symptom) and "some rows never reach other pods"
     or symptom.kind == "visible" and not symptom.seconds and "some rows never reach queries"
     or text
-  return text:format(harm.amount(symptom))
+  return text:format(harm.amount(symptom)) .. (symptom.is_gated and harm.GATED or "")
 end
 
 return harm

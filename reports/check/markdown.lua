@@ -89,7 +89,8 @@ end
 
 local function render_summary(check, short)
   local reason, operations, legend = answer.reason(check), comparison.table(check)
-  local title = ("### replisim check: %s, %s"):format(check.verdict:upper(), answer.counts(check))
+  local title = ("### replisim check: %s, %s"):format(answer.verdict(check):upper(),
+    answer.counts(check))
   local blocks = add_rows({ title, reason and prose(reason) }, short.head)
   blocks[#blocks + 1] = short.entries[1] and table.concat(list.map(short.entries, function(entry)
     return ("- %s **%s:** %s"):format(prose(entry.harm), (entry.label:gsub("^.", string.upper)),
@@ -97,10 +98,11 @@ local function render_summary(check, short)
   end), "\n")
   add_rows(blocks, short.cautions)
   blocks[#blocks + 1] = render_table(operations or wording.table(check))
-  blocks[#blocks + 1] = legend
+  blocks[#blocks + 1] = legend and legend:gsub("\n", ". ")
   add_rows(blocks, short.notes)
   local advice, command = table.unpack(answer.next(check))
-  blocks[#blocks + 1] = check.verdict == "fail" and "**Next:** " .. prose(advice[2][1])
+  blocks[#blocks + 1] = (check.verdict == "fail" or check.stopped_by)
+    and "**Next:** " .. prose(advice[2][1])
     .. (command[2][1] and " " .. grid.code(command[2][1]) or "") or nil
   return table.concat(blocks, "\n\n")
 end

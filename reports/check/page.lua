@@ -33,7 +33,7 @@ td { min-width: 5rem; } td:nth-child(3) { white-space: nowrap; }
 }
 ]]
 
-local function put_finding(page, check, finding, number)
+local function put_finding(page, check, finding, number, is_drawn)
   page:put('<section id="finding-%d"><h3 class="finding">%d. %s%s</h3>\n', number, number,
     finding.is_accepted and html.fragment('<span class="warn">Accepted:</span> ') or "",
     wording.sentence(check, finding))
@@ -45,7 +45,7 @@ local function put_finding(page, check, finding, number)
     page:put("<details><summary>%s</summary><pre>%s</pre></details>\n", patch.file:match("[^/]*$"),
       table.concat(patch.lines, "\n"))
   end
-  if finding.before then lanes.put(page, finding) end
+  if finding.before and not is_drawn then lanes.put(page, finding) end
   page:put("</section>\n")
 end
 
@@ -72,11 +72,13 @@ local function put_summary(page, check, short)
   end
   page:rows(short.cautions)
   local operations, legend = comparison.table(check)
-  if operations then
+  if legend then
     page:put("<h2>What the %s</h2>\n", check.change and "change does" or "fixes do")
-    page:paragraph("soft", legend)
-    put_table(page, "comparison", operations)
+    page:paragraph("soft", (legend:gsub("\n", ". ")))
+  else
+    page:put("<h2>The worst run of each operation</h2>\n")
   end
+  put_table(page, "operations", operations or wording.table(check))
   page:rows(answer.next(check))
 end
 
@@ -105,13 +107,17 @@ end
 function check_page.write(check, output)
   local page, short = html.page(), summary.build(check, 0)
   page:put("<style>\n%s</style>\n", markup.raw(STYLE .. lanes.STYLE))
-  page:header({ verdict = check.verdict, title = answer.counts(check),
+  page:header({ verdict = answer.verdict(check), title = answer.counts(check),
     reason = answer.reason(check) }, short.head)
+  local drawn = list.filter(short.entries, function(entry) return entry.finding.before end)
+  local first = list.filter(drawn, function(entry) return entry.finding.fix end)[1] or drawn[1]
+  if first then
+    page:put('<section><a href="#finding-%d">Finding %d</a>: %s\n', first.number, first.number,
+      first.finding.sentence)
+    lanes.put(page, first.finding)
+    page:put("</section>\n")
+  end
   put_summary(page, check, short)
-  put_list(page, "holds", "What holds in the simulated runs",
-    check.verdict == "pass" and answer.claims(check) or {})
-  page:put("<h2>The worst run of each operation</h2>\n")
-  put_table(page, "operations", (wording.table(check)))
   page:rows(wording.conditions(check))
   page:rows(wording.warnings(check))
   page:rows(wording.footnotes(check))
@@ -124,7 +130,7 @@ function check_page.write(check, output)
   for _, part in ipairs((answer.parts(check))) do
     if part.numbers[1] then page:put("<h2>%s</h2>\n", part.title) end
     for _, number in ipairs(part.numbers) do
-      put_finding(page, check, check.findings[number], number)
+      put_finding(page, check, check.findings[number], number, number == (first or {}).number)
     end
     if part.rollout[1] then
       page:put("<h2>%s</h2>\n", wording.ROLLOUT)

@@ -46,23 +46,49 @@ local function find_operation(check, symptom)
 end
 
 --- Returns the operation of a symptom, and how often the symptom occurs in it.
-local function describe_occasion(check, symptom)
+local function describe_occasion(check, symptom, is_fixed)
   local operation = find_operation(check, symptom)
   if not operation then return symptom.operation end
   return ("%s, %d of %s"):format(symptom.scaled
     and "scaling " .. (check.short_names[symptom.scaled] or symptom.scaled) or operation.title,
     math.max(#symptom.failed_seeds, #(symptom.small_failed_seeds or {})),
-    counted(#check.seeds, "run"))
+    counted(wording.count_seeds(check, is_fixed and operation.with_fixes or operation), "run"))
 end
 
-local function describe_symptom(check, symptom)
-  local clause = harm.clause(symptom)
-  return clause and ("%s (%s)"):format(clause, describe_occasion(check, symptom))
+--- Names the most routine operation of some symptoms, with its typical amount, and then the worst amount.
+local function describe_symptoms(check, symptoms, is_fixed)
+  local routine, worst = harm.most_routine(symptoms), assert(harm.worst(symptoms))
+  if not harm.clause(worst) then return nil end
+  if not harm.clause(routine) then routine = worst end
+  local typical = harm.typical(routine)
+  local text = ("%s (%s)"):format(harm.clause(typical), describe_occasion(check, routine, is_fixed))
+  if harm.amount(worst) == harm.amount(typical) then return text end
+  return ("%s, at worst %s%s"):format(text, harm.amount(worst), worst.operation == routine.operation
+    and "" or (" (%s)"):format(find_operation(check, worst).title))
+end
+
+--- Returns what the fixes leave of a symptom.
+local function describe_gain(check, symptom)
+  local operation = find_operation(check, symptom)
+  local left = harm.worst(filter(operation.with_fixes.symptoms,
+    function(each) return each.kind == symptom.kind end))
+  local contrast = (operation.contrast or {})[symptom.kind]
+  if not left then return "not seen with the fixes" end
+  if not harm.amount(left) then return "also with the fixes" end
+  local has_fallen = (left.bytes or left.seconds) < (symptom.bytes or symptom.seconds or math.huge)
+  if contrast == "larger" or has_fallen and contrast ~= "same" then
+    return "with the fixes, " .. harm.amount(left)
+  elseif symptom.kind == "incomplete" and 2 * left.files < symptom.files then
+    return ("with the fixes, they miss %s instead of %s")
+      :format(counted(left.files, "file"), words.count(symptom.files))
+  end
+  return "no clear change with the fixes"
 end
 
 --- A finding of the release has the amount that remains with the fixes. Any other has both amounts.
 local function describe_harm(check, finding, worst, level)
-  local text, cause = describe_symptom(check, worst), finding.cause
+  local symptoms, cause = wording.symptoms(check, finding), finding.cause
+  local text = describe_symptoms(check, symptoms)
   if not text then
     local shorten = level >= ADVICE and first_sentence or tostring
     return (finding.operation == "upgrade" and not finding.undo and "With --to: " or "")
@@ -71,16 +97,18 @@ local function describe_harm(check, finding, worst, level)
     return capitalize(text) .. "."
   end
   local left = finding.with_fixes.symptom
-  if left and finding.part == "release" then
-    return left.is_failure and ("Even with the fixes, %s."):format(describe_symptom(check, left))
-      or ("With the fixes, %s (%s), which is within the limit."):format(harm.clause(left),
-        find_operation(check, left).title)
+  if not (left and finding.part == "release") then
+    return ("%s; %s."):format(capitalize(text), describe_gain(check, worst))
+  elseif not left.is_failure then
+    return ("With the fixes, %s (%s), which is within the limit."):format(harm.clause(left),
+      find_operation(check, left).title)
   end
-  left = harm.worst(filter(find_operation(check, worst).with_fixes.symptoms,
-    function(each) return each.kind == worst.kind end))
-  local amount = left and harm.amount(left)
-  return ("%s; %s."):format(capitalize(text), amount and "with the fixes, " .. amount
-    or left and "also with the fixes" or "not seen with the fixes")
+  local remaining = {}
+  for _, symptom in ipairs(symptoms) do
+    list.extend(remaining, filter(find_operation(check, symptom).with_fixes.symptoms,
+      function(each) return each.kind == symptom.kind and each.mean end))
+  end
+  return ("Even with the fixes, %s."):format(describe_symptoms(check, remaining, true))
 end
 
 local function describe_defects(defects)
@@ -210,7 +238,7 @@ end
 local function describe_basis(check)
   if not filter(check.operations, wording.is_judged)[1] then return nil end
   local defaults = check.load.defaults
-  return ("%s Figures are from the worst run%s."):format(check.is_arc
+  return ("%s The table has the worst runs%s."):format(check.is_arc
     and "A model of Arc, written from its source and never compared with a running Arc cluster."
     or "A simulation of the code of replisim's node.",
     defaults.data and defaults.ingest and " under an assumed load; set --data and --ingest" or "")
@@ -218,7 +246,9 @@ end
 
 local function list_head(check, entries)
   local steps = list_steps(check, entries)
-  local rows = list.extend({ { "worst", { describe_worst(check, entries) } } }, change.rows(check))
+  local excess = filter(check.not_judged, function(item) return item.name == "true-load" end)[1]
+  local rows = list.extend({ { "load", { excess and excess.text } },
+    { "worst", { describe_worst(check, entries) } } }, change.rows(check))
   return list.extend(rows, {
     { "one-way", { (upgrade.one_way(check)) } }, { "upgrade", { (upgrade.summary(check)) } },
     { "do first", { steps[1] } }, { "then", { steps[2] } },
@@ -227,15 +257,36 @@ end
 
 -- ---- Cautions and notes -------------------------------------------------------------------------
 
+--- Returns the gain and the price of each remedy that can destroy rows or leave a cluster stuck.
+local function list_trade_offs(check)
+  local texts = {}
+  for number, finding in ipairs(check.findings) do
+    for _, trade in ipairs((finding.fix or {}).trade_offs or {}) do
+      local worst = assert(harm.worst(wording.symptoms(check, finding)))
+      local gain = harm.clause(worst) and finding.with_fixes
+        and ("%s now; %s"):format(harm.clause(worst), describe_gain(check, worst))
+      local seen = list.map(check.side_effects, function(effect)
+        return effect.trade_off == trade.name and describe_symptoms(check, { effect.symptom }, true)
+      end)
+      local price = (seen[1] and table.concat(seen, "; ") .. ". " or "") .. trade.price
+      texts[#texts + 1] = ("Fix %d. Gain: %s. Price: %s To omit it: --without-fix %s")
+        :format(number, gain or "it removes its finding", price, trade.name)
+    end
+  end
+  return { "trade-off", texts }
+end
+
 local function list_cautions(check, level)
   local texts = wording.rollout_caution(check)[2]
   if ((check.rollout or {}).steps or {})[1] then
     texts[1] = texts[1] .. " The details have the rollout steps."
   end
   local effects = list.map(check.side_effects or {}, function(effect)
-    return ("%s with %s: %s."):format(effect.is_new and "New" or "Worse",
+    if effect.trade_off then return nil end
+    return ("%s with %s: %s%s."):format(effect.is_new and "New" or "Worse",
       effect.finding and "fix " .. effect.finding or "the fixes",
-      describe_symptom(check, effect.symptom) or effect.symptom.kind)
+      describe_symptoms(check, { effect.symptom }, true) or effect.symptom.kind,
+      effect.is_unsure and "; this may be luck" or "")
   end)
   local conditions = list.map(check.findings, function(finding, number)
     local text = (finding.fix or {}).short_caution
@@ -292,7 +343,8 @@ function summary.build(check, level)
   local shown, omitted = omit_lesser(
     level >= LIKE_DEFECTS and join_like_defects(entries) or entries, math.max(level - WARNINGS, 0))
   return { head = list_head(check, entries), entries = shown, notes = list_notes(check, level),
-    cautions = { omitted, list_cautions(check, level) }, is_dense = level >= LIKE_DEFECTS }
+    cautions = { omitted, list_trade_offs(check), list_cautions(check, level) },
+    is_dense = level >= LIKE_DEFECTS }
 end
 
 --- Returns the text of the fullest summary that fits, or else of the shortest one.

@@ -14,6 +14,14 @@
 static const struct checker *const ROWS[] = {CHECKERS(CHECKER_ROW)};
 #undef CHECKER_ROW
 
+/* Returns an empty checker in place of one that is skipped. */
+static const struct checker *row_of(const struct sim_checks *checks, size_t row)
+{
+    static const struct checker skipped;
+    const bool serves_last_copy = row == CHECK_END || row == CHECK_STORE || row == CHECK_COPIES;
+    return checks->is_last_copy_only && !serves_last_copy ? &skipped : ROWS[row];
+}
+
 /* Lists the handlers of each observation and event, so that raising one costs nothing for the other checkers. */
 static void list_handlers(struct sim_checks *checks)
 {
@@ -22,11 +30,12 @@ static void list_handlers(struct sim_checks *checks)
         (list)[count] = (handler);                                                                 \
         count += (list)[count] != NULL;                                                            \
     }
-#define LIST_EVENT(name, ...) LIST(checks->handlers.name, ROWS[row]->name)
+#define LIST_EVENT(name, ...) LIST(checks->handlers.name, row_of(checks, row)->name)
     CHECK_EVENTS(LIST_EVENT)
     for (int kind = 0; kind < RP_OBSERVATION_KIND_COUNT; kind += 1) {
-        LIST(checks->observers[kind],
-             ROWS[row]->on[kind] != NULL ? ROWS[row]->on[kind] : ROWS[row]->on_any)
+        LIST(checks->observers[kind], row_of(checks, row)->on[kind] != NULL
+                                          ? ROWS[row]->on[kind]
+                                          : row_of(checks, row)->on_any)
     }
 }
 
@@ -81,6 +90,19 @@ static void sim_checks_disable(struct sim_checks *checks, enum sim_property prop
 {
     RP_ASSERT((unsigned)property < SIM_PROPERTY_COUNT);
     checks->is_disabled[property] = true;
+}
+
+/* Turns off every property but last-copy, and skips the checkers that it does not need. */
+static void keep_last_copy_only(struct sim_checks *checks)
+{
+    RP_ASSERT(checks->pods == NULL);
+    for (int property = 0; property < SIM_PROPERTY_COUNT; property += 1) {
+        checks->is_disabled[property] = property != SIM_PROP_LAST_COPY;
+    }
+    checks->is_last_copy_only = true;
+    memset(&checks->handlers, 0, sizeof checks->handlers);
+    memset(checks->observers, 0, sizeof checks->observers);
+    list_handlers(checks);
 }
 
 /* ---- Lives ------------------------------------------------------------------------------------ */
@@ -239,7 +261,7 @@ static void sim_checks_rest(struct sim_checks *checks, enum sim_rest_end end,
         }
     }
     for (int row = 0; row < CHECKER_COUNT; row += 1) {
-        if (ROWS[row]->idle_all != NULL) {
+        if (row_of(checks, (size_t)row)->idle_all != NULL) {
             ROWS[row]->idle_all(checks, rest.is_live);
         }
     }
@@ -249,7 +271,7 @@ static void sim_checks_rest(struct sim_checks *checks, enum sim_rest_end end,
 static void sim_checks_end(struct sim_checks *checks)
 {
     for (int row = 0; row < CHECKER_COUNT; row += 1) {
-        if (ROWS[row]->finish_all != NULL) {
+        if (row_of(checks, (size_t)row)->finish_all != NULL) {
             ROWS[row]->finish_all(checks);
         }
     }
@@ -283,6 +305,7 @@ const struct sim_check_port SIM_CHECK_PORT = {
     .create = sim_checks_new,
     .destroy = sim_checks_free,
     .disable = sim_checks_disable,
+    .keep_last_copy_only = keep_last_copy_only,
     .rest = sim_checks_rest,
     .is_damage_unnoticed = sim_checks_is_damage_unnoticed,
     .end = sim_checks_end,

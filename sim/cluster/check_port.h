@@ -53,6 +53,7 @@ struct sim_check_port {
     struct sim_checks *(*create)(struct sim_world *world, const struct rp_alloc *alloc);
     void (*destroy)(struct sim_checks *checks);
     void (*disable)(struct sim_checks *checks, enum sim_property property);
+    void (*keep_last_copy_only)(struct sim_checks *checks); /* may be NULL */
     void (*rest)(struct sim_checks *checks, enum sim_rest_end end,
                  bool (*await_idle)(struct sim_pod *pod));
     bool (*is_damage_unnoticed)(const struct check_pod *pod, struct rp_view path);

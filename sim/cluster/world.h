@@ -116,6 +116,7 @@ struct sim_world_spec {
     rp_time_ns limit_ns;         /* of the story, in virtual time; default 30 min */
     rp_time_ns lag_tolerance_ns; /* how long rows may be missing before that counts (service.h) */
     bool is_judged_from_outside; /* sim/checkers/outside replaces the checkers of sim/checkers */
+    bool is_lean;                /* see script_options */
     bool has_shortcuts;          /* the simulator may skip events that cannot change a verdict */
     uint64_t shared_permutation_key;     /* 0: first in, first out */
     bool is_without[SIM_PROPERTY_COUNT]; /* checkers that are off; for tests of checkers */

@@ -153,6 +153,7 @@ static int declare(struct script *script, const struct script_options *options,
     struct script_declaration declaration = {options->sets, .set_count = options->set_count};
     sim_world_spec_init(&script->spec);
     script->spec.seed = options->seed;
+    script->spec.is_lean = options->is_lean;
     script->spec.shared_permutation_key = options->permutation_key;
     for (size_t index = 0; index < options->without_count; index += 1) {
         script->spec.is_without[options->withouts[index]] = true;

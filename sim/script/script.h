@@ -27,6 +27,9 @@ struct script_options {
     /* Checkers that are switched off; for tests of checkers, and for `check`. */
     const enum sim_property *withouts;
     size_t without_count;
+    /* Skips the observers that no verdict of `check` reads: coverage, and all checkers but that of last-copy. The
+     * events of the run stay the same. */
+    bool is_lean;
     /* A diagnosis sets these. No command line reproduces them. */
     rp_defect_set removed_defects; /* in addition to `cluster.without` */
     bool skips_hostile;            /* n:hostile does nothing */

@@ -10,6 +10,7 @@ replisim_add_accuracy(pieces pieces.py ${CMAKE_SOURCE_DIR}/tests/sim/stories/lar
 replisim_add_accuracy(random_pieces random_pieces.py 1 3)
 replisim_add_accuracy(check_events check_shortcuts.py events)
 replisim_add_accuracy(check_rates check_shortcuts.py rates)
+replisim_add_accuracy(check_screen check_shortcuts.py screen)
 replisim_add_accuracy(check_less_data check_shortcuts.py less_data)
 
 add_test(NAME rules.accuracy COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_accuracy.py)

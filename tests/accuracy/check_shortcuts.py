@@ -85,6 +85,10 @@ def find_small_runs(check: Check) -> Evidence:
     return Evidence("small" in check.operation, check.operation["runs"])
 
 
+def find_screen(check: Check) -> Evidence:
+    return Evidence("screened_runs" in check.operation, check.operation["runs"])
+
+
 def flush_options(release: str, age_ms: int) -> str:
     """Turns failover on as well, so that a writer merges the small files."""
     return f"--release {release} --config ingest.max_buffer_age_ms={age_ms} --config failover_enabled=true"
@@ -104,6 +108,11 @@ SHORTCUTS = {
         Setup("arc-no-query-gate.yaml", "pod-crash", (1, 1), flush_options("26.09.4", 100)),
         Setup("arc-reader-empty-dir.yaml", "rolling-restart", (1, 1), flush_options("27.01.1", 200)),
         Setup("arc-no-query-gate.yaml", "node-loss", (1, 1), flush_options("26.06.3", 400)),
+    ]),
+    # Runs with few new files choose the seeds of a failing operation that run at the true rate.
+    "screen": Shortcut(find_screen, [
+        Setup("arc-no-query-gate.yaml", "rolling-restart", (1, 1),
+              flush_options("26.09.4", 300) + " --at-most no_reader=0s", seeds_per_check=6),
     ]),
     # Runs with less data choose the seeds that run at full size. A check reports the worst of its seeds, so the means
     # are over whole checks. `check` does not take this shortcut with fewer files or seeds.

@@ -1,6 +1,7 @@
 """Measures what `replisim check` costs with many small files."""
 
 import argparse
+import json
 import sys
 import tempfile
 from pathlib import Path
@@ -38,6 +39,14 @@ def measure_cost(options: argparse.Namespace, scratch: Path) -> None:
     print_metric("tenfold_memory", tenfold.memory_mib)
 
 
+def measure_work(program: str, scratch: Path) -> None:
+    """Counts the runs and events of a whole check with fixes. Unlike times, these have no noise."""
+    cost = check(program, scratch, [write_sample(scratch, "arc-no-query-gate.yaml"), "--data", "4GiB"])
+    work = json.loads(cost.output)["work"]
+    print_metric("runs", work["runs"])
+    print_metric("events", work["events"] / 1e6)
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--against", metavar="PROGRAM", help="another build to compare with")
@@ -46,6 +55,7 @@ def main() -> None:
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as scratch:
         measure_cost(options, Path(scratch))
+        measure_work(options.program, Path(scratch))
 
 
 if __name__ == "__main__":

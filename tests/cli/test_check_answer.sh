@@ -24,7 +24,7 @@ run check arc.yaml "$@" --no-fixes --out second
 run check blocked.yaml "$@" --out out
 holds 'report["operations"][0]["with_fixes"]["no_leader_s"] ==
     json.load(open("second/check.json"))["operations"][0]["no_leader_s"] > 0'
-has out.txt 'stuck -> FAIL' 'New with fix 1: there is no leader for '
+has out.txt 'FAIL    yes -> no' 'New with fix 1: there is no leader for '
 lacks out.txt 'kubectl' 'reproduce'
 
 title='a finding of the release has the figure that remains'

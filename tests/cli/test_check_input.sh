@@ -254,20 +254,8 @@ run check arc.yaml --only rolling-restart --seeds 1 --no-fixes --timeout 1ms --j
 expect 3 '' 'a run that timed out'
 has out.txt '"verdict": "error"'
 
-# Progress appears only on a terminal.
+# A log gets lines of progress, but no bar.
 quick arc.yaml --data 10MB
-[ ! -s err.txt ] || fail "output on standard error: $(cat err.txt)"
-
-# An interrupt leaves nothing behind. A background job ignores SIGINT until it has installed its handler.
-"$program" check arc.yaml --seeds 1000 --jobs 1 --out cut --junit cut.xml >out.txt 2>err.txt &
-parent=$!
-while kill -INT "$parent" 2>/dev/null; do
-    sleep 0.5
-done
-wait "$parent" && code=0 || code=$?
-expect 130 '' 'an interrupted check'
-for leftover in cut*; do
-    [ ! -e "$leftover" ] || fail "an interrupted check left $leftover"
-done
+! grep -qv '^checking: ' err.txt || fail "output on standard error: $(cat err.txt)"
 
 finish

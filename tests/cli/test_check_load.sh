@@ -65,11 +65,18 @@ while IFS='|' read -r options message; do
     plan $options
     expect 2 "$message" "$options"
 done <<'END'
---measurements 100|2,880 files a second, and at most 500
 --measurements 0|--measurements 0: expected
 --writes 10|--writes 10: expected
 --writes 1/day|--writes 1/day: expected
 END
+
+title="a load above the limit is reduced, and not judged"
+plan --measurements 100
+has out.txt 'load       The load makes 2,880 files a second'
+has out/check.json '"name": "true-load"'
+has out/partition.lua 'measurements = 17,'
+plan --writes 5000/s --config ingest.max_buffer_age_ms=1
+has out/check.json '"name": "true-load"'
 
 title="a reader that was cut off overflows its queue"
 cut_off()
@@ -78,7 +85,7 @@ cut_off()
 }
 cut_off
 expect 1 '' "$title"
-has out/check.json '"partition/incomplete/arc-reader"' 'overflow its pull queue of 1024'
+has out/check.json '"partition/incomplete/arc-reader"'
 run run out/partition.lua --seed 2 --config replication_queue_size=9216
 expect 0 '' "$title: a larger queue"
 

@@ -124,8 +124,7 @@ expect 0 '^::notice .*partition/unregistered' "$title"
 has out.txt 'PASS  0 findings in your manifests, 1 in Arc 26.09.4, ' 'pass because of --fail-on manifests'
 lacks err.txt '::error'
 has junit.xml 'failures="0"' 'release: When a pod is cut off'
-has release/index.html 'What holds' 'No acknowledged data is lost.'
-lacks release/index.html 'Every acknowledged file is registered'
+[ "$(grep -c '<table' release/index.html)" -eq 1 ] || fail 'the page has not exactly one table'
 
 title='the rank of a property is not a loss'
 run check "$sources/tests/data/check/arc-no-query-gate.yaml" --data 10MiB --file-size 10MiB --ingest 3/s \
@@ -153,7 +152,7 @@ sed 's/^      terminationGracePeriodSeconds.*/&\n      "<i>@you ##[error]": 1/' 
 GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary.md check "$file" --out "$odd" --junit junit.xml --verbose
 expect 1 '^::error file=<b>@me .* 100%25%2C a%3Ab.*,line=[0-9]+,title=replisim check%3A delete-all/stuck/db::' "$title"
 has err.txt 'Kubernetes 1.34 has no field spec.template.spec.<i>@you \x23#[error]' 'not judged%3A shared-node/db::'
-[ "$(cut -d ' ' -f 1 err.txt | xargs)" = '::error ::error ::warning' ] || fail "$title: $(cat err.txt)"
+[ "$(grep -v '^checking: ' err.txt | cut -d ' ' -f 1 | xargs)" = '::error ::error ::warning' ] || fail "$title: $(cat err.txt)"
 ! grep '^ *::' out.txt || fail "$title: a line is a command of GitHub"
 for output in out.txt junit.xml summary.md "$odd/index.html" "$odd/check.json"; do
     lacks "$output" "$escape" '##['

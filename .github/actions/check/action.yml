@@ -14,6 +14,9 @@ inputs:
   baseline:
     description: The check.json of an earlier run, instead of `from`. While this file does not exist, every finding counts as new.
     default: ""
+  budget:
+    description: The check stops after this time, and reports what it has found. Keep it below the time limit of the job.
+    default: 20m
   name:
     description: Tells several checks of one pull request apart. The comment, the artifact and its directory are replisim-NAME.
     default: check
@@ -74,6 +77,7 @@ runs:
         INPUT_MANIFESTS: ${{ inputs.manifests }}
         INPUT_FROM: ${{ inputs.from }}
         INPUT_OPTIONS: ${{ inputs.options }}
+        INPUT_BUDGET: ${{ inputs.budget }}
         INPUT_BASELINE: ${{ inputs.baseline }}
         INPUT_TARBALL: ${{ inputs.tarball }}
       run: bash "$GITHUB_ACTION_PATH/steps.sh" check

@@ -84,10 +84,12 @@ check()
         echo "::warning::The baseline does not exist, so every finding is new. Commit check.json of the artifact $name."
     fi
     read -r -d '' -a options <<<"$INPUT_OPTIONS" || true
+    if [ -n "${INPUT_BUDGET:-}" ] && [[ " ${options[*]}" != *" --budget"* ]]; then
+        options+=("--budget=$INPUT_BUDGET")
+    fi
     mkdir "$name"
     "$program/bin/replisim" check "${arguments[@]}" --out "$name" --junit "$name/junit.xml" --markdown "${options[@]}" \
-        </dev/null >"$result" 2>"$errors" || code=$?
-    cat "$errors" >&2
+        </dev/null 2>&1 >"$result" | tee "$errors" >&2 || code=$?
     # replisim adds only a result to the summary, and a pull request from a fork gets no comment.
     [ -s "$result" ] || describe >>"$summary"
     printf 'exit-code=%s\ndirectory=%s\n' "$code" "$name" >>"$GITHUB_OUTPUT"

@@ -10,8 +10,8 @@
 ---@field run? string what was seen when Arc's own code ran
 ---@field since? string the first version with the defect, if its model also stands for older ones
 
-local KEEP_VOLUMES = "Keep the writers' volumes, and leave reconciliation off or in dry run, \z
-  because it deletes unregistered files."
+local KEEP_VOLUMES = "Keep the writers' volumes, and leave ARC_RECONCILIATION_ENABLED off or \z
+  in dry run, because that feature deletes unregistered files."
 local UNLISTED = "The writer's volume has Parquet files that GET /api/v1/cluster/files does \z
   not list."
 local GIVES_UP = 'the error "File pull giving up after max attempts"'
@@ -138,7 +138,8 @@ return {
   ["own-files-not-pulled"] = {
     harm = "After a writer loses its volume, its queries permanently miss the rows that it wrote.",
     meanwhile = "Give a writer with an empty volume a new cluster.node_id, and remove the \z
-      old node. Leave reconciliation off or in dry run, because it deletes such files on all pods.",
+      old node. Leave ARC_RECONCILIATION_ENABLED off or in dry run, because that feature \z
+      deletes such files on all pods.",
     signs = "No error is logged. The writer returns fewer rows than the readers.",
     source = "filereplication/puller.go, Enqueue",
     notes = "its clustering manual (issue 959)",

@@ -340,6 +340,7 @@ struct sim_checks {
     void *state[CHECKER_COUNT];
     struct check_pod *pods, **pods_end; /* in the order of creation */
     struct sim_dense pod_by_number;
+    bool is_last_copy_only;
     bool is_disabled[SIM_PROPERTY_COUNT];
     const struct rp_observation *handled; /* what the checkers are handling now, or NULL */
     bool has_hostile;                     /* some cluster member is or was hostile */

@@ -15,6 +15,7 @@
  * Writing the results of a run that timed out may take until OUTPUT_GRACE_S. */
 #define RUN_GRACE_S    2
 #define OUTPUT_GRACE_S 5
+#define SAME_SIGNAL_S  0.1
 
 /* A script that goes on for so long, of processor time, without an event of its run is stuck: in a text pattern,
  * which no count of instructions ends. */
@@ -28,6 +29,7 @@ static struct {
     volatile sig_atomic_t overdue_s;  /* since the time-out */
     volatile sig_atomic_t is_timed_out;
     volatile sig_atomic_t is_interrupted;
+    double interrupted_s;
 } watch;
 
 double cli_watch_now(void)
@@ -95,9 +97,11 @@ static void on_look(int signal_number)
 static void on_interrupt(int signal_number)
 {
     (void)signal_number;
-    if (watch.is_interrupted) {
+    /* timeout(1) sends its signal to the process and then to the group, which is one request. */
+    if (watch.is_interrupted && cli_watch_now() > watch.interrupted_s + SAME_SIGNAL_S) {
         end_process(CLI_EXIT_INTERRUPTED);
     }
+    watch.interrupted_s = watch.is_interrupted ? watch.interrupted_s : cli_watch_now();
     watch.is_interrupted = 1;
     if (watch.world != NULL) {
         sim_world_abandon(watch.world);

@@ -14,7 +14,7 @@ local WIDTH, LABEL_WIDTH, LINES_MAX = 100, 11, 60
 -- These are the colours of verdicts, of the tones of cells, and of labels.
 local COLOURS = {
   pass = "green", fail = "red", error = "red", bad = "red", warn = "yellow", warning = "yellow",
-  caution = "yellow", ["one-way"] = "red",
+  caution = "yellow", ["trade-off"] = "yellow", ["one-way"] = "red",
 }
 -- The commands with these labels stay on one line, so that they can be taken from a log with grep.
 local UNWRAPPED = { reproduce = true, example = true, accept = true }
@@ -96,7 +96,7 @@ local function print_paragraph(out, lead, text, colour)
 end
 
 local function print_answer(out, check, short)
-  local lead, reason = check.verdict:upper() .. "  ", answer.reason(check)
+  local lead, reason = answer.verdict(check):upper() .. "  ", answer.reason(check)
   print_paragraph(out, lead, answer.counts(check), COLOURS[check.verdict])
   if reason then print_paragraph(out, (" "):rep(#lead), reason) end
   print_rows(out, "", short.head)

@@ -340,6 +340,8 @@ each_step: `{is_proven, steps, runs, violating_runs, tolerating_runs}`
 ]] },
   { "check --json", [[
 version, verdict, command, folder, seeds: 1; `pass`, `fail` or `error`; what ran; the output folder
+stopped_by, work: `signal`, `budget` or `fail_fast` if the answer is incomplete, whose verdict is
+  then `fail` or `error`; the `{runs, events}` of the whole check
 release, release_title, is_arc, counts, target: the release and the nodes by role; those of `--to`
 load: `{data_bytes, file_bytes, file_count, ingest_every_s, ingest_bytes, disk_bytes_per_s,
   network_bytes_per_s, disk_iops, cache_bytes, window_bytes, writes_per_s, measurements, defaults,
@@ -382,8 +384,14 @@ post_renderer: if Helm manages a changed object: `{text, files, values}`. `value
 with_fixes: of an operation: its verdict, metrics and symptoms with all fixes. Of a finding:
   `{is_gone, symptom, reproduce}`, with the worst that remains of it. The `sentence` of a finding in
   the release describes that symptom
-side_effects: `{symptom, is_new, finding}`: harm that is new or four times as large with the fixes,
-  and the number of the finding whose fix causes it, if that is known
+side_effects: `{symptom, is_new, is_unsure, finding, trade_off}`: harm that is new or four times as
+  large with the fixes; whether that may be luck; the finding and the trade-off that cause it
+contrast: of an operation, by metric: `smaller`, `larger`, `same` or `unsure` after the fixes or the
+  change
+screened_runs, is_cut_short: of an operation: its runs with few new files; the check was stopped
+  before it ended
+typical, is_gated: of a symptom: the median of its bytes or seconds in `failed_seeds`; the query
+  gate causes it
 operations: `{name, title, about, verdict, reason, reproduce, runs, seeds, failed_seeds, limits_s}`
   and the next eight rows. `verdict` may also be `accepted`, `release`, `skipped` or `one_way`.
   Seeds and metrics are those of the runs at full size.
@@ -415,7 +423,8 @@ symptoms.baseline: `{status, seeds, before, after, grown_by}`; findings have tha
   show it with other seeds; `rare` if too few seeds show it; or `unknown` if an older baseline could
   not list it. `before` and `after` have the `failures` in that many further `seeds`, and the
   largest `seconds` and `files`; `grown_by` names one of the three
-violations: internal properties: `{property, rank, runs, detail, reproduce}`
+violations: internal properties: `{property, rank, runs, detail, reproduce}`. For Arc, check.json
+  has all of them only with `--json`, `--verbose` or `--exact`
 findings: `{symptoms, full_ids, is_accepted, id, kind, operation, workload, sentence, failed_seeds,
   small_failed_seeds, seed, reproduce}` and the next four rows. `full_ids` tells apart symptoms
   whose ids were cut
@@ -424,7 +433,7 @@ part, is_failing, defects: `manifests`, `release` or `undecided`; whether it mak
   last as `{name, title}` if `--to` changes the release. Symptoms have the first two as well
 cause, advice, no_fix: `{text, file, line}`; `{text, command}`; `{text, defect, is_cut_short}`
 fix: `{text, changes, evidence, seeds, failed_seeds, caution, apply, patches}`, the next row, and
-  `{short_text, short_caution}` for the summary
+  `{short_text, short_caution, trade_offs}` for the summary; a trade-off is `{name, price}`
 manual, templates, values: an edit that has no patch; Helm's templates; `{text, lines}` for
   the chart's values
 ]] },

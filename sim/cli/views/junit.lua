@@ -243,6 +243,11 @@ function junit.check(out, check)
     local case, verdict = describe_item(check, item)
     cases[#cases + 1], counts[verdict] = case, (counts[verdict] or 0) + 1
   end
+  if check.stopped_by then
+    counts.error = counts.error + 1
+    cases[#cases + 1] = tag('<testcase name="complete" classname="replisim.check">\z
+      <error message="%s"/></testcase>', assert(answer.reason(check)))
+  end
   local warnings = { (upgrade.one_way(check)) }
   for _, texts in ipairs { wording.previews(check)[2], wording.notes(check, "warnings") } do
     table.move(texts, 1, #texts, #warnings + 1, warnings)

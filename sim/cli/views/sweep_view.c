@@ -47,7 +47,7 @@ static void show_bar(struct cli_progress *progress, const struct sweep_state *st
 {
     double runs = (double)(state->found + state->ran) / (double)state->planned;
     double time = state->elapsed_s / progress->budget_s;
-    double share = runs > time ? runs : time;
+    double share = progress->share > 0 ? progress->share : runs > time ? runs : time;
     /* With no plan or a budget of 0 it is no number. */
     int full = share < 1 ? (int)(share * BAR_CELLS) : BAR_CELLS;
     size_t width = strlen(text) + BAR_CELLS + 3;

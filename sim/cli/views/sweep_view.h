@@ -8,6 +8,7 @@
 struct cli_progress {
     bool is_quiet;     /* shows nothing */
     const char *title; /* if set, the bar shows it instead of the number of failed runs */
+    double share;      /* of the work that is done, if the number of runs is not known in advance */
     double budget_s;   /* of the whole sweep; INFINITY: none */
     double shown_s;    /* when it was last shown */
     size_t width;      /* of what stands in the line of the bar */

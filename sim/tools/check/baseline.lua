@@ -178,6 +178,7 @@ end
 
 local function record_comparison(context, known, comparison)
   local symptom, result = comparison.symptom, {}
+  if symptom.is_unconfirmed then return end
   if comparison.has_error then
     table.insert(context.warnings, ("%s fails unconfirmed, because the baseline's scenario does \z
       not run. Make a new baseline from the manifests before the change."):format(symptom.id))
@@ -244,14 +245,16 @@ function baseline.accept(context, known, outcomes)
   local comparisons = {}
   for _, outcome in ipairs(outcomes) do
     for _, symptom in ipairs(outcome.symptoms) do
-      if symptom.is_failure then
+      if symptom.seed and context.runner.is_cut_short then
+        symptom.is_unconfirmed = true
+      elseif symptom.is_failure then
         local status, comparison = classify(context, known, outcome, symptom)
         if not (status or comparison) then return symptom end
         comparisons[#comparisons + 1] = comparison
         if status then set_status(context, known, symptom, status) end
       end
     end
-    if outcome.verdict == "pass" or outcome.verdict == "fail" then
+    if (outcome.verdict == "pass" or outcome.verdict == "fail") and not outcome.is_cut_short then
       outcome.resolved = list_resolved(context, known, outcome)
     end
     if context.baseline and known.is_complete and outcome.verdict == "fail" and outcome.seeds[1]

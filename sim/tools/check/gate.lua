@@ -10,6 +10,7 @@ local list = require "sim.base.lua.list"
 local native = require "sim.tools.check.model.native"
 local operations = require "sim.tools.check.runs.operations"
 local patch = require "sim.tools.check.model.patch"
+local progress = require "sim.tools.check.progress"
 local release_change = require "sim.tools.check.runs.release_change"
 local releases = require "sim.base.lua.releases"
 local report = require "sim.tools.check.report"
@@ -178,8 +179,8 @@ end
 
 -- ---- The runs -----------------------------------------------------------------------------------
 
-local function run(context, plan, is_simulated)
-  if is_simulated then return explore.run(context, plan) end
+local function run(context, plan, is_simulated, title)
+  if is_simulated then return explore.run(context, plan, title) end
   return list.map(plan, function(operation)
     return judge.judge(context, list.copy(operation, { skipped = UNCHANGED }), {})
   end)
@@ -204,7 +205,7 @@ local function run_old(old, outcomes, is_simulated)
       and not (operation.symptoms[1] or new.operation.symptoms[1])
     reused[#reused + 1] = is_same and new or nil
     return not is_same
-  end), is_simulated), reused)
+  end), is_simulated, "old manifests"), reused)
   for _, outcome in ipairs(outcomes) do outcome.before = find_named(found, outcome.name) end
   return found
 end
@@ -219,18 +220,32 @@ local function accept_rollout(between, old, rolled, old_outcomes)
   local usual = list.map(names, function(name)
     local only = list.copy(old, { only = { name } })
     return find_named(old_outcomes, name)
-      or find_named(explore.run(only, assert(operations.plan(only))), name)
+      or find_named(explore.run(only, assert(operations.plan(only)), "old manifests"), name)
   end)
   open = list.filter(open, function(symptom)
     symptom.is_accepted = list.filter(list_failures(usual), function(other)
       return other.kind == symptom.kind and (symptom.seconds or 0) <= 2 * (other.seconds or 0)
         and (symptom.files or 0) <= 2 * (other.files or 0)
     end)[1] ~= nil
+    symptom.is_unconfirmed = between.runner.is_cut_short
     return not symptom.is_accepted
   end)
   if release_change.classify(between) == "none" then
     baseline.compare_with(between, usual[1], rolled[1], open)
   end
+end
+
+local function compare_manifests(context, old, plan, is_simulated)
+  local between = context.change.rollout
+  local rolled = run(between, plan_rollout(between), is_simulated)
+  local outcomes = run(context, plan, is_simulated)
+  local old_outcomes =
+    run_old(context.model.placement.zones and with_zones(old) or old, outcomes, is_simulated)
+  local known = gate.as_baseline(old, old_outcomes)
+  baseline.follow_renames(known, context.model)
+  baseline.accept(context, known, outcomes)
+  accept_rollout(between, old, rolled, old_outcomes)
+  return list.extend(rolled, outcomes)
 end
 
 --- Runs the rollout, and the operations on both sets of manifests. Sets `context.change`.
@@ -243,15 +258,10 @@ function gate.run(context, old, plan)
   local between = change.rollout
   context.change = change
   list.extend(context.unjudged, transition.list_unjudged(between))
-  local rolled = run(between, plan_rollout(between), change.is_simulated)
-  local outcomes = run(context, plan, change.is_simulated)
-  local old_outcomes =
-    run_old(context.model.placement.zones and with_zones(old) or old, outcomes, change.is_simulated)
-  local known = gate.as_baseline(old, old_outcomes)
-  baseline.follow_renames(known, context.model)
-  baseline.accept(context, known, outcomes)
-  accept_rollout(between, old, rolled, old_outcomes)
-  return list.extend(rolled, outcomes)
+  local outcomes = compare_manifests(context, old, plan, false)
+  if not change.is_simulated then return outcomes end
+  progress.begin(context, outcomes)
+  return compare_manifests(context, old, plan, true)
 end
 
 -- ---- The findings -------------------------------------------------------------------------------

@@ -1,13 +1,18 @@
 -- Runs `replisim check`: runs the operations, searches for fixes, and returns the outputs.
+local Runner = require "sim.tools.check.runs.runner"
 local baseline = require "sim.tools.check.baseline"
+local changes = require "sim.tools.check.remedies.changes"
 local conditions = require "sim.tools.check.conditions"
 local delivery = require "sim.tools.check.delivery.delivery"
 local explore = require "sim.tools.check.runs.explore"
 local load = require "sim.tools.check.model.load"
 local gate = require "sim.tools.check.gate"
+local judge = require "sim.tools.check.runs.judge"
+local list = require "sim.base.lua.list"
 local native = require "sim.tools.check.model.native"
 local operations = require "sim.tools.check.runs.operations"
 local outlook = require "sim.tools.check.diagnosis.outlook"
+local progress = require "sim.tools.check.progress"
 local report = require "sim.tools.check.report"
 local safeguards = require "sim.tools.check.safeguards"
 local stored = require "sim.tools.check.model.stored"
@@ -22,6 +27,10 @@ local verdict = require "sim.tools.check.verdict"
 ---@field model preflight.Model
 ---@field target? preflight.Model the manifests of --to
 ---@field load preflight.Load
+---@field runner preflight.Runner all contexts of a check share it
+---@field is_reference boolean the manifests are those of --from
+---@field is_fail_fast boolean --fail-fast was given
+---@field omitted_fixes table<string, true> the names of --without-fix
 ---@field limits table<string, preflight.Limit> the values of --at-most by measure, without defaults
 ---@field seeds integer[] in ascending order
 ---@field only? string[] the names of --only
@@ -56,7 +65,10 @@ local verdict = require "sim.tools.check.verdict"
 ---@field fail_on? string
 ---@field is_strict boolean
 ---@field accept string[] each may list several names, separated by commas
+---@field without_fix string[] likewise
+---@field is_fail_fast boolean
 ---@field is_verbose boolean
+---@field is_json boolean
 
 ---@class preflight.Response has either a refusal or all other members
 ---@field refusal? string
@@ -94,26 +106,32 @@ local function each_accepted(request) return table.concat(request.accept, ","):g
 
 --- With --from, returns the context of the old manifests, or of the new ones once the old are `known`.
 ---@param request preflight.Request
+---@param runner preflight.Runner
 ---@param known? preflight.Baseline
 ---@return preflight.Context?, string?
-local function make_context(request, known)
+local function make_context(request, runner, known)
   local only, cause = parse_only(request)
   if only == false then return nil, cause end
   local context = {
     model = native.complete_model(request.is_change and known and request.target or request.model),
     target = not request.is_change and request.target and native.complete_model(request.target)
       or nil,
+    runner = runner, is_fail_fast = request.is_fail_fast,
+    is_reference = request.is_change and not known,
     limits = request.limits, seeds = {}, only = only, no_fixes = request.no_fixes,
     is_exact = request.is_exact, fail_on = request.fail_on or "all",
     is_strict = request.is_strict, accepted = {}, unjudged = {}, warnings = {},
     out = request.out and request.out:match("^(.+[^/])/*$") or request.out,
   }
+  context.omitted_fixes, cause = changes.parse_names(request.without_fix)
+  if cause then return nil, cause end
   for name in each_accepted(request) do context.accepted[name] = true end
   if known then baseline.follow_renames(known, context.model) end
   cause = conditions.choose(context, request, known)
   if cause then return nil, cause end
   context.list_lost_safeguards = known and safeguards.inspector(known.missing_safeguards)
   context.unjudged = operations.list_single_pods(context)
+  context.unjudged[#context.unjudged + 1] = load.describe_excess(context)
   safeguards.note_short_grace(context)
   return context
 end
@@ -134,7 +152,7 @@ end
 local function explain_empty_check(context, outcomes)
   local reasons = {}
   for _, outcome in ipairs(outcomes) do
-    if #outcome.seeds > 0 then return nil end
+    if outcome.operation.text then return nil end
     reasons[#reasons + 1] = outcome.reason and ("\n  %s: %s"):format(outcome.name, outcome.reason)
   end
   for _, outcome in ipairs(outcomes) do
@@ -167,28 +185,36 @@ local function add_scenarios(files, outcomes)
   return files
 end
 
+local function run_plan(context, plan)
+  local unrun = list.map(plan, function(operation) return judge.judge(context, operation, {}) end)
+  local has_conflict = context.known and baseline.accept(context, context.known, unrun)
+  if not has_conflict then progress.begin(context, unrun) end
+  return explore.run(context, plan)
+end
+
 ---@param request preflight.Request
 ---@return preflight.Response
 function main.check(request)
   local known, cause, old, context, plan
+  local runner = Runner.new(request.is_exact or request.is_verbose or request.is_json)
   if request.baseline then
     known, cause = stored.read(request.baseline.document)
     if not known then
       return { refusal = ("--baseline %s: %s"):format(request.baseline.path, cause) }
     end
   elseif request.is_change then
-    old, cause = make_context(request)
+    old, cause = make_context(request, runner)
     if not old then return { refusal = cause } end
     known = gate.as_baseline(old, {})
   end
-  context, cause = make_context(request, known)
+  context, cause = make_context(request, runner, known)
   if context then plan, cause = operations.plan(context) end
   if not (context and plan) then return { refusal = cause } end
 
   for _, text in ipairs(load.list_warnings(context.load)) do
     table.insert(context.warnings, text)
   end
-  local outcomes = old and gate.run(context, old, plan) or explore.run(context, plan)
+  local outcomes = old and gate.run(context, old, plan) or run_plan(context, plan)
   local undecided = known and not old and baseline.accept(context, known, outcomes)
   cause = undecided and conditions.explain_conflict(context, request, undecided)
     or not old and explain_empty_check(context, outcomes) or nil
@@ -197,15 +223,17 @@ function main.check(request)
   if not context.out and (request.is_verbose or has_failure_or_error(outcomes)) then
     context.out = native.make_folder()
   end
+  progress.stop_if_decided(context, outcomes)
   local findings = (old and gate or upgrade).list_findings(context, outcomes)
-  outlook.add(context, outcomes, findings)
+  progress.stop_if_decided(context, outcomes)
+  Runner.try(outlook.add, context, outcomes, findings)
   local files = add_scenarios(delivery.prepare(context, findings), outcomes)
   warn_of_unused_names(context, request)
   ---@type preflight.Report
   local result = {
     verdict = verdict.of_check(context, outcomes), context = context, outcomes = outcomes,
     findings = findings, arguments = request.arguments, folder = context.out,
-    is_verbose = request.is_verbose,
+    is_verbose = request.is_verbose, stopped_by = runner.is_cut_short and runner.stop_reason or nil,
   }
   return { document = report.document(result), json = report.json(result), files = files }
 end

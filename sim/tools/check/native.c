@@ -34,12 +34,12 @@ static int import_objects(lua_State *lua)
 }
 
 /* The stack of native.run. */
-enum { TASKS_INDEX = 1, TITLE_INDEX, CALLBACK_INDEX, RESULTS_INDEX };
+enum { TAKE_INDEX = 1, FINISH_INDEX, TASKS_INDEX };
 
 /* A task that has started. It borrows its strings from the Lua task. */
 struct job {
     struct sweep_task task;
-    lua_Integer number; /* the task's position in Lua */
+    lua_Integer number; /* its position in the table at TASKS_INDEX */
 };
 
 /* One call of native.run. */
@@ -47,8 +47,7 @@ struct batch {
     const struct preflight_host *host; /* borrowed */
     lua_State *lua;                    /* borrowed */
     SIM_ARRAY(struct job *) jobs;      /* owned, as is each element */
-    struct sweep_state state;
-    char note[PROCESS_NOTE_BYTES]; /* why the batch did not end */
+    char note[PROCESS_NOTE_BYTES];     /* empty, or the error that ended the batch */
 };
 
 static int run_in_worker(void *context, void *job, int result_file)
@@ -57,43 +56,49 @@ static int run_in_worker(void *context, void *job, int result_file)
     return sweep_worker_run(&((struct job *)job)->task, batch->host->clockwork, result_file);
 }
 
-/* Passes a result to the callback of native.run. Returns false after noting the callback's error. */
-static bool report_result(struct batch *batch, const struct job *job)
+static const char *stop_reason(const struct preflight_host *host)
 {
-    lua_State *lua = batch->lua;
-    lua_pushvalue(lua, CALLBACK_INDEX);
-    lua_rawgeti(lua, TASKS_INDEX, job->number);
-    lua_rawgeti(lua, RESULTS_INDEX, job->number);
-    lua_pushinteger(lua, (lua_Integer)batch->jobs.count);
-    if (lua_pcall(lua, 3, 0, 0) != LUA_OK) {
-        (void)snprintf(batch->note, sizeof batch->note, "%s", luaL_tolstring(lua, -1, NULL));
-        return false;
+    if (host->clockwork->is_interrupted()) {
+        return "signal";
     }
-    batch->state.planned = lua_rawlen(lua, TASKS_INDEX);
-    return true;
+    return host->clockwork->now() >= host->deadline_s ? "budget" : NULL;
 }
 
-static bool store_result(void *context, const struct process_ended *ended)
+/* Calls a Lua function, and leaves one value on the stack. Returns true if it has returned a true value. */
+static bool call_back(struct batch *batch, int argument_count)
+{
+    if (lua_pcall(batch->lua, argument_count, 1, 0) != LUA_OK) {
+        (void)snprintf(batch->note, sizeof batch->note, "%s", luaL_tolstring(batch->lua, -1, NULL));
+        return false;
+    }
+    return lua_toboolean(batch->lua, -1);
+}
+
+static bool pass_result(void *context, const struct process_ended *ended)
 {
     struct batch *batch = context;
     const struct job *job = ended->job;
+    if (stop_reason(batch->host) != NULL) { /* The same signal may have killed the worker. */
+        return false;
+    }
     struct sweep_gathered gathered;
     sweep_gather(ended, &job->task, &gathered);
+    lua_settop(batch->lua, TASKS_INDEX);
+    lua_pushvalue(batch->lua, FINISH_INDEX);
+    lua_rawgeti(batch->lua, TASKS_INDEX, job->number);
     sim_lua_push_json(batch->lua, gathered.result);
-    lua_rawseti(batch->lua, RESULTS_INDEX, job->number);
     sweep_gathered_clear(&gathered);
-    batch->state.ran += 1;
-    return lua_isnil(batch->lua, CALLBACK_INDEX) || report_result(batch, job);
+    return call_back(batch, 2);
 }
 
-/* Returns the job of the first task that has not started. */
+/* Pops a task from the stack, and returns its job. */
 static struct job *add_job(struct batch *batch)
 {
     lua_State *lua = batch->lua;
     struct job *job = sim_calloc(1, sizeof *job);
     *SIM_APPEND(batch->jobs) = job;
     job->number = (lua_Integer)batch->jobs.count;
-    RP_ASSERT(lua_rawgeti(lua, TASKS_INDEX, job->number) == LUA_TTABLE);
+    RP_ASSERT(lua_istable(lua, -1));
     RP_ASSERT(lua_getfield(lua, -1, "name") == LUA_TSTRING);
     RP_ASSERT(lua_getfield(lua, -2, "text") == LUA_TSTRING);
     RP_ASSERT(lua_getfield(lua, -3, "seed") == LUA_TNUMBER);
@@ -108,53 +113,62 @@ static struct job *add_job(struct batch *batch)
     (void)lua_getfield(lua, -4, "skips_guarantees");
     job->task.script.withouts = GUARANTEES;
     job->task.script.without_count = lua_toboolean(lua, -1) ? SIM_GUARANTEE_COUNT : 0;
+    (void)lua_getfield(lua, -5, "is_lean");
+    job->task.script.is_lean = lua_toboolean(lua, -1);
     lua_pop(lua, 5);
+    lua_rawseti(lua, TASKS_INDEX, job->number);
     return job;
 }
 
-/* Returns false if the batch did not end. */
-static bool run_batch(struct batch *batch, const char *title)
+static void run_batch(struct batch *batch)
 {
     const struct preflight_host *host = batch->host;
     const struct process_pool_spec spec = {.jobs = host->jobs,
                                            .kill_after_s = host->timeout_s + KILL_GRACE_S,
                                            .now = host->clockwork->now,
                                            .work = run_in_worker,
-                                           .ended = store_result,
+                                           .ended = pass_result,
                                            .context = batch};
     struct process_pool *pool = process_pool_new(&spec);
-    const double began_s = spec.now();
-    bool is_ok = true;
-    while (batch->state.ran < batch->state.planned && is_ok && !host->clockwork->is_interrupted()) {
-        if (batch->jobs.count < batch->state.planned && process_pool_has_room(pool)) {
-            is_ok = process_pool_start(pool, add_job(batch), batch->note) == 0;
+    bool goes_on = true;
+    while (goes_on && stop_reason(host) == NULL) {
+        lua_settop(batch->lua, TASKS_INDEX);
+        lua_pushvalue(batch->lua, TAKE_INDEX);
+        if (process_pool_has_room(pool) && call_back(batch, 0)) {
+            goes_on = process_pool_start(pool, add_job(batch), batch->note) == 0;
         } else {
-            batch->state.elapsed_s = spec.now() - began_s;
-            host->show_progress(title, &batch->state);
-            is_ok = process_pool_wait(pool, TICK_S);
+            goes_on = batch->note[0] == '\0' && process_pool_running(pool) > 0 &&
+                      process_pool_wait(pool, TICK_S);
         }
     }
     process_pool_free(pool);
-    host->show_progress(title, NULL);
-    return is_ok && !host->clockwork->is_interrupted();
 }
 
 static int run(lua_State *lua)
 {
-    luaL_checktype(lua, TASKS_INDEX, LUA_TTABLE);
-    const char *title = luaL_checkstring(lua, TITLE_INDEX);
-    lua_settop(lua, CALLBACK_INDEX);
+    lua_settop(lua, FINISH_INDEX);
     lua_newtable(lua);
-    struct batch batch = {.host = host_of(lua),
-                          .lua = lua,
-                          .state = {.planned = lua_rawlen(lua, TASKS_INDEX)},
-                          .note = "interrupted"};
-    const bool is_complete = run_batch(&batch, title);
+    struct batch batch = {.host = host_of(lua), .lua = lua};
+    run_batch(&batch);
     for (size_t index = 0; index < batch.jobs.count; index += 1) {
         free(batch.jobs.items[index]);
     }
     free(batch.jobs.items);
-    return is_complete ? 1 : luaL_error(lua, "%s", batch.note);
+    lua_pushstring(lua, stop_reason(batch.host));
+    return batch.note[0] == '\0' ? 1 : luaL_error(lua, "%s", batch.note);
+}
+
+static int show_progress(lua_State *lua)
+{
+    host_of(lua)->show_progress(luaL_checkstring(lua, 1), (uint64_t)luaL_checkinteger(lua, 2),
+                                luaL_checknumber(lua, 3));
+    return 0;
+}
+
+static int print_line(lua_State *lua)
+{
+    host_of(lua)->print_line(luaL_checkstring(lua, 1));
+    return 0;
 }
 
 static int parse_quantity(lua_State *lua)
@@ -202,6 +216,7 @@ static void call_main(lua_State *lua, void *context)
     static const luaL_Reg functions[] = {
         {"import_objects", import_objects}, {"run", run},
         {"parse_quantity", parse_quantity}, {"walk_seconds", walk_seconds},
+        {"show_progress", show_progress},   {"print_line", print_line},
         {"make_folder", make_folder},       {NULL, NULL}};
     struct main_call *call = context;
     lua_getglobal(lua, "require");

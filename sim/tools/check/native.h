@@ -12,14 +12,16 @@ struct preflight_host {
     uint32_t jobs;
     double timeout_s; /* the limit on the real time of one run */
     const struct sweep_clockwork *clockwork;
-    /* Reports the progress of a batch of runs. `state` is NULL when the batch has ended. */
-    void (*show_progress)(const char *title, const struct sweep_state *state);
+    double deadline_s; /* on the clock of `clockwork`: no run continues after it */
+    /* `share` estimates how much of the whole check is done. */
+    void (*show_progress)(const char *title, uint64_t run_count, double share);
+    void (*print_line)(const char *text); /* on standard error */
     /* Creates the directory that takes the place of --out, and returns its path, or NULL if it cannot. */
     const char *(*make_folder)(void);
 };
 
 /* Takes the preflight.Request of main.lua and returns its preflight.Response, which the caller owns. After an
- * interrupt or an internal error, returns NULL and appends a message to `error_out`. */
+ * internal error, returns NULL and appends a message to `error_out`. */
 json_t *preflight_check(json_t *request, struct preflight_host *host,
                         struct sim_builder *error_out);
 

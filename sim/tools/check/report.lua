@@ -1,6 +1,7 @@
 -- Turns the report of a check into the document that --json prints and that every view reads (docs/results.md).
 local native = ...
 local candidate = require "sim.tools.check.remedies.candidate"
+local contrast = require "sim.tools.check.runs.contrast"
 local filter = require("sim.base.lua.list").filter
 local flushes = require "sim.tools.check.model.flushes"
 local format = require "sim.base.lua.format"
@@ -31,6 +32,7 @@ local METRICS = "lost_files lost_buffers lost_bytes unregistered_files unregiste
 ---@field arguments string the command line after "replisim check", quoted for a shell
 ---@field folder? string the directory that has OPERATION.lua and the patches: --out, or else a temporary one
 ---@field is_verbose? boolean
+---@field stopped_by? preflight.StopReason the answer is incomplete
 
 --- Copies the named members of `source` into `target`. Only members that are named reach any output.
 local function pick(source, names, target)
@@ -96,7 +98,8 @@ end
 local function describe_symptom(source, symptom)
   return pick(symptom, "id kind operation is_failure workload scaled pod seconds files bytes \z
     failed_seeds small_failed_seeds is_small_only has_doubled_rows is_closed_gate is_orphan \z
-    is_from_buffer sentence part mean baseline", { is_accepted = symptom.is_accepted or false,
+    is_from_buffer is_gated sentence part mean typical baseline", {
+    is_accepted = symptom.is_accepted or false,
     is_failing = verdict.is_failing(source.context, symptom) })
 end
 
@@ -120,7 +123,8 @@ local function describe_operation(source, outcome)
           is_stuck = #filter(before.symptoms, function(each) return each.kind == "stuck" end) > 0 })
       or nil,
     runs = #outcome.seeds, is_trial = outcome.operation.is_trial,
-    locked_out_runs = #lockouts,
+    locked_out_runs = #lockouts, is_cut_short = outcome.is_cut_short,
+    screened_runs = outcome.screen and #outcome.screen.seeds,
     refused_runs = #filter(lockouts, function(run) return run.refused_s end),
     small = outcome.exploration and describe_exploration(source, outcome),
     limits_s = next(outcome.operation.limits) and outcome.operation.limits or nil,
@@ -136,7 +140,8 @@ end
 local function describe_with_fixes(source, outcome)
   local fixed = setmetatable({ context = source.context.fixed }, { __index = source })
   return pick(describe_operation(fixed, outcome),
-    "verdict reason depends_on runs small locked_out_runs visible_s symptoms " .. METRICS)
+    "verdict reason depends_on runs screened_runs small locked_out_runs visible_s symptoms "
+      .. METRICS)
 end
 
 local function describe_fix(source, fix)
@@ -144,6 +149,9 @@ local function describe_fix(source, fix)
     values short_caution", {
     short_text = table.concat(candidate.sentences(fix, "text",
       candidate.short_names(source.context.target or source.context.model)), " "),
+    trade_offs = map(candidate.sentences(fix, "trade_off"), function(name, index)
+      return { name = name, price = candidate.sentences(fix, "price")[index] }
+    end),
     patches = map(fix.patches, function(patch)
       local file = path_in_folder(source, patch.name) or patch.name
       return { file = file, lines = split_lines(patch.text) }
@@ -266,7 +274,8 @@ local function describe(source)
   local context = source.context
   return printable(pick(context.model, "release release_title is_arc counts", {
     version = stored.VERSION,
-    verdict = source.verdict,
+    verdict = source.verdict, stopped_by = source.stopped_by,
+    work = pick(context.runner, "runs events"),
     command = "replisim check " .. source.arguments,
     folder = source.folder,
     target = context.target and pick(context.target, "release release_title counts"),
@@ -280,10 +289,13 @@ local function describe(source)
     operations = map(source.outcomes, function(outcome)
       local operation = describe_operation(source, outcome)
       operation.with_fixes = outcome.with_fixes and describe_with_fixes(source, outcome.with_fixes)
+      operation.contrast = (outcome.before or outcome.with_fixes)
+        and contrast.of(outcome.before or outcome, outcome.with_fixes or outcome, context.seeds)
       return operation
     end),
     side_effects = map(context.side_effects or {}, function(effect)
-      return pick(effect, "finding is_new", { symptom = describe_symptom(source, effect.symptom) })
+      return pick(effect, "finding is_new is_unsure trade_off",
+        { symptom = describe_symptom(source, effect.symptom) })
     end),
     findings = map(source.findings, function(finding)
       return describe_finding(source, finding)

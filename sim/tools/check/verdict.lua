@@ -52,6 +52,33 @@ function verdict.list_unjudged(context)
   return found
 end
 
+--- Returns true if a failure in a run may yet be excused by the old manifests, or as the release's.
+---@param context preflight.Context
+---@return boolean
+function verdict.may_excuse(context)
+  return context.known ~= nil or context.is_reference or context.fail_on == "manifests"
+end
+
+local function fails_strictly(context)
+  return context.is_strict and #list.filter(verdict.list_unjudged(context),
+    function(item) return not item.is_accepted end) > 0
+end
+
+--- Returns true if no further run could let the check pass.
+---@param context preflight.Context
+---@param outcomes preflight.Outcome[] they have been compared with the baseline, if there is one
+---@return boolean
+function verdict.is_certain_failure(context, outcomes)
+  for _, outcome in ipairs(outcomes) do
+    for _, symptom in ipairs(outcome.symptoms) do
+      local is_own = not symptom.seed or symptom.is_regression or symptom.part == "manifests"
+      local counts = not symptom.is_unconfirmed and (is_own or context.fail_on == "all")
+      if counts and verdict.is_failing(context, symptom) then return true end
+    end
+  end
+  return fails_strictly(context)
+end
+
 --- Returns the verdict of a check. One that ran no operation passes only with --from.
 ---@param context preflight.Context
 ---@param outcomes preflight.Outcome[]
@@ -59,10 +86,11 @@ end
 function verdict.of_check(context, outcomes)
   local has = {}
   for _, outcome in ipairs(outcomes) do has[verdict.of_operation(context, outcome)] = true end
-  local open = list.filter(context.is_strict and verdict.list_unjudged(context) or {},
-    function(item) return not item.is_accepted end)
   if has.error then return "error" end
-  if has.fail or open[1] then return "fail" end
+  if context.runner.is_cut_short then
+    return verdict.is_certain_failure(context, outcomes) and "fail" or "error"
+  end
+  if has.fail or fails_strictly(context) then return "fail" end
   return (has.pass or has.accepted or has.release or context.change) and "pass" or "error"
 end
 

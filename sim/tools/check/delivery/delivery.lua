@@ -241,6 +241,7 @@ local function describe_commands(context, fix, differences, plan, is_held, prepa
   add_unique(own, patch.find(differences, "must_recreate", true) and wording.RECREATE)
   fix.short_caution = own[1] and table.concat(own, " ")
   add_unique(cautions, patch.find(differences, "must_recreate", true) and wording.RECREATE)
+  list.extend(cautions, candidate.sentences(fix, "price"))
   list.extend(cautions, candidate.sentences(fix, "caution"))
   fix.apply, fix.caution = commands, cautions[1] and table.concat(cautions, " ")
 end

@@ -4,7 +4,6 @@
 -- failure that the fixed manifests have in every rolling restart too does not count, unless it loses data.
 local judge = require "sim.tools.check.runs.judge"
 local list = require "sim.base.lua.list"
-local native = require "sim.tools.check.model.native"
 local operations = require "sim.tools.check.runs.operations"
 local patch = require "sim.tools.check.model.patch"
 local rollout = require "sim.tools.check.runs.rollout"
@@ -112,17 +111,18 @@ local function plan_rollout(context, fixed, held, pauses_writes)
 end
 
 --- Returns the failures of a few runs, the gravest first, or nil and the error of a run. Also returns the scenario.
-local function run(context, operation, file_count)
+local function run(context, operation, file_count, seed_count)
   operation.symptoms = {}
   local text = scenario.write(context, operation, operation.draft, file_count)
-  local function task_of(seed) return { name = operation.name, text = text, seed = seed } end
-  local tasks = { task_of(context.seeds[1]) }
-  local results = native.run(tasks, "simulating the rollout of the fixes", function(task, result)
-    result.seed = task.seed
-    -- One run that loses data decides, and such runs are the slowest.
-    if #tasks > 1 or result.lost and result.lost.count > operation.file_limits.lost then return end
-    for offset = 1, SEED_COUNT - 1 do tasks[#tasks + 1] = task_of(task.seed + offset) end
-  end)
+  local tasks, results = {}, {}
+  for index = 1, seed_count do
+    tasks[index] = { name = operation.name, text = text, seed = context.seeds[1] + index - 1,
+      index = index, skips_guarantees = context.model.is_arc }
+  end
+  if not context.runner:run(tasks, "rolling out fixes",
+    function(task, result) results[task.index] = result end) then
+    return nil, "the check was stopped"
+  end
   local outcome = judge.judge(context, operation, results)
   if outcome.verdict == "error" then return nil, outcome.reason end
   -- Without replication, the results are incomplete before the rollout begins.
@@ -155,7 +155,7 @@ local function run_control(context, fixed, file_count)
   context.target = nil
   local plan = assert(operations.plan(context))
   local operation = plan[#plan]
-  return operation.draft and run(context, operation, file_count) or {}
+  return operation.draft and run(context, operation, file_count, SEED_COUNT) or {}
 end
 
 local function count_files(context, restarted)
@@ -184,13 +184,6 @@ function order.find(context, fixed, known)
   list.sort_by(restarted, function(workload) return workload.role == "writer" and 1 or 0 end)
   local found = { verdict = "unknown", restarted = restarted, held = {}, seed_count = SEED_COUNT,
     file_count = count_files(context, restarted) }
-  local function try(held, pauses_writes)
-    local planned, operation = plan_rollout(context, fixed, held, pauses_writes)
-    if not planned then return nil, operation end
-    return run(planned, operation, found.file_count)
-  end
-  local failures, text = try({}, false)
-  if not failures then return list.copy(found, { reason = text }) end
   local control ---@type preflight.Symptom[]?
   local function harm_of(symptoms)
     local harm = find_harm(context, symptoms, known)
@@ -199,6 +192,18 @@ function order.find(context, fixed, known)
     local usual = list.extend(list.copy(control), known)
     return find_harm(context, symptoms, usual)
   end
+  local function try(held, pauses_writes)
+    local planned, operation = plan_rollout(context, fixed, held, pauses_writes)
+    if not planned then return nil, operation end
+    for seed_count = 1, SEED_COUNT do
+      local failures, text = run(planned, operation, found.file_count, seed_count)
+      if not failures or harm_of(failures) or seed_count == SEED_COUNT then
+        return failures, text
+      end
+    end
+  end
+  local failures, text = try({}, false)
+  if not failures then return list.copy(found, { reason = text }) end
   found.scenario, found.harm = text, harm_of(failures)
   if not found.harm then return list.copy(found, { verdict = "safe", usual = failures[1] }) end
   found.held = list.filter(restarted, function(workload) return workload.kind == "StatefulSet" end)
@@ -209,6 +214,9 @@ function order.find(context, fixed, known)
     if failures and not found.remaining then
       return list.copy(found, { verdict = "needs_order", usual = failures[1] })
     end
+  end
+  if context.runner.is_cut_short then
+    return list.copy(found, { reason = "the check was stopped", held = {} })
   end
   return list.copy(found, { verdict = "unsafe" })
 end

@@ -121,7 +121,8 @@ function defects.name(work, experiments, base, choice)
   local rows = list_defects(base.context)
   work.title = "naming defects"
   trial.each(work, experiments, function(experiment)
-    local fixed = choice.is_fixed[experiment.operation.name] and choice.candidate_for(experiment)
+    local uses_fixes = choice.is_fixed[experiment.operation.name] or experiment.is_dense
+    local fixed = uses_fixes and choice.candidate_for(experiment)
     name_in(experiment, find_runs(experiment, fixed or base, base), rows)
     -- A defect can also defeat the remedy, as when a query gate opens too early.
     local remedied = experiment.is_unexplained and choice.known_for(experiment)

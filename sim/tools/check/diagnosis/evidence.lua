@@ -9,7 +9,7 @@ local words = require "reports.lag.words"
 
 local evidence = {}
 
-local TOO_RARE = "It is too rare on new random seeds to tell whether a remedy removes it."
+local TOO_RARE = "It is too rare to tell whether a remedy removes it."
 local SEEDS_MIN = 6
 
 --- Returns the largest size among failures, as in " (up to 5 min and 12 files)", or "" if they have none.
@@ -49,12 +49,16 @@ function evidence.describe_fix(finding, base, choice, fix_count)
     local fixed = choice.candidate_for(experiment)
     local seed_count = math.max(experiment.evidence_count or experiment.seed_count, SEEDS_MIN)
     local seeds = experiment:seeds(seed_count, base, fixed)
-    local old = Experiment.summarize(experiment:sizes(base, seeds))
-    local new = Experiment.summarize(experiment:sizes(fixed, seeds))
+    local known = experiment.is_provisional and experiment.known or {}
+    if known.seeds then
+      seeds = experiment.is_dense and known.seeds or experiment:table_seeds(known.seeds)
+    end
+    local old = Experiment.summarize(experiment:sizes(base, seeds, known.file_count))
+    local new = Experiment.summarize(experiment:sizes(fixed, seeds, known.file_count))
     fix.seeds, fix.failed_seeds = #seeds, #new
-    fix.evidence = ("With %s, the finding appeared in %d of %s with new random seeds%s%s; \z
+    fix.evidence = ("With %s, the finding appeared in %d of %s%s%s; \z
       without, in %d%s.%s%s"):format(fix_count == 1 and "this fix" or "all fixes", #new,
-      words.counted(#seeds, "run"), experiment.is_sparse and " and fewer new files" or "",
+      words.counted(#seeds, "run"), experiment.is_sparse and " with fewer new files" or "",
       describe_size(new), #old, describe_size(old),
       new[1] and " No known remedy removes the rest." or "", repeat_worst_run(fix, first, fixed))
   end
@@ -121,7 +125,7 @@ function evidence.describe_failure(context, finding)
       or TOO_RARE }
   end
   local result = counts.is_table and ""
-    or (" It stayed in %d of %s with new random seeds%s."):format(#counts.failures,
+    or (" It stayed in %d of %s%s."):format(#counts.failures,
       words.counted(counts.runs, "run"), describe_size(counts.failures))
   if first and counts.repeated > 0 then
     result = result .. (" Removing %s from the model ended it in %s."):format(

@@ -1,8 +1,9 @@
 -- An experiment compares one kind of symptom, in one operation, between candidates.
 --
--- It has random seeds of its own and the fewest old and new files that show the symptom. Its answer therefore hardly
--- depends on --seeds or --only, and costs little more for a large cluster than for a small one.
+-- It begins with the cheap runs of the table, so most of its runs with the user's manifests, and with all fixes, cost
+-- nothing. It continues with further seeds, so its answer hardly depends on their number in --seeds.
 local effect = require "sim.tools.check.runs.effect"
+local explore = require "sim.tools.check.runs.explore"
 local flushes = require "sim.tools.check.model.flushes"
 local list = require "sim.base.lua.list"
 local trial = require "sim.tools.check.runs.trial"
@@ -16,6 +17,7 @@ local trial = require "sim.tools.check.runs.trial"
 ---@field file_count integer
 ---@field is_sparse boolean its runs make far fewer new files than those of the table
 ---@field is_dense? boolean it has changed to the true rate, whose runs are too costly to decide a narrow difference
+---@field outcome? preflight.Outcome that of the table
 ---@field small_file_count? integer that of the table's runs with less data
 ---@field targets table<integer, true> the seeds that hit the affected pods, modulo the operation's `variants`
 ---@field seed_count integer in this many seeds the symptom is expected FAILURES_MIN times, unless it is rare
@@ -24,20 +26,16 @@ local trial = require "sim.tools.check.runs.trial"
 local Experiment = {}
 Experiment.__index = Experiment
 
-local FIRST_SEED = 1 << 32 -- above all that --seeds accepts
 local ROUNDS = { 3, 6, 10, 16, 24, 32, 48 } -- the numbers of seeds after which an experiment may end
 local FAILURES_MIN = 3
 local ERROR_SIZE = 1 << 30
 local WINS_MIN = 8 -- A rare symptom needs this many failures for a clear difference (effect.lua).
-local FILES_MIN = 64 -- enough for the merges of all steps
-local REFILL_S = 60 -- A refill of this length outlasts the limits, and the restart of a pod.
-local GROWS_WITH_REFILL =
-  { lost = true, incomplete = true, no_reader = true, no_writer = true, visible = true }
 local LARGE_FILES = 10000
 local OVERFLOW_FILES = 1280 -- These overflow a pull queue of the default size.
 local SIZE_STEP = 8 -- the factor between two numbers of files
 --- A symptom is removed if its mean size shrinks by this factor.
 Experiment.FACTOR = 4
+Experiment.FAILURES_MIN = FAILURES_MIN
 Experiment.FEW_SEEDS, Experiment.MANY_SEEDS = 10, ROUNDS[#ROUNDS]
 
 --- Returns what the symptoms of one experiment have in common. The workload is not part of it, because a change that
@@ -46,20 +44,6 @@ Experiment.FEW_SEEDS, Experiment.MANY_SEEDS = 10, ROUNDS[#ROUNDS]
 ---@return string
 function Experiment.key(symptom)
   return ("%s/%s"):format(symptom.operation, symptom.is_closed_gate and "gate" or symptom.kind)
-end
-
---- Returns the number of files with which an experiment begins.
----@param context preflight.Context
----@param operation preflight.Operation
----@param kind string
----@return integer
-function Experiment.small_size(context, operation, kind)
-  local load, count = context.load, FILES_MIN
-  if operation.reads_all_data and GROWS_WITH_REFILL[kind] then
-    local bytes_per_s = load.copy_bytes_per_s
-    count = math.max(count, math.ceil(REFILL_S * bytes_per_s / load.file_bytes))
-  end
-  return 3 * count > 2 * load.file_count and load.file_count or count
 end
 
 ---@param work preflight.Work
@@ -78,15 +62,16 @@ function Experiment.new(work, base, symptoms)
   return setmetatable({ work = work, operation = operation, kind = first.kind, symptoms = symptoms,
     limit_s = first.limit_s, targets = targets, seed_count = ROUNDS[1],
     is_sparse = flushes.during(base.context, operation.is_upgrade).sparse ~= nil,
-    file_count = Experiment.small_size(base.context, operation, first.kind) }, Experiment)
+    file_count = explore.count_cheap_files(base.context, operation) }, Experiment)
 end
 
 --- Returns the first seeds of all experiments.
+---@param work preflight.Work
 ---@param count integer
 ---@param is_wanted? fun(seed: integer): any
 ---@return integer[]
-function Experiment.first_seeds(count, is_wanted)
-  local seeds, seed = {}, FIRST_SEED
+function Experiment.first_seeds(work, count, is_wanted)
+  local seeds, seed = {}, work.first_seed - 1
   while #seeds < count do
     seed = seed + 1
     seeds[#seeds + 1] = (not is_wanted or is_wanted(seed)) and seed or nil
@@ -103,10 +88,11 @@ function Experiment:seeds(count, ...)
   for _, candidate in ipairs { ... } do
     -- With another number of replicas, the same seed hits another pod.
     if (candidate.operations[self.operation.name] or self.operation).variants ~= variants then
-      return Experiment.first_seeds(count)
+      return Experiment.first_seeds(self.work, count)
     end
   end
-  return Experiment.first_seeds(count, function(seed) return self.targets[seed % variants] end)
+  return Experiment.first_seeds(self.work, count,
+    function(seed) return self.targets[seed % variants] end)
 end
 
 --- Returns the worst failure of this kind in each run, or false. An error counts as a huge failure.
@@ -262,6 +248,57 @@ function Experiment:is_ended(sizes, candidate, file_count)
     if Experiment.FACTOR * new > old then return false end
   end
   return true
+end
+
+--- Returns true for a symptom that is worth many seeds: anything but an outage of little more than its limit.
+---@return boolean
+function Experiment:is_grave()
+  return not self.limit_s or self.symptoms[1].seconds >= Experiment.FACTOR * self.limit_s
+end
+
+--- Returns the seeds of a few runs that show the symptom, and their number of files if they are those of the table.
+---@param base preflight.Candidate
+---@return integer[], integer?
+function Experiment:known_runs(base)
+  if self.is_dense then return self:table_runs(base.context) end
+  local seeds = Experiment.witnesses(
+    self:comparable(self:count_seeds(base, Experiment.FEW_SEEDS, true)))
+  return seeds
+end
+
+--- Returns the first seeds of the table, followed by those of `more` that lie beyond them.
+---@param more integer[]
+---@return integer[]
+function Experiment:table_seeds(more)
+  local seeds = Experiment.first_seeds(self.work, math.min(self.work.seed_count, self.FEW_SEEDS))
+  return list.extend(seeds, list.filter(more, function(seed) return seed > seeds[#seeds] end))
+end
+
+--- Returns true if the symptom has shrunk to a quarter in the table with these fixes.
+---@param base preflight.Candidate
+---@param fixed preflight.Candidate
+---@return boolean
+function Experiment:is_verified(base, fixed)
+  local known, outcome = assert(self.known), assert(self.outcome)
+  local seeds, file_count = self:table_seeds(known.seeds), known.file_count
+  local old_seeds = seeds
+  if self.is_dense then -- Only some seeds have run at the true rate.
+    old_seeds = (file_count == self.small_file_count and outcome.exploration or outcome).seeds
+  end
+  return effect.has_shrunk(self:sizes(base, old_seeds, file_count),
+    self:sizes(fixed, seeds, file_count), self, self.FACTOR)
+end
+
+--- Returns true if the mean size of the symptom shrinks by this factor in these runs. That may be luck.
+---@param before preflight.Candidate
+---@param after preflight.Candidate
+---@param factor number
+---@param seeds integer[]
+---@param file_count? integer
+---@return boolean
+function Experiment:shrinks(before, after, factor, seeds, file_count)
+  return effect.has_shrunk(self:sizes(before, seeds, file_count),
+    self:sizes(after, seeds, file_count), self, factor)
 end
 
 --- Returns "yes" if the symptom is clearly smaller with `after`, and "maybe" if the seeds or the limit on work do not

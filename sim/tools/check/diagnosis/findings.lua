@@ -4,6 +4,7 @@
 -- A finding is undecided, and fails like one of the manifests, if no experiment ran or none could decide.
 local Experiment = require "sim.tools.check.diagnosis.experiment"
 local Remedies = require "sim.tools.check.diagnosis.remedies"
+local Runner = require "sim.tools.check.runs.runner"
 local candidate = require "sim.tools.check.remedies.candidate"
 local defects = require "sim.tools.check.diagnosis.defects"
 local evidence = require "sim.tools.check.diagnosis.evidence"
@@ -26,7 +27,7 @@ local findings = {}
 ---@field changes string[] the names of its rows in changes.lua
 ---@field steps preflight.Step[]
 ---@field context preflight.Context with this fix and those before it applied
----@field seeds integer the number of new seeds that were run for the first symptom, with all fixes
+---@field seeds integer the number of seeds that were run for the first symptom, with all fixes
 ---@field failed_seeds integer how many of them still show it
 ---@field evidence string says what was run, and how often the finding remained
 ---@field side_effects preflight.Symptom[] the harm that the experiments accepted for it
@@ -99,11 +100,15 @@ local function plan_experiments(work, base, symptoms, outcomes)
     function(group) return Experiment.new(work, base, group) end)
   trial.each(work, experiments, function(experiment)
     local outcome = outcomes[experiment.operation.name]
+    experiment.outcome = outcome
     experiment.small_file_count = outcome.exploration and outcome.exploration.file_count
     for _, symptom in ipairs(experiment.symptoms) do symptom.experiment = experiment end
     local frequent_size = find_frequent_size(base.context, experiment, outcome)
     experiment:choose_size(base, frequent_size or 0)
-    if frequent_size and experiment:choose_rate(base) then
+    -- A screen chooses the worst seeds, so a slight outage that only some of them show is not frequent.
+    local is_sure = experiment:is_grave() or not outcome.screen
+      or #experiment.symptoms[1].failed_seeds == #outcome.seeds
+    if frequent_size and is_sure and experiment:choose_rate(base) then
       experiment:choose_size(base, frequent_size)
     end
   end)
@@ -121,7 +126,7 @@ local function adopt_rare(work, experiments, choice)
       local fixed = choice.candidate_for(rare)
       local seeds = rare:seeds(rare.seed_count, fixed)
       if like and not rare:comparable(rare:sizes(fixed, seeds))[1] then
-        rare.answer, rare.needs = "yes", like.needs
+        rare.answer, rare.needs, rare.is_provisional = "yes", like.needs, true
       end
     end)
 end
@@ -238,13 +243,12 @@ local function list_unfixed(context, symptoms, remedies_of)
 end
 
 --- Runs the experiments for the open symptoms of some manifests. Returns the findings that have a fix.
-local function diagnose(work, context, open, outcomes, remedies_of)
+local function run_experiments(work, context, open, outcomes, remedies_of)
   local simulated = filter(open, function(symptom) return symptom.seed end)
   local base = candidate.new(context)
   local remedies = Remedies.new(base, filter(open, function(symptom) return not symptom.seed end),
     simulated[1] ~= nil)
   for _, symptom in ipairs(open) do remedies_of[symptom] = remedies end
-  if context.no_fixes and context.fail_on ~= "manifests" then return {} end
   local experiments = plan_experiments(work, base, simulated, outcomes)
   local choice = search.choose(work, remedies, experiments)
   for _, experiment in ipairs(experiments) do
@@ -261,11 +265,12 @@ local function diagnose(work, context, open, outcomes, remedies_of)
   -- A mistake without a remedy stays in all runs, and may be the cause of what nothing else explains. Nor is
   -- lost data, or lasting harm from a change of the manifests, blamed on the release without a defect.
   local mistake_count = #open - #simulated
+  local is_restricted = next(context.omitted_fixes) ~= nil
   for _, remedy in ipairs(remedies.required) do mistake_count = mistake_count - #remedy.mistakes end
   for _, experiment in ipairs(experiments) do
     local is_lasting = experiment.kind == "lost" or experiment.operation.name == "upgrade"
       and (experiment.kind == "stuck" or experiment.kind == "unregistered")
-    if experiment.is_unexplained and (mistake_count > 0 or is_lasting) then
+    if experiment.is_unexplained and (mistake_count > 0 or is_lasting or is_restricted) then
       experiment.answer, experiment.is_unexplained, experiment.is_open = "maybe", false, true
     end
     context.unjudged[#context.unjudged + 1] = evidence.describe_unexplained(experiment)
@@ -275,6 +280,18 @@ local function diagnose(work, context, open, outcomes, remedies_of)
     end
   end
   return fixed
+end
+
+--- Like run_experiments. Without experiments, or if the check is stopped during them, all symptoms stay undecided.
+local function diagnose(work, context, open, outcomes, remedies_of)
+  if context.no_fixes and context.fail_on ~= "manifests" then return {} end
+  local needs_runs = filter(open, function(symptom) return symptom.seed end)[1] ~= nil
+  if needs_runs and context.runner.is_cut_short then return {} end
+  local fixed = Runner.try(run_experiments, work, context, open, outcomes, remedies_of)
+  for _, symptom in ipairs(fixed and {} or open) do
+    symptom.experiment, remedies_of[symptom] = nil, nil
+  end
+  return fixed or {}
 end
 
 --- Returns the findings: those with a fix, in the order in which to apply them, and then the others by part and cost.

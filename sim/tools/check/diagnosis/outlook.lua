@@ -2,7 +2,10 @@
 --
 -- The runs have the load and the seeds of the check, so a check of the fixed manifests repeats them.
 local Experiment = require "sim.tools.check.diagnosis.experiment"
+local candidate = require "sim.tools.check.remedies.candidate"
+local contrast = require "sim.tools.check.runs.contrast"
 local explore = require "sim.tools.check.runs.explore"
+local flushes = require "sim.tools.check.model.flushes"
 local harm = require "reports.check.harm"
 local judge = require "sim.tools.check.runs.judge"
 local list = require "sim.base.lua.list"
@@ -19,6 +22,8 @@ local outlook = {}
 ---@class preflight.SideEffect
 ---@field symptom preflight.Symptom
 ---@field is_new boolean the operation has no such harm without the fixes; otherwise it has far less
+---@field is_unsure? boolean the seeds are too few to rule out luck
+---@field trade_off? string the remedy whose price it is
 ---@field finding? integer the number of the finding whose fix causes it, if that is known
 
 ---@class preflight.Outcome
@@ -44,7 +49,7 @@ local function run_operations(fixed, outcomes)
       and not (operation.symptoms[1] or now.operation.symptoms[1])
     now.with_fixes = is_same and now or nil
     return not is_same
-  end), "operations with the fixes")
+  end), "with the fixes")
   for _, result in ipairs(results) do find_named(outcomes, result.name).with_fixes = result end
   local start = find_named(outcomes, "start")
   if start and not start.with_fixes then -- The plan has this operation only if it fails.
@@ -86,32 +91,40 @@ local function compare(symptom, other)
 end
 
 --- Returns the worst side effect of each kind.
-local function list_side_effects(outcomes)
-  local symptoms, change_of = {}, {}
+local function list_side_effects(outcomes, seeds)
+  local symptoms, effect_of = {}, {}
   for _, now in ipairs(outcomes) do
-    for _, symptom in ipairs(list.filter((now.with_fixes or now).symptoms, is_harmful)) do
-      change_of[symptom] = compare(symptom, now)
-      symptoms[#symptoms + 1] = change_of[symptom] and symptom
+    local after = now.with_fixes or now
+    local contrasts = contrast.of(now, after, seeds) or {}
+    for _, symptom in ipairs(list.filter(after.symptoms, is_harmful)) do
+      local change, found = compare(symptom, now), contrasts[symptom.kind]
+      -- An outage that merely crosses its limit, or harm that shrinks overall, is no side effect.
+      local is_effect = found ~= "smaller" and not (found == "same" and symptom.seconds)
+      symptoms[#symptoms + 1] = is_effect and change and symptom or nil
+      effect_of[symptom] =
+        { symptom = symptom, is_new = change == "new", is_unsure = found == "unsure" }
     end
   end
   local groups = list.group(symptoms, function(each) return each.is_closed_gate or each.kind end)
-  return list.map(list.map(groups, harm.worst),
-    function(worst) return { symptom = worst, is_new = change_of[worst] == "new" } end)
+  return list.map(groups, function(group) return effect_of[harm.worst(group)] end)
+end
+
+--- Returns the name of the trade-off that is known to cause this kind of harm.
+local function name_trade_off(symptom)
+  if symptom.is_closed_gate or symptom.is_gated then return "query-gate" end
+  return symptom.kind == "lost" and symptom.is_from_buffer and "flush-interval" or nil
 end
 
 --- Returns true if two runs that show a side effect lose it without this fix. Any change of timing can end the symptom
 --- of a single run, so that blames no fix.
 local function is_culprit(work, fix, symptom, outcome)
-  if symptom.is_closed_gate then
-    return list.filter(fix.changes, function(name) return name == "query-gate" end)[1] ~= nil
-  end
   local is_small = symptom.is_small_only
   local seeds = list.filter(symptom.small_failed_seeds or symptom.failed_seeds,
     function(seed) return seed ~= symptom.seed end)
   if not seeds[1] then return false end
   for _, seed in ipairs { symptom.seed, seeds[1] } do
     local run = trial.run(work, { candidate = fix.build_others(symptom.operation), seeds = { seed },
-      operation = symptom.operation,
+      operation = symptom.operation, is_sparse = not flushes.during(fix.context).sparse,
       file_count = (is_small and outcome.exploration or fix.context.load).file_count })[1]
     if run.is_error or not compare(symptom, run) then return false end
   end
@@ -126,12 +139,22 @@ function outlook.add(context, outcomes, findings)
   local fixes = list.map(findings, function(finding) return finding.fix end)
   if not fixes[1] then return end
   local fixed, work = fixes[#fixes].context, trial.new(context)
+  context.fixed = fixed
   run_operations(fixed, outcomes)
-  local effects = list_side_effects(outcomes)
+  if context.runner.is_cut_short then
+    for _, outcome in ipairs(outcomes) do outcome.with_fixes = nil end
+    return
+  end
+  local effects = list_side_effects(outcomes, context.seeds)
   work.title = "tracing side effects"
   trial.each(work, effects, function(effect)
     local outcome = find_named(outcomes, effect.symptom.operation).with_fixes
+    local name = name_trade_off(effect.symptom)
     local numbers = list.map(findings, function(finding, number)
+      return finding.fix and candidate.trade_offs(finding.fix)[name] and number
+    end)
+    effect.trade_off = numbers[1] and name
+    numbers = numbers[1] and numbers or list.map(findings, function(finding, number)
       return finding.fix and is_culprit(work, finding.fix, effect.symptom, outcome) and number
     end)
     effect.finding = not numbers[2] and numbers[1] or nil
@@ -144,7 +167,6 @@ function outlook.add(context, outcomes, findings)
         and { symptom = symptom, finding = number, is_new = true } or nil
     end
   end
-  context.fixed = fixed
   context.side_effects = list.sort_by(effects, function(each) return harm.rank(each.symptom) end)
 end
 

@@ -57,16 +57,15 @@ end
 
 --- Returns the user's manifests with these remedies, applied in the given order.
 ---@param remedies preflight.Remedy[]
----@param operation? string omits those that cannot affect this operation, so that more sets share their runs
+---@param operation? string if none of them can affect this operation, none is applied, which saves runs
 ---@return preflight.Candidate
 function Remedies:build(remedies, operation)
   local built, key = self.base, ""
-  for _, remedy in ipairs(remedies) do
-    if not operation or Remedies.can_affect(remedy, operation) then
-      key = key .. remedy.key .. "\n"
-      built = self.built[key] or candidate.with(built, remedy.change, remedy.only) or built
-      self.built[key] = built
-    end
+  local function matters(remedy) return not operation or Remedies.can_affect(remedy, operation) end
+  for _, remedy in ipairs(list.filter(remedies, matters)[1] and remedies or {}) do
+    key = key .. remedy.key .. "\n"
+    built = self.built[key] or candidate.with(built, remedy.change, remedy.only) or built
+    self.built[key] = built
   end
   return built
 end
@@ -85,6 +84,7 @@ end
 --- Returns the remedy that the change adds to `applied`, and the mistakes that are left. Returns nil if the change does
 --- not apply, or makes a mistake itself. Putting the files on a claim that is too small only uncovers a mistake.
 local function try(self, applied, change, only)
+  if self.base.context.omitted_fixes[change.name] then return nil end
   local names = {}
   for name in pairs(only or {}) do names[#names + 1] = name end
   self.count = self.count + 1

@@ -1,11 +1,15 @@
 -- Chooses the smallest set of remedies that removes all that remedies can remove, and causes nothing worse.
 --
--- The known remedies are tested together, because two mistakes can hide each other. Changes that merely tune the
--- cluster are tested for what remains. Then each remedy is left out in turn, the most costly first. What is left must
--- do no harm in any operation, including those that --only omits, so that a partial check gives no contrary advice.
+-- The known remedies are applied together, because two mistakes can hide each other, and a few runs that showed each
+-- symptom are repeated. Tuning is tested for what remains. One run for each symptom then shows which remedies matter.
+-- The runs of the table verify the result. Luck is ruled out for one symptom, since one decides the exit code.
+-- The result must do no harm in the checked operations. A trade-off or tuning must do none in those that --only omits
+-- either.
 local Experiment = require "sim.tools.check.diagnosis.experiment"
 local Remedies = require "sim.tools.check.diagnosis.remedies"
+local candidate = require "sim.tools.check.remedies.candidate"
 local defects = require "sim.tools.check.diagnosis.defects"
+local explore = require "sim.tools.check.runs.explore"
 local judge = require "sim.tools.check.runs.judge"
 local list = require "sim.base.lua.list"
 local trial = require "sim.tools.check.runs.trial"
@@ -18,6 +22,8 @@ local search = {}
 ---@field needs? preflight.Remedy[] those of the chosen set without which the symptom returns
 ---@field workaround? preflight.Remedy[] tuning that avoids it, although a defect causes it
 ---@field evidence_count? integer the number of seeds that gave the answer
+---@field is_provisional? boolean the answer "yes" rests on a few runs
+---@field known? {seeds: integer[], file_count: integer?} the result of Experiment:known_runs
 ---@field is_harm? boolean remedies cause the symptom
 ---@field rejection? {remedy: preflight.Remedy, harm: preflight.Symptom} why a remedy that it needs was not chosen
 
@@ -28,10 +34,11 @@ local search = {}
 ---@field is_fixed table<string, true> the operations in which they remove a symptom
 ---@field side_effects table<preflight.Remedy, preflight.Symptom> harm that is less costly than what the remedy removes
 
-local filter, union = list.filter, Remedies.union
+local filter, union, is_grave = list.filter, Remedies.union, Experiment.is_grave
 -- A remedy stays in the set if the symptom would be twice as large without it.
 local LEAVING_OUT = { factor = 2, counts_any = true }
 local USUAL_SHARE = 0.75 -- A symptom in this share of the runs does not depend on luck.
+local DENSE_FAILURES_MIN = 2 -- At the true rate, the table has only about one run for each target.
 local HARM_SEEDS_MIN = 3
 local TUNING_SEEDS_MAX = 6 -- Tuning is advised only against what occurs in about half of the runs.
 
@@ -49,12 +56,6 @@ end
 local function helpers_of(remedies, experiment)
   return filter(remedies,
     function(remedy) return Remedies.can_help(remedy, experiment.symptoms[1]) end)
-end
-
---- Returns true for a symptom that is worth many seeds: anything but an outage of little more than its limit.
-local function is_grave(experiment)
-  return not experiment.limit_s
-    or experiment.symptoms[1].seconds >= Experiment.FACTOR * experiment.limit_s
 end
 
 --- Returns true if the symptom stays in most runs that show it, with the remedies that concern it. Those often leave
@@ -117,22 +118,57 @@ local function is_incidental(remedies, experiment)
     and experiment:is_smaller(base, own, { counts_any = true }) == "no"
 end
 
+--- Sets the `answer` of an experiment by a full comparison.
+local function prove(remedies, experiment, pool)
+  local all = remedies:build(pool, experiment.operation.name)
+  local answer = test_pool(remedies, experiment, all)
+  experiment.evidence_count = experiment.compared_count
+  local is_marginal = answer == "yes" and experiment.kind ~= "lost"
+    and (is_only_rarer(remedies, experiment, all) or is_incidental(remedies, experiment))
+  experiment.answer, experiment.is_provisional = is_marginal and "no" or answer, nil
+end
+
+--- Like Experiment:shrinks for sets of remedies, by default in the known runs.
+local function shrinks(state, experiment, before, after, factor, seeds)
+  local name, known = experiment.operation.name, experiment.known
+  return experiment:shrinks(state.remedies:build(before, name), state.remedies:build(after, name),
+    factor, seeds or known.seeds, known.file_count)
+end
+
+--- Returns the provisional goals, beginning with those whose proof needs the fewest runs.
+local function by_clarity(state, experiments, pool)
+  local goals = filter(experiments, function(each) return each.is_provisional end)
+  return list.sort_by(goals, function(goal)
+    local ends = shrinks(state, goal, {}, pool, 2 * Experiment.FACTOR)
+    return goal.is_dense and 1 or 0, ends and 0 or 1, goal.seed_count, goal.operation.variants
+  end)
+end
+
 --- Sets the `answer` of each experiment for the known remedies. Returns those that can help in any experiment.
 local function test_known(state, experiments)
-  local remedies, pool = state.remedies, state.remedies.required
+  local remedies, pool, rare = state.remedies, state.remedies.required, {}
   for _, experiment in ipairs(experiments) do
     experiment.tried = helpers_of(union(remedies.required, state.known), experiment)
     pool = union(pool, experiment.tried)
   end
   trial.each(state.work, experiments, function(experiment)
-    experiment.answer = "no"
+    experiment.answer, experiment.is_provisional, experiment.known = "no", nil, nil
     if not experiment.tried[1] then return end
-    local all = remedies:build(pool, experiment.operation.name)
-    local answer = test_pool(remedies, experiment, all)
-    experiment.evidence_count = experiment.compared_count
-    local is_marginal = answer == "yes" and experiment.kind ~= "lost"
-      and (is_only_rarer(remedies, experiment, all) or is_incidental(remedies, experiment))
-    experiment.answer = is_marginal and "no" or answer
+    local seeds, file_count = experiment:known_runs(remedies.base)
+    experiment.known = { seeds = seeds, file_count = file_count }
+    if #seeds < (experiment.is_dense and DENSE_FAILURES_MIN or Experiment.FAILURES_MIN) then
+      rare[#rare + 1] = experiment
+    elseif shrinks(state, experiment, {}, pool, LEAVING_OUT.factor) then
+      experiment.answer, experiment.is_provisional = "yes", true
+    end
+  end)
+  local is_proven = false
+  for _, goal in ipairs(by_clarity(state, experiments, pool)) do
+    if not is_proven then prove(remedies, goal, pool) end
+    is_proven = is_proven or goal.answer == "yes"
+  end
+  trial.each(state.work, rare, function(experiment)
+    if is_grave(experiment) or not is_proven then prove(remedies, experiment, pool) end
   end)
   return pool
 end
@@ -151,6 +187,11 @@ local function test_tuning(state, experiments, pool)
     local helpers, seed_count = helpers_of(state.tuning, experiment), experiment.seed_count
     local name = experiment.operation.name
     if not helpers[1] or experiment.is_rare then return end
+    local runs = experiment.is_provisional and experiment.known
+    if runs and not Experiment.witnesses(
+      experiment:sizes(remedies:build(known, name), runs.seeds, runs.file_count))[2] then
+      return
+    end
     experiment.tried = union(experiment.tried, helpers)
     local sizes = experiment:count_seeds(remedies:build(known, name), TUNING_SEEDS_MAX)
     if not experiment.is_rare and experiment:is_ended(sizes, remedies:build(tuned[name], name)) then
@@ -158,6 +199,7 @@ local function test_tuning(state, experiments, pool)
         experiment.workaround = find_workaround(remedies, experiment, sizes, known, helpers)
       elseif is_smaller(state, experiment, known, tuned[name]) == "yes" then
         experiment.answer, pool = "yes", union(pool, helpers)
+        experiment.is_provisional, experiment.known = nil, nil
         experiment.evidence_count = experiment.compared_count
         return
       end
@@ -167,61 +209,112 @@ local function test_tuning(state, experiments, pool)
   return pool
 end
 
+--- Returns true if the symptom returns without a remedy, in the first known runs from which the pool removes it.
+local function returns(state, goal, fewer, pool, count)
+  local function halves(before, seed)
+    return shrinks(state, goal, before, pool, LEAVING_OUT.factor, { seed })
+  end
+  local cured = filter((goal.known or {}).seeds or {}, function(seed) return halves({}, seed) end)
+  if not cured[1] then return is_smaller(state, goal, fewer, pool, LEAVING_OUT) ~= "no" end
+  return shrinks(state, goal, fewer, pool, LEAVING_OUT.factor, (list.head(cured, count)))
+end
+
+--- Returns the goals that need a remedy, by one run each. Other runs of one of them must confirm that.
+local function find_need(state, goals, fewer, pool)
+  local is_suspect = {}
+  local function confirms(goal)
+    local others = goal.known and { table.unpack(goal.known.seeds, 2) }
+    return not others or shrinks(state, goal, fewer, pool, LEAVING_OUT.factor, others)
+      or is_smaller(state, goal, fewer, pool, LEAVING_OUT) ~= "no"
+  end
+  trial.each(state.work, goals,
+    function(goal) is_suspect[goal] = returns(state, goal, fewer, pool, 1) end)
+  local suspects = list.sort_by(filter(goals, function(goal) return is_suspect[goal] end),
+    function(goal) return goal.is_dense and 1 or 0 end)
+  while suspects[1] and not confirms(suspects[1]) do table.remove(suspects, 1) end
+  return suspects
+end
+
 --- Leaves out each remedy of the pool that no goal needs, and sets the `needs` of the goals.
 local function minimize(state, pool, goals)
   local kept = pool
   for _, goal in ipairs(goals) do goal.needs = {} end
   for index = #pool, 1, -1 do
-    local remedy, is_needed = pool[index], pool[index].mistakes ~= nil
+    local remedy = pool[index]
     local affected = filter(goals, function(goal)
       return goal.is_harm and remedy.affects[goal.operation.name]
-        or Remedies.can_help(remedy, goal.symptoms[1])
+        or goal.answer == "yes" and Remedies.can_help(remedy, goal.symptoms[1])
     end)
-    trial.each(state.work, affected, function(goal)
-      if is_smaller(state, goal, without(kept, remedy), pool, LEAVING_OUT) ~= "no" then
-        is_needed = true
-        table.insert(goal.needs, 1, remedy)
-      end
-    end)
-    kept = is_needed and kept or without(kept, remedy)
+    local needing = find_need(state, affected, without(kept, remedy), pool)
+    for _, goal in ipairs(needing) do table.insert(goal.needs, 1, remedy) end
+    kept = (needing[1] or remedy.mistakes) and kept or without(kept, remedy)
   end
   return kept
 end
 
---- Minimizes the pool. Few seeds can let a remedy go that is needed, so more seeds confirm the result.
+--- Verifies a goal with the runs of the table. Returns false if it needs a remedy of the pool that was left out.
+local function verify(state, goal, kept, pool)
+  local seeds = goal.is_dense and goal.known.seeds or goal:table_seeds(goal.known.seeds)
+  local fixed = state.remedies:build(kept, goal.operation.name)
+  local left = Experiment.witnesses(goal:sizes(fixed, seeds, goal.known.file_count))
+  local function gains(some) return shrinks(state, goal, kept, pool, LEAVING_OUT.factor, some) end
+  if #helpers_of(kept, goal) < #helpers_of(pool, goal) and gains(left) and gains(seeds) then
+    goal:count_seeds(fixed, Experiment.FEW_SEEDS)
+    if is_smaller(state, goal, kept, pool, LEAVING_OUT) == "yes" then return false end
+  end
+  if goal.is_provisional and not goal:is_verified(state.remedies.base, fixed) then
+    goal.answer, goal.needs = "no", {}
+  elseif not goal.needs[1] then
+    goal.needs = filter(helpers_of(kept, goal), function(remedy)
+      return returns(state, goal, without(kept, remedy), kept, Experiment.FAILURES_MIN)
+    end)
+  end
+  return goal.answer == "no" or goal.needs[1] ~= nil
+end
+
+--- Minimizes the pool by single runs. If those have let a needed remedy go, the goal gets full comparisons instead.
 local function minimize_and_confirm(state, pool, goals)
   local kept, is_wrong = minimize(state, pool, goals), false
   trial.each(state.work, goals, function(goal)
-    local seed_count = goal.seed_count
-    goal.seed_count = math.min(2 * seed_count, Experiment.MANY_SEEDS)
-    if is_smaller(state, goal, kept, pool, LEAVING_OUT) == "yes" or not goal.needs[1] then
-      is_wrong, goal.seed_count = true, math.max(goal.seed_count, Experiment.FEW_SEEDS)
-    else
-      goal.seed_count = seed_count
+    if goal.answer == "yes" and goal.known and not verify(state, goal, kept, pool) then
+      if goal.is_provisional then prove(state.remedies, goal, pool) end
+      is_wrong, goal.known = true, nil
+      goal.seed_count = math.max(goal.seed_count, Experiment.FEW_SEEDS)
     end
   end)
-  return is_wrong and minimize(state, pool, goals) or kept
+  local needed = union(table.unpack(list.map(goals, function(goal) return goal.needs end)))
+  is_wrong = is_wrong or #union(needed, state.remedies.required) < #kept
+  return is_wrong and minimize_and_confirm(state, pool, goals) or kept
 end
 
---- Returns an experiment for each kind of symptom that the candidate shows in a few runs of any operation.
+--- Returns the set of the operations in which to look for harm, or nil for all.
+local function choose_surveyed(context, kept)
+  local has_risk = filter(kept, function(remedy)
+    return remedy.change.is_tuning or next(candidate.trade_offs(remedy))
+  end)[1]
+  return context.only and not has_risk and list.set_of(table.concat(context.only, " ")) or nil
+end
+
+--- Returns an experiment for each kind of symptom that the candidate shows in a few runs of an operation.
 local function survey(state, kept, reference)
   local experiments, operations = {}, {}
+  local surveyed = choose_surveyed(reference.context, kept)
   for name, operation in pairs(reference.operations) do
-    local is_changed = operation.text
+    local is_changed = (not surveyed or surveyed[name]) and operation.text
       ~= (state.remedies:build(kept, name).operations[name] or operation).text
     operations[#operations + 1] = operation.text and is_changed and operation or nil
   end
   trial.each(state.work, operations, function(operation)
     local symptoms, seed_count = {}, math.max(HARM_SEEDS_MIN, operation.variants)
-    local file_count = Experiment.small_size(reference.context, operation, "no_reader")
+    local file_count = explore.count_cheap_files(reference.context, operation)
     local tried = state.remedies:build(kept, operation.name)
     for _, run in ipairs(trial.run(state.work, { candidate = tried, operation = operation.name,
-      seeds = Experiment.first_seeds(seed_count), file_count = file_count, is_sparse = true })) do
+      seeds = Experiment.first_seeds(state.work, seed_count), file_count = file_count,
+      is_sparse = true })) do
       table.move(run.failures, 1, #run.failures, #symptoms + 1, symptoms)
     end
     for _, group in ipairs(list.group(symptoms, Experiment.key)) do
-      local experiment = Experiment.new(state.work, reference, group)
-      experiments[#experiments + 1], experiment.file_count = experiment, file_count
+      experiments[#experiments + 1] = Experiment.new(state.work, reference, group)
     end
   end)
   return experiments
@@ -239,6 +332,7 @@ local function find_harm(state, kept)
       return
     end
     local seeds = list.map(harm.symptoms, function(each) return each.seed end)
+    if not (seeds[2] or is_grave(harm)) then return end
     if 2 * #harm:comparable(harm:sizes(reference, seeds)) >= #seeds then return end
     local tried = state.remedies:build(kept, symptom.operation)
     harm:count_seeds(tried, Experiment.FEW_SEEDS)
@@ -298,7 +392,8 @@ end
 
 local function holds_at_true_rate(state, kept, goals)
   local holds = true
-  trial.each(state.work, filter(goals, function(goal) return not goal.is_harm end), function(goal)
+  trial.each(state.work, goals, function(goal)
+    if goal.answer ~= "yes" then return end
     if not goal:confirm_rate(state.remedies:build(kept, goal.operation.name)) then holds = false end
   end)
   return holds
@@ -309,10 +404,11 @@ end
 local function choose_once(state, experiments)
   local pool = test_tuning(state, experiments, test_known(state, experiments))
   local goals = filter(experiments, function(each) return each.answer == "yes" end)
+  local kept, is_guarded = minimize_and_confirm(state, pool, goals), {}
+  goals = filter(goals, function(each) return each.answer == "yes" end)
   for _, goal in ipairs(goals) do
     if goal.kind == "stuck" then state.is_stuck[goal.operation.name] = true end
   end
-  local kept, is_guarded = minimize_and_confirm(state, pool, goals), {}
   while true do
     local harm = find_harm(state, kept)[1]
     if not harm then return holds_at_true_rate(state, kept, goals) and kept or nil end

@@ -12,6 +12,7 @@ local flushes = {}
 ---@class preflight.Writes
 ---@field writes_per_s number fewer than the load has, if more would make no more files
 ---@field measurements integer
+---@field writes_per_s_max? number
 ---@field rows integer in `ingest_bytes`
 ---@field age_min_s number overrides a shorter buffer age
 ---@field writer_count integer those that take writes
@@ -20,6 +21,7 @@ local flushes = {}
 ---@class preflight.Flushes: preflight.Writes
 ---@field file_bytes integer
 ---@field sparse? preflight.Writes the same bytes in far fewer files; absent if there are few anyway
+---@field affordable? preflight.Writes the same bytes in as many files as a run can afford, if the load has more
 ---@field merges preflight.Merges
 ---@field unmerged_count integer
 ---@field walk_s number the estimated time of a catch-up or rescan that finds nothing missing
@@ -30,6 +32,7 @@ local QUEUE_SIZE_DEFAULT, HIGH_WATER_SHARE, WALK_FILES_MAX = 1024, 0.8, 90000000
 -- A short buffer gets two writes, and the next comes just after its flush.
 local SHORT_AGE_S, WRITES_PER_SHORT_AGE = 1, 1.92
 local CONTINUOUS_EVERY_S = 5.25 -- A rate of bytes has a period of 5 s, rounded up to a whole byte.
+local FILES_PER_S_MAX, WRITES_PER_S_MAX = 500, 1000
 local DENSE_FILES_PER_S, DENSE_FACTOR = 2, 3
 
 local function number_of(workload, variable, default)
@@ -90,7 +93,8 @@ local function plan_writes(model, load, writes)
     enough_per_s = math.max(enough_per_s,
       writes.rows / every_s / writes.measurements / number_of(writers[1], SIZE, ROWS_DEFAULT))
   end
-  writes.writes_per_s = math.min(load.writes_per_s or enough_per_s, enough_per_s)
+  writes.writes_per_s = math.min(load.writes_per_s or enough_per_s, enough_per_s,
+    writes.writes_per_s_max or math.huge)
   writes.writer_count, writes.files_per_s = #writers, 0
   local gap_s = #writers / writes.writes_per_s
   local rows = math.ceil(writes.rows / every_s / writes.writes_per_s / writes.measurements)
@@ -103,6 +107,18 @@ local function plan_writes(model, load, writes)
       + writes.measurements / gap_s / math.max(math.ceil(writes_per_file - 1e-6), 1)
   end
   return writes
+end
+
+--- Returns fewer measurements, and if necessary fewer writes. Returns nil if a run can afford them all.
+local function reduce_writes(model, load, all)
+  local writes = all
+  while writes.files_per_s > FILES_PER_S_MAX or writes.writes_per_s > WRITES_PER_S_MAX do
+    local drops_one = writes.measurements > 1 and writes.files_per_s > FILES_PER_S_MAX
+    writes = plan_writes(model, load, list.copy(writes,
+      drops_one and { measurements = writes.measurements - 1 }
+        or { writes_per_s_max = 0.9 * writes.writes_per_s }))
+  end
+  return writes ~= all and writes or nil
 end
 
 --- Returns the load of a baseline that names no measurements. It had the built-in values in place of the image's, no
@@ -150,6 +166,7 @@ function flushes.of(model, load, age_min_s)
       and sparse or nil
     plan.merges = merges.of(model)
   end
+  plan.affordable = reduce_writes(model, load, plan)
   plan.file_bytes = math.ceil(load.ingest_bytes / load.ingest_every_s / plan.files_per_s - 1e-3)
   plan.unmerged_count =
     math.min(math.floor(plan.files_per_s * plan.merges.wait_s + 0.5), WALK_FILES_MAX)

@@ -46,7 +46,7 @@ local DEFAULT_FILES_MIN, DEFAULT_FILES_MAX = 1000, 50000
 local FILES_MAX, FILE_BYTES_MAX = 1000000, TIB
 local COPIES_MAX, COPY_MAX_S = 5000000, 24 * 3600
 local INGEST_EVERY_MIN_S, INGEST_EVERY_MAX_S = 0.05, 300
-local NEW_FILES_PER_S_MAX, WRITES_PER_S_MAX, MEASUREMENTS_MAX = 500, 1000, 1000
+local MEASUREMENTS_MAX = 1000
 
 --- Each option with the members of a load that it decides.
 local OPTIONS = {
@@ -206,16 +206,6 @@ local function check_limits(chosen, pods)
   end
 end
 
-local function check_flushes(chosen, model)
-  local plan = flushes.of(model, chosen)
-  if plan.files_per_s > NEW_FILES_PER_S_MAX or plan.writes_per_s > WRITES_PER_S_MAX then
-    refuse("this load makes %s files a second, and at most %d can be simulated. Raise \z
-      ingest.max_buffer_age_ms or ingest.max_buffer_size in the manifests, or check a part of the \z
-      load with fewer --measurements or --writes",
-      words.count(plan.files_per_s // 1), NEW_FILES_PER_S_MAX)
-  end
-end
-
 local function choose(given, model, target, stored)
   local room_bytes = default_data_bytes(model)
   local data_bytes = parse("--data", "size", given.data) or stored and stored.data_bytes
@@ -265,7 +255,6 @@ local function choose(given, model, target, stored)
   chosen.copy_bytes_per_s = math.min(chosen.store_bytes_per_s, chosen.network_bytes_per_s)
   check_limits(chosen, math.max(model.pod_count, (target or model).pod_count))
   chosen.measurements = chosen.measurements or given.writes and 1
-  for _, each in ipairs { model, target } do check_flushes(chosen, each) end
   return chosen
 end
 
@@ -280,6 +269,18 @@ function load.choose(given, model, target, stored)
   if is_chosen then return result end
   if type(result) ~= "table" then error(result, 0) end
   return nil, result.refusal
+end
+
+--- Returns an item for the list of what was not judged, if the runs cannot afford the true load.
+---@param context preflight.Context
+---@return import.Unjudged?
+function load.describe_excess(context)
+  local plan = flushes.during(context, true)
+  local count = math.floor(plan.files_per_s + 0.5)
+  return plan.affordable and { name = "true-load", content = count,
+    text = ("The load makes %s files a second. The runs had its bytes in only %.0f files a \z
+      second, so a real cluster may do worse.")
+      :format(words.count(count), plan.affordable.files_per_s) }
 end
 
 --- Returns sentences about files that nobody merges, and about a baseline's load that the pods do not have.

@@ -134,6 +134,7 @@ local releases = require "sim.base.lua.releases"
 ---@field seed integer
 --- Arc's models break the guarantees in most runs, which takes a long wait to establish and changes no symptom.
 ---@field skips_guarantees? boolean
+---@field is_lean? boolean see sim/script/script.h
 
 --- Is called as each run ends. It may append tasks, and reorder those after the first `started_count`.
 ---@alias preflight.OnResult fun(task: any, result: table, started_count: integer)
@@ -142,9 +143,11 @@ local releases = require "sim.base.lua.releases"
 ---@field import_objects fun(objects: preflight.Object[], is_target?: boolean): table|false see native.import
 --- Returns bytes, bytes a second or nanoseconds, or nil if the text is not a quantity of that kind.
 ---@field parse_quantity fun(kind: "size"|"rate"|"duration", text: string): integer?
---- Runs the tasks on all cores, and returns their results (docs/results.md) in the same order. A worker that crashes or
---- times out gives a result with the verdict "error". `title` labels the progress. Raises an error after Ctrl-C.
----@field run fun(tasks: preflight.Task[], title: string, on_result?: preflight.OnResult): table[]
+--- Runs the tasks that `take` returns on all cores, until there are none or `finish` returns false. A worker that
+--- crashes or times out gives a result (docs/results.md) with the verdict "error". Returns the reason if it is stopped.
+---@field run fun(take: (fun(): preflight.Task?), finish: (fun(task: any, result: table): boolean)): "signal"|"budget"?
+---@field show_progress fun(title: string, run_count: integer, share: number)
+---@field print_line fun(text: string) on standard error
 --- Returns the estimate of sim/base/walk_cost.h.
 ---@field walk_seconds fun(release: string, files: integer, files_per_s: number, high_water: integer): number
 ---@field make_folder fun(): string? creates a temporary directory that takes the place of --out

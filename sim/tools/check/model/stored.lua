@@ -119,7 +119,7 @@ local function read_operation(operation)
     symptoms[need(symptom, "id", "text")] = {
       is_failure = symptom.is_failure == true,
       small_share = #get_list(symptom, "small_failed_seeds", "count")
-        / math.max(get(small, "runs", "count") or 0, 1),
+        / math.max(get(operation, "screened_runs", "count") or get(small, "runs", "count") or 0, 1),
       mean = { seconds = mean.seconds and get(mean, "seconds", "number") or 0,
         files = get(mean, "files", "number") or 0,
         failures = get(mean, "failures", "number")
@@ -164,6 +164,7 @@ local function read(document)
     refuse("the file has no list `findings`")
   end
   if document.version ~= stored.VERSION then refuse("`version` is not %d", stored.VERSION) end
+  if document.stopped_by ~= nil then refuse("its check was stopped, and is incomplete") end
   local seeds = get_list(document, "seeds", "count")
   local placement = get(document, "placement", "object") or {}
   local baseline = {

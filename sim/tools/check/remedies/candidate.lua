@@ -14,6 +14,8 @@ local candidate = {}
 ---@class preflight.Proposal
 ---@field replacement? table the whole new object, for a change that no patch can make
 ---@field companion? preflight.Proposal a second change that `spec` includes, for its texts
+---@field trade_off? "flush-interval"|"query-gate" names the remedy if it can destroy rows or leave a cluster stuck
+---@field price? string says how
 ---@field short_text? string replaces a long `text` in the summary
 
 ---@class preflight.Candidate
@@ -22,6 +24,9 @@ local candidate = {}
 ---@field steps preflight.Step[]
 ---@field texts table<string, string> the scenarios that trial.lua has written for it
 ---@field without? string the key of a scenario's `cluster` that removes defects from the model
+
+---@class preflight.Site
+---@field omitted_fixes table<string, true>
 
 local NAME_BYTES_MAX = 16
 
@@ -69,6 +74,7 @@ function candidate.propose(context, change, workload)
   if patch.find(model.problems, "code", "wrong_type") then return nil end
   local spec = model.objects[workload.object].value.spec
   local proposal = change.propose { model = model, load = context.load, workload = workload,
+    omitted_fixes = context.omitted_fixes,
     old_model = context.target and context.model, spec = spec, pod = spec.template.spec,
     container = spec.template.spec.containers[workload.container_index],
     at = "spec.template.spec.containers." .. workload.container_index }
@@ -128,7 +134,7 @@ end
 
 --- Returns the distinct texts that the proposals have in `field`, with the names of their workloads.
 ---@param self {steps: preflight.Step[]}
----@param field "cause"|"text"|"caution"|"command"
+---@param field "cause"|"text"|"caution"|"price"|"trade_off"|"command"
 ---@param short_names? table<string, string> for the summary: what to call some of the workloads
 ---@return string[]
 function candidate.sentences(self, field, short_names)
@@ -147,6 +153,13 @@ function candidate.sentences(self, field, short_names)
     texts[index] = text:gsub("@", { ["@"] = join(names[text]) })
   end
   return texts
+end
+
+--- Returns the names of the trade-offs among the steps, as a set.
+---@param self {steps: preflight.Step[]}
+---@return table<string, true>
+function candidate.trade_offs(self)
+  return list.set_of(table.concat(candidate.sentences(self, "trade_off"), " "))
 end
 
 --- Returns the cause that the steps remove.

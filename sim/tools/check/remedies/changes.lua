@@ -1,6 +1,7 @@
 -- The changes that `replisim check` can recommend. The modules in remedies/ say when each applies, and what it patches.
 local addresses = require "sim.tools.check.remedies.addresses"
 local controllers = require "sim.tools.check.remedies.controllers"
+local list = require "sim.base.lua.list"
 local many_files = require "sim.tools.check.remedies.many_files"
 local placement = require "sim.tools.check.remedies.placement"
 local pods = require "sim.tools.check.remedies.pods"
@@ -146,5 +147,20 @@ changes.SETTINGS = {
   ["writers"] = "number of writers", ["pre-vote"] = "pre-vote", ["no-pre-vote"] = "pre-vote",
   ["write-ahead-log"] = "write-ahead log", ["shutdown-timeout"] = "server.shutdown_timeout",
 }
+
+--- Returns the set of the names of --without-fix, and a message if one is unknown.
+---@param words string[] each may list several names, separated by commas
+---@return table<string, true>, string?
+function changes.parse_names(words)
+  local known = table.concat(list.map(changes, function(change) return change.name end), " ")
+  local names = list.set_of((table.concat(words, " "):gsub(",", " ")))
+  for name in pairs(names) do
+    if not list.set_of(known)[name] then
+      return names, ('--without-fix: "%s" is not a remedy; choose from %s')
+        :format(name, (known:gsub(" ", ", ")))
+    end
+  end
+  return names
+end
 
 return changes

@@ -26,7 +26,8 @@ function many_files.flush_interval(site)
   local proposal = edit.set_variable(site, flushes.AGE, 1000 * flushes.AGE_DEFAULT_S,
     ("Pods of @ flush every %.0f ms, so the cluster makes %s files a minute.")
       :format(1000 * age_s, words.count((60 * own.files_per_s + 0.5) // 1)))
-  proposal.caution = ("The buffer age delays rows by up to %d s. A lost volume destroys the \z
+  proposal.trade_off = "flush-interval"
+  proposal.price = ("The buffer age delays rows by up to %d s. A lost volume destroys the \z
     buffered rows, as does a crash without the write-ahead log."):format(flushes.AGE_DEFAULT_S)
   return proposal
 end
@@ -64,6 +65,7 @@ function many_files.rescan_interval(site)
   local model = site.load.fixed_model
   local plan = flushes.of(model, site.load)
   local needs_fewer = plan.sparse and plan.walk_s > RESCAN_STEP_S
+    and not site.omitted_fixes["flush-interval"]
   if needs_fewer then plan = flushes.of(model, site.load, flushes.AGE_DEFAULT_S) end
   local pause_s = RESCAN_STEP_S * math.max(math.ceil(plan.walk_s / RESCAN_STEP_S), 1)
   local proposal = pause_s < RESCAN_DEFAULT_S

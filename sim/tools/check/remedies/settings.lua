@@ -205,11 +205,12 @@ function settings.query_gate(site)
   end
   local proposal = edit.set(site, "QUERY_GATE_ON_CATCHUP", true,
     "Pods of @ answer queries while they catch up, because /ready does not wait for that.")
-  proposal.caution = "If a registered file is ever lost, each pod that restarts refuses all \z
+  proposal.trade_off = "query-gate"
+  proposal.price = "If a registered file is ever lost, each pod that restarts refuses all \z
     queries until you delete the file's entry."
   local hashing_s = edit.hashing_s(site)
   if hashing_s then
-    proposal.caution = proposal.caution .. (" In this upgrade, each new pod refuses queries for \z
+    proposal.caution = ("In this upgrade, each new pod refuses queries for \z
       up to %d s while it hashes its files. Without a longer minReadySeconds, all do so at once.")
       :format(hashing_s)
   end

@@ -6,7 +6,6 @@
 local effect = require "sim.tools.check.runs.effect"
 local judge = require "sim.tools.check.runs.judge"
 local list = require "sim.base.lua.list"
-local native = require "sim.tools.check.model.native"
 
 local compare = {}
 
@@ -69,7 +68,8 @@ local function measure_run(context, operation, result)
   return amounts
 end
 
---- Runs the seeds that `runs`, which is indexed by scenario and then by position, does not have yet.
+--- Runs the seeds that `runs`, which is indexed by scenario and then by position, does not have yet. Returns false if
+--- the check was stopped.
 local function run_round(context, comparisons, count, runs)
   local tasks = {}
   for _, comparison in ipairs(comparisons) do
@@ -83,11 +83,9 @@ local function run_round(context, comparisons, count, runs)
       end
     end
   end
-  for position, result in ipairs(native.run(tasks, "comparing with the old manifests")) do
-    local task = tasks[position]
-    result.seed = task.seed
+  return context.runner:run(tasks, "comparing", function(task, result)
     runs[task.text][task.index] = measure_run(context, task.operation, result)
-  end
+  end)
 end
 
 local function summarize(series)
@@ -147,7 +145,10 @@ function compare.run(context, comparisons)
   for round, count in ipairs(ROUNDS) do
     local worse = list.filter(comparisons, function(each) return each.grown_by end)
     if not open[1] or worse[1] and round > 2 then break end
-    run_round(context, open, count, runs)
+    if not run_round(context, open, count, runs) then
+      for _, each in ipairs(open) do each.symptom.is_unconfirmed = true end
+      break
+    end
     open = list.filter(open, function(each) return evaluate(each, count, runs) end)
   end
 end

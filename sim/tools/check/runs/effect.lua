@@ -14,7 +14,7 @@ local effect = {}
 local LUCK = 0.004
 -- If equal series fail at any rate, a seed is a win with a probability of at most 1/4. So this many wins suffice if
 -- there are no other seeds.
-local ALL_WINS_MIN = 6
+effect.SEEDS_MIN = 6
 --- Queries that miss this many more files are worse even if they do so for no longer. A defect that keeps one file
 --- away for minutes would otherwise hide a pod that answers while it is empty.
 local MISSING_FILES_MIN = 20
@@ -36,7 +36,7 @@ end
 ---@field second_sum number
 ---@field is_clear boolean the first is larger by the factor, and luck is ruled out
 
---- The one test behind remedies, baselines and --from.
+--- The one test behind the table, remedies, baselines and --from.
 ---@param first number[]
 ---@param second number[] for the same seeds
 ---@param factor number
@@ -51,7 +51,28 @@ function effect.test(first, second, factor, exceeds)
   end
   return { wins = wins, losses = losses, first_sum = first_sum, second_sum = second_sum,
     is_clear = first_sum >= factor * second_sum
-      and (wins == #first and wins >= ALL_WINS_MIN or tail_probability(wins, losses) <= LUCK) }
+      and (wins == #first and wins >= effect.SEEDS_MIN or tail_probability(wins, losses) <= LUCK) }
+end
+
+local function mean(sizes, key)
+  local sum = 0
+  for _, size in ipairs(sizes) do sum = sum + (size and (size[key] or size.files or 1) or 0) end
+  return sum / math.max(#sizes, 1)
+end
+
+--- Returns true if the mean size shrinks by this factor, whether or not that is luck.
+---@param before preflight.Size[]
+---@param after preflight.Size[]
+---@param symptom {kind: preflight.SymptomKind, limit_s: number?}
+---@param factor number
+---@return boolean
+function effect.has_shrunk(before, after, symptom, factor)
+  local function shrinks(key, saving_min)
+    local old, new = mean(before, key), mean(after, key)
+    return old >= factor * new and old - new > saving_min
+  end
+  return shrinks(symptom.limit_s and "seconds" or "bytes", 0)
+    or symptom.kind == "incomplete" and shrinks("files", MISSING_FILES_MIN)
 end
 
 local function compare_amounts(before, after, key, factor, saving_min)

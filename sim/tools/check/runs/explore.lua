@@ -6,13 +6,17 @@
 --
 -- A failure of a small run counts even if no seed shows it at full size. Most failures depend on timing, which differs
 -- between the sizes, so a rare one would otherwise have to occur twice to be reported.
+--
+-- Under a load of many small files, a screen comes before all that: every seed runs with few new files, and the worst
+-- run at the true rate. If those fail the check, the other seeds are spared. A failure in the screen never counts.
 local flushes = require "sim.tools.check.model.flushes"
 local judge = require "sim.tools.check.runs.judge"
 local list = require "sim.base.lua.list"
-local native = require "sim.tools.check.model.native"
+local progress = require "sim.tools.check.progress"
 local scenario = require "sim.tools.check.runs.scenario"
 local selection = require "sim.tools.check.runs.selection"
 local steps = require "sim.tools.import.manifest.steps"
+local verdict = require "sim.tools.check.verdict"
 
 local explore = {}
 
@@ -23,15 +27,21 @@ local explore = {}
 ---@field error? {reason: string, seed: integer} an error that only these runs have
 ---@field is_reported? boolean an error or a symptom needs their scenario to be reproduced
 
+---@alias preflight.Stage "screen"|"small"|"full"
+
 ---@class preflight.Series the runs of one operation
 ---@field operation preflight.Operation
 ---@field exploration? preflight.Exploration
----@field results {small: table<integer, table>, full: table<integer, table>} by seed
+---@field position integer in the plan
+---@field texts table<preflight.Stage, string?>
+---@field results table<preflight.Stage, table<integer, table>> by seed
+---@field outcome? preflight.Outcome once all runs have ended
 ---@field samples preflight.Samples
 ---@field skips_guarantees boolean see preflight.Task
 ---@field pending_count integer the runs that have not ended
 
 local TRIAL_SEEDS = 3 -- An operation that `is_trial` provokes what it looks for, so few runs suffice.
+local SCREENED_SEEDS_MIN = 3 -- At least this many run at the true rate after a screen.
 local RUN_MAX_S = 30 * 24 * 3600 -- the `limit` of the scenarios
 local FILES_MIN = 64 -- enough for the merges of all steps
 -- A small refill still outlasts the limits and the restart of a pod, and still overflows the pull queue.
@@ -59,6 +69,15 @@ local function count_small_files(context, operation)
   return math.ceil(count)
 end
 
+--- Returns the number of old files for runs that need not have the full size.
+---@param context preflight.Context
+---@param operation preflight.Operation
+---@return integer
+function explore.count_cheap_files(context, operation)
+  local count = context.load.file_count
+  return count < FULL_FILES_MIN and count or math.min(count, count_small_files(context, operation))
+end
+
 --- Returns nil if all seeds are to run at full size.
 local function plan_exploration(context, operation)
   if context.is_exact or not operation.text or operation.is_trial
@@ -76,8 +95,8 @@ local function plan_exploration(context, operation)
 end
 
 --- Returns the preflight.Sample of a run.
-local function take_sample(context, operation, result)
-  local outcome, measures = judge.judge(context, operation, { result }), {}
+local function take_sample(operation, outcome)
+  local measures = {}
   local function add_duration(key, seconds)
     local limit_s = operation.limits[key]
     measures[key] = { amount = seconds, is_duration = true, limit = limit_s,
@@ -108,20 +127,30 @@ local function take_sample(context, operation, result)
   return { is_error = outcome.verdict == "error", is_stuck = stuck[1] ~= nil, measures = measures }
 end
 
+--- Returns the scenario of the screen, or nil if that could spare no seed.
+local function plan_screen(context, operation, exploration)
+  if context.is_exact or verdict.may_excuse(context) then return nil end
+  if not operation.text or operation.is_trial then return nil end
+  if #context.seeds <= math.max(SCREENED_SEEDS_MIN, operation.variants) + 1 then return nil end
+  return flushes.during(context, operation.is_upgrade).sparse
+    and scenario.write(context, operation, operation.draft, (exploration or {}).file_count, true)
+end
+
 local function add_tasks(tasks, series, size, seeds)
-  local text = size == "small" and series.exploration.text or series.operation.text
   for _, seed in ipairs(seeds) do
-    tasks[#tasks + 1] = { name = series.operation.name, text = text, seed = seed, series = series,
-      size = size, skips_guarantees = series.skips_guarantees }
+    tasks[#tasks + 1] = { name = series.operation.name, text = series.texts[size], seed = seed,
+      series = series, size = size, skips_guarantees = series.skips_guarantees }
   end
   series.pending_count = #seeds
 end
 
---- Sorts the tasks that have not started. The longest runs come first, each after the small runs that choose them.
+--- Sorts the tasks that have not started, so that one operation ends after the other. Those that copy much data come
+--- first, since their few long runs would otherwise leave cores idle at the end.
 local function sort_waiting(tasks, started_count)
   local waiting = table.move(tasks, started_count + 1, #tasks, 1, {})
   list.sort_by(waiting, function(task)
-    return task.series.operation.reads_all_data and 0 or 1, task.size == "small" and 0 or 1
+    local series = task.series
+    return series.exploration and series.operation.reads_all_data and 0 or 1, series.position
   end)
   table.move(waiting, 1, #waiting, started_count + 1, tasks)
 end
@@ -134,7 +163,7 @@ end
 --- Adds what the small runs showed to the outcome of the full-size runs.
 local function add_exploration(outcome, exploration, small)
   local symptoms, index_of = outcome.symptoms, {}
-  outcome.exploration = exploration
+  outcome.exploration, outcome.cheap, exploration.seeds = exploration, small, small.seeds
   for index, symptom in ipairs(symptoms) do
     index_of[symptom.id], symptom.small_failed_seeds = index, symptom.seed and {}
   end
@@ -155,41 +184,96 @@ local function add_exploration(outcome, exploration, small)
   end
 end
 
+--- The seeds that ran after a screen are its worst. This scales their means down to estimates for all seeds, so that a
+--- baseline does not accept more than the manifests do.
+local function correct_means(context, series, outcome)
+  for _, symptom in ipairs(outcome.symptoms) do
+    local all, chosen = 0, 0
+    for seed, sample in pairs(series.samples.screen) do
+      local measure = sample.measures[symptom.id] or {}
+      local amount = measure.is_failure and math.max(measure.amount, 1) or 0
+      all, chosen = all + amount, chosen + (series.results.full[seed] and amount or 0)
+    end
+    local factor = (chosen > 0 and all / chosen or 1) * #outcome.seeds / #context.seeds
+    for key, mean in pairs(symptom.mean or {}) do symptom.mean[key] = mean * math.min(factor, 1) end
+  end
+end
+
+local function conclude(context, series)
+  local outcome = judge_size(context, series, "full")
+  if series.exploration then
+    add_exploration(outcome, series.exploration, judge_size(context, series, "small"))
+  end
+  outcome.screen = series.texts.screen and judge_size(context, series, "screen")
+  outcome.cheap = outcome.screen or outcome.cheap
+  if #series.samples.seeds < #context.seeds then correct_means(context, series, outcome) end
+  outcome.is_cut_short = series.pending_count > 0 or nil
+  if outcome.is_cut_short and outcome.verdict ~= "fail" and outcome.verdict ~= "error" then
+    outcome.verdict, outcome.reason = "skipped", "the check was stopped"
+  end
+  return outcome
+end
+
+--- Returns the stage and the seeds that follow when all runs of a stage have ended.
+local function choose_next(context, series, size)
+  local samples, first_size = series.samples, series.exploration and "small" or "full"
+  if size == "screen" then
+    samples.seeds =
+      selection.choose_worst(context.seeds, samples.variants, samples.screen, SCREENED_SEEDS_MIN)
+    return first_size, samples.seeds
+  elseif size == first_size and #samples.seeds < #context.seeds
+    and not judge_size(context, series, size).failed_seeds[1] then
+    samples.seeds = context.seeds
+    return size, list.filter(context.seeds, function(seed) return not samples[size][seed] end)
+  end
+  return "full", series.exploration and selection.choose(samples) or {}
+end
+
+local function begin_series(context, operation, position, tasks)
+  local exploration = plan_exploration(context, operation)
+  ---@type preflight.Series
+  local series = { operation = operation, position = position, exploration = exploration,
+    texts = { screen = plan_screen(context, operation, exploration),
+      small = (exploration or {}).text, full = operation.text },
+    results = { screen = {}, small = {}, full = {} }, pending_count = 0,
+    skips_guarantees = context.model.is_arc,
+    samples = { seeds = context.seeds, variants = operation.variants, screen = {}, small = {},
+      full = {} } }
+  local size = list.filter({ "screen", "small", "full" },
+    function(each) return series.texts[each] end)[1]
+  local seeds = operation.is_trial and list.head(context.seeds, TRIAL_SEEDS) or context.seeds
+  if size then add_tasks(tasks, series, size, seeds) end
+  return series
+end
+
 --- Runs and judges the operations. The outcomes do not depend on the order in which the runs end.
 ---@param context preflight.Context
 ---@param plan preflight.Operation[]
----@param title? string labels the progress
+---@param title? string labels the progress of manifests other than the checked ones, whose outcomes are not printed
 ---@return preflight.Outcome[]
 function explore.run(context, plan, title)
   local tasks = {}
-  local all_series = list.map(plan, function(operation)
-    ---@type preflight.Series
-    local series = { operation = operation, exploration = plan_exploration(context, operation),
-      results = { small = {}, full = {} }, pending_count = 0,
-      skips_guarantees = context.model.is_arc,
-      samples = { seeds = context.seeds, variants = operation.variants, small = {}, full = {} } }
-    add_tasks(tasks, series, series.exploration and "small" or "full",
-      operation.is_trial and list.head(context.seeds, TRIAL_SEEDS)
-        or operation.text and context.seeds or {})
-    return series
-  end)
+  local all_series = list.map(plan,
+    function(operation, position) return begin_series(context, operation, position, tasks) end)
   sort_waiting(tasks, 0)
-  native.run(tasks, title or "operations", function(task, result, started_count)
+  context.runner:run(tasks, title or "operations", function(task, result, started_count)
     local series = task.series
-    result.seed, series.results[task.size][task.seed] = task.seed, result
-    if not series.exploration then return end
-    series.samples[task.size][task.seed] = take_sample(context, series.operation, result)
+    local run = judge.judge(context, series.operation, { result })
+    series.results[task.size][task.seed] = result
+    series.samples[task.size][task.seed] = take_sample(series.operation, run)
+    if task.size ~= "screen" and not (title or context.known) then
+      progress.stop_if_decided(context, { run })
+    end
     series.pending_count = series.pending_count - 1
     if series.pending_count > 0 then return end
-    add_tasks(tasks, series, "full", selection.choose(series.samples))
+    add_tasks(tasks, series, choose_next(context, series, task.size))
     sort_waiting(tasks, started_count)
+    if series.pending_count > 0 then return end
+    series.outcome = conclude(context, series)
+    if not title then progress.report(context, series.outcome) end
   end)
   return list.map(all_series, function(series)
-    local outcome = judge_size(context, series, "full")
-    if series.exploration then
-      add_exploration(outcome, series.exploration, judge_size(context, series, "small"))
-    end
-    return outcome
+    return series.outcome or conclude(context, series)
   end)
 end
 

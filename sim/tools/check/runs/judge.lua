@@ -1,5 +1,6 @@
 -- Judges the runs of an operation by what users notice.
 local format = require "sim.base.lua.format"
+local harm = require "reports.check.harm"
 local loss = require "sim.tools.check.model.loss"
 local map = require("sim.base.lua.list").map
 local patch = require "sim.tools.check.model.patch"
@@ -37,6 +38,7 @@ local judge = {}
 ---@field scaled? string the workload that the operation "scale" changed in the worst run
 ---@field has_doubled_rows? boolean the pod of an "incomplete" symptom mostly doubles rows, instead of missing them
 ---@field is_closed_gate? boolean a "stuck" pod refuses queries because a registered file is lost
+---@field is_gated? boolean the query gate causes most of a "no_reader" outage
 ---@field limit_s? number the limit on `seconds`
 ---@field failed_seeds integer[] the seeds in which it fails the check, or in which it occurs if it is no failure
 ---@field small_failed_seeds? integer[] likewise among the runs with less data, if the operation had any
@@ -55,6 +57,8 @@ local judge = {}
 ---@field mean? preflight.Amounts over all runs, also those within the limit; absent if the manifests alone show it
 ---@field largest? preflight.Amounts likewise, the largest of each
 ---@field is_from_buffer? boolean the worst run loses only write buffers, or is stuck on a writer's last flush
+---@field typical? number the median of `bytes`, or else of `seconds`, over the runs of `failed_seeds`
+---@field is_unconfirmed? boolean the check was stopped before it could compare this with the old manifests
 ---@field is_accepted? boolean --baseline accepts this failure
 ---@field baseline? preflight.BaselineResult why it does so or not
 ---@field is_regression? boolean runs have shown that the change since the baseline caused or enlarged it
@@ -90,6 +94,10 @@ local judge = {}
 ---@field error_seed? integer the first run that ended with an error
 ---@field seeds integer[] the seeds that ran at full size
 ---@field exploration? preflight.Exploration
+---@field screen? preflight.Outcome that of all seeds with few new files
+---@field cheap? preflight.Outcome that of all seeds with few new files, or else with less data
+---@field is_cut_short? boolean the check was stopped before all runs had ended
+---@field amounts table<integer, table<string, number>> by seed: the metrics of each run that contrast.lua compares
 ---@field failed_seeds integer[]
 ---@field lost_files integer this and the following metrics are those of the worst run
 ---@field lost_buffers integer
@@ -288,6 +296,22 @@ local function find_incomplete(run, add, limit_s)
   end
 end
 
+--- Returns true if, for most of the time without a reader, one was in its Service but had its query gate closed.
+local function is_due_to_gate(service)
+  local gated_s = 0
+  for _, period in ipairs(service.no_reader_periods or {}) do
+    local longest_s = 0
+    for _, pod in ipairs(service.pods) do
+      for _, span in ipairs(pod.queried and pod.lane or {}) do
+        local common_s = math.min(span.to_s, period.to_s) - math.max(span.from_s, period.from_s)
+        longest_s = math.max(longest_s, span.state == "refusing" and common_s or 0)
+      end
+    end
+    gated_s = gated_s + longest_s
+  end
+  return 2 * gated_s > service.no_reader.seconds
+end
+
 local function find_outages(run, add)
   local reader, writer = workload_of_role(run, "reader"), workload_of_role(run, "writer")
   for _, row in ipairs({
@@ -298,8 +322,11 @@ local function find_outages(run, add)
   }) do
     local outage = run.service[row[1]]
     if outage.seconds > 0 then
-      add(row[1], run.exceeds[row[1]], { workload = row[2], seconds = outage.seconds },
-        ("%s for %s"):format(row[3], duration_text(outage.seconds, outage.at_end)))
+      local is_gated = row[1] == "no_reader" and is_due_to_gate(run.service) or nil
+      add(row[1], run.exceeds[row[1]],
+        { workload = row[2], seconds = outage.seconds, is_gated = is_gated },
+        ("%s for %s%s"):format(row[3], duration_text(outage.seconds, outage.at_end),
+          is_gated and harm.GATED or ""))
     end
   end
 end
@@ -356,6 +383,8 @@ local function add_symptoms(operation, run, seed, symptoms)
     local is_alike = known and known.is_failure == symptom.is_failure
     symptom.failed_seeds = is_alike and known.failed_seeds or {}
     table.insert(symptom.failed_seeds, seed)
+    symptom.sizes = is_alike and known.sizes or {}
+    table.insert(symptom.sizes, symptom.bytes or symptom.seconds or 0)
     add_amounts(symptom, known)
     if not known or is_worse(symptom, known) then symptoms[symptom.id] = symptom end
   end
@@ -394,6 +423,19 @@ local function add_metrics(outcome, run)
   end
   outcome.no_leader_s = math.max(outcome.no_leader_s, service.no_leader.seconds)
   outcome.takes_s = takes and math.max(outcome.takes_s or 0, takes.last) or outcome.takes_s
+end
+
+local function read_amounts(run)
+  local service, visible = run.service, run.result.visible_seconds
+  local amounts = { lost = run.result.lost.bytes, unregistered = service.unregistered.bytes,
+    stuck = run.obstacle and 1 or 0 }
+  for _, kind in ipairs { "incomplete", "no_reader", "no_writer", "no_leader" } do
+    amounts[kind] = service[kind].seconds
+  end
+  for _, row in ipairs(PERCENTILES) do
+    amounts["visible." .. row[1]] = visible.count == 0 and 0 or visible[row[1]] or math.huge
+  end
+  return amounts
 end
 
 --- Returns the preflight.Milestones of a run, from the metrics of sim/script/modules/operations.lua.
@@ -445,7 +487,7 @@ function judge.judge(context, operation, results)
   local outcome = {
     name = operation.name, title = operation.title, operation = operation,
     reason = operation.skipped, symptoms = { table.unpack(operation.symptoms) },
-    seeds = {}, failed_seeds = {}, violations = {}, milestones = {},
+    seeds = {}, failed_seeds = {}, violations = {}, milestones = {}, amounts = {},
     lost_files = 0, lost_buffers = 0, unregistered_files = 0, incomplete_s = 0, no_reader_s = 0,
     no_writer_s = 0, no_leader_s = 0, visible_s = {}, lost_bytes = 0, unregistered_bytes = 0,
   }
@@ -464,6 +506,7 @@ function judge.judge(context, operation, results)
     if run and (verdict == result.verdict or verdict == "pass" and run.stranded) then
       if verdict == "fail" then table.insert(outcome.failed_seeds, seed) end
       add_metrics(outcome, run)
+      outcome.amounts[seed] = read_amounts(run)
       add_violations(result, seed, violations)
     elseif not (is_exempt or outcome.error_seed) then
       outcome.error_seed, outcome.reason = seed, result.error or "the run could not be judged"
@@ -473,6 +516,8 @@ function judge.judge(context, operation, results)
     for measure, total in pairs(#results > 1 and symptom.mean or {}) do
       symptom.mean[measure] = total / #results
     end
+    table.sort(symptom.sizes)
+    symptom.typical = symptom.sizes[(#symptom.sizes + 1) // 2]
     table.insert(outcome.symptoms, symptom)
   end
   for _, violation in pairs(violations) do table.insert(outcome.violations, violation) end

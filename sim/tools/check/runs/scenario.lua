@@ -133,12 +133,12 @@ local function config_statements(model, draft)
 end
 
 --- Returns how many writes become one while nothing changes. A limit on visibility counts writes, so it needs them all.
-local function count_combined(context, writes)
+local function count_combined(context, plan, writes)
   for measure in pairs(context.limits) do
     if measure:find("^visible") then return 1 end
   end
   local every_s = math.min(flushes.AGE_DEFAULT_S / writes.writer_count, context.load.ingest_every_s)
-  return writes.sparse and not context.is_exact
+  return plan.sparse and writes ~= plan.sparse and not context.is_exact
     and math.max(math.floor(writes.writes_per_s * every_s), 2) or 1
 end
 
@@ -146,7 +146,7 @@ end
 local function writes_text(context, plan, writes, omitted_count)
   return ('measurements = %d, merger = "%s",\n   file_rows = %d, buffer_age = %d, combine = %d, \z
     unmerged = %d, registrations = %s'):format(writes.measurements, plan.merges.role or "compactor",
-    writes.rows, writes.age_min_s, count_combined(context, writes),
+    writes.rows, writes.age_min_s, count_combined(context, plan, writes),
     plan.unmerged_count + omitted_count,
     context.load.measurements and decimal(plan.files_per_s) or 0)
 end
@@ -177,7 +177,7 @@ end
 function scenario.write(context, operation, draft, file_count, is_sparse)
   local model, load, counts = context.model, context.load, context.model.counts
   local plan = flushes.during(context, operation.is_upgrade)
-  local writes = is_sparse and plan.sparse or plan
+  local writes = is_sparse and plan.sparse or plan.affordable or plan
   -- A file is late only after twice the time in which one pod can send it to all others.
   local copy_s = model.pod_count * math.max(load.file_bytes, load.ingest_bytes, plan.file_bytes)
     / load.copy_bytes_per_s

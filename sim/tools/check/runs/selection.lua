@@ -29,6 +29,7 @@ local selection = {}
 ---@class preflight.Samples
 ---@field seeds integer[]
 ---@field variants integer see preflight.Operation
+---@field screen? table<integer, preflight.Sample> by seed; see explore.lua
 ---@field small table<integer, preflight.Sample> by seed, for all seeds
 ---@field full table<integer, preflight.Sample> by seed, for those that have run
 ---@field first_count? integer the size of the first choice, which selection.choose records
@@ -119,6 +120,24 @@ local function choose_first(samples, worst, remaining)
     end
   end
   return cover(remaining, needs)
+end
+
+--- Returns a seed for each target and for the worst of each failure, and further bad ones up to `count_min`.
+---@param seeds integer[]
+---@param variants integer
+---@param runs table<integer, preflight.Sample> by seed
+---@param count_min integer
+---@return integer[]
+function selection.choose_worst(seeds, variants, runs, count_min)
+  if has_error(runs) then return seeds end
+  local samples = { seeds = seeds, variants = variants, small = runs, full = {} }
+  local worst, deciding = find_worst(runs), {}
+  for key, measure in pairs(worst) do
+    deciding[key] = (measure.is_failure or measure.slack) and measure or nil
+  end
+  local chosen = choose_first(samples, deciding, rank_remaining(samples, worst))
+  for _, seed in ipairs(chosen) do samples.full[seed] = runs[seed] end
+  return list.extend(chosen, (list.head(rank_remaining(samples, worst), count_min - #chosen)))
 end
 
 --- Returns the remaining seeds that must run for a measure that has not failed at full size.

@@ -1,16 +1,18 @@
--- Runs the scenarios of candidates for the experiments of a check. No scenario runs twice with one seed.
+-- Runs the scenarios of candidates for the experiments of a check.
 --
 -- Each experiment decides from its runs so far what to run next. trial.each advances several of them together, so that
 -- all cores have work.
 local judge = require "sim.tools.check.runs.judge"
 local list = require "sim.base.lua.list"
-local native = require "sim.tools.check.model.native"
 local scenario = require "sim.tools.check.runs.scenario"
 
 local trial = {}
 
 ---@class preflight.Work what the experiments have run so far
 ---@field runs table<string, table<integer, preflight.TrialRun>> by the text of the scenario, then by seed
+---@field first_seed integer of the table
+---@field seed_count integer likewise
+---@field runner preflight.Runner
 ---@field events integer with SETUP_EVENTS for each run
 ---@field events_max number
 ---@field title string labels the progress
@@ -36,7 +38,8 @@ local EVENTS_MAX, FILES_BASE = 2e9, 20000
 ---@param context preflight.Context
 ---@return preflight.Work
 function trial.new(context)
-  return { runs = {}, events = 0, title = "testing remedies",
+  return { runner = context.runner, first_seed = context.seeds[1], seed_count = #context.seeds,
+    runs = {}, events = 0, title = "testing remedies",
     events_max = EVENTS_MAX * math.max(1, context.load.file_count / FILES_BASE) }
 end
 
@@ -62,17 +65,15 @@ function trial.text(candidate, name, file_count, is_sparse)
 end
 
 local function run_tasks(work, tasks)
-  for index, result in ipairs(native.run(tasks, work.title)) do
-    local task = tasks[index]
+  work.runner:run_all(tasks, work.title, function(task, result)
     local candidate, run = task.job.candidate, task.run
-    result.seed = task.seed
     local outcome = judge.judge(candidate.context, candidate.operations[task.name], { result })
     run.failures = list.filter(outcome.symptoms,
       function(symptom) return symptom.seed and symptom.is_failure end)
     run.symptoms = outcome.symptoms
     run.is_error, run.service = outcome.verdict == "error", result.service
     work.events = work.events + SETUP_EVENTS + (result.events or 0)
-  end
+  end)
 end
 
 --- Returns the runs of a job in the order of its seeds. An operation that the candidate skips has no failures.

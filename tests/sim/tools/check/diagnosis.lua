@@ -1,4 +1,5 @@
 -- Tests sim/tools/check/diagnosis with made-up remedies and runs.
+local Runner = require "sim.tools.check.runs.runner"
 local candidate = require "sim.tools.check.remedies.candidate"
 local changes = require "sim.tools.check.remedies.changes"
 local findings = require "sim.tools.check.diagnosis.findings"
@@ -72,7 +73,7 @@ local CASES = {
       return { no_reader = not (has.a or has.x) and { seconds = 60 } }
     end },
   { name = "--only cannot weigh that harm", expected = "undecided one/no_reader <x>",
-    has_two = true, only = { "one" },
+    has_two = true, only = { "one" }, trade_off = "a",
     run = function(has, run)
       if run.operation == "two" then return { lost = has.a and { files = 1 } } end
       return { no_reader = not (has.a or has.x) and { seconds = 60 } }
@@ -160,7 +161,8 @@ local function install(case)
   rawset(candidate, "with", function(base, change)
     local steps = { table.unpack(base.steps) }
     steps[#steps + 1] = { change = change,
-      proposals = { { text = "Fix.", cause = "Cause.", workload = "db" } } }
+      proposals = { { text = "Fix.", cause = "Cause.", workload = "db",
+        trade_off = change.name == case.trade_off and change.name or nil } } }
     return new_candidate(base.context, steps)
   end)
   rawset(releases, "defects", function()
@@ -174,8 +176,9 @@ local function install(case)
   end)
   rawset(flushes, "during", function() return { sparse = case.sparse } end)
   rawset(judge, "judge", function(_, _, results) return results[1] end)
-  rawset(native, "run", function(tasks)
-    return list.map(tasks, function(task) return simulate(case, task.name, task.text, task.seed) end)
+  rawset(native, "show_progress", function() end)
+  rawset(native, "run", function(take, finish)
+    for task in take do finish(task, simulate(case, task.name, task.text, task.seed)) end
   end)
 end
 
@@ -192,6 +195,7 @@ for _, case in ipairs(CASES) do
   install(case)
   ---@type any
   local context = { seeds = { 1 }, load = { file_count = 5000 }, unjudged = {},
+    runner = Runner.new(false), omitted_fixes = {},
     no_fixes = case.no_fixes, fail_on = case.fail_on, only = case.only,
     model = { workloads = { {} }, release_title = "Arc" } }
   ---@type any

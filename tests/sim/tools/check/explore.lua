@@ -1,5 +1,7 @@
 -- Tests explore.lua with made-up runs, in which no reader answers for a given time. The limit is 20 s.
+local Runner = require "sim.tools.check.runs.runner"
 local candidate = require "sim.tools.check.remedies.candidate"
+local contrast = require "sim.tools.check.runs.contrast"
 local explore = require "sim.tools.check.runs.explore"
 local findings = require "sim.tools.check.diagnosis.findings"
 local flushes = require "sim.tools.check.model.flushes"
@@ -9,9 +11,8 @@ local scenario = require "sim.tools.check.runs.scenario"
 local verdict = require "sim.tools.check.verdict"
 local wording = require "reports.check.wording"
 
-rawset(flushes, "during", function()
-  return { files_per_s = 0.2, file_bytes = 1, unmerged_count = 0, merges = {} }
-end)
+rawset(native, "show_progress", function() end)
+rawset(native, "print_line", function() end)
 
 local LIMIT_S, ALL = 20, "1 2 3 4 5 6 7 8 9 10"
 
@@ -48,6 +49,17 @@ local CASES = {
   { name = "an error in a small run is a warning", small = { [3] = "error" }, runs = ALL,
     verdict = "pass", error_seed = 3 },
   { name = "an error at full size is the verdict", full = { "error" }, runs = "1", verdict = "error" },
+  { name = "a screen spares the seeds of a failing operation", files = 100, screen = { [7] = 30 },
+    full = { [7] = 40 }, runs = "1 2 7", verdict = "fail", small_runs = 0,
+    remark = "(1 of 3 seeds)" },
+  { name = "a failure in the screen does not count", files = 100, screen = { [7] = 30 }, runs = ALL,
+    verdict = "pass", small_runs = 0 },
+  { name = "a screen hides no failure", files = 100, screen = {}, full = { [9] = 30 }, runs = ALL,
+    verdict = "fail", small_runs = 0 },
+  { name = "a failure that may be excused spares nothing", files = 100, screen = {}, usual = 30,
+    fail_on = "manifests", runs = ALL, verdict = "fail", small_runs = 0 },
+  { name = "a screen also spares runs with less data", screen = {}, usual = 30, runs = "1",
+    verdict = "fail", small_runs = 3 },
   { name = "--exact explores nothing", is_exact = true, runs = ALL, verdict = "pass", small_runs = 0 },
   { name = "few files need no exploring", files = 1024, runs = ALL, verdict = "pass", small_runs = 0 },
 }
@@ -75,21 +87,24 @@ local function check_case(case)
   local function expect(what, actual, wanted)
     assert(actual == wanted, ("%s: %s is %s, not %s"):format(case.name, what, actual, wanted))
   end
-  local counts, limit_s = { small = 0, full = 0 }, case.limit or LIMIT_S
-  rawset(scenario, "write", function() return "small" end)
+  local counts, limit_s = { screen = 0, small = 0, full = 0 }, case.limit or LIMIT_S
+  rawset(flushes, "during", function()
+    return { files_per_s = 0.2, file_bytes = 1, unmerged_count = 0, merges = {},
+      sparse = case.screen }
+  end)
+  rawset(scenario, "write", function(...) return select(5, ...) and "screen" or "small" end)
   rawset(candidate, "new", function(context) return { context = context, operations = {} } end)
   rawset(candidate, "with", function() return nil end)
-  rawset(native, "run", function(tasks, _, on_result)
-    for index, task in ipairs(tasks) do
+  rawset(native, "run", function(take, finish)
+    for task in take do
       counts[task.text] = counts[task.text] + 1
-      on_result(task, make_result((case[task.text] or {})[task.seed] or case.usual or 0, limit_s),
-        index)
+      finish(task, make_result((case[task.text] or {})[task.seed] or case.usual or 0, limit_s))
     end
   end)
   ---@type any
   local context = { seeds = { 1, 2, 3, 4, 5, 6, 7, 8, 9, 10 }, is_exact = case.is_exact, limits = {},
     no_fixes = true, load = { file_count = case.files or 50000 }, unjudged = {},
-    warnings = {},
+    warnings = {}, runner = Runner.new(false), fail_on = case.fail_on,
     model = { unjudged = {}, workloads = {}, placement = { nodes = {}, budgets = {} },
       notes = { warning = {}, assumed = {}, ignored = {} } } }
   ---@type any
@@ -118,6 +133,24 @@ end
 
 for _, case in ipairs(CASES) do check_case(case) end
 
+-- Each row has the contrast, and the outages by seed before and after a change.
+for index, row in ipairs {
+  { "smaller", { 90, 80, 99, 70, 85, 95 }, { 9, 20, 9, 12, 9, 15 } },
+  { "larger", { 0, 0, 0, 0, 0, 0 }, { 9, 20, 9, 12, 9, 15 } },
+  { "unsure", { 90, 80, 99 }, { 9, 20, 9 } },
+  { "unsure", { 90, 0, 0, 0, 0, 0 }, { 0, 0, 0, 0, 0, 0 } },
+  { "same", { 28, 20, 25, 18, 27, 21 }, { 14, 42, 20, 24, 19, 22 } },
+} do
+  ---@return any
+  local function outcome(outages)
+    local amounts = {}
+    for seed, seconds in ipairs(outages) do amounts[seed] = { no_reader = seconds } end
+    return { amounts = amounts, symptoms = {} }
+  end
+  local found = assert(contrast.of(outcome(row[2]), outcome(row[3]), { 1, 2, 3, 4, 5, 6 }))
+  assert(found.no_reader == row[1], ("row %d: %s"):format(index, found.no_reader))
+end
+
 -- If the fixes do not affect an operation, its runs are reused. An accepted symptom must not then excuse another.
 do
   local operations = require "sim.tools.check.runs.operations"
@@ -128,8 +161,9 @@ do
   end
   local old, new = symptom("old", true), symptom("new", false)
   local same = { name = "op", text = "same", symptoms = {} }
-  local fixed = { load = { file_count = 1 } } --[[@as any]]
-  local outcomes = { { name = "op", operation = same, seeds = { 1 }, symptoms = { old, new } } }
+  local fixed = { load = { file_count = 1 }, seeds = { 1 }, runner = {} } --[[@as any]]
+  local outcomes = { { name = "op", operation = same, seeds = { 1 }, symptoms = { old, new },
+    amounts = {} } }
   local found = { { symptoms = {}, fix = { context = fixed } }, { symptoms = { old } } }
   rawset(operations, "plan", function() return { same } end)
   rawset(explore, "run", function() return {} end)

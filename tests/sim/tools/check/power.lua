@@ -1,4 +1,5 @@
 -- Measures how often a baseline or --from fails when the share of failing seeds changes. The runs are made up.
+local Runner = require "sim.tools.check.runs.runner"
 local baseline = require "sim.tools.check.baseline"
 local judge = require "sim.tools.check.runs.judge"
 local list = require "sim.base.lua.list"
@@ -23,11 +24,12 @@ end
 local function amounts(failures) return { failures = failures, seconds = 0, files = 0 } end
 
 rawset(judge, "judge", function(_, _, results) return results[1] end)
-rawset(native, "run", function(tasks)
-  run_count = run_count + #tasks
-  return list.map(tasks, function(task)
-    return { symptoms = { fails(task.text) and { id = ID, mean = amounts(1) } or nil } }
-  end)
+rawset(native, "show_progress", function() end)
+rawset(native, "run", function(take, finish)
+  for task in take do
+    run_count = run_count + 1
+    finish(task, { symptoms = { fails(task.text) and { id = ID, mean = amounts(1) } or nil } })
+  end
 end)
 
 local function draw_symptom(text, seeds)
@@ -44,7 +46,8 @@ local function is_caught(old_text, new_text, seeds)
     counts = {}, release_titles = {}, renamed = {} }
   ---@type any, any
   local context, outcome =
-    { seeds = seeds, known = known, baseline = {}, model = { pod_count = 1 } },
+    { seeds = seeds, known = known, baseline = {}, model = { pod_count = 1 },
+      runner = Runner.new(false) },
     { name = "one", symptoms = { new }, operation = { text = new_text } }
   baseline.accept(context, known, { outcome })
   return new and not new.is_accepted
