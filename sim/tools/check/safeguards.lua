@@ -6,7 +6,7 @@
 local candidate = require "sim.tools.check.remedies.candidate"
 local changes = require "sim.tools.check.remedies.changes"
 local loss = require "sim.tools.check.model.loss"
-local steps = require "sim.tools.import.manifest.steps"
+local setting = require "sim.tools.import.manifest.setting"
 
 local safeguards = {}
 
@@ -36,7 +36,7 @@ function safeguards.list_missing(context)
   for _, workload in ipairs(context.model.workloads) do
     -- No remedy proposes a log that does not work, but an upgrade must not seem to have removed it.
     missing[workload.name] = workload.role == "writer" and context.model.is_arc
-      and not (loss.is_wal_sound(workload) or steps.is_on(workload, "ARC_WAL_ENABLED"))
+      and not (loss.is_wal_sound(workload) or setting.of(workload, "ARC_WAL_ENABLED").flag)
       and "write-ahead-log" or ""
   end
   each_weakness(context, function(workload, change)

@@ -7,7 +7,7 @@ local patch = require "sim.tools.check.model.patch"
 local release_change = require "sim.tools.check.runs.release_change"
 local releases = require "sim.base.lua.releases"
 local scenario = require "sim.tools.check.runs.scenario"
-local steps = require "sim.tools.import.manifest.steps"
+local setting = require "sim.tools.import.manifest.setting"
 
 local upgrade = {}
 
@@ -94,11 +94,11 @@ local function list_cautions(context)
     local variable = "ARC_CLUSTER_RAFT_PRE_VOTE"
     asks_pre_votes = asks_pre_votes or workload.role == "writer"
       and releases.by_name[workload.release].uses_pre_vote
-      and (not steps.setting(workload, variable) or steps.is_on(workload, variable))
+      and setting.of(workload, variable).flag ~= false
   end
   for _, workload in ipairs(context.model.workloads) do
     local key = workload.role == "writer" and "writer" or "other"
-    has_log[key] = has_log[key] or steps.is_on(workload, "ARC_WAL_ENABLED")
+    has_log[key] = has_log[key] or setting.of(workload, "ARC_WAL_ENABLED").flag
   end
   local codes = { has_log.writer and "failed_flush" or nil }
   codes[#codes + 1] = has_log.other and "wal_stream" or nil

@@ -4,6 +4,7 @@ local list = require "sim.base.lua.list"
 local merges = require "sim.tools.check.model.merges"
 local native = require "sim.tools.check.model.native"
 local releases = require "sim.base.lua.releases"
+local setting = require "sim.tools.import.manifest.setting"
 local steps = require "sim.tools.import.manifest.steps"
 
 local flushes = {}
@@ -36,7 +37,7 @@ local FILES_PER_S_MAX, WRITES_PER_S_MAX = 500, 1000
 local DENSE_FILES_PER_S, DENSE_FACTOR = 2, 3
 
 local function number_of(workload, variable, default)
-  local number = tonumber(steps.setting(workload, variable) or "") or 0
+  local number = setting.of(workload, variable).number or 0
   return number > 0 and number or default
 end
 
@@ -71,7 +72,7 @@ local function list_writers(model)
   local writers = list.sort_by(routed[1] and routed or all, flushes.age_s)
   local first = writers[1] or model.workloads[1] ---@type preflight.Workload
   local is_fenced = releases.ingest(first.exact_release).fences_writes
-    and steps.setting(first, "ARC_CLUSTER_ROLE") ~= "standalone"
+    and setting.of(first, "ARC_CLUSTER_ROLE").text ~= "standalone"
   return (is_fenced or not writers[1]) and { first } or writers
 end
 
@@ -125,7 +126,7 @@ end
 --- buffer age below a second, and merges whenever there was a compactor.
 local function plan_recorded(model, load)
   local writer, has_compactor = list_writers(model)[1], model.counts.compactors > 0
-  local function is_from_image(variable) return (writer.settings[variable] or {}).is_from_image end
+  local function is_from_image(variable) return setting.of(writer, variable).source == "image" end
   local plan = plan_writes(model, load, { measurements = 1,
     age_min_s = is_from_image(flushes.AGE) and flushes.AGE_DEFAULT_S or SHORT_AGE_S,
     rows = is_from_image(SIZE) and number_of(writer, SIZE, ROWS_DEFAULT) or ROWS_DEFAULT })

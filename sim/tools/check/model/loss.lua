@@ -2,7 +2,7 @@
 local format = require "sim.base.lua.format"
 local list = require "sim.base.lua.list"
 local releases = require "sim.base.lua.releases"
-local steps = require "sim.tools.import.manifest.steps"
+local setting = require "sim.tools.import.manifest.setting"
 local words = require "reports.lag.words"
 
 local loss = {}
@@ -50,8 +50,8 @@ function loss.is_preventable(model, cuts_power)
       local keeps_volume = not cuts_power or volume.kind:find("Claim") and not volume.is_pinned
       if not (facts.has_buffer and keeps_volume) then return false end
       has_remedy = has_remedy or facts.has_ack_mode or not facts.wal_recovers
-        or not steps.is_on(workload, "ARC_WAL_ENABLED")
-        or steps.setting(workload, "ARC_WAL_SYNC_MODE") == "async"
+        or not setting.of(workload, "ARC_WAL_ENABLED").flag
+        or setting.of(workload, "ARC_WAL_SYNC_MODE").text == "async"
     end
   end
   return has_remedy or not cuts_power
@@ -188,7 +188,7 @@ end
 ---@return boolean
 function loss.has_query_gate(workload)
   return releases.by_name[workload.release].is_arc
-    and steps.is_on(workload, "ARC_CLUSTER_QUERY_GATE_ON_CATCHUP")
+    and setting.of(workload, "ARC_CLUSTER_QUERY_GATE_ON_CATCHUP").flag
 end
 
 --- Returns a clause and advice if the pod refuses queries at the end of a run that lost a registered file.
@@ -212,8 +212,8 @@ end
 ---@return boolean
 function loss.deletes_orphans(workload)
   return workload ~= nil and releases.by_name[workload.release].is_arc
-    and steps.is_on(workload, "ARC_RECONCILIATION_ENABLED")
-    and steps.setting(workload, loss.DRY_RUN) ~= nil and not steps.is_on(workload, loss.DRY_RUN)
+    and setting.of(workload, "ARC_RECONCILIATION_ENABLED").flag
+    and setting.of(workload, loss.DRY_RUN).flag == false
 end
 
 return loss

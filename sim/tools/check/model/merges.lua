@@ -1,6 +1,7 @@
 -- Decides which pods merge files, and for how long a new file stays unmerged.
 local list = require "sim.base.lua.list"
 local patch = require "sim.tools.check.model.patch"
+local setting = require "sim.tools.import.manifest.setting"
 
 local merges = {}
 
@@ -13,14 +14,7 @@ local DAILY_WAIT_S = 51 * HOUR_S -- The daily tier takes days that ended 24 h ag
 ---@field wait_s number the age of the oldest unmerged files; a day if nobody merges
 ---@field obstacle? string why nobody merges in a cluster of Arc
 
-local function text_of(workload, variable)
-  local setting = workload.settings[variable] or {}
-  return setting.value or setting.private_value
-end
-
-local function is_on(workload, variable, default)
-  return (text_of(workload, variable) or default):find("^[tT1]") ~= nil
-end
+local function is_off(workload, variable) return setting.of(workload, variable).flag == false end
 
 local function role_of(workload)
   return patch.find(workload.pods, "role", "compactor") and "compactor"
@@ -33,10 +27,10 @@ local function list_allowed(model)
   local has_compactor = model.counts.compactors > 0
   return list.sort_by(list.filter(model.workloads, function(workload)
     if role_of(workload) ~= "writer" then return role_of(workload) == "compactor" end
-    local has_lease = is_on(workload, "ARC_CLUSTER_FAILOVER_ENABLED", "false")
+    local has_lease = setting.of(workload, "ARC_CLUSTER_FAILOVER_ENABLED").flag
     local is_standalone = not workload.settings.ARC_CLUSTER_ROLE
-      or text_of(workload, "ARC_CLUSTER_ROLE") == "standalone"
-    return not is_on(workload, "ARC_CLUSTER_ENABLED", "true") or not (has_lease and has_compactor)
+      or setting.of(workload, "ARC_CLUSTER_ROLE").text == "standalone"
+    return is_off(workload, "ARC_CLUSTER_ENABLED") or not (has_lease and has_compactor)
       and (is_standalone or has_lease and workload.is_replicating)
   end), role_of)
 end
@@ -44,10 +38,10 @@ end
 --- Returns the longest time until the workload merges a new file, or nil if it never does. A partition must have its
 --- minimum age, and then waits for the next cycle.
 local function longest_wait_s(workload)
-  if not is_on(workload, "ARC_COMPACTION_ENABLED", "true") then return nil end
-  local daily_s = is_on(workload, "ARC_COMPACTION_DAILY_ENABLED", "true") and DAILY_WAIT_S or nil
-  if not is_on(workload, "ARC_COMPACTION_HOURLY_ENABLED", "true") then return daily_s end
-  local hours = tonumber(text_of(workload, "ARC_COMPACTION_HOURLY_MIN_AGE_HOURS") or "") or 1
+  if is_off(workload, "ARC_COMPACTION_ENABLED") then return nil end
+  local daily_s = not is_off(workload, "ARC_COMPACTION_DAILY_ENABLED") and DAILY_WAIT_S or nil
+  if is_off(workload, "ARC_COMPACTION_HOURLY_ENABLED") then return daily_s end
+  local hours = setting.of(workload, "ARC_COMPACTION_HOURLY_MIN_AGE_HOURS").number or 1
   return math.min((math.max(hours, 1) + 1.0) * HOUR_S, daily_s or math.huge)
 end
 

@@ -22,15 +22,6 @@ local releases = require "sim.base.lua.releases"
 ---@field assumed preflight.Note[]
 ---@field ignored preflight.Note[]
 
----@class preflight.Setting
----@field value? string nil if it is unknown, comes from a Secret, or may be a credential
----@field private_value? string a known value that `value` withholds; it may be compared, but never printed
----@field private_text string with marks for its unknown parts; it is never printed either
----@field pair? string the Lua fragment "key = value", if the setting is simulated
----@field is_from_image? boolean nothing overrides the arc.toml of Arc's image
----@field is_variable boolean an environment variable sets it, which overrides any file
----@field is_in_command boolean the container's command or `--config KEY=VALUE` sets it, which overrides `env`
-
 ---@class preflight.Volume
 ---@field kind "volumeClaimTemplate"|"persistentVolumeClaim"|"hostPath"|"emptyDir"|"ephemeral"|"none"
 ---@field name? string its name in `volumes` or `volumeClaimTemplates`

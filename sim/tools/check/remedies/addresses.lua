@@ -1,6 +1,7 @@
 -- Remedies for the addresses that a node advertises to its peers.
 local edit = require "sim.tools.check.remedies.edit"
 local patch = require "sim.tools.check.model.patch"
+local setting = require "sim.tools.import.manifest.setting"
 
 local addresses = {}
 
@@ -34,8 +35,8 @@ end
 
 --- Returns the DNS domain of the cluster, as the other addresses of the workload have it.
 local function cluster_domain(site)
-  local texts = (edit.setting(site, "ADVERTISE_ADDR") or "") .. " "
-    .. (edit.setting(site, "SEEDS") or "")
+  local texts = setting.shown(site.workload, PEER.variable) .. " "
+    .. setting.shown(site.workload, "ARC_CLUSTER_SEEDS")
   local _, entry = patch.find(site.container.env, "name", PEER.variable)
   local pattern = "%.svc%.([%w.-]+):"
   return texts:match(pattern) or tostring(entry and entry.value):match(pattern) or "cluster.local"
@@ -52,9 +53,8 @@ end
 
 --- Returns the port on which the node listens, or nil if the input does not show it.
 local function bound_port(site, kind)
-  local setting = site.workload.settings[kind.bound]
-  if not setting then return kind.port end
-  return (setting.value or ""):match(":(%d+)$")
+  if not site.workload.settings[kind.bound] then return kind.port end
+  return setting.shown(site.workload, kind.bound):match(":(%d+)$")
 end
 
 --- Sets each advertised address that is missing or wrong to the pod's own name and the port on which it listens.
@@ -79,8 +79,8 @@ function addresses.advertise(site)
   end
   for _, kind in ipairs { PEER, RAFT } do
     if is_wrong[kind] then
-      local port, old = bound_port(site, kind), site.workload.settings[kind.variable] or {}
-      if not port or old.is_in_command then return nil end
+      local port, old = bound_port(site, kind), setting.of(site.workload, kind.variable)
+      if not port or old.source == "command" then return nil end
       env[#env + 1] = edit.assignment(site, kind.variable, host .. ":" .. port).env[1]
       texts[#texts + 1] = ("%s=%s:%s"):format(kind.variable, host, port)
       variables[#variables + 1] = kind.variable

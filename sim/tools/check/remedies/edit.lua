@@ -1,6 +1,7 @@
 -- Reads a workload, and builds the patches that remedies propose for it.
 local patch = require "sim.tools.check.model.patch"
 local releases = require "sim.base.lua.releases"
+local setting = require "sim.tools.import.manifest.setting"
 
 local edit = {}
 
@@ -37,11 +38,10 @@ function edit.container_patch(site, fields, pod_fields)
   return edit.pod_patch(patch.merge(pod_fields, { containers = { fields } }, true))
 end
 
-function edit.setting(site, key)
-  return (site.workload.settings["ARC_CLUSTER_" .. key] or {}).value
-end
-
-function edit.is_on(site, key) return (edit.setting(site, key) or ""):find("^[tT1]") ~= nil end
+---@param site preflight.Site
+---@param key string a variable without ARC_CLUSTER_
+---@return preflight.Setting
+function edit.setting(site, key) return setting.of(site.workload, "ARC_CLUSTER_" .. key) end
 
 --- Returns the time for copying this many bytes, in whole minutes.
 function edit.copy_s(site, bytes)
@@ -55,8 +55,8 @@ function edit.refill_s(site) return edit.copy_s(site, 2 * site.load.data_bytes) 
 --- rewritten. delivery/difference.lua keeps the rest of the command out of the patches.
 function edit.assignment(site, variable, value)
   local _, entry = patch.find(site.container.env, "name", variable)
-  local old = site.workload.settings[variable] or {}
-  if not (old.is_in_command and old.value) then
+  local old = setting.of(site.workload, variable)
+  if old.source ~= "command" or setting.shown(site.workload, variable) == "" then
     local source = entry and entry.valueFrom and patch.NULL
     return { env = { { name = variable, value = value, valueFrom = source } } }
   end
@@ -79,12 +79,12 @@ end
 local function origin(site, variable)
   local index = patch.find(site.container.env, "name", variable)
   local old = site.workload.settings[variable]
-  if old and old.is_in_command then
+  if old and old.source == "command" then
     return site.at .. (site.container.args and ".args" or ".command")
   end
   if index or not old then return site.at .. ".env." .. (index or "") end
   for number, object in ipairs(site.model.objects) do
-    local data, key = object.value.data or {}, old.is_variable and variable or "arc.toml"
+    local data, key = object.value.data or {}, old.source == "variable" and variable or "arc.toml"
     if object.value.kind == "ConfigMap" and data[key] then return "data." .. key, number end
   end
   return site.at .. ".env"

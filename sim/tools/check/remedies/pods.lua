@@ -2,6 +2,7 @@
 local edit = require "sim.tools.check.remedies.edit"
 local patch = require "sim.tools.check.model.patch"
 local releases = require "sim.base.lua.releases"
+local setting = require "sim.tools.import.manifest.setting"
 local steps = require "sim.tools.import.manifest.steps"
 
 local pods = {}
@@ -15,8 +16,9 @@ local function grace_s(site) return site.pod.terminationGracePeriodSeconds or GR
 local function probe(site, name, path, cause)
   local old, is_arc = site.container[name] or {}, site.model.is_arc
   if (old.httpGet or {}).path == path then return end
-  local address = site.workload.settings[is_arc and "ARC_SERVER_PORT" or "ARC_CLUSTER_CONTROL_ADDR"]
-  local port = (address and address.value or ""):match("[1-9]%d*$") or is_arc and 8000 or 9300
+  local variable = is_arc and "ARC_SERVER_PORT" or "ARC_CLUSTER_CONTROL_ADDR"
+  local address = site.workload.settings[variable]
+  local port = setting.shown(site.workload, variable):match("[1-9]%d*$") or is_arc and 8000 or 9300
   local fields = { [name] = {
     httpGet = { path = path, port = not old.httpGet and tonumber(port) or nil },
     exec = old.exec and patch.NULL, tcpSocket = old.tcpSocket and patch.NULL,
@@ -66,7 +68,7 @@ function pods.grace(wanted_s)
   return function(site)
     local seconds = wanted_s or edit.refill_s(site) + 60
     local timeout_s =
-      tonumber((edit.setting(site, "SHUTDOWN_TIMEOUT") or ""):match("^(%d+)s?$")) or 25
+      tonumber((edit.setting(site, "SHUTDOWN_TIMEOUT").text or ""):match("^(%d+)s?$")) or 25
     local timeout = not site.model.is_arc and timeout_s < seconds - 2 * STOP_S
       and edit.set(site, "SHUTDOWN_TIMEOUT", seconds - STOP_S,
         ("Pods of @ wait only %d s for peers to copy their last files."):format(timeout_s))
@@ -83,7 +85,7 @@ end
 --- Gives the node the default grace period after its preStop hook, which uses up a part of it.
 function pods.enough_grace(site)
   local hook_s = tonumber((steps.fields(site.workload).preStop or ""):match("%d+")) or 0
-  local timeout_s = tonumber((edit.setting(site, "SHUTDOWN_TIMEOUT") or ""):match("^(%d+)s?$"))
+  local timeout_s = tonumber((edit.setting(site, "SHUTDOWN_TIMEOUT").text or ""):match("^(%d+)s?$"))
   if grace_s(site) >= hook_s + GRACE_S and (timeout_s or GRACE_S) >= STOP_S then return end
   local proposal = pods.grace(hook_s + GRACE_S + 15)(site)
   if proposal then proposal.is_minor = grace_s(site) - hook_s > STOP_S + 5 end
@@ -135,7 +137,7 @@ end
 --- The query gate stays closed while a new pod hashes its files, but /ready does not wait for that.
 function pods.await_hashing(site)
   local hashing_s = edit.hashing_s(site)
-  if not (hashing_s and edit.is_on(site, "QUERY_GATE_ON_CATCHUP")) then return end
+  if not (hashing_s and edit.setting(site, "QUERY_GATE_ON_CATCHUP").flag) then return end
   local proposal = propose_min_ready(site, hashing_s + MIN_READY_S,
     "New pods of @ refuse queries until they have hashed their files, but the rollout goes on.")
   if proposal then

@@ -4,7 +4,7 @@ local list = require "sim.base.lua.list"
 local loss = require "sim.tools.check.model.loss"
 local patch = require "sim.tools.check.model.patch"
 local releases = require "sim.base.lua.releases"
-local steps = require "sim.tools.import.manifest.steps"
+local setting = require "sim.tools.import.manifest.setting"
 
 local settings = {}
 
@@ -18,7 +18,7 @@ function settings.transfer_ms(site) return 1000 * edit.copy_s(site, 32 * site.lo
 --- Returns a row's function that turns a switch on if it is explicitly off.
 function settings.switch_on(key, cause, caution)
   return function(site)
-    if edit.setting(site, key) and not edit.is_on(site, key) then
+    if edit.setting(site, key).flag == false then
       local proposal = edit.set(site, key, true, cause)
       proposal.caution = caution
       return proposal
@@ -29,7 +29,7 @@ end
 --- Returns a row's function that moves a number to `wanted`, unless it is already beyond that.
 function settings.tune(key, default, wanted, cause)
   return function(site)
-    local old = math.tointeger(tonumber(edit.setting(site, key) or "")) or 0
+    local old = math.tointeger(edit.setting(site, key).number or 0) or 0
     local new = type(wanted) == "function" and wanted(site) or wanted
     old = old > 0 and old or default
     if (new - old) * (new - default) > 0 or new == default and old < new then
@@ -56,8 +56,7 @@ function settings.seeds(site)
   local addresses = {}
   for _, other in ipairs(site.model.workloads) do
     local service = site.model.objects[other.object].value.spec.serviceName
-    local port = (edit.setting({ workload = other }, "COORDINATOR_ADDR") or ""):match(":%d+$")
-      or ":9100"
+    local port = setting.shown(other, "ARC_CLUSTER_COORDINATOR_ADDR"):match(":%d+$") or ":9100"
     for _, pod in ipairs(service and other.pods or {}) do
       local host = pod.name .. "." .. service
       -- The list may become part of a shell command in the container.
@@ -91,13 +90,13 @@ function settings.write_ahead_log(site)
     return move_log(site, log)
   elseif log and log.is_enabled then
     return nil
-  elseif not steps.is_on(workload, "ARC_WAL_ENABLED") then
+  elseif not setting.of(workload, "ARC_WAL_ENABLED").flag then
     return edit.set_variable(site, "ARC_WAL_ENABLED", true, WAL_IS_OFF)
   elseif releases.ingest(workload.exact_release).has_ack_mode then
-    return steps.setting(workload, "ARC_WAL_ACK_MODE") == "queued"
+    return setting.of(workload, "ARC_WAL_ACK_MODE").text == "queued"
       and edit.set_variable(site, "ARC_WAL_ACK_MODE", "durable",
         "Pods of @ acknowledge writes before the write-ahead log is synced.") or nil
-  elseif steps.setting(workload, "ARC_WAL_SYNC_MODE") == "async" then
+  elseif setting.of(workload, "ARC_WAL_SYNC_MODE").text == "async" then
     return edit.set_variable(site, "ARC_WAL_SYNC_MODE", "fdatasync",
       "The write-ahead log of @ is never synced.")
   end
@@ -119,7 +118,7 @@ end
 
 function settings.shutdown_timeout(site)
   local variable, workload = "ARC_SERVER_SHUTDOWN_TIMEOUT", site.workload
-  local seconds = tonumber(steps.setting(workload, variable) or "")
+  local seconds = setting.of(workload, variable).number
   if site.model.is_arc and seconds and seconds > 0 and seconds < ARC_SHUTDOWN_S
     and releases.ingest(workload.exact_release).honours_shutdown_timeout
     and not releases.by_name[workload.release].divides_shutdown_timeout then
@@ -148,7 +147,7 @@ settings.DEFAULTS = {
 function settings.restore(default)
   local variable = "ARC_" .. default.key:upper():gsub("%.", "_")
   return function(site)
-    local old = tonumber(steps.setting(site.workload, variable) or "") or 0
+    local old = setting.of(site.workload, variable).number or 0
     if old > 0 and (old < default.value and not default.is_maximum
       or old > default.value and not default.is_minimum) then
       return edit.set_variable(site, variable, default.value,
@@ -177,7 +176,7 @@ end
 
 function settings.no_pre_vote_in_upgrade(site)
   if not (can_ask_pre_votes(site.workload) and replaces_voters_without_pre_vote(site))
-    or edit.setting(site, "RAFT_PRE_VOTE") and not edit.is_on(site, "RAFT_PRE_VOTE") then
+    or edit.setting(site, "RAFT_PRE_VOTE").flag == false then
     return nil
   end
   local proposal = edit.set(site, "RAFT_PRE_VOTE", false, "New pods of @ ask for pre-votes, which \z
@@ -187,7 +186,7 @@ function settings.no_pre_vote_in_upgrade(site)
 end
 
 function settings.raft_bootstrap(site)
-  if not edit.is_on(site, "RAFT_BOOTSTRAP") then return end
+  if not edit.setting(site, "RAFT_BOOTSTRAP").flag then return end
   local proposal = edit.set(site, "RAFT_BOOTSTRAP", false,
     "With raft_bootstrap, pods of @ that start on an empty volume can form a second cluster.")
   proposal.caution = site.workload.role == "writer"
@@ -198,7 +197,7 @@ end
 function settings.query_gate(site)
   local is_routed = #list.filter(site.model.workloads,
     function(workload) return (workload.query_routes or {})[1] end) > 0
-  if edit.is_on(site, "QUERY_GATE_ON_CATCHUP") or not site.model.is_arc
+  if edit.setting(site, "QUERY_GATE_ON_CATCHUP").flag or not site.model.is_arc
     or site.workload.role == "compactor"
     or is_routed and not (site.workload.query_routes or {})[1] then
     return
@@ -226,12 +225,12 @@ function settings.shorter_max_staleness(site)
 end
 
 function settings.max_staleness(site)
-  return not (edit.setting(site, "MAX_STALENESS") or ""):find("[1-9]")
+  return not (edit.setting(site, "MAX_STALENESS").text or ""):find("[1-9]")
     and settings.shorter_max_staleness(site) or nil
 end
 
 function settings.longer_max_staleness(site)
-  return edit.setting(site, "MAX_STALENESS") and edit.set(site, "MAX_STALENESS", "5m",
+  return edit.setting(site, "MAX_STALENESS").text and edit.set(site, "MAX_STALENESS", "5m",
     "max_staleness is so short in @ that one late file makes all its pods unready.") or nil
 end
 

@@ -15,7 +15,7 @@ local list = require "sim.base.lua.list"
 local progress = require "sim.tools.check.progress"
 local scenario = require "sim.tools.check.runs.scenario"
 local selection = require "sim.tools.check.runs.selection"
-local steps = require "sim.tools.import.manifest.steps"
+local setting = require "sim.tools.import.manifest.setting"
 local verdict = require "sim.tools.check.verdict"
 
 local explore = {}
@@ -60,7 +60,7 @@ local function count_small_files(context, operation)
   count = math.max(count, REFILL_MIN_S * bytes_per_s / load.file_bytes)
   for _, model in ipairs { context.model, context.target } do
     for _, workload in ipairs(model.workloads) do
-      local size = tonumber(steps.setting(workload, "ARC_CLUSTER_REPLICATION_QUEUE_SIZE")) or 0
+      local size = setting.of(workload, "ARC_CLUSTER_REPLICATION_QUEUE_SIZE").number or 0
       size = size > 0 and size or QUEUE_SIZE_DEFAULT
       -- A queue that the full size cannot fill either need not overflow.
       count = math.max(count, size < 2 * load.file_count and size * QUEUE_FACTOR or 0)

@@ -7,6 +7,7 @@ local list = require "sim.base.lua.list"
 local patch = require "sim.tools.check.model.patch"
 local releases = require "sim.base.lua.releases"
 local rollout = require "sim.tools.check.runs.rollout"
+local setting = require "sim.tools.import.manifest.setting"
 local steps = require "sim.tools.import.manifest.steps"
 local transition = require "sim.tools.check.runs.transition"
 
@@ -22,7 +23,7 @@ local NOT_ONE_WAY = "the upgrade is not one-way"
 local function stages_compaction(model)
   return not list.filter(model.workloads, function(workload)
     return workload.replicas > 0 and not (releases.by_name[workload.release].stages_compaction
-      and steps.is_on(workload, "ARC_CLUSTER_ENABLED"))
+      and setting.of(workload, "ARC_CLUSTER_ENABLED").flag)
   end)[1]
 end
 

@@ -3,6 +3,7 @@ local format = require "sim.base.lua.format"
 local native = require "sim.tools.check.model.native"
 local patch = require "sim.tools.check.model.patch"
 local scenario = require "sim.tools.check.runs.scenario"
+local setting = require "sim.tools.import.manifest.setting"
 local steps = require "sim.tools.import.manifest.steps"
 
 local rollout = {}
@@ -35,7 +36,8 @@ end
 --- Returns all simulated settings of a workload, so that those of the cluster cannot outlast its old pods.
 local function whole_config(workload)
   local fragments = {}
-  for _, setting in pairs(workload.settings) do fragments[#fragments + 1] = setting.pair end
+  for _, each in pairs(workload.settings) do fragments[#fragments + 1] = each.pair end
+  table.sort(fragments)
   return ("{ %s }"):format(table.concat(fragments, ", "))
 end
 
@@ -116,12 +118,6 @@ local function describe_refusal(target, workload, field)
   }
 end
 
---- Returns the value of a setting if the input shows it. The value may be a credential.
-local function value_of(workload, variable)
-  local setting = workload.settings[variable] or {}
-  return setting.value or setting.private_value
-end
-
 --- Returns what identifies the origin of the shared secret: its entry in `env`, or else the Secrets of `envFrom`.
 local function secret_source(model, workload)
   local pod = model.objects[workload.object].value.spec.template.spec
@@ -141,7 +137,7 @@ end
 
 --- Returns true if the values differ or, where the input lacks one of them, their origins.
 local function is_secret_changed(context, old, new)
-  local before, after = value_of(old, SECRET), value_of(new, SECRET)
+  local before, after = setting.of(old, SECRET).text, setting.of(new, SECRET).text
   if before and after then return before ~= after end
   -- Pods that cannot start for lack of a secret are a finding, and its fix adds one.
   for _, model in ipairs({ context.model, context.target }) do
@@ -177,7 +173,8 @@ function rollout.find_obstacle(context, old, new)
     return loses("namespace")
   end
   for variable, default in pairs(SHARED_DEFAULTS) do
-    if (value_of(old, variable) or default) ~= (value_of(new, variable) or default) then
+    if (setting.of(old, variable).text or default) ~= (setting.of(new, variable).text
+      or default) then
       return splits(variable)
     end
   end

@@ -4,6 +4,7 @@ local list = require "sim.base.lua.list"
 local native = require "sim.tools.check.model.native"
 local patch = require "sim.tools.check.model.patch"
 local rollout = require "sim.tools.check.runs.rollout"
+local setting = require "sim.tools.import.manifest.setting"
 local value = require "sim.tools.import.value"
 
 local transition = {}
@@ -175,7 +176,7 @@ end
 
 --- Two DNS names of one pod are the same address.
 local function unsimulated_text(workload, variable)
-  local text = (workload.settings[variable] or {}).private_text or DEFAULTS[variable] or ""
+  local text = setting.of(workload, variable).identity or DEFAULTS[variable] or ""
   return variable:find("ADVERTISE_ADDR$") and text:gsub("^([^.]*%.[^.]*)%.[^:]*%.svc[^:]*", "%1")
     or text
 end
@@ -192,8 +193,8 @@ local function doubt_workload(old, new, old_problems, add)
     if problem.workload == old.name then was_wrong[problem.variable or ""] = true end
   end
   for variable in pairs(patch.merge(old.settings, new.settings)) do
-    if not (FREE_SETTINGS[variable] or was_wrong[variable] or (old.settings[variable] or {}).pair
-      or (new.settings[variable] or {}).pair
+    if not (FREE_SETTINGS[variable] or was_wrong[variable] or setting.of(old, variable).pair
+      or setting.of(new, variable).pair
       or SWITCHES[variable] and unsimulated_text(new, variable) == "true")
       and unsimulated_text(old, variable) ~= unsimulated_text(new, variable) then
       add(variable, "%s changes %s. Peers, clients or stored data may depend on the old value.")

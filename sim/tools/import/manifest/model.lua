@@ -53,17 +53,21 @@ local function list_objects(documents)
   return objects
 end
 
+local function name_source(setting)
+  if setting.is_in_command or setting.is_option then return "command" end
+  if setting.is_from_image then return "image" end
+  return setting.is_variable and "variable" or "file"
+end
+
 local function describe_settings(setup)
   local settings = value.new_map()
   for variable, setting in pairs(setup.settings) do
     local lua = cluster.setting_as_lua(setting)
     local is_public = not setting.is_secret and (lua or PUBLIC_SETTINGS[variable])
-    value.put(settings, variable, {
-      [is_public and "value" or "private_value"] = setup:value(variable),
-      pair = lua, private_text = setting.text, is_from_image = setting.is_from_image,
-      is_variable = setting.is_variable or false,
-      is_in_command = setting.is_in_command or setting.is_option or false,
-    })
+    local text = setup:value(variable)
+    value.put(settings, variable, { text = text, number = tonumber(text or ""),
+      flag = text and setup:is_on(variable), identity = setting.text,
+      source = name_source(setting), is_secret = not is_public, pair = lua })
   end
   return settings
 end

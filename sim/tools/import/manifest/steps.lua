@@ -3,6 +3,7 @@
 -- model (model.lua), so it also works outside an import.
 local map = require("sim.base.lua.list").map
 local releases = require "sim.base.lua.releases"
+local setting = require "sim.tools.import.manifest.setting"
 
 local steps = {}
 
@@ -75,22 +76,6 @@ function steps.controller(workload, fields)
   return steps.call(("%s = c:%s"):format(steps.set(workload), workload.kind:lower()), fields)
 end
 
---- Returns the value of a setting, if it is simulated.
----@param workload preflight.Workload
----@param variable string
----@return string?
-function steps.setting(workload, variable)
-  local setting = workload.settings[variable] or {}
-  return setting.pair and (setting.value or setting.private_value)
-end
-
----@param workload preflight.Workload
----@param variable string
----@return boolean
-function steps.is_on(workload, variable)
-  return (steps.setting(workload, variable) or ""):find("^[tT1]") ~= nil
-end
-
 --- Returns in how many writes clients send the data of one file. Arc's writers each get several writes in the time for
 --- which they buffer rows. A load of less than one file in that time is not continuous, and stays in one piece.
 ---@param workloads preflight.Workload[]
@@ -101,7 +86,7 @@ function steps.pieces(workloads, every_s, age_min_s)
   local writes_per_s, longest_s = 0, BUFFER_AGE_S
   for _, workload in ipairs(workloads) do
     if workload.role == "writer" and releases.ingest(workload.exact_release).has_buffer then
-      local age_ms = tonumber(steps.setting(workload, "ARC_INGEST_MAX_BUFFER_AGE_MS") or "") or 0
+      local age_ms = setting.of(workload, "ARC_INGEST_MAX_BUFFER_AGE_MS").number or 0
       local age_s = math.max(age_ms > 0 and age_ms / 1000 or BUFFER_AGE_S, age_min_s or 0)
       writes_per_s = writes_per_s
         + workload.replicas * WRITES_PER_BUFFER / math.min(age_s, BUFFER_AGE_S)
