@@ -241,7 +241,8 @@ static const struct rp_defect DEFECTS[] = {
      "reference-merge-beside-its-sources", "incomplete stuck visible lost", .fix_traits = merge_atomically},
     {"ready-before-catch-up",
      "/ready succeeds while the query gate still refuses queries, so Kubernetes goes on to stop the next pod",
-     "reference-ready-before-catch-up", "no_reader", .fix_ingest = fail_ready_while_gated},
+     "reference-ready-before-catch-up", "no_reader", .fix_ingest = fail_ready_while_gated,
+     .features = RP_FEATURE_QUERY_GATE},
     {"no-primary-handover",
      "a stopping primary writer that leads does not hand over its role, so all writes are refused until it is replaced",
      "reference-stopped-primary-keeps-its-role", "no_writer", .fix_traits = hand_over_primary_at_stop},
@@ -254,7 +255,8 @@ static const struct rp_defect DEFECTS[] = {
      "reference-ready-without-leader", "incomplete stuck", .fix_traits = catch_up_only_with_leader},
     {"lost-file-blocks-queries",
      "a registered file that no pod has any more keeps the query gate of every restarted pod closed",
-     "reference-lost-file-blocks-queries", "stuck no_reader", .fix_traits = give_up_lost_files},
+     "reference-lost-file-blocks-queries", "stuck no_reader", .fix_traits = give_up_lost_files,
+     .features = RP_FEATURE_QUERY_GATE},
     {"pull-not-retried",
      "a pod that fails three times to pull a file does not try again until it restarts",
      "reference-attempts-used-up", "incomplete stuck no_reader visible lost", .fix_traits = retry_failed_pulls},
@@ -263,7 +265,8 @@ static const struct rp_defect DEFECTS[] = {
      "reference-burst-overflows-queue", "incomplete stuck no_reader visible", .fix_traits = queue_all_files},
     {"walk-sorts-each-page",
      "catch-up and rescans sort all paths again for each page of 1,000, which takes minutes with many files",
-     "reference-walk-sorts-each-page", "incomplete stuck no_reader visible", .fix_traits = sort_once_in_a_walk},
+     "reference-walk-sorts-each-page", "incomplete stuck no_reader visible", .fix_traits = sort_once_in_a_walk,
+     .features = RP_FEATURE_PAGED_WALK},
     {"own-files-not-pulled",
      "a writer never pulls a missing file that it wrote itself",
      "reference-own-file-lost", "incomplete stuck visible lost", .fix_traits = pull_own_files},
@@ -339,6 +342,9 @@ void rp_defects_fix_ingest(rp_defect_set defects, enum rp_release release,
 bool rp_defect_is_in(size_t index, enum rp_release release, rp_version version)
 {
     RP_ASSERT(index < DEFECT_COUNT);
+    if (rp_version_precedes(version, DEFECTS[index].features)) {
+        return false;
+    }
     const void *usual_traits = rp_release_traits(release);
     const void *usual_rules = rp_release_ingest(release, version);
     struct rp_traits traits;

@@ -2,7 +2,7 @@
  * defect is removed, then that defect causes it.
  *
  * A removal changes traits, rules of ingest, or both. A release or version has the defect if the removal changes
- * anything, so no list says who has it. Any subset of the removals can run. */
+ * anything and it has the defect's `features`, so no list says who has it. Any subset of the removals can run. */
 #ifndef REPLISIM_PROTOCOL_RELEASE_DEFECTS_H
 #define REPLISIM_PROTOCOL_RELEASE_DEFECTS_H
 
@@ -19,6 +19,7 @@ struct rp_defect {
     void (*fix_ingest)(struct rp_ingest_rules *rules);
     /* NULL unless Arc fixed the defect after the first version of the model that lacks it (`first_exact`). */
     const char *fixed_in;
+    unsigned features; /* of enum rp_feature; a version without them does not have the defect */
 };
 
 /* A set of defects has the bit 1 << index for each member. */

@@ -7,6 +7,19 @@
 
 #define LAST_PATCH 99
 
+/* docs/arc-models.md gives the source of each row. */
+static const struct rp_arc_version VERSIONS[] = {
+    {.name = "26.05.1"},
+    {"26.06.1", .refuses_predecessors = true, .added_features = RP_FEATURE_QUERY_GATE},
+    {"26.06.2", .refuses_predecessors = true, .added_features = RP_FEATURE_PAGED_WALK},
+    {.name = "26.06.3"},
+    {"26.09.1", .refuses_predecessors = true, .added_features = RP_FEATURE_RAFT_HANDSHAKE},
+    {"26.09.2", .refuses_predecessors = true},
+    {.name = "26.09.3"},
+    {.name = "26.09.4"},
+    {.name = "27.01.1"},
+};
+
 /* Consumes `prefix`, if that is not NUL, and one or two digits. Returns -1 if they are not there. */
 static int parse_version_component(struct rp_view text, size_t *at_in_out, uint8_t prefix)
 {
@@ -110,4 +123,33 @@ const struct rp_ingest_rules *rp_release_ingest(enum rp_release release, rp_vers
         rules += 1;
     }
     return rules;
+}
+
+const struct rp_arc_version *rp_arc_version_at(size_t index)
+{
+    return index < sizeof VERSIONS / sizeof VERSIONS[0] ? &VERSIONS[index] : NULL;
+}
+
+bool rp_version_precedes(rp_version version, unsigned features)
+{
+    for (size_t index = 0; version != RP_VERSION_LAST && rp_arc_version_at(index) != NULL;
+         index++) {
+        if ((VERSIONS[index].added_features & features) != 0 &&
+            (int)version < version_number(VERSIONS[index].name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void rp_version_limit_traits(rp_version version, struct rp_traits *traits)
+{
+    if (rp_version_precedes(version, RP_FEATURE_PAGED_WALK)) {
+        traits->walk_pages = RP_WALK_FULL_COPY;
+        traits->walk_sorts = RP_WALK_SORTS_NEVER;
+    }
+    if (rp_version_precedes(version, RP_FEATURE_RAFT_HANDSHAKE)) {
+        traits->handshake_limit_ms = 0;
+        traits->stalled_port = RP_STALLED_PORT_OPEN;
+    }
 }

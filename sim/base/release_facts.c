@@ -92,6 +92,28 @@ json_t *sim_release_facts(void)
     return releases;
 }
 
+json_t *sim_release_history(struct rp_view text)
+{
+    enum rp_release release;
+    char note[RP_RELEASE_NOTE_BYTES];
+    if (!rp_release_resolve(text, &release, note) || release == RP_RELEASE_CURRENT) {
+        return json_false();
+    }
+    const char *last = rp_release_describe(release)->versions.last;
+    const bool is_name = rp_version_parse(text) == RP_VERSION_LAST;
+    json_t *rows = json_array();
+    const struct rp_arc_version *row;
+    for (size_t index = 0; last != NULL && (row = rp_arc_version_at(index)) != NULL; index++) {
+        if (rp_version_parse(rp_view_text(row->name)) <=
+            rp_version_parse(is_name ? rp_view_text(last) : text)) {
+            json_array_append_new(rows,
+                                  json_pack("{ss sb}", "name", row->name, "refuses_predecessors",
+                                            row->refuses_predecessors));
+        }
+    }
+    return rows;
+}
+
 json_t *sim_release_ingest_facts(struct rp_view text)
 {
     enum rp_release release;
@@ -100,14 +122,15 @@ json_t *sim_release_ingest_facts(struct rp_view text)
         return NULL;
     }
     const struct rp_ingest_rules *rules = rp_release_ingest(release, rp_version_parse(text));
-    return json_pack("{sb sb sb sb sb sb sb sb sb sb sb}", "has_buffer", rules->has_buffer,
-                     "keeps_wal_local", rules->keeps_wal_local, "has_ack_mode", rules->has_ack_mode,
-                     "wal_recovers", rules->wal_recovers, "replays_flushed_rows",
-                     rules->replays_flushed_rows, "registers_last_flush",
-                     rules->registers_last_flush, "honours_shutdown_timeout",
-                     rules->honours_shutdown_timeout, "has_ready_write", rules->has_ready_write,
-                     "has_ready_read", rules->has_ready_read, "guards_metrics",
-                     rules->guards_metrics, "fences_writes", rules->fences_writes);
+    return json_pack(
+        "{sb sb sb sb sb sb sb sb sb sb sb sb}", "has_buffer", rules->has_buffer, "keeps_wal_local",
+        rules->keeps_wal_local, "has_ack_mode", rules->has_ack_mode, "wal_recovers",
+        rules->wal_recovers, "replays_flushed_rows", rules->replays_flushed_rows,
+        "registers_last_flush", rules->registers_last_flush, "honours_shutdown_timeout",
+        rules->honours_shutdown_timeout, "has_ready_write", rules->has_ready_write,
+        "has_ready_read", rules->has_ready_read, "guards_metrics", rules->guards_metrics,
+        "fences_writes", rules->fences_writes, "precedes_query_gate",
+        rp_version_precedes(rp_version_parse(text), RP_FEATURE_QUERY_GATE));
 }
 
 /* Returns NULL unless the version is that of a preview. */

@@ -9,6 +9,8 @@
 
 /* Returns an object with a member for each release, in their order. The caller owns it. */
 json_t *sim_release_facts(void);
+/* Returns the array of Arc's versions up to a release or a version, or JSON's false if no model of Arc matches. */
+json_t *sim_release_history(struct rp_view text);
 /* Returns the rules of ingest for a release name or a version of Arc, or NULL if the text is neither. */
 json_t *sim_release_ingest_facts(struct rp_view text);
 /* Returns the array of the named defects that a release or a version has, or NULL if the text is neither. */

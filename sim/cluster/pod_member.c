@@ -135,7 +135,7 @@ bool sim_pod_accepts_connection(struct sim_pod *pod, const struct sim_raft_messa
                                 sim_site from)
 {
     struct sim_world *world = pod->world;
-    const struct rp_traits *traits = sim_world_traits(world, pod->life_release);
+    const struct rp_traits *traits = &pod->life_traits;
     const rp_time_ns limit_ns = traits->handshake_limit_ms * RP_NS_PER_MS;
     if (is_unknown_request(pod, message, from)) {
         return false;

@@ -14,7 +14,6 @@ struct rp_walk_cost sim_pod_find_walk_cost(void *state, size_t high_water)
         sim_pod_manifest(pod) == NULL) {
         return (struct rp_walk_cost){0};
     }
-    return sim_walk_cost(sim_world_traits(world, pod->life_release)->walk_sorts,
-                         world->assumed_files, rp_manifest_file_count(sim_pod_manifest(pod)),
-                         high_water);
+    return sim_walk_cost(pod->life_traits.walk_sorts, world->assumed_files,
+                         rp_manifest_file_count(sim_pod_manifest(pod)), high_water);
 }

@@ -124,6 +124,7 @@ struct sim_pod {
     enum rp_release life_release;       /* the release of the current or last process */
     rp_version version;                 /* of `release` */
     struct rp_ingest_rules life_ingest; /* the rules of the current or last process */
+    struct rp_traits life_traits;       /* its traits, without what came after its version */
     struct sim_secrets life_secrets;    /* the secrets of the current or last process */
     struct rp_config config;            /* owned: the configuration for the next process */
 

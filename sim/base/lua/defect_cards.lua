@@ -13,14 +13,15 @@ local defect_cards = {}
 ---@return defect_cards.Card
 function defect_cards.get(name)
   for _, release in pairs(releases.by_name) do
-    local version = release.first_version
-    for _, defect in ipairs(version and releases.defects(version) or {}) do
-      if defect.name == name and TEXTS[name] then
-        local card = defect --[[@as defect_cards.Card]]
-        card.cause = card.text:gsub("^%l", string.upper) .. "."
-        card.since, card.since_preview = assert(version), release.preview_commit
-        for key, text in pairs(TEXTS[name]) do card[key] = text end
-        return card
+    for _, version in ipairs(releases.history(release.name) or {}) do
+      for _, defect in ipairs(releases.defects(version.name)) do
+        if defect.name == name and TEXTS[name] then
+          local card = defect --[[@as defect_cards.Card]]
+          card.cause = card.text:gsub("^%l", string.upper) .. "."
+          card.since, card.since_preview = version.name, release.preview_commit
+          for key, text in pairs(TEXTS[name]) do card[key] = text end
+          return card
+        end
       end
     end
   end
@@ -41,10 +42,13 @@ end
 ---@return { label: string, text: string }[]
 function defect_cards.rows(name)
   local card = defect_cards.get(name)
+  local stops = releases.find_full_stop(card.since, card.fixed_in)
+  local advice = stops and (" To upgrade from a version before %s, stop all pods first.")
+    :format(stops[#stops])
   return {
     { label = "harm", text = card.harm },
     { label = "cause", text = card.cause },
-    { label = "releases", text = defect_cards.releases(card) },
+    { label = "releases", text = defect_cards.releases(card) .. (advice or "") },
     { label = "meanwhile", text = card.meanwhile },
     { label = "in production", text = card.signs },
     { label = "evidence", text = card.run

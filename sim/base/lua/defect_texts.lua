@@ -8,7 +8,6 @@
 ---@field source string the place in Arc's source; a path without internal/ or cmd/ is under internal/cluster/
 ---@field notes string|false where Arc describes the defect; false if the texts that were read do not
 ---@field run? string what was seen when Arc's own code ran
----@field since? string the first version with the defect, if its model also stands for older ones
 
 local KEEP_VOLUMES = "Keep the writers' volumes, and leave ARC_RECONCILIATION_ENABLED off or \z
   in dry run, because that feature deletes unregistered files."
@@ -73,7 +72,7 @@ return {
       not delay evictions, so wait that long between Node drains.",
     signs = GATED .. " from pods that are Ready.",
     source = "internal/api/server.go, readyHandler",
-    notes = false, since = "26.06.1",
+    notes = false,
   },
   ["no-primary-handover"] = {
     harm = "When the primary writer stops, all writes can be refused until it is replaced.",
@@ -108,7 +107,7 @@ return {
       /api/v1/cluster/files removes its entry, and with it any remaining copy.",
     signs = GATED .. ", and catchup_failed in that response stays above 0.",
     source = "filereplication/puller.go, FullyCaughtUp",
-    notes = "its clustering manual (issue 759)", since = "26.06.1",
+    notes = "its clustering manual (issue 759)",
   },
   ["pull-not-retried"] = {
     harm = "After a short outage, a pod's queries miss rows until that pod restarts.",
@@ -133,7 +132,7 @@ return {
     signs = 'Minutes pass between "File puller catch-up started" and "File puller catch-up \z
       completed" in the log.',
     source = "raft/fsm.go, GetFilesPaginated",
-    notes = "its issue 1341", since = "26.06.2",
+    notes = "its issue 1341",
   },
   ["own-files-not-pulled"] = {
     harm = "After a writer loses its volume, its queries permanently miss the rows that it wrote.",

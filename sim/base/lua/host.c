@@ -59,6 +59,11 @@ static int ingest_facts(lua_State *lua)
     return push_facts_of_version(lua, sim_release_ingest_facts);
 }
 
+static int history(lua_State *lua)
+{
+    return push_facts_of_version(lua, sim_release_history);
+}
+
 static int defects(lua_State *lua)
 {
     return push_facts_of_version(lua, sim_release_defects);
@@ -81,11 +86,10 @@ void sim_lua_load_module(lua_State *lua, const char *name)
 
 static int load_module(lua_State *lua)
 {
-    static const luaL_Reg native[] = {{"one_line", one_line},
-                                      {"release_facts", release_facts},
-                                      {"ingest_facts", ingest_facts},
-                                      {"defects", defects},
-                                      {NULL, NULL}};
+    static const luaL_Reg native[] = {
+        {"one_line", one_line},         {"release_facts", release_facts},
+        {"ingest_facts", ingest_facts}, {"defects", defects},
+        {"history", history},           {NULL, NULL}};
     sim_lua_load_module(lua, lua_tostring(lua, 1));
     luaL_newlib(lua, native);
     lua_call(lua, 1, 1);

@@ -50,6 +50,7 @@ releases.by_name = native.release_facts()
 ---@field has_ready_read boolean the path /ready/read exists
 ---@field guards_metrics boolean with authentication, the paths of metrics need a token
 ---@field fences_writes boolean only the primary writer takes writes
+---@field precedes_query_gate boolean the version is too old to know `query_gate_on_catchup`
 
 --- Returns the rules of ingest for the name of a release or a version of Arc.
 ---@type fun(release: string): releases.Ingest
@@ -66,6 +67,27 @@ releases.ingest = native.ingest_facts
 --- Returns the defects of a release or a version of Arc, the most common causes of symptoms first.
 ---@type fun(release: string): releases.Defect[]
 releases.defects = native.defects
+
+--- Returns Arc's versions up to and including a release or a version, the oldest first. Returns false if the text
+--- selects no model of Arc.
+---@type fun(release: string): { name: string, refuses_predecessors: boolean }[]|false
+releases.history = native.history
+
+--- Returns the versions that refuse their predecessors and that an upgrade or a downgrade crosses, the oldest first.
+--- Returns nil if there are none, or if either side is not Arc.
+---@param old_version? string an image tag, a version, or the name of a release, which stands for its last version
+---@param new_version? string
+---@return string[]?
+function releases.find_full_stop(old_version, new_version)
+  local old, new = releases.history(old_version or ""), releases.history(new_version or "")
+  if not (old and new) then return nil end
+  local crossed = {}
+  for index = math.min(#old, #new) + 1, math.max(#old, #new) do
+    local version = old[index] or new[index]
+    if version.refuses_predecessors then crossed[#crossed + 1] = version.name end
+  end
+  return crossed[1] and crossed
+end
 
 local arc_names = {}
 for name, facts in pairs(releases.by_name) do

@@ -194,8 +194,10 @@ static int walk_seconds(lua_State *lua)
     RP_ASSERT(rp_release_resolve(rp_view_text(luaL_checkstring(lua, 1)), &release, note));
     const struct sim_assumed_files assumed = {(uint64_t)luaL_checkinteger(lua, 2),
                                               (rp_time_ns)(1e9 / luaL_checknumber(lua, 3))};
-    const struct rp_walk_cost cost = sim_walk_cost(rp_release_traits(release)->walk_sorts, assumed,
-                                                   0, (uint64_t)luaL_checkinteger(lua, 4));
+    struct rp_traits traits = *rp_release_traits(release);
+    rp_version_limit_traits(rp_version_parse(rp_view_text(lua_tostring(lua, 1))), &traits);
+    const struct rp_walk_cost cost =
+        sim_walk_cost(traits.walk_sorts, assumed, 0, (uint64_t)luaL_checkinteger(lua, 4));
     lua_pushnumber(lua, (double)cost.duration_ns / 1e9);
     return 1;
 }

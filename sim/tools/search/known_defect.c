@@ -157,7 +157,7 @@ static rp_defect_set likely_defects(enum sim_rank rank)
     return defects;
 }
 
-/* A model may stand for several versions, and the scenario may run the oldest. */
+/* A model may stand for several versions, and the scenario may run any of them. */
 static rp_defect_set defects_of(const json_t *releases)
 {
     rp_defect_set defects = 0;
@@ -172,6 +172,7 @@ static rp_defect_set defects_of(const json_t *releases)
         const rp_version oldest = rp_version_parse(rp_view_text(first != NULL ? first : name));
         for (size_t index = 0; rp_defect_at(index) != NULL; index++) {
             defects |= rp_defect_is_in(index, release, oldest) ? 1U << index : 0;
+            defects |= rp_defect_is_in(index, release, RP_VERSION_LAST) ? 1U << index : 0;
         }
     }
     return defects;

@@ -94,3 +94,17 @@ TEST(json_keeps_its_order_and_types_through_lua)
     ck_assert_str_eq(converted, text);
     json_decref(value);
 }
+
+static void run_releases_test(lua_State *lua, void *context)
+{
+    (void)context;
+    if (luaL_dofile(lua, REPLISIM_SOURCE_DIR "/tests/sim/base/releases.lua") != LUA_OK) {
+        (void)lua_error(lua);
+    }
+}
+
+TEST(modules_know_which_versions_refuse_each_other)
+{
+    struct sim_builder error = {0};
+    ck_assert_msg(sim_lua_run(run_releases_test, NULL, &error) == 0, "%s", error.bytes);
+}

@@ -3,11 +3,12 @@
 local Setup = require "sim.tools.import.workload.setup"
 local image = require "sim.tools.import.workload.image"
 local native = require "sim.tools.import.native"
+local releases = require "sim.base.lua.releases"
 local value = require "sim.tools.import.value"
 
 local versions = {}
 
-local SINCE = "27.01.1" -- the version that made all changes of this file
+local SINCE = "27.01.1" -- the version that made the changes in the following tables
 
 -- New settings that are harmless with any value are only in unsimulated.lua.
 local ADDED = value.set_of [[
@@ -61,6 +62,11 @@ end
 ---@param variable string
 ---@return boolean
 function versions.ignores(setup, variable)
+  if variable == "ARC_CLUSTER_QUERY_GATE_ON_CATCHUP" and releases.history(setup.version or "")
+    and releases.ingest(setup.version).precedes_query_gate then
+    setup:note("warning", "%s has no effect in Arc %s.", variable, setup.version)
+    return true
+  end
   local is_new = applies_to(setup)
   if setup.program ~= "arc" or not (is_new and REMOVED or ADDED)[variable] then return false end
   setup:note("warning", "%s has no effect %s Arc %s.", variable, is_new and "since" or "before",
