@@ -287,7 +287,7 @@ static const struct rp_defect DEFECTS[] = {
      "a writer that crashed replays rows that it had already flushed, so queries count them twice",
      "reference-wal-replays-flushed-rows", "incomplete stuck", .fix_ingest = replay_only_unflushed_rows},
     {"wal-deleted-at-start",
-     "a starting writer deletes the write-ahead log that it is writing, so a crash loses its write buffer",
+     "a starting writer deletes its first write-ahead log file, so a crash before the second loses its write buffer",
      "reference-wal-deleted-at-start", "lost", .fix_ingest = keep_wal_at_start},
     {"part-file-counts-as-present",
      "a leftover .part file of the right size counts as the file, which is then never pulled",

@@ -80,6 +80,7 @@ function harm.clause(symptom)
   if not (text and (symptom.failed_seeds[1] or symptom.is_small_only)) then return nil end
   text = symptom.is_closed_gate and "the query gate stays closed for good"
     or symptom.is_orphan and "reconciliation will destroy %s of acknowledged rows"
+    or symptom.is_after_start and text .. " in a writer's first hour or 100 MiB"
     or symptom.has_doubled_rows and "queries return rows twice for %s"
     or is_stranded(symptom) and "some rows never reach other pods"
     or symptom.kind == "visible" and not symptom.seconds and "some rows never reach queries"

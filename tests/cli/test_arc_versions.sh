@@ -60,4 +60,12 @@ has flat.txt 'Since 26.06.2;' 'from a version before 26.09.2, stop all pods'
 run_flat describe ready-before-catch-up
 has flat.txt 'Since 26.06.1;'
 lacks flat.txt 'stop all pods'
+
+use_version 26.06.3
+set -- --only pod-crash --seeds 1 --data 20MiB --no-fixes --jobs 1 --out out
+run_flat check arc.yaml "$@" --config wal.enabled=true
+has flat.txt "rows are destroyed in a writer's first hour or 100 MiB"
+# Without a log, any crash loses the buffer.
+run_flat check arc.yaml "$@" --config wal.enabled=false
+has flat.txt 'rows are destroyed ('
 finish

@@ -182,12 +182,12 @@ return {
     meanwhile = "Stop writers gracefully. Compaction removes the duplicates only from \z
       measurements that have tags.",
     signs = 'No error is logged. Counts are too high after "WAL recovery complete". Before \z
-      26.09.1, wal-deleted-at-start usually hides it.',
+      26.09.1, wal-deleted-at-start hides it in a newly started writer.',
     source = "internal/wal/recovery.go, RecoverWithOptions",
     notes = "the release notes of 26.09.3 (issue 948)",
   },
   ["wal-deleted-at-start"] = {
-    harm = "A writer's crash destroys acknowledged rows, although the write-ahead log is on.",
+    harm = "A crash in a writer's first hour or 100 MiB destroys rows despite the write-ahead log.",
     meanwhile = "Keep ingest.max_buffer_age_ms low, so that few rows are only in memory.",
     signs = 'No error is logged. At debug level, a starting writer logs "Deleted empty WAL file".',
     source = "cmd/arc/main.go, which calls RecoverWithOptions without SkipActiveFile",

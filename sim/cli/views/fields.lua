@@ -392,6 +392,7 @@ screened_runs, is_cut_short: of an operation: its runs with few new files; the c
   before it ended
 typical, is_gated: of a symptom: the median of its bytes or seconds in `failed_seeds`; the query
   gate causes it
+is_after_start: of a symptom: the loss affects only a writer that still uses its first log file
 operations: `{name, title, about, verdict, reason, reproduce, runs, seeds, failed_seeds, limits_s}`
   and the next eight rows. `verdict` may also be `accepted`, `release`, `skipped` or `one_way`.
   Seeds and metrics are those of the runs at full size.

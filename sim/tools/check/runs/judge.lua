@@ -38,6 +38,7 @@ local judge = {}
 ---@field scaled? string the workload that the operation "scale" changed in the worst run
 ---@field has_doubled_rows? boolean the pod of an "incomplete" symptom mostly doubles rows, instead of missing them
 ---@field is_closed_gate? boolean a "stuck" pod refuses queries because a registered file is lost
+---@field is_after_start? boolean the rows are "lost" because their writer still used its first log file
 ---@field is_gated? boolean the query gate causes most of a "no_reader" outage
 ---@field limit_s? number the limit on `seconds`
 ---@field failed_seeds integer[] the seeds in which it fails the check, or in which it occurs if it is no failure
@@ -151,7 +152,7 @@ end
 --- Returns the run of a result, and sets `title` and `subject` in each pod of its `service`.
 local function read_run(context, result, limits)
   local run = { service = result.service, exceeds = {}, pods = {},
-    workloads = context.model.workloads }
+    model = context.model, workloads = context.model.workloads }
   run.result, run.stranded = loss.separate_stranded(result)
   for _, pod in ipairs(result.service.pods) do
     run.pods[pod.name], pod.title, pod.subject = pod, title_of(context, pod)
@@ -192,15 +193,30 @@ local function duration_text(seconds, is_lasting)
   return (is_lasting and "at least " or "") .. format.rough_seconds(seconds)
 end
 
-local function find_lost(run, add, is_planned)
+--- Returns true if the lost buffers were all in a deleted first log file, and a later file would have survived.
+local function is_first_log_lost(run, operation)
+  for _, buffer in ipairs((loss.split(run.result))) do
+    if buffer.cause ~= "wal-discarded" then return false end
+  end
+  return loss.is_preventable(run.model, operation.name ~= "pod-crash")
+end
+
+local function find_lost(run, add, operation)
   local lost, avoidable = run.result.lost, run.service.avoidable_loss
   if lost.count == 0 then return end
   local pod = avoidable.pod or (lost.files[1] or {}).pod
   local clause, advice =
     loss.describe(run.result, subject_of_pod(run, pod), find_workload(run, pod))
+  local defect_name = not operation.is_planned
+    and loss.find_defect(run.result, find_workload(run, pod)) or nil
+  local is_after_start = defect_name and is_first_log_lost(run, operation) or nil
+  if is_after_start then
+    clause = clause .. ". The defect ends when the writer begins its second log file, by default \z
+      after its first hour or 100 MiB"
+  end
   add("lost", run.exceeds.lost or run.exceeds.avoidable_loss,
     { pod = pod, files = lost.count, bytes = lost.bytes, advice = advice,
-      defect_name = not is_planned and loss.find_defect(run.result, find_workload(run, pod)) or nil,
+      defect_name = defect_name, is_after_start = is_after_start,
       is_from_buffer = select(2, loss.split(run.result)) == 0 }, clause)
 end
 
@@ -392,7 +408,7 @@ local function add_symptoms(operation, run, seed, symptoms)
     find_locked_out(run, add)
     return verdict
   end
-  find_lost(run, add, operation.is_planned)
+  find_lost(run, add, operation)
   find_unregistered(run, add)
   find_stranded(run, add, operation.file_limits.unregistered or 0)
   find_stuck(run, add)
