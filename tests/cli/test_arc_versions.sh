@@ -68,4 +68,11 @@ has flat.txt "rows are destroyed in a writer's first hour or 100 MiB"
 # Without a log, any crash loses the buffer.
 run_flat check arc.yaml "$@" --config wal.enabled=false
 has flat.txt 'rows are destroyed ('
+
+for row in 26.09.5:26.09.4 v27.01.2-fips:27.01.1; do
+    use_version "${row%:*}"
+    run_flat check arc.yaml "$@"
+    [ "$code" -le 1 ] || fail "$row: exit code $code"
+    has flat.txt "arc:${row%:*} is an unknown patch, and is simulated as Arc ${row#*:}"
+done
 finish

@@ -126,7 +126,7 @@ refused 'standard input can be only one' - --to - <arc.yaml
 
 # ---- What cannot be simulated ----
 
-for row in 26.09.5:26.09.4 26.12.1:26.09.4 27.01.2:27.01.1 v27.02.1-fips:27.01.1; do
+for row in 26.10.1:26.09.4 26.12.1:26.09.4 28.01.2:27.01.1 v27.02.1-fips:27.01.1; do
     edited "s/arc:26.09.4/arc:${row%:*}/"
     refused "^edited.yaml:11: store: the image arc:${row%:*} is .* no model .* --release ${row#*:}, .* older .* may not hold" \
         edited.yaml

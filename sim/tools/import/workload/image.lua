@@ -115,13 +115,27 @@ local function refuse_tag(setup, name, option)
     .. "that your pods run, with %s VERSION. The newest models are %s", name, option, known)
 end
 
+--- Returns true if the version differs from the one that the release models only by a later patch number.
+---@param version string
+---@param release string
+---@return boolean
+local function is_unknown_patch(version, release)
+  return version:find(FULL_VERSION) ~= nil and is_beyond_model(version, release)
+    and version_number(version) // 100 == version_number(releases.by_name[release].version) // 100
+end
+
 local function read_arc_tag(setup, name, option)
   setup.version = tag_of(name)
   local release, note, is_name = native.resolve_release(setup.version)
   -- A tag such as `current` names a release of replisim, but no version of Arc.
   if is_name then release, note = nil, nil end
   setup.release = release or newest.name
-  if options.is_strict
+  if options.is_strict and release and is_unknown_patch(setup.version, release) then
+    -- The verdict must not bear the number of a version that was not simulated.
+    setup.version = releases.by_name[release].version
+    job.note("warning", "The image %s is an unknown patch, and is simulated as Arc %s. Read its \z
+      release notes: a patch can refuse older pods.", name, setup.version)
+  elseif options.is_strict
     and (release and is_beyond_model(setup.version, release) or not release and not note) then
     refuse_tag(setup, name, option)
   elseif release then
