@@ -4,6 +4,8 @@
 name: replisim check
 on:
   pull_request:
+    # A line "replisim-accept: ID,ID" in the description accepts findings, so an edit repeats the check.
+    types: [opened, synchronize, reopened, edited]
   # The action builds replisim and caches it. Pull requests share only a cache that the default branch has saved.
   push:
     branches: [main]

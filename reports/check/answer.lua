@@ -19,10 +19,11 @@ local PARTS = {
   { name = "release", title = "What %s does wrong" },
   { name = "accepted", title = "What the baseline accepts",
     change_title = "What the old manifests have too" },
+  { name = "reviewed", title = "What --accept accepts" },
 }
 
 ---@class answer.Part
----@field name "manifests"|"undecided"|"release"|"accepted"
+---@field name "manifests"|"undecided"|"release"|"accepted"|"reviewed"
 ---@field title string
 ---@field numbers integer[] positions in the check's `findings`, by which patch files are named
 ---@field rollout html.Row[] how to apply the fixes, if they are in this part
@@ -45,6 +46,7 @@ function answer.parts(check)
   end
   for number, finding in ipairs(check.findings) do
     local name = finding.is_accepted and "accepted" or finding.part or "undecided"
+    name = finding.is_accepted and finding.is_reviewed and "reviewed" or name
     table.insert(by_name[name].numbers, number)
   end
   return parts, by_name
@@ -75,6 +77,7 @@ function answer.counts(check)
   texts[#texts + 1] = #parts.release.numbers .. " in " .. name_release(check)
   texts[#texts + 1] = accepted > 0
     and accepted .. (check.change and " not new" or " in the baseline") or nil
+  texts[#texts + 1] = parts.reviewed.numbers[1] and #parts.reviewed.numbers .. " accepted"
   texts[#texts + 1] = counted(#check.not_judged, "item") .. " not judged"
   return table.concat(texts, ", ") .. (upgrade.one_way(check) and "; the upgrade is one-way" or "")
 end
@@ -140,11 +143,11 @@ function answer.item_text(item)
     .. (item.advice and " " .. item.advice or "")
 end
 
---- Returns the row with the option that accepts these items.
+--- Returns the row with the option that accepts these items or findings.
 ---@param items table[]
 ---@return html.Row
 function answer.accept(items)
-  local names = table.concat(list.map(items, function(item) return item.name end), ",")
+  local names = table.concat(list.map(items, function(item) return item.name or item.id end), ",")
   return { "accept", { items[1] and "--accept " .. format.shell_word(names) }, is_command = true }
 end
 
@@ -190,7 +193,8 @@ local function advise(check)
     return check.change.is_simulated and #check.seeds < DEFAULT_SEEDS and advise_after_pass(check)
       or "To judge the manifests as a whole, check them without --from."
   elseif check.change and (fails.manifests or fails.undecided and not check.no_fixes) then
-    return "Undo the edits that cause the findings, or follow their advice, and check again."
+    return "Undo the edits that cause the findings, or follow their advice. To merge a reviewed \z
+      change, add the option --accept as shown above."
   end
   if check.verdict == "pass" then return advise_after_pass(check) end
   if fails.manifests then return "Change the manifests as the findings say, and check again." end

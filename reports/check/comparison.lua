@@ -109,7 +109,7 @@ function comparison.table(check)
   local title = check.change and "Old -> new manifests" or "Now -> with the fixes"
   return grid.new(title, rows, columns),
     ("%s, in seconds%s. * unavoidable or allowed\n\z
-      One figure: no difference was found. A ? B: too few seeds to tell."):format(title,
+      One number: no difference was found. A ? B: too few seeds to tell."):format(title,
       has_sizes and " (destroyed, unregistered: MiB of rows)" or "")
 end
 

@@ -145,7 +145,7 @@ local function describe_remedy(finding, number, level)
   return LABELS[finding.part], advice
     or tried and (level < ADVICE and tried or first_sentence(tried))
     or finding.cause and wording.with_place(finding.cause.text, finding.cause)
-    or "The cause is not known."
+    or "No experiment has looked for the cause."
 end
 
 --- Returns the findings that are not accepted. Those that fail the check come first.
@@ -229,19 +229,26 @@ local function list_steps(check, entries)
         most."):format(#group, group[1].number) or ("Apply fix %d below."):format(group[1].number)
     end
     -- The first version without these defects may have others, which the newest one has lost again.
+    local needs_stop = releases.find_full_stop(check.arc_version, releases.newest.version)
     return ("Upgrade to Arc %s, which removes the defects behind %s. This step is not in the \z
-      table, and its rollout can lose rows: stop writes for it, and check it with --to.")
-      :format(releases.newest.version, counted(#group, "finding"))
+      table, and its rollout can lose rows: stop writes for it, and %s.")
+      :format(releases.newest.version, counted(#group, "finding"), needs_stop
+        and "stop all pods, since old and new ones refuse each other" or "check it with --to")
   end)
 end
 
 local function describe_basis(check)
   if not filter(check.operations, wording.is_judged)[1] then return nil end
   local defaults = check.load.defaults
+  local loses_node = filter(check.operations,
+    function(each) return each.name == "node-loss" and wording.is_judged(each) end)[1]
+  local volumes = loses_node and check.has_network_claims
+    and " Claims are assumed to outlive their Node; if not, give --volumes local." or ""
   return ("%s The table has the worst runs%s."):format(check.is_arc
     and "A model of Arc, written from its source and never compared with a running Arc cluster."
     or "A simulation of the code of replisim's node.",
     defaults.data and defaults.ingest and " under an assumed load; set --data and --ingest" or "")
+    .. volumes
 end
 
 local function list_head(check, entries)
@@ -323,7 +330,16 @@ local function list_notes(check, level)
   local rows = level < CONDITIONS and list.extend(conditions, wording.footnotes(check, true))
     or list.extend({ conditions[1] }, wording.errors(check))
   rows[#rows + 1] = describe_items(check, level)
-  rows[#rows + 1] = check.is_strict and answer.accept(answer.open_items(check)) or nil
+  rows[#rows + 1] = { "accepted", list.map(check.findings, function(finding)
+    return finding.is_reviewed and ("%s: %s"):format(finding.id, first_sentence(finding.sentence))
+  end) }
+  local is_gate = check.change or check.baseline or check.is_strict
+  local failing =
+    filter(is_gate and check.findings or {}, function(each) return each.is_failing end)
+  rows[#rows + 1] = { "recreate", list.map(check.change and check.findings or {},
+    function(finding) return (finding.advice or {}).command end), is_command = true }
+  rows[#rows + 1] =
+    answer.accept(list.extend(failing, check.is_strict and answer.open_items(check) or {}))
   rows[#rows + 1] = { "warning", level >= WARNINGS and warnings[2]
     and { ("%s (%d more in the details)"):format(warnings[1], #warnings - 1) } or warnings }
   local helm = check.post_renderer

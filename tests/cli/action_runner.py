@@ -68,6 +68,7 @@ def run_action(skipped: tuple[str, ...] = ("build",), **inputs: str) -> dict[str
         action = yaml.safe_load(file)
     values = {f"inputs.{name}": inputs.get(name, about.get("default")) for name, about in action["inputs"].items()}
     values |= {"github.event.pull_request.number": "7", "github.event.pull_request.head.sha": "abc123",
+               "github.event.pull_request.body": inputs.get("body", ""),
                "inputs.token": inputs.get("token", "writable")}
     shutil.rmtree("replisim-" + values["inputs.name"], ignore_errors=True)
     codes = {}
@@ -109,6 +110,15 @@ def main() -> None:
     assert sorted(os.listdir("replisim-check")) == [".replisim-files", "check.json", "delete-all.lua", "index.html", "junit.xml"]
 
     shutil.copy("replisim-check/check.json", "known.json")
+    accepting = "replisim-accept: delete-all/stuck/db"
+    assert run_action(manifests=odd, options=options, body=f"Reviewed.\r\n{accepting}\r\n")["check"] == 0
+    assert "delete-all/stuck/db" in comments[3]["body"], comments
+    for body in (f"> {accepting}", f"{accepting} $(touch hacked)", "replisim-accept: x --help"):
+        assert run_action(manifests=odd, options=options, body=body)["check"] == 1, body
+
+    assert run_action(manifests=odd, options="--seeds 1000", budget="1ms")["check"] == 3
+    assert len(comments) == 4 and "replisim check: INCOMPLETE" in comments[3]["body"], comments
+
     assert run_action(manifests=odd, options=options, baseline="known.json")["check"] == 0
     assert len(comments) == 4 and "replisim check: PASS" in comments[3]["body"], comments
 

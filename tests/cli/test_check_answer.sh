@@ -63,7 +63,7 @@ run check new.yaml --from old.yaml --data 20MiB --ingest 1/10s --seeds 1 --only 
 lacks out.txt 'lack a safeguard'
 title='an upgrade that gets stuck for no known reason'
 expect 1 '' "$title"
-holds '[(each["kind"], each["part"]) for each in report["findings"]] == [("stuck", "undecided")]'
+holds '[(each["kind"], each["part"]) for each in report["findings"]] == [("stuck", "manifests"), ("stuck", "undecided")]'
 
 title='one values file, and a value for the grace period'
 sed -e 's,^---,&\n# Source: db/templates/all.yaml,; /RAFT_ADVERTISE.*arc-reader/d; /REPLICATION_ENABLED/d' \

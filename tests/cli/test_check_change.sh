@@ -101,8 +101,53 @@ try --from old.yaml --strict --only node-drain,delete-all <<'END'
 1@\(hidden\)@entry 'TOKEN, value: a,hunter2'
 1@\(hidden\)@edit '1s/hunter2/&, "a=hunter2": b/'
 0@affects nothing@entry 'ARC_LOG_LEVEL, value: a'; edit '1iPulled: example.com/arc:1\nDigest: sha256:0'
+1@accept change/Secret/db @edit '1s/hunter2/"ENC[AES256_GCM,data:a]"/'
+1@accept change/Backup/b @edit /Backup/d
+1@accept change/main @edit 's|basekick/|mirror.example.com/&|'
+1@accept change/Service/api @edit '3s/selector/clusterIP: 10.0.0.9, &/'
+0@affects nothing@edit 's/^  selector: {/&matchExpressions: [], /'
+1@refuses to change spec.volumeClaimTemplates@edit 's/accessModes/volumeAttributesClassName: fast, &/'
+1@wrong|must be|not a@edit 's/secretKeyRef: {[^}]*}/secretKeyRef: 5/'
 2@Docker Compose@echo 'services: {arc: {image: arc}}' >new.yaml
 END
+
+# base EDIT: makes that edit a part of the old manifests, in base.yaml.
+base() { cp old.yaml new.yaml && eval "$1" && cp new.yaml base.yaml; }
+forced() { edit 's|{name: main|&, annotations: {argocd.argoproj.io/sync-options: Force=true}|'; }
+frozen() { edit '1s/stringData: {/immutable: true, &other: a, /'; }
+scaled() { object autoscaling/v2 HorizontalPodAutoscaler h 'scaleTargetRef: {apiVersion: apps/v1, kind: StatefulSet, name: main}, minReplicas: 3, maxReplicas: 3'; }
+try --from base.yaml --strict --only pod-crash <<'END'
+0@affects nothing@base forced
+1@accept field/main/metadata.annotations@base forced; variable LOG_LEVEL debug
+1@The object is immutable@base frozen; edit 's/other: a/other: b/'
+1@spec.replicas is removed@base scaled; edit '/^  replicas/d'
+1@judged alone.*base.yaml.*accept .*change/rollout@echo '{' >base.yaml
+2@base.yaml@rm base.yaml
+1@refuse each other, so stop all pods@base "edit s/26.09.4/26.05.1/"; edit s/26.05.1/26.06.1/
+END
+try --from old.yaml --strict --only upgrade --accept upgrade/refused/main --fail-fast <<'END'
+0@1 accepted.*What --accept accepts.*--cascade=orphan@edit 's/1Gi/2Gi/'
+1@Service api has no endpoint@edit 's/1Gi/2Gi/; s/chart: v1/chart: v2/'
+END
+
+# These checks are stopped before any run.
+try --only node-loss --budget 1us <<'END'
+3@--cache 2048MiB@edit 's/^        ports:/        resources: {limits: {memory: 2Gi}}\n&/'
+1@volumes of main hold 1.00 KiB@object v1 PersistentVolumeClaim data-main-1 'accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Ki}}'
+3@several-compactors@sed -n '6,$p' old.yaml | sed 's/name: main/name: merge/; s/value: writer/value: compactor/; s/, chart: v1//; /command/d' >>new.yaml
+END
+base "edit '/PodDisruptionBudget/d; s/replicas: 3/replicas: 1/'"
+sed /PodDisruptionBudget/d old.yaml >new.yaml
+run check new.yaml --from base.yaml --budget 1us --out out
+! grep -q safeguard out.txt || fail "more replicas lose a safeguard: $(cat out.txt)"
+for volumes in local network; do
+    run check old.yaml --data 64KiB --writes 1/s --seeds 1 --no-fixes --only node-loss --volumes $volumes --out $volumes
+done
+grep -q outlive out.txt || fail "the fate of the claims is not stated: $(cat out.txt)"
+run check old.yaml --only node-loss --baseline local/check.json --out inherited
+[ "$(grep -l 'pinned = true' local/*.lua network/*.lua inherited/*.lua | xargs dirname | xargs)" = 'local inherited' ] ||
+    fail "--volumes does not decide which claims are local"
+
 try --from old.yaml --to old.yaml <<'END'
 2@cannot be combined@:
 END

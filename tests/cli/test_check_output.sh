@@ -180,11 +180,14 @@ GITHUB_ACTIONS=true check db.yaml --baseline known.json --junit junit.xml
 expect 0 '^::notice .*delete-all/stuck/db::' "$title"
 has out.txt 'delete all pods  accepted'
 has junit.xml 'failures="0"' 'accepted: After all pods are deleted'
-for change in 's#/stuck/db#/no_leader/db#' 's#/stuck/db#/stuck/other#' 's#delete-all/#node-drain/#'; do
+for change in 's#/stuck/db#/no_leader/db#' 's#delete-all/#node-drain/#'; do
     sed "$change" known.json >other.json
     check db.yaml --baseline other.json --no-fixes
     expect 1 '' "$title with $change"
 done
+sed 's#/stuck/db#/stuck/other#' known.json >other.json
+check db.yaml --baseline other.json --no-fixes
+expect 0 '' "$title in which another workload has the same harm"
 check sound.yaml --baseline known.json
 has out.txt 'resolved   delete-all/stuck/db.' 'are gone'
 sed 's#/stuck/db#/no_leader/db#' known.json >other.json

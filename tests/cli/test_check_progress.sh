@@ -48,6 +48,7 @@ check arc.yaml "$@" --baseline baseline.json
 expect 0 '' "$title"
 check arc.yaml --only partition --baseline baseline.json --seeds 1000 --budget 1s
 expect 3 '' "a failure that was not compared"
+holds '.operations[0].verdict == "skipped"'
 
 title='the skipped checkers change no symptom'
 set -- arc.yaml --only scale,node-loss,delete-all --seeds 2 --no-fixes
@@ -75,6 +76,12 @@ expect 1 '' "$title"
 holds 'all(.findings[].fix.changes[]?; . != "query-gate")'
 run check "$@" --without-fix gate
 expect 2 '"gate" is not a remedy' "$title"
+
+title='a defect does not excuse what a refused remedy would remove'
+grep -v RECONCILIATION arc.yaml >slow.yaml
+check slow.yaml --only rolling-restart --seeds 4 --fail-on manifests --without-fix reconciliation-interval
+expect 1 '' "$title"
+has out.txt 'excludes a remedy'
 
 title='an outage names the gate that causes it'
 run check "$sources/tests/data/check/arc-reader-empty-dir.yaml" --only rolling-restart --seeds 1 --data 4GiB --no-fixes --out out

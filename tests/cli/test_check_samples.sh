@@ -22,6 +22,14 @@ for sample in "$samples"/${SAMPLES:-*}.yaml; do
     sh "$name/try-fixes.sh" "$sample" >"$name/fixed.yaml" || fail "$name: kubectl refuses the patches"
     run check "$name/fixed.yaml" "$@" --fail-on manifests
     expect 0 '' "$name with its fixes"
+    for earlier in --from="$sample" --baseline="$name/check.json"; do
+        run check "$name/fixed.yaml" "$@" --fail-on manifests "$earlier" --out gate
+        [ "$code" -ne 0 ] || continue
+        ids=$(sed -n 's/^accept  *--accept //p' out.txt)
+        echo "$name, ${earlier%%=*}: --accept $ids"
+        run check "$name/fixed.yaml" "$@" --fail-on manifests "$earlier" --accept "$ids" --out gate
+        expect 0 '' "$name: the gate blocks its own fixes with ${earlier%%=*}"
+    done
 done
 
 for sample in "$samples"/sound-*.yaml "$sources/docs/deploy/statefulset.yaml"; do

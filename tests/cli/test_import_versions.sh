@@ -83,17 +83,17 @@ judge 27.01.1
 has "${FINDING}closed-port-arc-flight"
 mv plain.yaml example.yaml
 
-# Pre-vote should be off while old writers run, and on at any other time.
-set -- --seeds 1 --data 1MB --no-fixes --at-most no_leader=0s --json
+# Pre-vote should be off while old writers run, and on at any other time. The answer names an omitted remedy if it applies.
+set -- --seeds 1 --data 1MB --writes 1/s --without-fix pre-vote,no-pre-vote --at-most no_leader=0s --json
 judge 27.01.1 CLUSTER_RAFT_PRE_VOTE=false
 run check edited.yaml --only rolling-restart "$@"
-has 'Pre-vote is off in arc-writer,'
+has 'fix pre-vote excludes'
 run check example.yaml --to edited.yaml --only upgrade "$@"
-lacks 'Pre-vote is off|ask for pre-votes'
+lacks 'pre-vote excludes'
 sed 's/arc:26\.09\.4/arc:27.01.1/' example.yaml >edited.yaml
 title="an upgrade with pre-vote"
 run check example.yaml --to edited.yaml --only upgrade "$@"
-has 'New pods of arc-writer ask for pre-votes'
+has 'fix no-pre-vote excludes'
 
 # Only 27.01.1 reads a TOML array of seed addresses.
 printf '[cluster]\nseeds = ["arc-writer-1.arc-writer:9100"]\n' >arc.toml

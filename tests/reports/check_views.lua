@@ -109,7 +109,7 @@ function tests.findings_keep_their_numbers_in_their_parts()
   end
   has(views.github, "::error", "::notice", "::error", "::notice")
   views = render_all(new_check { { part = "undecided", is_failing = true } })
-  has(views.page, "undecided</a>: The cause is not known.")
+  has(views.page, "undecided</a>: No experiment has looked for the cause.")
 end
 
 function tests.cautions_precede_all_commands()

@@ -77,6 +77,7 @@ runs:
         INPUT_MANIFESTS: ${{ inputs.manifests }}
         INPUT_FROM: ${{ inputs.from }}
         INPUT_OPTIONS: ${{ inputs.options }}
+        PULL_BODY: ${{ github.event.pull_request.body }}
         INPUT_BUDGET: ${{ inputs.budget }}
         INPUT_BASELINE: ${{ inputs.baseline }}
         INPUT_TARBALL: ${{ inputs.tarball }}

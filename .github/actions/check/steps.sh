@@ -83,6 +83,11 @@ check()
     elif [ -n "$INPUT_BASELINE" ]; then
         echo "::warning::The baseline does not exist, so every finding is new. Commit check.json of the artifact $name."
     fi
+    # Anybody who can edit the description writes this text, so only lines that consist of names count.
+    local accepting='^replisim-accept: *([A-Za-z0-9/._, -]+)$'
+    while IFS= read -r line; do
+        ! [[ ${line%$'\r'} =~ $accepting ]] || arguments+=("--accept=${BASH_REMATCH[1]}")
+    done <<<"${PULL_BODY:-}"
     read -r -d '' -a options <<<"$INPUT_OPTIONS" || true
     if [ -n "${INPUT_BUDGET:-}" ] && [[ " ${options[*]}" != *" --budget"* ]]; then
         options+=("--budget=$INPUT_BUDGET")

@@ -353,6 +353,9 @@ not_judged: `{name, text, advice, file, line, is_accepted, digest, losses}`; `na
   `--accept`. A baseline accepts an item while its `digest` stays and its `losses` do not grow
 change: with `--from`: `{edits, other_edit_count, is_simulated, restarted, defects_gone,
   defects_added}`, and `release`, `release_title` and `counts` of the old manifests
+harmless: of the change: the number of its other edits by their harmless kind
+volumes, has_network_claims: the value of `--volumes`; some claim is assumed to outlive its Node
+is_reviewed: of a finding: `--accept` names it
 edits, undo: `{kind, name, path, action, before, after, file, line}`: the edits that matter; those
   that cause a finding. `action` is `added`, `removed` or `changed`. Most values are withheld
 depends_on, before: of an operation: the items of `not_judged` that could overturn its verdict; its

@@ -71,6 +71,17 @@ local function fails_stored_seeds(symptom, old)
   return true
 end
 
+--- Returns the id under which the baseline has a symptom. For a simulated one, that may name another workload.
+local function find_id(known, symptom)
+  local sizes = (known.operations[symptom.id:match("^[^/]*")] or {}).symptoms or {}
+  if known.listed[symptom.id] or (sizes[symptom.id] or {}).is_failure then return symptom.id end
+  for id, size in pairs(symptom.seed and sizes or {}) do
+    local is_alike = compare.harm_of(id) == compare.harm_of(symptom.id)
+    if is_alike and known.listed[id] and size.mean.failures > 0 then return id end
+  end
+  return symptom.id
+end
+
 --- Returns the status of a failing symptom, or else nil and the comparison that decides it. Returns neither if the
 --- conditions of the check rule out a comparison.
 ---@param context preflight.Context
@@ -79,12 +90,13 @@ end
 ---@param symptom preflight.Symptom
 ---@return preflight.BaselineStatus?, preflight.Comparison?
 local function classify(context, known, outcome, symptom)
-  local entry, old = known.listed[symptom.id], known.operations[outcome.name]
+  local id = find_id(known, symptom)
+  local entry, old = known.listed[id], known.operations[outcome.name]
   -- The versions that wrote no digests listed a certain failure as not judged.
   local item = symptom.item and known.unjudged[symptom.item.name]
   if item and not (item.digest or entry) then return "shared" end
   local is_listed = entry
-    and (entry.full_ids[stored.ANY] or entry.full_ids[symptom.full_id or symptom.id]) or false
+    and (entry.full_ids[stored.ANY] or entry.full_ids[symptom.full_id or id]) or false
   if not (is_listed or known.is_complete) and is_newer_kind(context, symptom) then
     return "unknown"
   end
@@ -95,7 +107,7 @@ local function classify(context, known, outcome, symptom)
   if has_conflict and not known.is_complete then return is_listed and "listed" or "new" end
   if has_conflict and symptom.kind == "no_room" and not is_listed then return nil end
   if not (symptom.seed and old and old.has_run) then return is_listed and "listed" or "new" end
-  local size = old.symptoms[symptom.id]
+  local size = old.symptoms[id]
   -- Whether orphans are deleted follows from the manifests, so a run of the old scenario cannot show it.
   if symptom.is_orphan and not is_listed
     and old.symptoms[("%s/unregistered/%s"):format(outcome.name, symptom.workload)] then
@@ -160,7 +172,7 @@ local function set_status(context, known, symptom, status)
   symptom.is_accepted = status ~= "new" and status ~= "grown"
     and not (status == "unknown" and context.is_strict)
   if status == "listed" then
-    local entry = known.listed[symptom.id]
+    local entry = known.listed[find_id(known, symptom)]
     symptom.part, symptom.defects = entry.part, entry.defects
   end
 end
@@ -224,7 +236,8 @@ end
 local function list_resolved(context, known, outcome)
   local is_failing, resolved = {}, {}
   for _, symptom in ipairs(outcome.symptoms) do
-    is_failing[symptom.id] = is_failing[symptom.id] or symptom.is_failure
+    local id = find_id(known, symptom)
+    is_failing[id] = is_failing[id] or symptom.is_failure
   end
   for id in pairs(known.listed) do
     if id:match("^[^/]*") == outcome.name and not is_failing[id]

@@ -5,12 +5,14 @@
 local baseline = require "sim.tools.check.baseline"
 local edits = require "sim.tools.check.model.edits"
 local explore = require "sim.tools.check.runs.explore"
+local harmless = require "sim.tools.check.model.harmless"
+local items = require "sim.tools.check.model.items"
 local judge = require "sim.tools.check.runs.judge"
 local list = require "sim.base.lua.list"
 local native = require "sim.tools.check.model.native"
 local operations = require "sim.tools.check.runs.operations"
 local patch = require "sim.tools.check.model.patch"
-local progress = require "sim.tools.check.progress"
+local progress = require "sim.tools.check.runs.progress"
 local release_change = require "sim.tools.check.runs.release_change"
 local releases = require "sim.base.lua.releases"
 local report = require "sim.tools.check.report"
@@ -18,7 +20,7 @@ local rollout = require "sim.tools.check.runs.rollout"
 local stored = require "sim.tools.check.model.stored"
 local transition = require "sim.tools.check.runs.transition"
 local upgrade = require "sim.tools.check.upgrade"
-local verdict = require "sim.tools.check.verdict"
+local verdict = require "sim.tools.check.runs.verdict"
 
 local gate = {}
 
@@ -26,6 +28,9 @@ local gate = {}
 ---@field rollout preflight.Context has the old manifests as its `model`, and the new ones as its `target`
 ---@field edits preflight.Edit[] those that matter
 ---@field other_edit_count integer
+---@field harmless table<string, integer> how many of the other edits each row of harmless.lua covers
+---@field unknown import.Unjudged[]
+---@field touched table<string, true> the workloads whose objects change
 ---@field is_simulated boolean some scenario differs between the old and the new manifests
 ---@field restarted string[] the workloads whose pod template changes
 ---@field defects_gone string[]
@@ -36,6 +41,10 @@ local gate = {}
 
 ---@class preflight.Edit
 ---@field affects? table<string, true> the keys of list_facts that change if it alone is undone
+---@field is_read? boolean undoing it alone changes some fact, even one that the whole change leaves as it is
+---@field is_reported? boolean it adds or removes a finding, or adds or alters an item that is not judged
+---@field harmless? string see harmless.find
+---@field is_unknown? boolean
 
 ---@class preflight.Outcome
 ---@field before? preflight.Outcome that of the manifests of --from
@@ -130,18 +139,27 @@ local function list_differences(left, right)
   return keys
 end
 
---- Returns the edits that matter: those whose undoing changes a fact that the change has changed. If no single edit
---- does that, all are returned.
-local function choose_edits(context, old_model, all, changed)
-  if not next(changed) then return {} end
-  local facts = list_facts(context, old_model, native.import(context.model.objects, true))
-  local chosen = list.filter(all[UNDONE_MAX + 1] and {} or all, function(edit)
-    local undone = native.import(edits.undo(context.model, edit), true)
-    edit.affects = list_differences(facts, list_facts(context, old_model, undone))
-    for key in pairs(edit.affects) do edit.affects[key] = changed[key] end
-    return next(edit.affects)
+--- Finds out what each edit affects, by undoing it. Those that are not known to be harmless come first.
+local function trace_edits(context, old_model, all, changed)
+  local traced = list.filter(all, function(edit)
+    edit.harmless = harmless.find(edit, context.model)
+    return next(changed) or not edit.harmless
   end)
-  return chosen[1] and chosen or all
+  if not traced[1] then return end
+  list.sort_by(traced,
+    function(edit) return edit.harmless and 1 or 0, edit.use and 0 or 1, edit.harmless or "" end)
+  local facts = list_facts(context, old_model, native.import(context.model.objects, true))
+  for _, edit in ipairs((list.head(traced, UNDONE_MAX))) do
+    local model = native.import(edits.undo(context.model, edit), true)
+    local undone = list_facts(context, old_model, model)
+    edit.affects = list_differences(facts, undone)
+    edit.is_read = next(edit.affects) ~= nil
+    for key in pairs(edit.affects) do
+      local is_listed = type(facts[key]) == "table" or facts[key] == true or undone[key] == true
+      edit.affects[key] = changed[key]
+      edit.is_reported = edit.is_reported or changed[key] and is_listed
+    end
+  end
 end
 
 --- Returns the names of the defects that the releases of one model have, and those of the other lack.
@@ -161,12 +179,24 @@ end
 --- Returns the preflight.Gate.
 local function describe_change(context, old)
   local before, after = old.model, context.model
+  local all, between = edits.between(before, after), rollout_context(context, before)
   local changed =
     list_differences(list_facts(old, before, before), list_facts(context, before, after))
-  local all = edits.between(before, after)
-  local chosen = choose_edits(context, before, all, changed)
-  return { rollout = rollout_context(context, before), edits = chosen,
-    other_edit_count = #all - #chosen,
+  changed = (all[1] or changed.release) and changed or {}
+  trace_edits(context, before, all, changed)
+  local unknown, chosen, counts, touched = transition.list_unknown(between, all), {}, {}, {}
+  for _, edit in ipairs(all) do
+    local row = edit.harmless or "checked"
+    if edit.is_unknown or next(edit.affects or {}) then
+      chosen[#chosen + 1] = edit
+    else
+      counts[row] = (counts[row] or 0) + 1
+    end
+    touched[edit.name] = touched[edit.name]
+      or edit.kind == (find_named(after.workloads, edit.name) or {}).kind or nil
+  end
+  return { rollout = between, edits = chosen, other_edit_count = #all - #chosen, harmless = counts,
+    unknown = unknown, touched = touched,
     is_simulated = list.filter(operations.NAMES, function(name) return changed[name] end)[1] ~= nil,
     restarted = list.map(after.workloads, function(new)
       local was = find_named(before.workloads, new.name)
@@ -258,6 +288,8 @@ function gate.run(context, old, plan)
   local between = change.rollout
   context.change = change
   list.extend(context.unjudged, transition.list_unjudged(between))
+  list.extend(context.unjudged, change.unknown)
+  items.forget_rollout_items(context.known, change)
   local outcomes = compare_manifests(context, old, plan, false)
   if not change.is_simulated then return outcomes end
   progress.begin(context, outcomes)
@@ -267,10 +299,9 @@ end
 -- ---- The findings -------------------------------------------------------------------------------
 
 local function find_causes(change, symptom)
-  local causes = list.filter(change.edits, function(edit)
+  return list.filter(change.edits, function(edit)
     return (edit.affects or {})[symptom.seed and symptom.operation or symptom.id]
   end)
-  return causes[1] and causes or change.edits
 end
 
 --- Returns the findings. The advice for a mistake of the change is to undo it. Any other fix is only advice too,

@@ -4,20 +4,22 @@ local baseline = require "sim.tools.check.baseline"
 local changes = require "sim.tools.check.remedies.changes"
 local conditions = require "sim.tools.check.conditions"
 local delivery = require "sim.tools.check.delivery.delivery"
+local edits = require "sim.tools.check.model.edits"
 local explore = require "sim.tools.check.runs.explore"
 local load = require "sim.tools.check.model.load"
 local gate = require "sim.tools.check.gate"
 local judge = require "sim.tools.check.runs.judge"
 local list = require "sim.base.lua.list"
+local merges = require "sim.tools.check.model.merges"
 local native = require "sim.tools.check.model.native"
 local operations = require "sim.tools.check.runs.operations"
 local outlook = require "sim.tools.check.diagnosis.outlook"
-local progress = require "sim.tools.check.progress"
+local progress = require "sim.tools.check.runs.progress"
 local report = require "sim.tools.check.report"
 local safeguards = require "sim.tools.check.safeguards"
 local stored = require "sim.tools.check.model.stored"
 local upgrade = require "sim.tools.check.upgrade"
-local verdict = require "sim.tools.check.verdict"
+local verdict = require "sim.tools.check.runs.verdict"
 
 ---@class preflight.Limit
 ---@field amount number in seconds, bytes or files
@@ -40,6 +42,8 @@ local verdict = require "sim.tools.check.verdict"
 ---@field fail_on "all"|"manifests"
 ---@field is_strict boolean --strict was given
 ---@field accepted table<string, true> the names of --accept
+---@field accepts_findings? boolean some of them are ids of findings
+---@field volumes? "local"|"network" that of --volumes
 ---@field known? preflight.Baseline that of --baseline, or of the manifests of --from
 ---@field warnings string[] sentences about the check itself
 ---@field baseline? {path: string, inherited: string[], conflicts: string[]?} the options that it supplied, and those
@@ -52,6 +56,8 @@ local verdict = require "sim.tools.check.verdict"
 ---@field model table the importer's document
 ---@field target? table
 ---@field is_change boolean `model` has the manifests of --from, and `target` the checked ones
+---@field old_error? string why the manifests of --from cannot be simulated; `model` then has the checked ones
+---@field volumes? "local"|"network"
 ---@field load table<string, string>
 ---@field limits table<string, preflight.Limit>
 ---@field first_seed? integer absent without --seeds
@@ -88,7 +94,7 @@ local function parse_only(request)
     if not is_known[names[#names]] then
       return false, ('--only: "%s" is not an operation; choose from %s'):format(name,
         table.concat(operations.NAMES, ", "))
-    elseif operations.IS_UPGRADE[names[#names]] and not request.target then
+    elseif operations.IS_UPGRADE[names[#names]] and not (request.target or request.old_error) then
       return false, ("--only %s needs the new manifests: --to NEW..."):format(names[#names])
     end
     has_upgrade = has_upgrade or operations.IS_UPGRADE[names[#names]]
@@ -96,6 +102,7 @@ local function parse_only(request)
   -- The other operations of --to begin with the upgrade, whose findings they would otherwise report as their own.
   has_upgrade = has_upgrade or request.is_change
   names[#names + 1] = has_upgrade and "upgrade" or nil
+  names[#names + 1] = has_upgrade and request.old_error and "rolling-restart" or nil
   if request.target and not has_upgrade then
     return false, "--to: only the operation upgrade checks the new manifests; add it to --only"
   end
@@ -116,7 +123,7 @@ local function make_context(request, runner, known)
     model = native.complete_model(request.is_change and known and request.target or request.model),
     target = not request.is_change and request.target and native.complete_model(request.target)
       or nil,
-    runner = runner, is_fail_fast = request.is_fail_fast,
+    runner = runner, is_fail_fast = request.is_fail_fast, volumes = request.volumes,
     is_reference = request.is_change and not known,
     limits = request.limits, seeds = {}, only = only, no_fixes = request.no_fixes,
     is_exact = request.is_exact, fail_on = request.fail_on or "all",
@@ -125,25 +132,38 @@ local function make_context(request, runner, known)
   }
   context.omitted_fixes, cause = changes.parse_names(request.without_fix)
   if cause then return nil, cause end
-  for name in each_accepted(request) do context.accepted[name] = true end
+  local is_operation = list.set_of("start " .. table.concat(operations.NAMES, " "))
+  for name in each_accepted(request) do
+    context.accepted[name] = true
+    context.accepts_findings = context.accepts_findings or is_operation[name:match("^[^/]*")]
+  end
+  if request.is_change and known then context.model = edits.align(request.model, context.model) end
   if known then baseline.follow_renames(known, context.model) end
   cause = conditions.choose(context, request, known)
   if cause then return nil, cause end
   context.list_lost_safeguards = known and safeguards.inspector(known.missing_safeguards)
   context.unjudged = operations.list_single_pods(context)
   context.unjudged[#context.unjudged + 1] = load.describe_excess(context)
+  context.unjudged[#context.unjudged + 1] = merges.describe_rivals(context.model)
+  context.unjudged[#context.unjudged + 1] = request.old_error and { name = "change/rollout",
+    text = "The old manifests cannot be simulated, so the new ones were judged alone, and the \z
+      rollout was not: " .. request.old_error }
   safeguards.note_short_grace(context)
   return context
 end
 
-local function warn_of_unused_names(context, request)
+local function warn_of_unused_names(context, request, findings)
   local is_seen = {}
+  for _, finding in ipairs(findings) do
+    for _, symptom in ipairs(finding.symptoms) do is_seen[symptom.id] = true end
+  end
   for _, item in ipairs(verdict.list_unjudged(context)) do is_seen[item.name] = true end
   for name in each_accepted(request) do
     if not is_seen[name] then
       is_seen[name] = true
       table.insert(context.warnings,
-        ("--accept %s matches nothing that was not judged. Correct or remove it."):format(name))
+        ("--accept %s matches nothing that was found or not judged. Correct or remove it.")
+          :format(name))
     end
   end
 end
@@ -204,7 +224,12 @@ function main.check(request)
     end
   elseif request.is_change then
     old, cause = make_context(request, runner)
-    if not old then return { refusal = cause } end
+    if not old then
+      local alone =
+        list.copy(request, { model = request.target, is_change = false, old_error = cause })
+      alone.target = nil
+      return main.check(alone)
+    end
     known = gate.as_baseline(old, {})
   end
   context, cause = make_context(request, runner, known)
@@ -225,10 +250,11 @@ function main.check(request)
   end
   progress.stop_if_decided(context, outcomes)
   local findings = (old and gate or upgrade).list_findings(context, outcomes)
+  verdict.accept(context, findings)
   progress.stop_if_decided(context, outcomes)
   Runner.try(outlook.add, context, outcomes, findings)
   local files = add_scenarios(delivery.prepare(context, findings), outcomes)
-  warn_of_unused_names(context, request)
+  warn_of_unused_names(context, request, findings)
   ---@type preflight.Report
   local result = {
     verdict = verdict.of_check(context, outcomes), context = context, outcomes = outcomes,

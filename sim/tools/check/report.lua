@@ -14,7 +14,7 @@ local releases = require "sim.base.lua.releases"
 local safeguards = require "sim.tools.check.safeguards"
 local stored = require "sim.tools.check.model.stored"
 local upgrade = require "sim.tools.check.upgrade"
-local verdict = require "sim.tools.check.verdict"
+local verdict = require "sim.tools.check.runs.verdict"
 
 local report = {}
 
@@ -90,7 +90,7 @@ local function describe_edits(edits)
 end
 
 local function describe_change(change)
-  return pick(change, "other_edit_count is_simulated restarted defects_gone defects_added",
+  return pick(change, "other_edit_count harmless is_simulated restarted defects_gone defects_added",
     pick(change.rollout.model, "release release_title counts",
       { edits = describe_edits(change.edits) }))
 end
@@ -109,12 +109,12 @@ local function reproduce(source, symptom, suffix)
 end
 
 local function describe_operation(source, outcome)
-  local before = outcome.before
+  local before, is_open = outcome.before, verdict.is_open(source.context, outcome)
   local lockouts = filter(outcome.milestones, function(run) return run.locked_out_s end)
-  return pick(outcome, "name title reason seeds failed_seeds incomplete_pod resolved " .. METRICS, {
+  return pick(outcome, "name title seeds failed_seeds incomplete_pod resolved " .. METRICS, {
     visible_s = next(outcome.visible_s) and outcome.visible_s or nil,
     verdict = verdict.of_operation(source.context, outcome),
-    about = outcome.operation.about,
+    about = outcome.operation.about, reason = outcome.reason or is_open and verdict.STOPPED or nil,
     depends_on = map(verdict.list_unjudged(source.context),
       function(item) return items.can_overturn(item, outcome.name) and item.name end),
     before = before and before.seeds[1] and before.verdict ~= "error"
@@ -123,7 +123,7 @@ local function describe_operation(source, outcome)
           is_stuck = #filter(before.symptoms, function(each) return each.kind == "stuck" end) > 0 })
       or nil,
     runs = #outcome.seeds, is_trial = outcome.operation.is_trial,
-    locked_out_runs = #lockouts, is_cut_short = outcome.is_cut_short,
+    locked_out_runs = #lockouts, is_cut_short = outcome.is_cut_short or is_open or nil,
     screened_runs = outcome.screen and #outcome.screen.seeds,
     refused_runs = #filter(lockouts, function(run) return run.refused_s end),
     small = outcome.exploration and describe_exploration(source, outcome),
@@ -172,6 +172,7 @@ local function describe_finding(source, finding)
       symptom = left and describe_symptom(source, left),
       reproduce = left and reproduce(source, left, report.FIXED_SUFFIX) },
     is_accepted = are_accepted(finding.symptoms), part = finding.part,
+    is_reviewed = worst.is_reviewed,
     is_failing = #filter(finding.symptoms,
       function(symptom) return verdict.is_failing(source.context, symptom) end) > 0,
     defects = map(finding.defects or {}, function(defect)
@@ -283,6 +284,8 @@ local function describe(source)
     change = context.change and describe_change(context.change),
     upgrade = upgrade.summarize((context.change or {}).rollout or context, source.outcomes),
     load = describe_load(context),
+    volumes = context.volumes, has_network_claims = #filter(context.model.workloads,
+      function(each) return each.volume.kind:find("Claim") and not each.volume.is_pinned end) > 0,
     seeds = context.seeds, is_exact = context.is_exact, fail_on = context.fail_on,
     is_strict = context.is_strict, baseline = context.baseline, at_most = list_limits(context),
     limits_s = operations.base_limits(context), placement = describe_placement(context.model),
@@ -337,6 +340,7 @@ function report.document(source)
   local document = describe(source)
   document.is_verbose, document.no_fixes = source.is_verbose, source.context.no_fixes
   document.exact_release = source.context.model.workloads[1].exact_release
+  document.arc_version = source.context.model.workloads[1].version
   document.short_names = candidate.short_names(source.context.model)
   document.workloads, document.is_piped = {}, select(2, try_command(source))
   for _, model in ipairs({ source.context.model, source.context.target }) do

@@ -5,7 +5,9 @@
 -- quickly.
 local candidate = require "sim.tools.check.remedies.candidate"
 local changes = require "sim.tools.check.remedies.changes"
+local list = require "sim.base.lua.list"
 local loss = require "sim.tools.check.model.loss"
+local releases = require "sim.base.lua.releases"
 local setting = require "sim.tools.import.manifest.setting"
 
 local safeguards = {}
@@ -18,8 +20,8 @@ safeguards.ID_PART = "/lacks-"
 ---@class import.Unjudged
 ---@field advice? string how to remove it
 
-local function each_weakness(context, visit)
-  for _, workload in ipairs(context.model.workloads) do
+local function each_weakness(context, visit, workloads)
+  for _, workload in ipairs(workloads or context.model.workloads) do
     for _, change in ipairs(workload.replicas > 0 and changes or {}) do
       local proposal = change.is_safeguard
         and candidate.propose(candidate.before_upgrade(context), change, workload)
@@ -38,10 +40,21 @@ function safeguards.list_missing(context)
     missing[workload.name] = workload.role == "writer" and context.model.is_arc
       and not (loss.is_wal_sound(workload) or setting.of(workload, "ARC_WAL_ENABLED").flag)
       and "write-ahead-log" or ""
+    if releases.ingest(workload.exact_release).precedes_query_gate then
+      missing[workload.name] = (missing[workload.name] .. " query-gate"):gsub("^ ", "")
+    end
   end
-  each_weakness(context, function(workload, change)
+  local function add(workload, change)
+    if list.set_of(missing[workload.name])[change.name] then return end
     missing[workload.name] = (missing[workload.name] .. " " .. change.name):gsub("^ ", "")
-  end)
+  end
+  each_weakness(context, add)
+  -- Some safeguards apply only to several pods. Adding pods does not remove them.
+  for count = 1, 2 do
+    each_weakness(context, add, list.map(context.model.workloads, function(workload)
+      return workload.replicas < count and list.copy(workload, { replicas = count })
+    end))
+  end
   return missing
 end
 

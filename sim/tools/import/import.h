@@ -43,6 +43,7 @@ struct import_options {
     const char *other_release;
     const struct import_config *configs;
     size_t config_count;
+    const char *volumes; /* "local" or "network"; NULL lets the name of the storage class decide */
     bool is_strict;      /* refuse what would otherwise be replaced by a guess with a warning */
     const char *command; /* the subcommand for advice in errors; NULL stands for import-k8s */
     /* The remaining members apply only to incidents. */

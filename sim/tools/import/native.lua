@@ -18,6 +18,7 @@
 ---@field events_hint string follows an error that mentions --events
 ---@field is_verbose boolean
 ---@field is_strict boolean
+---@field volumes? "local"|"network"
 
 --- `template` is the path in Helm's `# Source:` comment.
 ---@alias import.Consumer fun(object: table, line: integer, template?: string): boolean?

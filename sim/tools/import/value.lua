@@ -127,6 +127,14 @@ function value.contains(text, part, ...)
   return part ~= nil and (text:find(part, 1, true) ~= nil or value.contains(text, ...))
 end
 
+--- Returns true for a value that SOPS has encrypted, or that Argo CD's Vault plugin replaces.
+---@param member any
+---@return boolean
+function value.is_ciphertext(member)
+  local text = value.string(member)
+  return text:find("^ENC%[") ~= nil or text:find("^<path:.*>$") ~= nil
+end
+
 local TENS = { n = -9, u = -6, m = -3, [""] = 0, k = 3, M = 6, G = 9, T = 12, P = 15, E = 18 }
 local TWOS = { Ki = 10, Mi = 20, Gi = 30, Ti = 40, Pi = 50, Ei = 60 }
 

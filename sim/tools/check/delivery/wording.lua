@@ -35,7 +35,7 @@ end
 ---@return string?
 function wording.caution(plan)
   if plan.verdict == "safe" then return nil end
-  if not plan.harm then return "This restarts pods, and that rollout could not be simulated." end
+  if not plan.harm then return "This restarts pods, and that rollout was not simulated." end
   return ("Applying this in a normal rollout %s; see the rollout steps.%s"):format(
     (plan.harm.kind == "lost" or plan.harm.kind == "unregistered") and "loses data"
       or "causes an outage",
@@ -78,7 +78,7 @@ function wording.rollout(plan, actions)
   local restart = ("The fixes restart the pods of %s"):format(names(plan.restarted))
   local rollout = { verdict = plan.verdict, steps = {} }
   if plan.verdict == "unknown" then
-    rollout.text = restart .. ". That rollout could not be simulated, so back up the data first."
+    rollout.text = restart .. ". That rollout was not simulated, so back up the data first."
     rollout.evidence = plan.reason .. "."
     return rollout
   end

@@ -112,7 +112,10 @@ end
 function evidence.describe_failure(context, finding)
   local experiment = assert(finding.symptoms[1].experiment)
   local work, counts, first = experiment.work, experiment.counts, (finding.defects or {})[1]
-  if experiment.is_open then
+  if experiment.omitted then
+    return { is_cut_short = true, text = ("--without-fix %s excludes a remedy that may remove it.")
+      :format(experiment.omitted.change.name) }
+  elseif experiment.is_open then
     return { is_cut_short = true, text = "No known remedy or defect explains it, so the manifests \z
       may be the cause. Correct their other findings first." }
   elseif experiment.rejection and context.only then

@@ -53,6 +53,7 @@ local findings = {}
 ---@field is_manual? boolean no patch can apply them, so its first symptom has them as `advice`
 
 ---@class preflight.Experiment
+---@field omitted? preflight.Remedy one of --without-fix that might remove the symptom
 ---@field is_open? boolean nothing explains the symptom, and it must not be blamed on the release for that
 
 ---@class preflight.Symptom
@@ -217,7 +218,7 @@ local function part_of(context, symptom)
   if symptom.is_accepted then return symptom.part or "undecided" end
   local experiment = symptom.experiment or {}
   -- An operation that --only omits could make the rejected remedy worth its harm.
-  if experiment.rejection and context.only then return "undecided" end
+  if experiment.omitted or experiment.rejection and context.only then return "undecided" end
   return (experiment.answer == "no" or (experiment.defects or {})[1]) and "release" or "undecided"
 end
 
@@ -258,6 +259,9 @@ local function run_experiments(work, context, open, outcomes, remedies_of)
   local fixed = list_fixed(work, remedies, choice, experiments)
   -- A symptom that is too rare to test remedies on is the release's if a defect explains it. Lost data stays undecided.
   local left = filter(experiments, function(each)
+    each.omitted = each.answer ~= "yes" and filter(remedies.omitted,
+      function(remedy) return Remedies.can_help(remedy, each.symptoms[1]) end)[1] or nil
+    if each.omitted then return false end
     return each.answer == "no" or each.answer == "maybe" and each.kind ~= "lost"
       and work.events <= work.events_max
   end)
@@ -265,17 +269,16 @@ local function run_experiments(work, context, open, outcomes, remedies_of)
   -- A mistake without a remedy stays in all runs, and may be the cause of what nothing else explains. Nor is
   -- lost data, or lasting harm from a change of the manifests, blamed on the release without a defect.
   local mistake_count = #open - #simulated
-  local is_restricted = next(context.omitted_fixes) ~= nil
   for _, remedy in ipairs(remedies.required) do mistake_count = mistake_count - #remedy.mistakes end
   for _, experiment in ipairs(experiments) do
     local is_lasting = experiment.kind == "lost" or experiment.operation.name == "upgrade"
       and (experiment.kind == "stuck" or experiment.kind == "unregistered")
-    if experiment.is_unexplained and (mistake_count > 0 or is_lasting or is_restricted) then
+    if experiment.is_unexplained and (mistake_count > 0 or is_lasting) then
       experiment.answer, experiment.is_unexplained, experiment.is_open = "maybe", false, true
     end
     context.unjudged[#context.unjudged + 1] = evidence.describe_unexplained(experiment)
     for _, symptom in ipairs(experiment.symptoms) do
-      symptom.advice = symptom.advice
+      symptom.advice = not experiment.omitted and symptom.advice
         or experiment.answer ~= "yes" and evidence.describe_workaround(experiment) or nil
     end
   end

@@ -18,6 +18,7 @@ local list = require "sim.base.lua.list"
 ---@field base preflight.Candidate the user's manifests
 ---@field required preflight.Remedy[] those with `mistakes`
 ---@field known preflight.Remedy[] each corrects a weakness that the manifests show
+---@field omitted preflight.Remedy[] those that apply, but that --without-fix names
 ---@field built table<string, preflight.Candidate> by the keys of the remedies
 ---@field count integer
 local Remedies = {}
@@ -84,7 +85,6 @@ end
 --- Returns the remedy that the change adds to `applied`, and the mistakes that are left. Returns nil if the change does
 --- not apply, or makes a mistake itself. Putting the files on a claim that is too small only uncovers a mistake.
 local function try(self, applied, change, only)
-  if self.base.context.omitted_fixes[change.name] then return nil end
   local names = {}
   for name in pairs(only or {}) do names[#names + 1] = name end
   self.count = self.count + 1
@@ -101,7 +101,8 @@ local function try(self, applied, change, only)
     remedy.affects[name] = operation.text ~= (old.operations[name] or {}).text or nil
   end
   remedy.steps = { new.steps[#new.steps] }
-  return remedy, left
+  if not self.base.context.omitted_fixes[change.name] then return remedy, left end
+  table.insert(self.omitted, remedy)
 end
 
 local function find_required(self, mistakes)
@@ -161,8 +162,8 @@ end
 ---@param has_runs boolean some failure comes from a run
 ---@return preflight.Remedies
 function Remedies.new(base, mistakes, has_runs)
-  local self = setmetatable({ base = base, required = {}, known = {}, built = {}, count = 0 },
-    Remedies)
+  local self = setmetatable({ base = base, required = {}, known = {}, omitted = {}, built = {},
+    count = 0 }, Remedies)
   find_required(self, mistakes)
   if has_runs then self.known = self:find(self.required, false) end
   return self

@@ -17,6 +17,12 @@ local edits = {}
 ---@field line integer
 ---@field keys any[] lead from the list of the new objects to the value
 ---@field old any
+---@field new any
+---@field object preflight.Object the new one, unless it is removed
+---@field use? import.Use that of the object on either side
+---@field is_frozen? boolean the old object is `immutable`
+
+local PAIRS_MAX = 10000 -- Longer lists without names are compared as a whole.
 
 --- These fields hold no credentials. Of any other, only booleans are printed.
 local PUBLIC = { "Seconds$", "Threshold$", "[rR]eplicas$", "%.minAvailable$", "%.maxUnavailable$",
@@ -70,17 +76,30 @@ end
 local function add(found, object, keys, path, old, new)
   local edit = { kind = object.value.kind, name = name_of(object.value) or "", path = path,
     action = old == nil and "added" or new == nil and "removed" or "changed", keys = keys,
-    old = old, file = object.file, line = native.line_of(object, table.concat(keys, ".", 3)) }
+    old = old, new = new, object = object, file = object.file,
+    line = native.line_of(object, table.concat(keys, ".", 3)) }
   edit.before, edit.after = show(edit, old), show(edit, new)
   found[#found + 1] = edit
 end
 
+--- An empty list means the same as none, but an empty mapping, such as a selector, need not.
+local function is_void(path, member)
+  return patch.is_list(member) and member[1] == nil and not path:find("%]$")
+end
+
+local function has_equal(elements, element)
+  return list.filter(elements, function(other) return patch.are_equal(other, element) end)[1] ~= nil
+end
+
 local function compare(found, object, keys, path, old, new)
-  if patch.are_equal(old, new) then return end
+  if patch.are_equal(old, new) or not (old and new) and is_void(path, old or new) then return end
   local count = #found
   local function descend(key, suffix, before, after)
     compare(found, object, table.move({ key }, 1, 1, #keys + 1, { table.unpack(keys) }),
       (path .. suffix):gsub("^%.", ""), before, after)
+  end
+  if path:find("metadata%.%l+s$") and patch.is_map(old or new) then -- Each label is an edit.
+    old, new = old or setmetatable({}, {}), new or setmetatable({}, {})
   end
   if patch.is_map(old) and patch.is_map(new) then
     for key, member in json.pairs(new) do descend(key, "." .. key, old[key], member) end
@@ -100,6 +119,15 @@ local function compare(found, object, keys, path, old, new)
       end
     elseif #old == #new then
       for at = 1, #new do descend(at, ("[%d]"):format(at - 1), old[at], new[at]) end
+    elseif #old * #new <= PAIRS_MAX then
+      for at, element in ipairs(new) do
+        if not has_equal(old, element) then descend(at, ("[%d]"):format(at - 1), nil, element) end
+      end
+      for at, element in ipairs(old) do
+        if not has_equal(new, element) then
+          descend(math.min(at, #new + 1), ("[%d]"):format(at - 1), element, nil)
+        end
+      end
     end
   end
   if #found == count then add(found, object, keys, path, old, new) end
@@ -121,14 +149,33 @@ function edits.between(old, new)
   for key, object in pairs(before) do
     if not after[key] then add(found, object, { #new.objects + 1 }, "", object, nil) end
   end
+  for _, edit in ipairs(found) do
+    local was = before[edits.key(edit.object)] or {}
+    edit.use, edit.is_frozen = edit.object.use or was.use, (was.value or {}).immutable == true
+  end
   return found
+end
+
+--- Returns the new model with its objects in the order of the old one, since that order decides which pod a seed hits.
+---@param old preflight.Model
+---@param new preflight.Model
+---@return preflight.Model
+function edits.align(old, new)
+  local position = {}
+  for index, object in ipairs(old.objects) do position[edits.key(object)] = index end
+  local function position_of(object) return position[edits.key(object)] or math.huge end
+  local known = list.filter(new.objects, function(object) return position[edits.key(object)] end)
+  if patch.are_equal(known, list.sort_by(list.copy(known), position_of)) then return new end
+  local aligned = native.import(list.sort_by(list.copy(new.objects), position_of), true)
+  return aligned and list.copy(aligned, { files = new.files, provided = new.provided,
+    referenced = new.referenced, unjudged = new.unjudged, notes = new.notes }) or new
 end
 
 local function restore(holder, edit, depth)
   local key, copy = edit.keys[depth], {}
   for own, member in next, holder do copy[own] = member end
   if edit.keys[depth + 1] then
-    copy[key] = restore(holder[key], edit, depth + 1)
+    copy[key] = restore(holder[key] or {}, edit, depth + 1)
   elseif type(key) == "string" or edit.action == "changed" then
     copy[key] = edit.old
   elseif edit.action == "added" then

@@ -146,7 +146,7 @@ function flushes.walk_s(model, file_count, files_per_s)
     local size = number_of(workload, "ARC_CLUSTER_REPLICATION_QUEUE_SIZE", QUEUE_SIZE_DEFAULT)
     local share = number_of(workload, "ARC_CLUSTER_REPLICATION_CATCHUP_QUEUE_HIGH_WATER", 1)
     local mark = math.max(math.floor(size * (share < 1 and share or HIGH_WATER_SHARE)), 1)
-    longest_s = math.max(longest_s, native.walk_seconds(workload.release,
+    longest_s = math.max(longest_s, native.walk_seconds(workload.exact_release,
       math.min(file_count, WALK_FILES_MAX), files_per_s, mark))
   end
   return longest_s

@@ -59,6 +59,22 @@ end
 ---@return string?
 function items.digest(item) return item.content and ("%04x"):format(item.content % 65521) end
 
+--- Makes the old items that decide how a workload is replaced count again, if the change replaces it. A tool that an
+--- annotation controls acts on any edit of the object.
+---@param known preflight.Baseline
+---@param change preflight.Gate
+function items.forget_rollout_items(known, change)
+  local is_restarted = list.set_of(table.concat(change.restarted, " "))
+  for name in pairs(known.unjudged) do
+    local kind, workload, field = name:match("^([^/]*)/?([^/]*)/?(.*)")
+    local is_strategy = kind == "held-rollout" or kind == "on-delete"
+    local is_tool = kind == "field" and field:find("^metadata%.")
+    if is_strategy and is_restarted[workload] or is_tool and change.touched[workload] then
+      known.unjudged[name] = nil
+    end
+  end
+end
+
 --- Returns true if the older manifests had the item, with the same content and no fewer losses.
 ---@param known? preflight.Baseline
 ---@param item import.Unjudged

@@ -2,6 +2,7 @@
 local flushes = require "sim.tools.check.model.flushes"
 local format = require "sim.base.lua.format"
 local native = require "sim.tools.check.model.native"
+local value = require "sim.tools.import.value"
 local words = require "reports.lag.words"
 
 ---@class preflight.Load
@@ -206,6 +207,18 @@ local function check_limits(chosen, pods)
   end
 end
 
+--- Returns the smallest memory limit of the nodes. Linux charges a container for its page cache.
+local function memory_limit(model)
+  local least = math.maxinteger
+  for _, workload in ipairs(model.workloads) do
+    local pod = model.objects[workload.object].value.spec.template.spec
+    local limit = value.at(pod.containers[workload.container_index], "resources.limits.memory")
+    local bytes = value.parse_quantity(value.scalar(limit)) or 0
+    least = bytes > 0 and math.min(least, bytes) or least
+  end
+  return least
+end
+
 local function choose(given, model, target, stored)
   local room_bytes = default_data_bytes(model)
   local data_bytes = parse("--data", "size", given.data) or stored and stored.data_bytes
@@ -233,6 +246,10 @@ local function choose(given, model, target, stored)
     texts = { disk = DISK_DEFAULT, network = NETWORK_DEFAULT, iops = tostring(iops),
       cache = CACHE_DEFAULT, window = WINDOW_DEFAULT },
   }
+  if not given.cache and memory_limit(model) < chosen.cache_bytes then
+    chosen.cache_bytes = memory_limit(model) >> 20 << 20
+    chosen.texts.cache = (chosen.cache_bytes >> 20) .. "MiB"
+  end
   if stored and not (file_bytes or stored.defaults.file_size) then
     chosen.ingest_bytes = usual_bytes
   end
@@ -301,6 +318,8 @@ function load.list_warnings(chosen)
     and actual.writes_per_s * flushes.AGE_DEFAULT_S < 1 and ("This --ingest is taken as one \z
     write request every %s. Give --writes if there are more, since each can make a file.")
     :format(format.rough_seconds(chosen.ingest_every_s)) or nil
+  texts[#texts + 1] = chosen.cache_bytes > memory_limit(model)
+    and "The simulated page cache exceeds a pod's memory limit, so give a smaller --cache." or nil
   return texts
 end
 

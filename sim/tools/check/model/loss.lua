@@ -122,6 +122,12 @@ local function explain_cause(cause, workload)
   return reason, advice
 end
 
+local function advise_upgrade(workload, next_step)
+  local needs_stop = releases.find_full_stop((workload or {}).version, releases.newest.version)
+  return ("Upgrade to Arc %s%s, and then %s"):format(releases.newest.version,
+    needs_stop and " (stop all pods for that)" or "", next_step)
+end
+
 local function describe_buffers(buffers, subject, workload)
   local bytes, cause = 0, buffers[1].cause
   for _, buffer in ipairs(buffers) do
@@ -138,13 +144,13 @@ local function describe_buffers(buffers, subject, workload)
     advice = ("Set ARC_WAL_DIRECTORY to %s in the writers."):format(log.better_directory
       or "a directory on a volume claim, outside storage.local_path,")
     if not loss.is_wal_sound(workload) then
-      advice = ("Upgrade to Arc %s, and then s%s"):format(releases.newest.version, advice:sub(2))
+      advice = advise_upgrade(workload, "s" .. advice:sub(2))
     end
   elseif cause == "buffer" and workload and loss.is_wal_sound(workload) then
     advice = TURN_WAL_ON:gsub("^s", "S")
   elseif cause == "buffer" then
     reason = reason .. "; in this version of Arc it would lose or double rows too"
-    advice = ("Upgrade to Arc %s, and then %s"):format(releases.newest.version, TURN_WAL_ON)
+    advice = advise_upgrade(workload, TURN_WAL_ON)
   end
   return ("%s of acknowledged rows are lost from the write buffer of %s%s, because %s"):format(
     format.bytes(bytes), subject or "a writer", #buffers > 1 and " and others" or "", reason),
@@ -188,7 +194,7 @@ end
 ---@return boolean
 function loss.has_query_gate(workload)
   return releases.by_name[workload.release].is_arc
-    and setting.of(workload, "ARC_CLUSTER_QUERY_GATE_ON_CATCHUP").flag
+    and setting.of(workload, "ARC_CLUSTER_QUERY_GATE_ON_CATCHUP").flag == true
 end
 
 --- Returns a clause and advice if the pod refuses queries at the end of a run that lost a registered file.
@@ -212,7 +218,7 @@ end
 ---@return boolean
 function loss.deletes_orphans(workload)
   return workload ~= nil and releases.by_name[workload.release].is_arc
-    and setting.of(workload, "ARC_RECONCILIATION_ENABLED").flag
+    and setting.of(workload, "ARC_RECONCILIATION_ENABLED").flag == true
     and setting.of(workload, loss.DRY_RUN).flag == false
 end
 

@@ -64,4 +64,19 @@ function merges.of(model)
     is_simulated = has_compactor or merger.is_replicating and model.pod_count > 1 }
 end
 
+--- Returns an item that is not judged if several compactors merge without a lease. The simulation lets only one merge.
+---@param model preflight.Model
+---@return import.Unjudged?
+function merges.describe_rivals(model)
+  local rival = list.filter(model.is_arc and model.workloads or {}, function(workload)
+    return role_of(workload) == "compactor" and longest_wait_s(workload)
+      and not setting.of(workload, "ARC_CLUSTER_FAILOVER_ENABLED").flag
+  end)[1]
+  local object = model.counts.compactors > 1 and rival and model.objects[rival.object]
+  return object and { name = "several-compactors", file = object.file, line = object.line,
+    text = "Without cluster.failover_enabled there is no lease, so several compactors can merge \z
+      the same files, whose rows queries then return twice. Only one merges in the simulation.",
+    advice = "Run one compactor." } or nil
+end
+
 return merges

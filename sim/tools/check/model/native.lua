@@ -9,6 +9,8 @@ local releases = require "sim.base.lua.releases"
 ---@field file string the path as the user gave it, or "standard input"
 ---@field line integer
 ---@field template? string the path in the `# Source:` comment with which Helm printed it
+---@field use? import.Use absent if the cluster does not depend on it
+---@field provides? string the name by which pods refer to it
 ---@field lines? table<string, integer> the lines of its fields, for native.line_of
 
 ---@class preflight.Note
@@ -101,6 +103,7 @@ local releases = require "sim.base.lua.releases"
 ---@class preflight.Model
 ---@field objects preflight.Object[] those of the input that can affect the verdict
 ---@field provided table<string, true> "KIND/NAME" of all objects, and of the Secrets that operators create
+---@field referenced? table<string, true> the names to which the objects with a `use` refer
 ---@field files string[] all files of the input; empty in a model of native.import
 ---@field application string such as "arc" for the workloads arc-writer and arc-reader
 ---@field release string such as "arc-26.09"

@@ -195,6 +195,7 @@ function settings.raft_bootstrap(site)
 end
 
 function settings.query_gate(site)
+  if releases.ingest(site.workload.exact_release).precedes_query_gate then return end
   local is_routed = #list.filter(site.model.workloads,
     function(workload) return (workload.query_routes or {})[1] end) > 0
   if edit.setting(site, "QUERY_GATE_ON_CATCHUP").flag or not site.model.is_arc

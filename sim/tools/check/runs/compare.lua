@@ -36,6 +36,11 @@ local SUSPECT_FACTOR, CLEAR_FACTOR = 1.5, 2
 local MISSING_FILES_MIN = 20 -- The number of files that queries miss varies by this many with the timing alone.
 local NONE = { failures = 0, seconds = 0, files = 0 }
 
+--- Returns the id of a simulated symptom without its workload, since the timing often decides which pod shows it.
+---@param id string
+---@return string
+function compare.harm_of(id) return id:match("^[^/]*/?[^/]*") end
+
 --- Returns true if the symptom is larger in `new` by enough to matter.
 local function exceeds(symptom, measure, new, old)
   local margin = measure == "seconds" and (symptom.limit_s or 0) / 2
@@ -56,14 +61,18 @@ function compare.is_suspect(symptom, old_mean)
   end) > 0
 end
 
---- Returns the amounts of each run by the id of the symptom, or false for a run that cannot be judged. The scenario
+--- Returns the amounts of each run by compare.harm_of, or false for a run that cannot be judged. The scenario
 --- may come from a file, so its result need not fit the manifests.
 local function measure_run(context, operation, result)
   local is_judged, outcome = pcall(judge.judge, context, operation, { result })
   if not is_judged or outcome.verdict == "error" then return false end
   local amounts = {}
   for _, symptom in ipairs(outcome.symptoms) do
-    amounts[symptom.id:gsub("[^/]+", context.known.renamed)] = symptom.mean
+    local harm = compare.harm_of(symptom.id)
+    amounts[harm] = amounts[harm] or list.copy(NONE)
+    for measure, amount in pairs(symptom.mean or {}) do
+      amounts[harm][measure] = math.max(amounts[harm][measure], amount)
+    end
   end
   return amounts
 end
@@ -113,13 +122,14 @@ end
 --- Sets the results of a comparison. Returns true if it needs another round.
 local function evaluate(comparison, count, runs)
   local symptom, before, after, is_open = comparison.symptom, {}, {}, false
+  local harm = compare.harm_of(symptom.id)
   for index = 1, count do
     local old, new = comparison.old_text and runs[comparison.old_text][index],
       runs[comparison.new_text][index]
     comparison.has_error = comparison.has_error or old == false
-    before[index] = comparison.old_amounts or old and old[symptom.id] or NONE
+    before[index] = comparison.old_amounts or old and old[harm] or NONE
     -- An error after the change counts as the worst run, so that it cannot excuse the symptom.
-    after[index] = not new and symptom.largest or new[symptom.id] or NONE
+    after[index] = not new and symptom.largest or new[harm] or NONE
   end
   comparison.seeds, comparison.before, comparison.after = count, summarize(before), summarize(after)
   for _, measure in ipairs(MEASURES) do

@@ -12,11 +12,11 @@
 local flushes = require "sim.tools.check.model.flushes"
 local judge = require "sim.tools.check.runs.judge"
 local list = require "sim.base.lua.list"
-local progress = require "sim.tools.check.progress"
+local progress = require "sim.tools.check.runs.progress"
 local scenario = require "sim.tools.check.runs.scenario"
 local selection = require "sim.tools.check.runs.selection"
 local setting = require "sim.tools.import.manifest.setting"
-local verdict = require "sim.tools.check.verdict"
+local verdict = require "sim.tools.check.runs.verdict"
 
 local explore = {}
 
@@ -209,7 +209,7 @@ local function conclude(context, series)
   if #series.samples.seeds < #context.seeds then correct_means(context, series, outcome) end
   outcome.is_cut_short = series.pending_count > 0 or nil
   if outcome.is_cut_short and outcome.verdict ~= "fail" and outcome.verdict ~= "error" then
-    outcome.verdict, outcome.reason = "skipped", "the check was stopped"
+    outcome.verdict, outcome.reason = "skipped", verdict.STOPPED
   end
   return outcome
 end

@@ -91,7 +91,10 @@ local function draft_rollout(context, count_held)
   end
   local held = count_held and hold and { name = hold.name, count = count_held(hold.replicas) }
   local draft = assert(rollout.draft_upgrade(context, held))
-  if draft.symptoms[1] then return nil, "Kubernetes refuses the change" end
+  if (draft.symptoms[1] or {}).kind == "refused" then
+    return nil, "Kubernetes refuses the change"
+  end
+  draft.symptoms = {} -- The operation "upgrade" reports them.
   draft.steps = (change == "one_way" and "op:watch_staging()\nop:watch_old_pods()\n" or "")
     .. draft.steps .. '\nop:soak("soaked_at")'
   return draft, nil, held

@@ -1,12 +1,20 @@
 -- Drafts the operations that roll out new revisions: the rolling restart, and the change to the manifests of --to.
 local format = require "sim.base.lua.format"
+local list = require "sim.base.lua.list"
 local native = require "sim.tools.check.model.native"
 local patch = require "sim.tools.check.model.patch"
+local releases = require "sim.base.lua.releases"
 local scenario = require "sim.tools.check.runs.scenario"
 local setting = require "sim.tools.import.manifest.setting"
 local steps = require "sim.tools.import.manifest.steps"
+local value = require "sim.tools.import.value"
 
 local rollout = {}
+
+local FULL_STOP = "Stop writes, stop all pods by scaling every workload to 0, and then apply the \z
+  new manifests. Their volumes must outlast that."
+rollout.MIGRATION = "Add the new pods as a further workload, wait until they have all files, and \z
+  remove the old pods one at a time in later changes."
 
 local are_equal = patch.are_equal
 
@@ -67,21 +75,27 @@ local function upgrade_cluster_keys(model, target)
     old[key] = new[key] and steps.list(kept)
   end
   local keys = {}
-  for key, value in pairs(old) do keys[#keys + 1] = ("%s = %s"):format(key, value) end
+  for key, text in pairs(old) do keys[#keys + 1] = ("%s = %s"):format(key, text) end
   return keys
 end
 
---- Returns the fields of claim templates in a form that is the same before and after the API server adds its defaults.
+--- Returns a copy without empty lists and mappings, which the API server takes for absent ones.
+local function prune(member)
+  if type(member) ~= "table" then return member end
+  local copy = {}
+  for key, child in next, member do copy[key] = prune(child) end
+  return next(copy) and copy
+end
+
+--- Returns claim templates in a form that is the same before and after the API server adds its defaults.
 local function normalize_claims(claims)
-  local normal = {}
-  for index, claim in ipairs(claims) do
-    local metadata, spec = claim.metadata or {}, claim.spec or {}
-    local size = tostring(((spec.resources or {}).requests or {}).storage)
-    normal[index] = { metadata.name, metadata.labels or {}, metadata.annotations or {},
-      spec.accessModes, spec.storageClassName, spec.selector, spec.volumeMode or "Filesystem",
-      native.parse_quantity("size", size) or size }
-  end
-  return normal
+  return list.map(type(claims) == "table" and claims or {}, function(claim)
+    local spec = prune(value.map(claim, "spec")) or {}
+    local size = value.parse_quantity(value.scalar(value.at(spec, "resources.requests.storage")))
+    if size then spec.resources.requests.storage = size end
+    spec.volumeMode = spec.volumeMode or "Filesystem"
+    return { metadata = value.at(claim, "metadata"), spec = spec }
+  end)
 end
 
 --- Returns the name of a field that the API server refuses to change.
@@ -91,7 +105,7 @@ local function find_refused_field(old_spec, new_spec)
     if key == "volumeClaimTemplates" then
       before, after = normalize_claims(before), normalize_claims(after)
     end
-    if not are_equal(before, after) then return key end
+    if not are_equal(prune(before), prune(after)) then return key end
   end
 end
 
@@ -118,19 +132,37 @@ local function describe_refusal(target, workload, field)
   }
 end
 
+--- Returns a symptom if some new pods and some old ones have versions of Arc that refuse each other.
+local function find_full_stop(model, target)
+  for _, new in ipairs(target.workloads) do
+    local _, old = patch.find(model.workloads, "name", new.name)
+    local versions = releases.find_full_stop((old or model.workloads[1]).version, new.version)
+    local object = target.objects[new.object]
+    if versions and model.pod_count > 1 then
+      return { id = "upgrade/stuck/full-stop", operation = "upgrade", kind = "stuck",
+        is_failure = true, failed_seeds = {}, workload = new.name, advice = FULL_STOP,
+        sentence = "Old and new pods refuse each other, so stop all pods for this change.",
+        cause =
+          ("The protocol between pods changes in Arc %s."):format(table.concat(versions, ", ")),
+        file = object.file, line = native.line_of(object,
+          ("spec.template.spec.containers.%d.image"):format(new.container_index)) }
+    end
+  end
+end
+
 --- Returns what identifies the origin of the shared secret: its entry in `env`, or else the Secrets of `envFrom`.
 local function secret_source(model, workload)
   local pod = model.objects[workload.object].value.spec.template.spec
   local container, names = pod.containers[workload.container_index], {}
-  local _, entry = patch.find(container.env, "name", SECRET)
+  local _, entry = patch.find(value.list(container, "env"), "name", SECRET)
   if entry then
     local _, referred = patch.find(container.env, "name", tostring(entry.value):match("%$%((.-)%)"))
-    local from = (referred or entry).valueFrom or {}
-    local reference = from.secretKeyRef or from.configMapKeyRef or {}
-    return { value = entry.value, name = reference.name, key = reference.key }
+    local from = (referred or entry).valueFrom
+    local reference = value.at(from, "secretKeyRef") or value.at(from, "configMapKeyRef")
+    return { entry.value, name = value.at(reference, "name"), key = value.at(reference, "key") }
   end
-  for _, source in ipairs(container.envFrom or {}) do
-    names[#names + 1] = (source.secretRef or {}).name
+  for _, source in ipairs(value.list(container, "envFrom")) do
+    names[#names + 1] = value.at(source, "secretRef.name")
   end
   return names
 end
@@ -161,22 +193,20 @@ end
 ---@return preflight.Obstacle?
 function rollout.find_obstacle(context, old, new)
   local function loses(what)
-    return { what = what, kind = "lost",
+    return { what = what, kind = "lost", advice = rollout.MIGRATION,
       effect = "new pods start without the data of the old ones" }
   end
   local function splits(what, advice)
     return { what = what, kind = "stuck", effect = "old and new pods may reject each other",
-      advice = advice }
+      advice = (advice and advice .. " Otherwise: " or "") .. FULL_STOP }
   end
   if old.kind ~= new.kind then return loses("kind") end
   if old.namespace ~= new.namespace and old.namespace ~= "" and new.namespace ~= "" then
     return loses("namespace")
   end
   for variable, default in pairs(SHARED_DEFAULTS) do
-    if (setting.of(old, variable).text or default) ~= (setting.of(new, variable).text
-      or default) then
-      return splits(variable)
-    end
+    local before, after = setting.of(old, variable).text, setting.of(new, variable).text
+    if (before or default) ~= (after or default) then return splits(variable) end
   end
   if is_secret_changed(context, old, new) then
     return splits("shared secret",
@@ -263,6 +293,7 @@ function rollout.draft_upgrade(context, held)
       rollback[#rollback + 1] = SCALE:format(steps.set(new), 0)
     end
   end
+  refusals[#refusals + 1] = find_full_stop(model, target)
   local keys, why = upgrade_cluster_keys(model, target)
   if not keys then return nil, why end
   if steps.services(target.workloads) ~= steps.services(model.workloads) then

@@ -1,5 +1,6 @@
 -- Finds what goes wrong between two sets of manifests, although each may be sound and no run shows it.
 local edits = require "sim.tools.check.model.edits"
+local harmless = require "sim.tools.check.model.harmless"
 local list = require "sim.base.lua.list"
 local native = require "sim.tools.check.model.native"
 local patch = require "sim.tools.check.model.patch"
@@ -11,7 +12,7 @@ local transition = {}
 
 local SELECTING_KINDS = value.set_of "Service NetworkPolicy"
 local SOURCE_KINDS = value.set_of "ConfigMap Secret"
-local MIXTURES_MAX = 4
+local MIXTURES_MAX, PATHS_MAX = 4, 3
 local REFERENCES = { secretKeyRef = "Secret", secretRef = "Secret", secret = "Secret",
   configMapKeyRef = "ConfigMap", configMapRef = "ConfigMap", configMap = "ConfigMap",
   persistentVolumeClaim = "PersistentVolumeClaim" }
@@ -143,7 +144,8 @@ function transition.list_obstacles(context)
     local new, successor = find_workload(context.target, old.name), find_successor(context, old)
     local obstacle = new and rollout.find_obstacle(context, old, new)
       or successor and old.volume.kind == "volumeClaimTemplate" and { what = "name", kind = "lost",
-        effect = ("the pods of %s get new, empty volume claims"):format(successor.name) }
+        effect = ("the pods of %s get new, empty volume claims"):format(successor.name),
+        advice = rollout.MIGRATION }
     if not obstacle then return nil end
     local object = context.target.objects[assert(new or successor).object]
     return new_symptom(obstacle.kind, old.name, obstacle.what:lower():gsub("%W", "-"), {
@@ -210,23 +212,15 @@ local function doubt_workload(old, new, old_problems, add)
   end
 end
 
---- Returns the ways in which clients reach a Service.
-local function list_addresses(service)
-  local spec = value.map((service or {}).value, "spec")
-  if spec.clusterIP == "None" then return { "headless" } end
-  local addresses = list.map(value.list(spec, "ports"),
-    function(port) return value.at(port, "port") end)
-  addresses[#addresses + 1] = spec.type ~= "ClusterIP" and spec.type or nil
-  return addresses
-end
+local function item_name(name) return "change/" .. name:gsub("[^%w/._-]", "_") end
 
---- Returns the items for what the change takes away or newly relies on, if the input does not show who depends on it.
+--- Returns the items for changed settings and placements, and for what the new pods rely on outside the input.
 ---@param context preflight.Context
 ---@return import.Unjudged[]
 function transition.list_unjudged(context)
   local old, new, found = context.model, assert(context.target), {}
   local function add(name, object, text)
-    found[#found + 1] = { name = "change/" .. name:gsub("[^%w/._-]", "_"), text = text,
+    found[#found + 1] = { name = item_name(name), text = text,
       file = object.file, line = object.line }
   end
   for _, before in ipairs(old.workloads) do
@@ -235,17 +229,9 @@ function transition.list_unjudged(context)
       doubt_workload(before, after, old.problems, function(subject, template)
         add(name .. "/" .. subject, new.objects[after.object], template:format(name, subject))
       end)
-    elseif before.replicas > 0 and not find_successor(context, before) then
-      add(name, old.objects[before.object], name .. " is removed. It is simulated as scaled to 0.")
     end
   end
-  local objects, was_absent = edits.by_key(new), list_absent(old)
-  for key, object in pairs(edits.by_key(old)) do
-    if object.value.kind == "Service" and list_selected(object, old)[1]
-      and not is_subset(list_addresses(object), list_addresses(objects[key])) then
-      add(key, objects[key] or object, key .. " loses a name, port or type that clients may use.")
-    end
-  end
+  local was_absent = list_absent(old)
   for name in pairs(list_absent(new)) do
     if not was_absent[name] then
       add(name, {},
@@ -256,6 +242,41 @@ function transition.list_unjudged(context)
     add("zones", {}, "The manifests no longer mention zones, so all pods may run in one.")
   end
   return found
+end
+
+local function describe_unknown(group)
+  local first = group[1]
+  local subject = ("%s %s"):format(first.kind, first.name)
+  if first.path == "" then
+    return subject .. " is removed. The pods, their data or their clients may depend on it."
+  end
+  local paths, more = list.head(list.map(group, function(edit)
+    return ("%s is %s"):format(edit.path:gsub("^spec%.template%.spec%.", ""), edit.action)
+  end), PATHS_MAX)
+  return ("In %s, %s%s. %s"):format(subject, table.concat(paths, ", "),
+    more > 0 and ", and more" or "",
+    first.is_frozen and "The object is immutable, so Kubernetes refuses that."
+      or "The effect of that is not simulated, and not known to be harmless.")
+end
+
+--- Returns an item for each object with edits that are neither simulated nor harmless. Sets their `is_unknown`.
+---@param context preflight.Context
+---@param all preflight.Edit[]
+---@return import.Unjudged[]
+function transition.list_unknown(context, all)
+  local is_listed = {}
+  for name in pairs(list_absent(context.target)) do is_listed[name:match("^[^/]*/[^/]*")] = true end
+  local unknown = list.filter(all, function(edit)
+    local is_named = edit.path == "" and is_listed[edits.key(edit.object)]
+    edit.is_unknown = not (edit.harmless or is_named or harmless.is_simulated(edit))
+    return edit.is_unknown
+  end)
+  return list.map(list.group(unknown, function(edit) return edit.object end), function(group)
+    local first = group[1]
+    local is_workload = first.kind == (find_workload(context.model, first.name) or {}).kind
+    return { name = item_name(is_workload and first.name or edits.key(first.object)),
+      text = describe_unknown(group), file = first.file, line = first.line }
+  end)
 end
 
 return transition

@@ -15,8 +15,10 @@ local HARMLESS_KINDS = value.set_of [[
   ExternalSecret SealedSecret SecretStore ClusterSecretStore SecretProviderClass VolumeSnapshot
   VolumeSnapshotClass CustomResourceDefinition Event Node ControllerRevision Lease]]
 
--- These harmless kinds provide something that pods refer to.
-local PROVIDING_KINDS = value.set_of "ServiceAccount ExternalSecret SealedSecret Certificate"
+-- These harmless kinds provide something that the pods or their clients may depend on.
+local PROVIDING_KINDS = value.set_of [[
+  ServiceAccount ExternalSecret SealedSecret Certificate Issuer ClusterIssuer SecretStore
+  ClusterSecretStore SecretProviderClass IngressClass IngressRoute Gateway GRPCRoute Route]]
 
 -- The API groups of the kinds in classes.lua. A custom resource can have the same kind.
 local GROUPS = {
@@ -89,6 +91,8 @@ local function is_in_namespace(namespace, cluster)
   return namespace == "" or cluster.namespaces[namespace] or cluster.namespaces[""]
 end
 
+objects.is_in_namespace = is_in_namespace
+
 local function find_pod(object)
   for _, path in ipairs(POD_PATHS) do
     if value.has(object, path .. ".containers") then return value.at(object, path) end
@@ -124,13 +128,16 @@ local function effect_of_volume(object, cluster)
     and "A pod may get this volume, which can be smaller than simulated or tie the pod to a Node."
 end
 
-local function effect_of_storage_class(object, cluster)
+local function is_class_used(object, cluster)
   local annotations = value.map(object, "metadata.annotations")
-  local is_used = cluster.classes[value.text(object, "metadata.name")]
+  return cluster.classes[value.text(object, "metadata.name")]
     or cluster.classes[""] and annotations["storageclass.kubernetes.io/is-default-class"] == "true"
+end
+
+local function effect_of_storage_class(object, cluster)
   local is_usual = NETWORK_DISKS[value.text(object, "provisioner")]
     and not value.has(object, "allowedTopologies")
-  return is_used and not is_usual
+  return is_class_used(object, cluster) and not is_usual
     and "Its volumes may be tied to a Node or zone, or be on a network file system."
 end
 
@@ -222,6 +229,25 @@ function objects.find_effect(document, cluster)
     return "It can apply to all pods, and change them or block their traffic."
   end
   return mentions(object.spec, cluster) and "It names or selects the pods, and may change them."
+end
+
+--- Returns true if an object contains, deploys, stores, routes to or otherwise acts on the cluster.
+---@param document table
+---@param cluster import.Identity
+---@return any
+function objects.concerns(document, cluster)
+  local kind, object = document.kind, document.value or document.unread_value
+  local destination =
+    value.text(object, "spec.destination.namespace") .. value.text(object, "spec.targetNamespace")
+  if kind == "Namespace" then return is_in_namespace(document.name, cluster) end
+  if kind == "StorageClass" then return is_class_used(object, cluster) end
+  if destination ~= "" and kind ~= "HelmRelease" then return cluster.namespaces[destination] end
+  if not is_in_namespace(document.namespace, cluster) then return false end
+  if kind == "PersistentVolumeClaim" or kind == "Service" then
+    return is_named(document.name, cluster)
+  end
+  return objects.find_effect(document, cluster)
+    or contains(kind, "Ingress", "Route") and mentions(object.spec, cluster)
 end
 
 return objects

@@ -194,6 +194,7 @@ static json_t *options_json(const struct import_run *run)
         {"release_images", json_deep_copy(options->release_images)},
         {"events_hint", json_string(import_events_hint(&run->job))},
         {"is_verbose", json_boolean(options->is_verbose)},
+        {"volumes", sim_json_text(options->volumes)},
         {"is_strict", json_boolean(options->is_strict)},
         {"volume", json_string_nocheck(volumes[options->volume])},
         {"since_s", json_integer(options->since_unix_s)},

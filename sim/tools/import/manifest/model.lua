@@ -2,6 +2,7 @@
 local Setup = require "sim.tools.import.workload.setup"
 local cluster = require "sim.tools.import.workload.cluster"
 local container = require "sim.tools.import.workload.container"
+local dependencies = require "sim.tools.import.fields.dependencies"
 local job = require "sim.tools.import.job"
 local json = require "sim.base.lua.json"
 local list = require "sim.base.lua.list"
@@ -42,8 +43,8 @@ local function list_objects(documents)
   for _, document in ipairs(documents) do
     local is_source = document.kind == "ConfigMap" or document.kind == "Secret"
     local object = document.value or document.unread_value
-    if object and not document.is_replaced
-      and (not is_source or container.is_source_used(document.kind, document.name)) then
+    local is_needed = document.use or container.is_source_used(document.kind, document.name)
+    if object and not document.is_replaced and (is_needed or not is_source) then
       document.number = #objects + 1
       objects[document.number] = { value = object, file = document.file,
         template = document.template,
@@ -51,6 +52,13 @@ local function list_objects(documents)
     end
   end
   return objects
+end
+
+local ARC_TRUE = value.set_of "1 t T true True TRUE" -- Arc reads any other text as false.
+
+local function is_true(setup, text, is_validated)
+  if setup.program == "arc" and not is_validated then return ARC_TRUE[text] == true end
+  return native.parse_flag(text) == true
 end
 
 local function name_source(setting)
@@ -66,7 +74,7 @@ local function describe_settings(setup)
     local is_public = not setting.is_secret and (lua or PUBLIC_SETTINGS[variable])
     local text = setup:value(variable)
     value.put(settings, variable, { text = text, number = tonumber(text or ""),
-      flag = text and setup:is_on(variable), identity = setting.text,
+      flag = text and is_true(setup, text, setting.key), identity = setting.text,
       source = name_source(setting), is_secret = not is_public, pair = lua })
   end
   return settings
@@ -88,11 +96,9 @@ end
 local function list_provided(documents)
   local provided = {}
   for _, document in ipairs(documents) do
-    local spec = value.at(document.unread_value, "spec")
-    local name = value.text(spec, "target.name") .. value.text(spec, "secretName")
     provided[document.kind .. "/" .. document.name] = true
     if document.kind:find("Secret$") or document.kind == "Certificate" then
-      provided["Secret/" .. (name ~= "" and name or document.name)] = true
+      provided["Secret/" .. dependencies.provided_name(document)] = true
     end
   end
   return provided
@@ -157,7 +163,15 @@ end
 ---@return table
 function model.of_files()
   local controllers, documents = read.controllers(true)
-  return describe(controllers, list_objects(documents))
+  dependencies.mark(controllers, documents)
+  local described = describe(controllers, list_objects(documents))
+  -- Only now are the budgets, policies and routes of the cluster marked as used.
+  described.referenced = dependencies.mark(controllers, documents)
+  for _, document in ipairs(documents) do
+    local object = described.objects[document.number] or {}
+    object.use, object.provides = document.use, dependencies.provided_name(document)
+  end
+  return described
 end
 
 --- The model lacks `objects`, which the caller has.

@@ -3,6 +3,7 @@ local Field = require "sim.tools.import.manifest.field"
 local container = require "sim.tools.import.workload.container"
 local job = require "sim.tools.import.job"
 local json = require "sim.base.lua.json"
+local list = require "sim.base.lua.list"
 local native = require "sim.tools.import.native"
 local problems = require "sim.tools.import.problems"
 local related = require "sim.tools.import.manifest.related"
@@ -15,6 +16,11 @@ local add = scenario.add
 
 local function add_claim(controller, size, is_pinned)
   local arguments = {}
+  if is_pinned and controller.kind ~= "StatefulSet" then
+    is_pinned = false
+    controller.setup:leave_unjudged("local-claim", nil,
+      "The claim of Deployment %s is simulated as outliving its Node.", controller.name)
+  end
   controller.volume.is_pinned = is_pinned
   add(arguments, "storage", size)
   add(arguments, "pinned", is_pinned or nil)
@@ -25,6 +31,22 @@ end
 
 local function is_local(class) return value.contains(value.string(class), "local") end
 
+--- Returns the smallest claim of a StatefulSet's pods. A claim in the input overrides the template.
+local function find_smallest_claim(controller, template)
+  local declared, smallest, least = {}, template, math.huge
+  for _, document in ipairs(related.find(controller, "PersistentVolumeClaim")) do
+    declared[document.name] = document
+  end
+  for ordinal = 0, controller.replicas - 1 do
+    local document = declared[("%s-%s-%d"):format(controller.volume.name, controller.name, ordinal)]
+    -- The copy takes the marks, since the other fields of a bound claim need no verdict.
+    local claim = document and Field.root(list.copy(document, { marks = {} })) or template
+    local bytes = claim:at("spec.resources.requests.storage"):size() or math.huge
+    if bytes < least then smallest, least = claim, bytes end
+  end
+  return smallest
+end
+
 --- Any local claim ties the pod to its Node, such as one for the write-ahead log.
 local function has_local_template(controller)
   for _, template in ipairs(controller.claims) do
@@ -33,11 +55,14 @@ local function has_local_template(controller)
   return false
 end
 
---- `claim` is a PersistentVolumeClaim or a template of one.
-local function read_claim(controller, claim)
+--- `claim` is a PersistentVolumeClaim or a template of one. `actual` overrides its size and class.
+local function read_claim(controller, claim, actual)
   local modes, class = claim:at("spec.accessModes"), claim:at("spec.storageClassName")
-  local is_pinned = controller.kind == "StatefulSet" and is_local(class.value)
-  if is_pinned then
+  local is_pinned = controller.kind == "StatefulSet"
+    and is_local(value.at(actual.value, "spec.storageClassName") or class.value)
+  if native.options.volumes then
+    is_pinned = native.options.volumes == "local"
+  elseif is_pinned then
     class:use()
     job.note("assumed", "%s: the name of the storage class suggests local volumes, which tie pods "
       .. "to Nodes", controller.name)
@@ -52,7 +77,8 @@ local function read_claim(controller, claim)
       .. "read-only. The simulation assumes that the node can write.")
   end
   for _, path in ipairs { "apiVersion", "kind", "metadata.name" } do claim:at(path):use() end
-  local bytes, size = claim:at("spec.resources.requests.storage"):size()
+  claim:at("spec.resources.requests.storage"):size()
+  local bytes, size = actual:at("spec.resources.requests.storage"):size()
   controller.volume.bytes = bytes
   add_claim(controller, size, is_pinned)
 end
@@ -60,10 +86,10 @@ end
 local function read_named_claim(controller, field)
   local name = native.printable(value.string(field:use()))
   local document = related.find(controller, "PersistentVolumeClaim", name)[1]
-  if document then return read_claim(controller, Field.root(document)) end
+  if document then return read_claim(controller, Field.root(document), Field.root(document)) end
   job.note("assumed", "%s: the claim %s is not among the manifests, and has the default size",
     controller.name, name)
-  add_claim(controller, nil, false)
+  add_claim(controller, nil, native.options.volumes == "local")
 end
 
 --- The files on a volume that is deleted with its pod survive only if replication copies them in time.
@@ -142,7 +168,7 @@ function volume.read(controller)
     local claim = templates:element(claim_index or 1)
     controller.volume.kind = "volumeClaimTemplate"
     controller.volume.name = value.shown(claim.value, "metadata.name")
-    read_claim(controller, claim)
+    read_claim(controller, claim, find_smallest_claim(controller, claim))
   elseif not volume_index then
     job.note("assumed", "%s: it mounts no volume for files, so they are deleted with the pod",
       controller.name)

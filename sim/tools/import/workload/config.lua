@@ -62,7 +62,8 @@ local function store(setup, setting) value.put(setup.settings, setting.variable,
 
 local function convert_like_arc(setting, warning, key, text)
   if not warning then return end
-  if warning ~= "" then
+  local is_short_flag = key and setting.is_bool and setting.text:find("^[tTfF]$")
+  if warning ~= "" and not is_short_flag then
     setting.warning = setting.is_secret and key and key .. ": Arc misreads the value in the Secret"
       or printable(warning)
   end

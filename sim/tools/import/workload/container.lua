@@ -97,7 +97,9 @@ end
 
 local function copy_entries(entries, data, is_base64)
   for key, member in pairs(data) do
-    value.put(entries, key, { text = value.scalar(member), is_base64 = is_base64,
+    local is_encrypted = value.is_ciphertext(member)
+    value.put(entries, key, { text = is_encrypted and Setup.UNKNOWN or value.scalar(member),
+      is_base64 = is_base64 and not is_encrypted,
       needs_quotes = type(member) == "number" or type(member) == "boolean" })
     kept_bytes = kept_bytes + ENTRY_BYTES + #key + #entries[key].text
   end

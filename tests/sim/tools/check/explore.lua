@@ -8,7 +8,7 @@ local flushes = require "sim.tools.check.model.flushes"
 local native = require "sim.tools.check.model.native"
 local report = require "sim.tools.check.report"
 local scenario = require "sim.tools.check.runs.scenario"
-local verdict = require "sim.tools.check.verdict"
+local verdict = require "sim.tools.check.runs.verdict"
 local wording = require "reports.check.wording"
 
 rawset(native, "show_progress", function() end)

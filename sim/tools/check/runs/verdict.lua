@@ -4,6 +4,8 @@ local list = require "sim.base.lua.list"
 
 local verdict = {}
 
+verdict.STOPPED = "the check was stopped"
+
 --- Returns true if the symptom makes the exit code 1.
 ---@param context preflight.Context
 ---@param symptom preflight.Symptom
@@ -13,6 +15,26 @@ function verdict.is_failing(context, symptom)
     and not (context.fail_on == "manifests" and symptom.part == "release")
 end
 
+local function fails_for_certain(context, outcome)
+  for _, symptom in ipairs(context.accepts_findings and {} or outcome.symptoms) do
+    local is_own = not symptom.seed or symptom.is_regression or symptom.part == "manifests"
+    local counts = not symptom.is_unconfirmed and (is_own or context.fail_on == "all")
+    if counts and verdict.is_failing(context, symptom) then return true end
+  end
+  return false
+end
+
+--- Returns true if the check was stopped before it knew whether the failures of an operation count.
+---@param context preflight.Context
+---@param outcome preflight.Outcome
+---@return boolean
+function verdict.is_open(context, outcome)
+  if not context.runner.is_cut_short or fails_for_certain(context, outcome) then return false end
+  return outcome.is_cut_short
+    or #list.filter(outcome.symptoms,
+      function(each) return verdict.is_failing(context, each) end) > 0
+end
+
 --- Returns the verdict of an operation. If it has failures but none fails the check, the verdict is "accepted" if the
 --- baseline has them all, and otherwise "release".
 ---@param context preflight.Context
@@ -20,6 +42,7 @@ end
 ---@return "pass"|"fail"|"error"|"skipped"|"one_way"|"accepted"|"release"
 function verdict.of_operation(context, outcome)
   if outcome.verdict ~= "fail" then return outcome.verdict end
+  if verdict.is_open(context, outcome) then return "skipped" end
   local result
   for _, symptom in ipairs(outcome.symptoms) do
     if verdict.is_failing(context, symptom) then return "fail" end
@@ -52,11 +75,24 @@ function verdict.list_unjudged(context)
   return found
 end
 
---- Returns true if a failure in a run may yet be excused by the old manifests, or as the release's.
+--- Returns true if a failure in a run may yet be excused by the old manifests, by --accept, or as the release's.
 ---@param context preflight.Context
 ---@return boolean
 function verdict.may_excuse(context)
-  return context.known ~= nil or context.is_reference or context.fail_on == "manifests"
+  if context.known or context.is_reference then return true end
+  return context.fail_on == "manifests" or context.accepts_findings == true
+end
+
+--- Accepts the findings and the symptoms that --accept names.
+---@param context preflight.Context
+---@param findings preflight.Finding[]
+function verdict.accept(context, findings)
+  for _, finding in ipairs(findings) do
+    for _, symptom in ipairs(finding.symptoms) do
+      symptom.is_reviewed = context.accepted[finding.id] or context.accepted[symptom.id]
+      symptom.is_accepted = symptom.is_accepted or symptom.is_reviewed
+    end
+  end
 end
 
 local function fails_strictly(context)
@@ -70,11 +106,7 @@ end
 ---@return boolean
 function verdict.is_certain_failure(context, outcomes)
   for _, outcome in ipairs(outcomes) do
-    for _, symptom in ipairs(outcome.symptoms) do
-      local is_own = not symptom.seed or symptom.is_regression or symptom.part == "manifests"
-      local counts = not symptom.is_unconfirmed and (is_own or context.fail_on == "all")
-      if counts and verdict.is_failing(context, symptom) then return true end
-    end
+    if fails_for_certain(context, outcome) then return true end
   end
   return fails_strictly(context)
 end

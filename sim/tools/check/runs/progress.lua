@@ -2,7 +2,7 @@
 local harm = require "reports.check.harm"
 local list = require "sim.base.lua.list"
 local native = require "sim.tools.check.model.native"
-local verdict = require "sim.tools.check.verdict"
+local verdict = require "sim.tools.check.runs.verdict"
 local wording = require "reports.check.wording"
 local words = require "reports.lag.words"
 
@@ -27,7 +27,7 @@ function progress.begin(context, outcomes)
     words.counted(count, "operation"), words.counted(#context.seeds, "seed")))
   for _, outcome in ipairs(outcomes) do
     for _, symptom in ipairs(outcome.symptoms) do
-      if verdict.is_failing(context, symptom) then
+      if verdict.is_failing(context, symptom) and not context.accepted[symptom.id] then
         local text = table.concat({ symptom.sentence, symptom.cause }, " ")
         native.print_line("FAIL: " .. wording.with_place(text, symptom))
       end

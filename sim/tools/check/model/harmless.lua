@@ -1,0 +1,120 @@
+-- The edits that need no review although they change nothing that is simulated or reported. Any other such edit of an
+-- object that the cluster depends on is not judged.
+local list = require "sim.base.lua.list"
+local value = require "sim.tools.import.value"
+
+local harmless = {}
+
+local WORKLOADS = "StatefulSet Deployment"
+
+local function is_added(edit) return edit.action == "added" end
+
+local function is_kept(edit) return edit.action ~= "removed" end
+
+--- Annotations configure load balancers, routes and storage, and policies select a Namespace by its labels.
+local function is_description(edit)
+  if edit.kind == "Namespace" and edit.path:find("^metadata%.labels") then
+    return is_added(edit) or value.contains(edit.path, "app.kubernetes.io/", "helm.sh/")
+  end
+  return not value.contains(edit.path, "load-balancer", "ingress.", "external-dns", "storageclass.",
+    "sealedsecrets.")
+end
+
+local function is_readable_setting(edit)
+  if value.is_ciphertext(edit.old) or value.is_ciphertext(edit.new) then return false end
+  return edit.use ~= "other" or edit.path:find("%.toml$") or is_added(edit)
+end
+
+local function is_unused_key(edit) return is_added(edit) and edit.use ~= "environment" end
+
+local function has_grown(edit)
+  return (value.parse_quantity(value.scalar(edit.new)) or 0)
+    >= (value.parse_quantity(value.scalar(edit.old)) or math.huge)
+end
+
+--- A row covers the fields of its paths and all below them, in its `kinds` or in any. POD stands for the spec of a pod
+--- template, CONTAINER for one of its containers, and [] for any element. With `exact`, nothing below is covered.
+local ROWS = {
+  { name = "description", when = is_description,
+    "metadata.labels metadata.annotations spec.template.metadata.labels \z
+    spec.template.metadata.annotations spec.target.template.metadata" },
+  { name = "bookkeeping", "status apiVersion metadata.uid metadata.resourceVersion \z
+    metadata.generation metadata.creationTimestamp metadata.managedFields \z
+    spec.template.metadata.creationTimestamp spec.revisionHistoryLimit spec.refreshInterval \z
+    spec.interval spec.retryInterval spec.timeout spec.syncPolicy.retry spec.renewBefore \z
+    automountServiceAccountToken allowVolumeExpansion description" },
+  -- The importer judges each value of these fields, and transition.lua and rollout.lua compare old and new.
+  { name = "checked", kinds = WORKLOADS, "spec.selector spec.volumeClaimTemplates \z
+    spec.podManagementPolicy spec.updateStrategy spec.strategy spec.minReadySeconds \z
+    spec.persistentVolumeClaimRetentionPolicy POD.terminationGracePeriodSeconds POD.volumes \z
+    POD.affinity.podAntiAffinity POD.topologySpreadConstraints POD.dnsPolicy POD.restartPolicy \z
+    POD.affinity.nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution \z
+    POD.automountServiceAccountToken POD.enableServiceLinks POD.securityContext.seccompProfile \z
+    POD.securityContext.fsGroupChangePolicy CONTAINER.env CONTAINER.envFrom CONTAINER.command \z
+    CONTAINER.args CONTAINER.ports CONTAINER.resources CONTAINER.lifecycle CONTAINER.volumeMounts \z
+    CONTAINER.livenessProbe CONTAINER.readinessProbe CONTAINER.startupProbe \z
+    CONTAINER.imagePullPolicy CONTAINER.terminationMessagePolicy \z
+    CONTAINER.terminationMessagePath" },
+  { name = "checked", kinds = WORKLOADS, when = is_kept,
+    "POD.initContainers POD.serviceAccountName POD.priorityClassName POD.dnsConfig" },
+  { name = "checked", kinds = "PodDisruptionBudget HorizontalPodAutoscaler", "spec" },
+  { name = "checked", kinds = "Service", "spec.selector spec.ports[].targetPort \z
+    spec.sessionAffinity spec.sessionAffinityConfig spec.publishNotReadyAddresses" },
+  { name = "checked", kinds = "ConfigMap Secret", when = is_readable_setting, "data stringData" },
+  { name = "addition", when = is_added, "POD.securityContext CONTAINER.securityContext \z
+    POD.imagePullSecrets imagePullSecrets spec.ports[].name spec.ports[].protocol \z
+    spec.ports[].appProtocol spec.type" },
+  { name = "addition", when = is_added, exact = true, "POD.tolerations POD.tolerations[] \z
+    spec.ports spec.ports[] spec.rules[] spec.tls[] spec.tls[].hosts[] spec.dnsNames[] \z
+    spec.hostnames[] spec.ingress[] spec.egress[] spec.ingress[].from[] spec.ingress[].ports[] \z
+    spec.egress[].to[] spec.egress[].ports[]" },
+  { name = "addition", when = is_unused_key, exact = true, "spec.data[]" },
+  { name = "addition", when = is_unused_key, "spec.encryptedData" },
+  { name = "addition", kinds = "PersistentVolumeClaim", when = has_grown,
+    "spec.resources.requests.storage" },
+}
+
+--- The new manifests show all that follows if an object of these kinds is gone.
+local REMOVABLE = list.set_of [[
+  PodDisruptionBudget HorizontalPodAutoscaler VerticalPodAutoscaler ResourceQuota LimitRange Job
+  CronJob]]
+--- These hold nothing that is lost with them, once no object refers to them.
+local REPLACEABLE = list.set_of [[
+  ConfigMap Secret ExternalSecret SealedSecret Certificate ServiceAccount PriorityClass]]
+
+local function covers(row, edit, path)
+  if row.kinds and not list.set_of(row.kinds)[edit.kind] then return false end
+  for field in row[1]:gmatch("%S+") do
+    local is_below = value.starts_with(path, field) and path:find("^[.[]", #field + 1)
+    if path == field or is_below and not row.exact then return not row.when or row.when(edit) end
+  end
+  return false
+end
+
+--- Returns the name of the row that covers an edit, if any does.
+---@param edit preflight.Edit
+---@param new preflight.Model
+---@return string?
+function harmless.find(edit, new)
+  if not edit.use then return "other application" end
+  if edit.path == "" then
+    local is_unused = REPLACEABLE[edit.kind] and not new.referenced[edit.object.provides]
+    return (is_added(edit) or REMOVABLE[edit.kind] or is_unused) and "checked" or nil
+  end
+  if edit.is_frozen and not edit.path:find("^metadata") then return nil end
+  local path = edit.path:gsub("%b[]", "[]"):gsub("^spec%.template%.spec", "POD")
+    :gsub("^POD%.containers%[%]", "CONTAINER")
+  return (list.filter(ROWS, function(row) return covers(row, edit, path) end)[1] or {}).name
+end
+
+--- Returns true if the scenarios and findings that an edit changes show all of its effect. They do not show what
+--- clients outside the input depend on, or what is deleted with an object.
+---@param edit preflight.Edit
+---@return boolean
+function harmless.is_simulated(edit)
+  if edit.path == "" or edit.is_frozen then return false end
+  local is_workload = list.set_of(WORKLOADS)[edit.kind]
+  return edit.is_reported or is_workload and edit.is_read or false
+end
+
+return harmless

@@ -1,0 +1,95 @@
+-- Finds the objects on which the cluster or its clients may depend. All others belong to other applications.
+local list = require "sim.base.lua.list"
+local objects = require "sim.tools.import.fields.objects"
+local value = require "sim.tools.import.value"
+
+local dependencies = {}
+
+--- How the cluster uses an object: single variables come from it, any variable may, or it is used in another way.
+---@alias import.Use "variables"|"environment"|"other"
+
+--- Other objects refer to these kinds by name, as they do to any kind that ends in "Secret".
+local SUPPLIERS = value.set_of [[
+  ConfigMap ServiceAccount Certificate Issuer ClusterIssuer SecretStore ClusterSecretStore
+  SecretProviderClass PersistentVolumeClaim PersistentVolume StorageClass PriorityClass
+  RuntimeClass IngressClass Gateway Middleware]]
+--- The elements of these lists have names of their own.
+local DECLARATIONS =
+  value.set_of "containers initContainers env ports volumes volumeMounts metadata"
+local USES = { secretKeyRef = "variables", configMapKeyRef = "variables",
+  secretRef = "environment", configMapRef = "environment" }
+local RANKS = { variables = 1, environment = 2, other = 3 }
+
+local function value_of(document) return document.value or document.unread_value end
+
+--- Calls `visit` for each name to which a part of an object refers, with the keys that lead to it.
+local function each_reference(member, holder, visit)
+  for key, child in next, type(member) == "table" and member or {} do
+    local is_name = key == "name" and not DECLARATIONS[holder] or tostring(key):find("Name$")
+      or key == "secretProviderClass"
+    if is_name and type(child) == "string" then visit(child, holder, key) end
+    each_reference(child, type(key) == "string" and key or holder, visit)
+  end
+end
+
+--- Returns the name by which pods refer to what an object provides, such as the Secret of an ExternalSecret.
+---@param document table
+---@return string
+function dependencies.provided_name(document)
+  local spec = value.at(document.unread_value, "spec")
+  local name = value.text(spec, "target.name") .. value.text(spec, "secretName")
+  return name ~= "" and name or document.name
+end
+
+--- Objects of several kinds often have one name. Returns false if the keys of a reference rule this kind out.
+local function may_mean(keys, kind)
+  if kind == "ConfigMap" then return keys:find("onfigMap") end
+  if kind:find("Secret$") or kind == "Certificate" then
+    return keys:find("ecret") and not keys:find("Store")
+  end
+  return true
+end
+
+local function index_suppliers(documents, cluster)
+  local by_name = {}
+  for _, document in ipairs(documents) do
+    local is_supplier = SUPPLIERS[document.kind] or document.kind:find("Secret$")
+    if is_supplier and objects.is_in_namespace(document.namespace, cluster)
+      or document.kind == "Gateway" then
+      local name = dependencies.provided_name(document)
+      by_name[name] = list.extend(by_name[name] or {}, { document })
+    end
+  end
+  return by_name
+end
+
+--- Sets the `use` of each document that the cluster may depend on. Returns the set of all names that those refer to.
+---@param controllers table[]
+---@param documents table[]
+---@return table<string, true>
+function dependencies.mark(controllers, documents)
+  local cluster, names = objects.describe_cluster(controllers), {}
+  local suppliers = index_suppliers(documents, cluster)
+  local found = list.filter(documents, function(document)
+    document.use = nil
+    return value_of(document)
+      and (next(document.marks or {}) or objects.concerns(document, cluster))
+  end)
+  for _, document in ipairs(found) do document.use = "other" end
+  for _, document in ipairs(found) do -- The list grows in this loop.
+    local has_pods = value.has(value_of(document), "spec.template.spec")
+    each_reference(value.at(value_of(document), "spec"), "spec", function(name, holder, key)
+      names[name] = true
+      for _, supplier in ipairs(suppliers[name] or {}) do
+        local use = has_pods and USES[holder] or "other"
+        if holder ~= "target" and may_mean(holder .. key, supplier.kind) then
+          found[#found + 1] = not supplier.use and supplier or nil
+          supplier.use = RANKS[use] > (RANKS[supplier.use] or 0) and use or supplier.use
+        end
+      end
+    end)
+  end
+  return names
+end
+
+return dependencies
