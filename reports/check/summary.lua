@@ -138,8 +138,8 @@ local function describe_remedy(finding, number, level)
   if not finding.failed_seeds[1] and finding.part == "manifests" then
     return "advice", advice or "Correct this in the manifests."
   elseif finding.baseline and finding.part == "manifests" and not advice then
-    return "advice", "A change since the baseline caused or enlarged this. Undo that change, or \z
-      make a new baseline."
+    return "advice", "A change since the baseline or the old manifests caused or enlarged this. \z
+      Undo that change, or accept the finding."
   end
   local tried = (finding.no_fix or {}).text
   return LABELS[finding.part], advice

@@ -90,6 +90,7 @@ try --from old.yaml --strict --only node-drain,delete-all <<'END'
 1@make delete-all get stuck@edit 's/(POD).peers:9200/(IP):9200/'
 1@make delete-all lose data@variable CLUSTER_RAFT_DATA_DIR /tmp/raft
 1@make node-drain get stuck.*CronJob j@job
+1@make node-drain get stuck.*CronJob j@job; edit 's/maxUnavailable: 1/minAvailable: 50%/'
 1@1 finding in your.*Set ARC_LICENSE_KEY@edit /LICENSE/d
 1@1 finding in your.*not on the image@edit 's|\./arc|arc|'
 1@1 finding in your.*such as 1GB@variable SERVER_MAX_PAYLOAD_SIZE 2Gi
@@ -115,10 +116,24 @@ END
 base() { cp old.yaml new.yaml && eval "$1" && cp new.yaml base.yaml; }
 forced() { edit 's|{name: main|&, annotations: {argocd.argoproj.io/sync-options: Force=true}|'; }
 frozen() { edit '1s/stringData: {/immutable: true, &other: a, /'; }
+mounted()
+{
+    pod 'volumes: [{name: mail, configMap: {name: mail}}]'
+    echo '--- {apiVersion: v1, kind: ConfigMap, metadata: {name: mail}, data: {transport: hunter2}}' >>new.yaml
+}
 scaled() { object autoscaling/v2 HorizontalPodAutoscaler h 'scaleTargetRef: {apiVersion: apps/v1, kind: StatefulSet, name: main}, minReplicas: 3, maxReplicas: 3'; }
 try --from base.yaml --strict --only pod-crash <<'END'
 0@affects nothing@base forced
 1@accept field/main/metadata.annotations@base forced; variable LOG_LEVEL debug
+1@accept change/Kustomization/k @base "object kustomize.toolkit.fluxcd.io/v1 Kustomization k 'path: a'"; edit 's/path: a/path: b/'
+1@accept change/CustomResourceDefinition/d @base "object apiextensions.k8s.io/v1 CustomResourceDefinition d 'names: {kind: Backup}'"; edit '$d'
+1@accept change/Namespace/n @base "object v1 Namespace '\"n\", labels: {team: a}' ''"; edit 's/team: a/team: b/'
+1@accept change/ExternalSecret/db @base :; object external-secrets.io/v1 ExternalSecret db 'data: [{secretKey: secret}]'
+1@accept change/NetworkPolicy/p @base :; object networking.k8s.io/v1 NetworkPolicy p 'podSelector: {}, ingress: [{from: [{podSelector: {}}]}]'
+1@accept change/main/ARC_AUTH_DB_PATH,change/main/GOMEMLIMIT @base :; variable AUTH_DB_PATH /tmp/a; entry 'GOMEMLIMIT, value: 6GB'
+0@affects nothing@base :; variable DATABASE_MEMORY_LIMIT 8GB; entry 'GOMEMLIMIT, value: 6GiB'
+1@accept change/main/ARC_LICENSE_KEY @base :; edit 's/value: hunter2/value: hunter3/'
+1@data.transport is changed@base mounted; edit '$s/hunter2/hunter3/'
 1@The object is immutable@base frozen; edit 's/other: a/other: b/'
 1@spec.replicas is removed@base scaled; edit '/^  replicas/d'
 1@judged alone.*base.yaml.*accept .*change/rollout@echo '{' >base.yaml
@@ -134,12 +149,21 @@ END
 try --only node-loss --budget 1us <<'END'
 3@--cache 2048MiB@edit 's/^        ports:/        resources: {limits: {memory: 2Gi}}\n&/'
 1@volumes of main hold 1.00 KiB@object v1 PersistentVolumeClaim data-main-1 'accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Ki}}'
+3@autoscaled-voters@scaled; edit 's/replicas: 3/replicas: 5/; s/maxReplicas: 3/maxReplicas: 5/'
+3@compaction is switched off@variable CLUSTER_FAILOVER_ENABLED true; variable COMPACTION_HOURLY_ENABLED false; variable COMPACTION_DAILY_ENABLED false
+3@files, so they are deleted with the pod@variable STORAGE_LOCAL_PATH /app/data-arc/files
+3@suggests local volumes@edit 's/accessModes/storageClassName: gp3, &/'; object v1 PersistentVolumeClaim data-main-0 'storageClassName: local-path, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}'
+1@ResourceQuota q@edit 's/^        ports:/        resources: {requests: {memory: 2Gi}}\n&/'; pod 'initContainers: [{name: s, image: s, restartPolicy: Always, resources: {requests: {memory: 1Gi}}}]'; object v1 ResourceQuota q 'hard: {requests.memory: 8Gi}'
+1@cluster.role is not writer@sed 's/value: "*reader"*}/value: raeder}/' "$sources/tests/data/check/sound-writer-and-readers.yaml" >new.yaml
 3@several-compactors@sed -n '6,$p' old.yaml | sed 's/name: main/name: merge/; s/value: writer/value: compactor/; s/, chart: v1//; /command/d' >>new.yaml
 END
 base "edit '/PodDisruptionBudget/d; s/replicas: 3/replicas: 1/'"
 sed /PodDisruptionBudget/d old.yaml >new.yaml
 run check new.yaml --from base.yaml --budget 1us --out out
 ! grep -q safeguard out.txt || fail "more replicas lose a safeguard: $(cat out.txt)"
+base "object policy/v1 PodDisruptionBudget two 'minAvailable: 1, selector: {}'"
+run check old.yaml --budget 1us --out out --to new.yaml
+grep -q several-budgets out/check.json || fail "--to omits what the new manifests are certain to fail"
 for volumes in local network; do
     run check old.yaml --data 64KiB --writes 1/s --seeds 1 --no-fixes --only node-loss --volumes $volumes --out $volumes
 done

@@ -86,4 +86,10 @@ has out.txt 'excludes a remedy'
 title='an outage names the gate that causes it'
 run check "$sources/tests/data/check/arc-reader-empty-dir.yaml" --only rolling-restart --seeds 1 --data 4GiB --no-fixes --out out
 has out.txt ARC_CLUSTER_QUERY_GATE_ON_CATCHUP
+
+title='a new claim keeps the other claim templates'
+cp "$sources/tests/data/check/arc-reader-empty-dir.yaml" second.yaml
+echo '  volumeClaimTemplates: [{metadata: {name: spill}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 5Gi}}}}]' >>second.yaml
+run check second.yaml --only rolling-restart --seeds 1 --data 4GiB --out out
+holds '.findings[0].fix | .changes == ["volume-claim"] and all(.patches[].lines[]; test("spill|Templates/0") | not)'
 finish

@@ -142,7 +142,7 @@ end
 --- Finds out what each edit affects, by undoing it. Those that are not known to be harmless come first.
 local function trace_edits(context, old_model, all, changed)
   local traced = list.filter(all, function(edit)
-    edit.harmless = harmless.find(edit, context.model)
+    edit.harmless = harmless.find(edit, old_model, context.model)
     return next(changed) or not edit.harmless
   end)
   if not traced[1] then return end
@@ -240,6 +240,15 @@ local function run_old(old, outcomes, is_simulated)
   return found
 end
 
+--- Returns true if a symptom is of the same kind as a usual one, and at most twice as large.
+---@param symptom {kind: string, seconds: number?, files: integer?}
+---@param usual {kind: string, seconds: number?, files: integer?}
+---@return boolean
+function gate.is_like(symptom, usual)
+  return usual.kind == symptom.kind and (symptom.seconds or 0) <= 2 * (usual.seconds or 0)
+    and (symptom.files or 0) <= 2 * (usual.files or 0)
+end
+
 --- Accepts the failures of the rollout that are at most twice as large as those of the old manifests in a restart or,
 --- if pods are added, in scaling. Compares the others with a restart, unless the release changes.
 local function accept_rollout(between, old, rolled, old_outcomes)
@@ -253,10 +262,8 @@ local function accept_rollout(between, old, rolled, old_outcomes)
       or find_named(explore.run(only, assert(operations.plan(only)), "old manifests"), name)
   end)
   open = list.filter(open, function(symptom)
-    symptom.is_accepted = list.filter(list_failures(usual), function(other)
-      return other.kind == symptom.kind and (symptom.seconds or 0) <= 2 * (other.seconds or 0)
-        and (symptom.files or 0) <= 2 * (other.files or 0)
-    end)[1] ~= nil
+    symptom.is_accepted = list.filter(list_failures(usual),
+      function(other) return gate.is_like(symptom, other) end)[1] ~= nil
     symptom.is_unconfirmed = between.runner.is_cut_short
     return not symptom.is_accepted
   end)

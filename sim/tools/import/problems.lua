@@ -144,6 +144,9 @@ local KINDS = {
   unknown_role = { id = "arc-would-not-start-because-cluster-role-is-not-writer-rea",
     message = EXITS .. ", because cluster.role is not writer, reader, compactor or standalone."
       .. "$assumption", remedy = "Set cluster.role to one of these, in lower case." },
+  unknown_node_role = { id = "unknown-role", remedy = "Set cluster.role to one of these.",
+    message = "The node would not start, because cluster.role is not writer, reader, compactor \z
+      or standalone." },
   bootstrap_without_vote = { id = "arc-would-not-start-because-raft-bootstrap-is-set-for-a-rol",
     message = EXITS .. ", because raft_bootstrap is set for a role that does not vote.$assumption",
     remedy = "Set raft_bootstrap only for a writer." },

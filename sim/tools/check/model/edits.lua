@@ -91,6 +91,15 @@ local function has_equal(elements, element)
   return list.filter(elements, function(other) return patch.are_equal(other, element) end)[1] ~= nil
 end
 
+--- The order of rules and entries means nothing, but that of a command's words does.
+local function is_permutation(old, new)
+  if #old ~= #new or #old * #new > PAIRS_MAX or not patch.is_map(old[1]) then return false end
+  for at = 1, #old do
+    if not (has_equal(new, old[at]) and has_equal(old, new[at])) then return false end
+  end
+  return true
+end
+
 local function compare(found, object, keys, path, old, new)
   if patch.are_equal(old, new) or not (old and new) and is_void(path, old or new) then return end
   local count = #found
@@ -117,6 +126,8 @@ local function compare(found, object, keys, path, old, new)
           descend(math.min(at, #new + 1), "[" .. name .. "]", old[at], nil)
         end
       end
+    elseif is_permutation(old, new) then
+      return
     elseif #old == #new then
       for at = 1, #new do descend(at, ("[%d]"):format(at - 1), old[at], new[at]) end
     elseif #old * #new <= PAIRS_MAX then

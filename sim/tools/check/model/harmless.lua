@@ -1,6 +1,7 @@
 -- The edits that need no review although they change nothing that is simulated or reported. Any other such edit of an
 -- object that the cluster depends on is not judged.
 local list = require "sim.base.lua.list"
+local patch = require "sim.tools.check.model.patch"
 local value = require "sim.tools.import.value"
 
 local harmless = {}
@@ -17,7 +18,7 @@ local function is_description(edit)
     return is_added(edit) or value.contains(edit.path, "app.kubernetes.io/", "helm.sh/")
   end
   return not value.contains(edit.path, "load-balancer", "ingress.", "external-dns", "storageclass.",
-    "sealedsecrets.")
+    "sealedsecrets.", "service.kubernetes.io/", "/ttl")
 end
 
 local function is_readable_setting(edit)
@@ -25,7 +26,15 @@ local function is_readable_setting(edit)
   return edit.use ~= "other" or edit.path:find("%.toml$") or is_added(edit)
 end
 
-local function is_unused_key(edit) return is_added(edit) and edit.use ~= "environment" end
+local function is_unused_key(edit, old)
+  local key = value.at(edit.new, "secretKey") or edit.path:match("encryptedData%.(.*)")
+  return is_added(edit) and edit.use ~= "environment" and not old.referenced[key]
+end
+
+--- A secret that was never refreshed may get a new value.
+local function was_refreshed(edit) return not value.scalar(edit.old):find("^[0hms]+$") end
+
+local function keeps_reference(edit) return not edit.path:find("KeyRef%.key$") end
 
 local function has_grown(edit)
   return (value.parse_quantity(value.scalar(edit.new)) or 0)
@@ -40,11 +49,13 @@ local ROWS = {
     spec.template.metadata.annotations spec.target.template.metadata" },
   { name = "bookkeeping", "status apiVersion metadata.uid metadata.resourceVersion \z
     metadata.generation metadata.creationTimestamp metadata.managedFields \z
-    spec.template.metadata.creationTimestamp spec.revisionHistoryLimit spec.refreshInterval \z
+    spec.template.metadata.creationTimestamp spec.revisionHistoryLimit \z
     spec.interval spec.retryInterval spec.timeout spec.syncPolicy.retry spec.renewBefore \z
     automountServiceAccountToken allowVolumeExpansion description" },
+  { name = "bookkeeping", when = was_refreshed, "spec.refreshInterval" },
   -- The importer judges each value of these fields, and transition.lua and rollout.lua compare old and new.
-  { name = "checked", kinds = WORKLOADS, "spec.selector spec.volumeClaimTemplates \z
+  { name = "checked", kinds = WORKLOADS, when = keeps_reference,
+    "spec.selector spec.volumeClaimTemplates \z
     spec.podManagementPolicy spec.updateStrategy spec.strategy spec.minReadySeconds \z
     spec.persistentVolumeClaimRetentionPolicy POD.terminationGracePeriodSeconds POD.volumes \z
     POD.affinity.podAntiAffinity POD.topologySpreadConstraints POD.dnsPolicy POD.restartPolicy \z
@@ -63,7 +74,7 @@ local ROWS = {
   { name = "checked", kinds = "ConfigMap Secret", when = is_readable_setting, "data stringData" },
   { name = "addition", when = is_added, "POD.securityContext CONTAINER.securityContext \z
     POD.imagePullSecrets imagePullSecrets spec.ports[].name spec.ports[].protocol \z
-    spec.ports[].appProtocol spec.type" },
+    spec.type" },
   { name = "addition", when = is_added, exact = true, "POD.tolerations POD.tolerations[] \z
     spec.ports spec.ports[] spec.rules[] spec.tls[] spec.tls[].hosts[] spec.dnsNames[] \z
     spec.hostnames[] spec.ingress[] spec.egress[] spec.ingress[].from[] spec.ingress[].ports[] \z
@@ -82,29 +93,55 @@ local REMOVABLE = list.set_of [[
 local REPLACEABLE = list.set_of [[
   ConfigMap Secret ExternalSecret SealedSecret Certificate ServiceAccount PriorityClass]]
 
-local function covers(row, edit, path)
+local function covers(row, edit, path, old)
   if row.kinds and not list.set_of(row.kinds)[edit.kind] then return false end
   for field in row[1]:gmatch("%S+") do
     local is_below = value.starts_with(path, field) and path:find("^[.[]", #field + 1)
-    if path == field or is_below and not row.exact then return not row.when or row.when(edit) end
+    if path == field or is_below and not row.exact then
+      return not row.when or row.when(edit, old)
+    end
   end
   return false
 end
 
+--- Returns true if a new object can take away what the old ones provided: a Secret's content, or a client's access.
+--- A further NetworkPolicy for the same pods and direction only allows more.
+local function can_displace(edit, old)
+  local function has_old(is_alike)
+    return list.filter(old.objects, function(each) return each.use and is_alike(each) end)[1] ~= nil
+  end
+  if edit.kind:find("Secret$") then
+    return has_old(function(each)
+      return each.value.kind:find("Secret$") and each.provides == edit.object.provides
+    end)
+  elseif edit.kind == "NetworkPolicy" then
+    return not has_old(function(each)
+      return not list.filter({ "metadata.namespace", "spec.podSelector", "spec.policyTypes" },
+        function(path)
+          return not patch.are_equal(value.at(each.value, path), value.at(edit.object.value, path))
+        end)[1]
+    end)
+  end
+  return value.contains(edit.kind, "Policy", "Authentication")
+end
+
 --- Returns the name of the row that covers an edit, if any does.
 ---@param edit preflight.Edit
+---@param old preflight.Model
 ---@param new preflight.Model
 ---@return string?
-function harmless.find(edit, new)
+function harmless.find(edit, old, new)
   if not edit.use then return "other application" end
-  if edit.path == "" then
+  if edit.path == "" and is_added(edit) then
+    return not can_displace(edit, old) and "checked" or nil
+  elseif edit.path == "" then
     local is_unused = REPLACEABLE[edit.kind] and not new.referenced[edit.object.provides]
-    return (is_added(edit) or REMOVABLE[edit.kind] or is_unused) and "checked" or nil
+    return (REMOVABLE[edit.kind] or is_unused) and "checked" or nil
   end
   if edit.is_frozen and not edit.path:find("^metadata") then return nil end
   local path = edit.path:gsub("%b[]", "[]"):gsub("^spec%.template%.spec", "POD")
     :gsub("^POD%.containers%[%]", "CONTAINER")
-  return (list.filter(ROWS, function(row) return covers(row, edit, path) end)[1] or {}).name
+  return (list.filter(ROWS, function(row) return covers(row, edit, path, old) end)[1] or {}).name
 end
 
 --- Returns true if the scenarios and findings that an edit changes show all of its effect. They do not show what
@@ -112,7 +149,8 @@ end
 ---@param edit preflight.Edit
 ---@return boolean
 function harmless.is_simulated(edit)
-  if edit.path == "" or edit.is_frozen then return false end
+  if edit.path == "" then return is_added(edit) and edit.is_reported or false end
+  if edit.is_frozen then return false end
   local is_workload = list.set_of(WORKLOADS)[edit.kind]
   return edit.is_reported or is_workload and edit.is_read or false
 end

@@ -98,12 +98,13 @@ local releases = require "sim.base.lua.releases"
 ---@field placement preflight.WorkloadPlacement
 ---@field headless_service? integer an index in `Model.objects`
 ---@field budgets integer[] the indexes of the PodDisruptionBudgets that limit its evictions
+---@field ignored_settings table<string, string> the other variables, whose values are never printed
 ---@field settings table<string, preflight.Setting> by variable, such as ARC_CLUSTER_SEEDS, even if a file sets it
 
 ---@class preflight.Model
 ---@field objects preflight.Object[] those of the input that can affect the verdict
 ---@field provided table<string, true> "KIND/NAME" of all objects, and of the Secrets that operators create
----@field referenced? table<string, true> the names to which the objects with a `use` refer
+---@field referenced? table<string, true> the names and keys to which the objects with a `use` refer
 ---@field files string[] all files of the input; empty in a model of native.import
 ---@field application string such as "arc" for the workloads arc-writer and arc-reader
 ---@field release string such as "arc-26.09"

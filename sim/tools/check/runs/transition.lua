@@ -20,13 +20,16 @@ local REFERENCES = { secretKeyRef = "Secret", secretRef = "Secret", secret = "Se
 --- A change of a setting that the importer reads but does not simulate is not judged, except for these. They concern
 --- only the pod that has them, or rollout.lua and the scenario cover them.
 local FREE_SETTINGS = value.set_of [[
-  ARC_LICENSE_KEY ARC_LICENSE_FILE_PATH ARC_DATABASE_MEMORY_LIMIT ARC_SERVER_HOST ARC_CLUSTER_SEEDS
+  ARC_SERVER_HOST ARC_CLUSTER_SEEDS
   ARC_CLUSTER_RAFT_BOOTSTRAP ARC_CLUSTER_ROLE ARC_CLUSTER_CLUSTER_NAME ARC_CLUSTER_TLS_ENABLED
   ARC_CLUSTER_SHARED_SECRET ARC_STORAGE_LOCAL_PATH ARC_CLUSTER_RAFT_DATA_DIR ARC_STORAGE_BACKEND
   ARC_CLUSTER_SHARED_STORAGE_MODE ARC_WAL_DIRECTORY ARC_COMPACTION_HOURLY_MIN_AGE_HOURS]]
 --- Switching these on is not in doubt either.
 local SWITCHES = value.set_of [[ARC_CLUSTER_FAILOVER_ENABLED ARC_COMPACTION_ENABLED
   ARC_COMPACTION_HOURLY_ENABLED ARC_COMPACTION_DAILY_ENABLED]]
+--- Of the settings that the importer does not read, these concern access, stored state, or memory.
+local SENSITIVE =
+  { "^ARC_AUTH_", "^ARC_.*_PATH$", "^ARC_.*PAYLOAD_SIZE$", "^ARC_.*MEMORY_LIMIT$", "^GOMEMLIMIT$" }
 local DEFAULTS = { ARC_SERVER_PORT = "8000", ARC_SERVER_TLS_ENABLED = "false",
   ARC_CLUSTER_COORDINATOR_ADDR = ":9100", ARC_CLUSTER_RAFT_BIND_ADDR = ":9200" }
 
@@ -189,6 +192,15 @@ local function is_subset(names, others)
   end)[1]
 end
 
+--- Returns true if a value differs, unless it is a limit that remains ample.
+local function is_doubtful(variable, before, after)
+  if before == after then return false end
+  if not (variable:find("LIMIT$") or variable:find("PAYLOAD_SIZE$")) then return true end
+  local unit = variable:find("^GO") and "iB$" or "B$"
+  return not (after == "" or after:find("^[1-9][%d.]* ?G" .. unit)
+    or after:find("^[1-9]%d%d+ ?M" .. unit))
+end
+
 local function doubt_workload(old, new, old_problems, add)
   local was_wrong = {}
   for _, problem in ipairs(old_problems) do
@@ -198,8 +210,16 @@ local function doubt_workload(old, new, old_problems, add)
     if not (FREE_SETTINGS[variable] or was_wrong[variable] or setting.of(old, variable).pair
       or setting.of(new, variable).pair
       or SWITCHES[variable] and unsimulated_text(new, variable) == "true")
-      and unsimulated_text(old, variable) ~= unsimulated_text(new, variable) then
+      and is_doubtful(variable, unsimulated_text(old, variable),
+        unsimulated_text(new, variable)) then
       add(variable, "%s changes %s. Peers, clients or stored data may depend on the old value.")
+    end
+  end
+  for variable in pairs(patch.merge(old.ignored_settings, new.ignored_settings)) do
+    local before, after = old.ignored_settings[variable], new.ignored_settings[variable]
+    if list.filter(SENSITIVE, function(pattern) return variable:find(pattern) end)[1]
+      and is_doubtful(variable, before or "", after or "") then
+      add(variable, "%s changes %s, which is not simulated. Clients or pods may depend on it.")
     end
   end
   if not old.volume.kind:find("Claim") then return end
@@ -248,7 +268,8 @@ local function describe_unknown(group)
   local first = group[1]
   local subject = ("%s %s"):format(first.kind, first.name)
   if first.path == "" then
-    return subject .. " is removed. The pods, their data or their clients may depend on it."
+    return ("%s is %s, which may affect the pods, their data or their clients.")
+      :format(subject, first.action)
   end
   local paths, more = list.head(list.map(group, function(edit)
     return ("%s is %s"):format(edit.path:gsub("^spec%.template%.spec%.", ""), edit.action)

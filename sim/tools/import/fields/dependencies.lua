@@ -12,7 +12,8 @@ local dependencies = {}
 local SUPPLIERS = value.set_of [[
   ConfigMap ServiceAccount Certificate Issuer ClusterIssuer SecretStore ClusterSecretStore
   SecretProviderClass PersistentVolumeClaim PersistentVolume StorageClass PriorityClass
-  RuntimeClass IngressClass Gateway Middleware]]
+  RuntimeClass IngressClass Middleware]]
+local SHARED_SUPPLIERS = value.set_of "Gateway GitRepository OCIRepository" -- from any namespace
 --- The elements of these lists have names of their own.
 local DECLARATIONS =
   value.set_of "containers initContainers env ports volumes volumeMounts metadata"
@@ -26,7 +27,7 @@ local function value_of(document) return document.value or document.unread_value
 local function each_reference(member, holder, visit)
   for key, child in next, type(member) == "table" and member or {} do
     local is_name = key == "name" and not DECLARATIONS[holder] or tostring(key):find("Name$")
-      or key == "secretProviderClass"
+      or key == "secretProviderClass" or key == "key" and USES[holder]
     if is_name and type(child) == "string" then visit(child, holder, key) end
     each_reference(child, type(key) == "string" and key or holder, visit)
   end
@@ -55,12 +56,40 @@ local function index_suppliers(documents, cluster)
   for _, document in ipairs(documents) do
     local is_supplier = SUPPLIERS[document.kind] or document.kind:find("Secret$")
     if is_supplier and objects.is_in_namespace(document.namespace, cluster)
-      or document.kind == "Gateway" then
+      or SHARED_SUPPLIERS[document.kind] then
       local name = dependencies.provided_name(document)
       by_name[name] = list.extend(by_name[name] or {}, { document })
     end
   end
   return by_name
+end
+
+--- Adds what an object relies on without naming an object: its host names, and the labels by which it selects.
+local function add_ties(member, holder, ties)
+  for key, child in next, type(member) == "table" and member or {} do
+    if key == "host" or holder == "hostnames" then ties["host " .. value.scalar(child)] = true end
+    if holder == "matchLabels" then ties[key .. "=" .. value.scalar(child)] = true end
+    add_ties(child, key, ties)
+  end
+  return ties
+end
+
+--- Marks the definitions of the kinds in use, the Namespaces that those objects select, and routes with their hosts.
+local function mark_tied(found, documents)
+  local ties = {}
+  for _, document in ipairs(found) do
+    add_ties(value_of(document), "", ties)["kind " .. document.kind] = true
+  end
+  for _, document in ipairs(documents) do
+    local object = value_of(document)
+    local own = { ["kind " .. value.text(object, "spec.names.kind")] = true }
+    if document.kind == "Namespace" then
+      add_ties(value.at(object, "metadata.labels"), "matchLabels", own)
+    elseif value.contains(document.kind, "Ingress", "Route") then
+      add_ties(value.at(object, "spec"), "", own)
+    end
+    for tie in next, own do document.use = document.use or ties[tie] and "other" end
+  end
 end
 
 --- Sets the `use` of each document that the cluster may depend on. Returns the set of all names that those refer to.
@@ -82,13 +111,14 @@ function dependencies.mark(controllers, documents)
       names[name] = true
       for _, supplier in ipairs(suppliers[name] or {}) do
         local use = has_pods and USES[holder] or "other"
-        if holder ~= "target" and may_mean(holder .. key, supplier.kind) then
+        if holder ~= "target" and key ~= "key" and may_mean(holder .. key, supplier.kind) then
           found[#found + 1] = not supplier.use and supplier or nil
           supplier.use = RANKS[use] > (RANKS[supplier.use] or 0) and use or supplier.use
         end
       end
     end)
   end
+  mark_tied(found, documents)
   return names
 end
 

@@ -18,7 +18,8 @@ local HARMLESS_KINDS = value.set_of [[
 -- These harmless kinds provide something that the pods or their clients may depend on.
 local PROVIDING_KINDS = value.set_of [[
   ServiceAccount ExternalSecret SealedSecret Certificate Issuer ClusterIssuer SecretStore
-  ClusterSecretStore SecretProviderClass IngressClass IngressRoute Gateway GRPCRoute Route]]
+  ClusterSecretStore SecretProviderClass IngressClass IngressRoute Gateway GRPCRoute Route
+  CustomResourceDefinition]]
 
 -- The API groups of the kinds in classes.lua. A custom resource can have the same kind.
 local GROUPS = {
@@ -32,6 +33,10 @@ local NETWORK_DISKS = value.set_of [[
   ebs.csi.aws.com ebs.csi.eks.amazonaws.com pd.csi.storage.gke.io disk.csi.azure.com
   kubernetes.io/aws-ebs kubernetes.io/gce-pd kubernetes.io/azure-disk cinder.csi.openstack.org]]
 
+local DEPLOYERS = value.set_of "Application ApplicationSet Kustomization"
+local FLUX_LABEL = "kustomize.toolkit.fluxcd.io/name"
+local SHARED_NAMESPACES = value.set_of "kube-system istio-system"
+
 local POD_PATHS = { "spec.jobTemplate.spec.template.spec", "spec.template.spec", "spec" }
 
 --- The names by which other objects can refer to the cluster.
@@ -40,6 +45,7 @@ local POD_PATHS = { "spec.jobTemplate.spec.template.spec", "spec.template.spec",
 ---@field claim_prefixes table<string, boolean> the names of the claims of StatefulSets, without the ordinal
 ---@field labels table<string, boolean> of the pods, as KEY=VALUE
 ---@field namespaces table<string, boolean> "" stands for any
+---@field deployer? string the Kustomization of Flux that the labels of the workloads name
 ---@field classes table<string, boolean> the storage and priority classes; "" is the default storage class
 
 ---@param controllers table[]
@@ -48,6 +54,7 @@ function objects.describe_cluster(controllers)
   local cluster = { names = {}, claim_prefixes = {}, labels = {}, namespaces = {}, classes = {} }
   for _, controller in ipairs(controllers) do
     local pod = controller.setup.pod
+    cluster.deployer = value.map(controller.document.value, "metadata.labels")[FLUX_LABEL]
     cluster.names[controller.name], cluster.namespaces[controller.namespace] = true, true
     for _, name in ipairs(controller.setup.services) do cluster.names[name] = true end
     for key, label in pairs(value.map(pod, "metadata.labels")) do
@@ -225,7 +232,8 @@ function objects.find_effect(document, cluster)
   elseif objects.is_built_in(document) then
     return kind == "HorizontalPodAutoscaler" and mentions(object.spec, cluster)
       and "It can change the number of pods."
-  elseif contains(kind, "Policy", "Webhook", "Authentication", "Sidecar", "Filter", "Chaos") then
+  elseif contains(kind, "Policy", "Webhook", "Authentication", "Sidecar", "Filter", "Chaos",
+    "Sleep") then
     return "It can apply to all pods, and change them or block their traffic."
   end
   return mentions(object.spec, cluster) and "It names or selects the pods, and may change them."
@@ -241,7 +249,12 @@ function objects.concerns(document, cluster)
     value.text(object, "spec.destination.namespace") .. value.text(object, "spec.targetNamespace")
   if kind == "Namespace" then return is_in_namespace(document.name, cluster) end
   if kind == "StorageClass" then return is_class_used(object, cluster) end
-  if destination ~= "" and kind ~= "HelmRelease" then return cluster.namespaces[destination] end
+  if kind == "Kustomization" and cluster.deployer then return document.name == cluster.deployer end
+  if DEPLOYERS[kind] then return is_in_namespace(destination, cluster) end
+  if SHARED_NAMESPACES[document.namespace]
+    and (contains(kind, "Policy", "Authentication") or contains(document.name, "dns")) then
+    return true
+  end
   if not is_in_namespace(document.namespace, cluster) then return false end
   if kind == "PersistentVolumeClaim" or kind == "Service" then
     return is_named(document.name, cluster)

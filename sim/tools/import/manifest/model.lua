@@ -80,6 +80,12 @@ local function describe_settings(setup)
   return settings
 end
 
+local function describe_ignored(setup)
+  local texts = value.new_map()
+  for _, setting in ipairs(setup.ignored) do value.put(texts, setting.variable, setting.text) end
+  return texts
+end
+
 --- Returns what identifies a directory whatever its mount path is: the volume, and the path within that.
 local function locate(setup, variable, default)
   local path = setup:absolute_path((setup:nonempty(variable) or { text = default }).text)
@@ -123,7 +129,7 @@ function model.describe_workload(controller)
     image = value.text(setup.container, "image"), release = setup.release, version = setup.version,
     exact_release = setup.exact_release,
     write_routes = controller.write_routes, query_routes = controller.query_routes,
-    wal = controller.wal,
+    wal = controller.wal, ignored_settings = describe_ignored(setup),
     replicas = controller.replicas, role = controller.new_pod.role, node_ids = controller.node_ids,
     pods = list.map(setup.nodes,
       function(node) return { name = node.name, id = node.id, role = node.role } end),

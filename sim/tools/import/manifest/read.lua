@@ -91,6 +91,9 @@ local function add_document(object, file, line, keeps_sources)
   end
   redact.object(object)
   admission.add(document, object)
+  if kind == "CustomResourceDefinition" and value.has(object, "spec.versions") then
+    object.spec.versions = {} -- The schemas are large, and nothing reads them.
+  end
   local _, is_kept_source = container.keep_source(object)
   if IMPORTED_KINDS[kind] or keeps_sources and is_kept_source then
     local key = kind .. "\n" .. document.namespace .. "\n" .. document.name

@@ -90,6 +90,10 @@ local function check_arc_would_start(setup)
 end
 
 local function check_node_would_start(setup)
+  local role = setup:value("ARC_CLUSTER_ROLE", "standalone")
+  if not value.set_of("writer reader compactor standalone")[role] then
+    setup:problem("unknown_node_role", { variable = "ARC_CLUSTER_ROLE" })
+  end
   if not setup.is_standalone and not setup:nonempty("ARC_CLUSTER_SHARED_SECRET_FILE")
     and setup:lacks("ARC_CLUSTER_SHARED_SECRET") then
     setup:problem("no_node_secret",

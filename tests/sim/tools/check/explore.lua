@@ -133,6 +133,16 @@ end
 
 for _, case in ipairs(CASES) do check_case(case) end
 
+-- A rollout may do what a restart does, but no more than twice as much by either measure.
+do
+  local is_like = require("sim.tools.check.gate").is_like
+  local usual = { kind = "incomplete", seconds = 20, files = 2 }
+  assert(is_like({ kind = "incomplete", seconds = 40, files = 4 }, usual))
+  assert(not is_like({ kind = "incomplete", seconds = 41, files = 2 }, usual))
+  assert(not is_like({ kind = "incomplete", seconds = 20, files = 5 }, usual))
+  assert(not is_like({ kind = "lost", files = 1 }, usual))
+end
+
 -- Each row has the contrast, and the outages by seed before and after a change.
 for index, row in ipairs {
   { "smaller", { 90, 80, 99, 70, 85, 95 }, { 9, 20, 9, 12, 9, 15 } },
