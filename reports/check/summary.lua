@@ -77,7 +77,11 @@ local function describe_gain(check, symptom)
   if not harm.amount(left) then return "also with the fixes" end
   local has_fallen = (left.bytes or left.seconds) < (symptom.bytes or symptom.seconds or math.huge)
   if contrast == "larger" or has_fallen and contrast ~= "same" then
+    local run_count = wording.count_seeds(check, operation.with_fixes)
+    local is_rare =
+      left.is_failure and not left.small_failed_seeds and 2 * #left.failed_seeds < run_count
     return "with the fixes, " .. harm.amount(left)
+      .. (is_rare and (" in %d of %d runs"):format(#left.failed_seeds, run_count) or "")
   elseif symptom.kind == "incomplete" and 2 * left.files < symptom.files then
     return ("with the fixes, they miss %s instead of %s")
       :format(counted(left.files, "file"), words.count(symptom.files))

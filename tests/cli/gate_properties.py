@@ -132,6 +132,9 @@ def test_edits(rng: random.Random, count: int) -> None:
 def test_surroundings(rng: random.Random) -> None:
     """The expected answers here do not come from the program's own list of harmless edits."""
     old = load(HERE / "gate_surroundings.yaml")
+    reordered = copy.deepcopy(old)
+    reordered[2]["spec"]["data"].reverse()
+    assert check(reordered + load(ARC), old + load(ARC))["verdict"] == "pass"
     for path in list_paths(old):
         is_other = old[path[0]]["metadata"]["name"] == "shop"
         # Kubernetes would refuse most edits of the other application's Service, which is a finding.

@@ -102,7 +102,7 @@ end
 
 local function compare(found, object, keys, path, old, new)
   if patch.are_equal(old, new) or not (old and new) and is_void(path, old or new) then return end
-  local count = #found
+  local count, is_explained = #found, false
   local function descend(key, suffix, before, after)
     compare(found, object, table.move({ key }, 1, 1, #keys + 1, { table.unpack(keys) }),
       (path .. suffix):gsub("^%.", ""), before, after)
@@ -111,6 +111,7 @@ local function compare(found, object, keys, path, old, new)
     old, new = old or setmetatable({}, {}), new or setmetatable({}, {})
   end
   if patch.is_map(old) and patch.is_map(new) then
+    is_explained = true
     for key, member in json.pairs(new) do descend(key, "." .. key, old[key], member) end
     for key, member in json.pairs(old) do
       if new[key] == nil then descend(key, "." .. key, member, nil) end
@@ -118,6 +119,7 @@ local function compare(found, object, keys, path, old, new)
   elseif patch.is_list(old) and patch.is_list(new) then
     local before, after = index_names(old), index_names(new)
     if before and after then
+      is_explained = patch.are_equal(before, after)
       for name, at in pairs(after) do
         descend(at, "[" .. name .. "]", old[before[name]], new[at])
       end
@@ -129,6 +131,7 @@ local function compare(found, object, keys, path, old, new)
     elseif is_permutation(old, new) then
       return
     elseif #old == #new then
+      is_explained = true
       for at = 1, #new do descend(at, ("[%d]"):format(at - 1), old[at], new[at]) end
     elseif #old * #new <= PAIRS_MAX then
       for at, element in ipairs(new) do
@@ -141,7 +144,7 @@ local function compare(found, object, keys, path, old, new)
       end
     end
   end
-  if #found == count then add(found, object, keys, path, old, new) end
+  if #found == count and not is_explained then add(found, object, keys, path, old, new) end
 end
 
 ---@param old preflight.Model
