@@ -69,7 +69,7 @@ title='one values file, and a value for the grace period'
 sed -e 's,^---,&\n# Source: db/templates/all.yaml,; /RAFT_ADVERTISE.*arc-reader/d; /REPLICATION_ENABLED/d' \
     -e 's/GracePeriodSeconds: .*/GracePeriodSeconds: 5/' arc.yaml >chart.yaml
 run check chart.yaml --data 20MiB --ingest 1/min --seeds 1 --only scale --out out
-has out/fix-values.yaml RAFT_ADVERTISE_ADDR POD_NAMESPACE REPLICATION_ENABLED
+[ "$(grep -c -- '- name: ' out/fix-values.yaml)" -eq 4 ] || fail "$title: $(cat out/fix-values.yaml)"
 holds 'sum("values" in each.get("fix", {}) for each in report["findings"]) > 1'
 [ "$(grep -c '^reader:' out/fix-values.yaml)" = 1 ] || fail "$title: $(cat out/fix-values.yaml)"
 has out/fix-values.yaml ARC_CLUSTER_RAFT_ADVERTISE_ADDR ARC_CLUSTER_REPLICATION_ENABLED
