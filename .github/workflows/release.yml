@@ -1,4 +1,4 @@
-# Builds the tarball, the Debian package and the container image for a tag such as v0.1.0, and attaches them and their
+# Builds the tarball, the Debian package and the container image for a tag such as v1.2.3, and attaches them and their
 # checksums to a draft release.
 name: release
 on:
@@ -9,7 +9,10 @@ permissions:
   contents: write
 
 jobs:
+  tests:
+    uses: ./.github/workflows/submission.yml
   release:
+    needs: tests
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
@@ -37,6 +40,16 @@ jobs:
           tar -xzf dist/*-linux-*.tar.gz -C unpacked --strip-components=1
           unpacked/bin/replisim run pod-rotation
           unpacked/bin/replisim fuzz fetch_server --time 1
+      - name: sources
+        # The LGPL requires the source of the libraries that the tarball contains.
+        run: |
+          mkdir sources
+          sort -u unpacked/replisim-runtime/licenses/LGPL-SOURCES |
+            docker run --rm -i -v "$PWD/sources:/sources" -w /sources replisim-build sh -ec '
+              sed -i "s/^Types: deb$/Types: deb deb-src/" /etc/apt/sources.list.d/debian.sources
+              apt-get update -q </dev/null
+              xargs apt-get source --download-only'
+          tar -cf "dist/replisim-${GITHUB_REF_NAME#v}-library-sources.tar" sources
       - name: publish
         env:
           GH_TOKEN: ${{ github.token }}

@@ -1,6 +1,7 @@
 # The tests that every change must pass.
 name: submission
 on:
+  workflow_call:
   pull_request:
   push:
     branches: [main]

@@ -23,6 +23,9 @@ add_library()
     cp "/usr/share/doc/${package%:*}/copyright" "$runtime/licenses/${package%:*}"
     dpkg-query -W -f "${1##*/}"': apt-get source ${source:Package}=${source:Version}\n' "$package" \
         >>"$runtime/licenses/SOURCES"
+    if grep -Eq 'LGPL|Lesser General' "$runtime/licenses/${package%:*}"; then
+        dpkg-query -W -f '${source:Package}=${source:Version}\n' "$package" >>"$runtime/licenses/LGPL-SOURCES"
+    fi
 }
 
 # add_program PATH WAY_TO_PREFIX OPTION: with OPTION, the program must exit with code 0 at once.

@@ -32,7 +32,8 @@ train()
         >"$log" 2>&1 || status=$?
     case $status in
     0) ;;
-    1 | 2) echo "warning: training run did not pass: replisim run $* --seed $seed" >&2 ;;
+    1) [ "${1%/*}" = "$instrumented/check" ] || echo "warning: training run failed: replisim run $* --seed $seed" >&2 ;;
+    2) echo "warning: training run did not pass: replisim run $* --seed $seed" >&2 ;;
     *)
         echo "error: training run crashed or took over 5 minutes: replisim run $* --seed $seed (see $log)" >&2
         exit 1
@@ -55,5 +56,14 @@ train 1000 tests/bench/many_files.lua --set files=1000 --set bytes=20MiB --set e
 train 1000 tests/bench/many_files.lua --set files=10000
 train 1000 tests/bench/rotation.lua --set files=3000 --set bytes=4KiB
 train 1000 tests/bench/readers.lua --set readers=40
+
+# `check` has workers too. With this budget it only writes its scenarios, and exits with 3.
+$launcher "$instrumented/sim/cli/replisim" check tests/data/check/arc-no-query-gate.yaml --data 1GiB --budget 1us \
+    --config ingest.max_buffer_age_ms=100 --config failover_enabled=true --out "$instrumented/check" >"$log" 2>&1 ||
+    [ $? -eq 3 ]
+for operation in rolling-restart node-loss delete-all; do
+    train 1000 "$instrumented/check/$operation.lua" --without kept --without readable --without nothing-else \
+        --without available
+done
 
 (cd "$instrumented" && find . -name '*.gcda' -exec cp --parents -t "$optimised" {} +)

@@ -113,7 +113,8 @@ mkdir deb tarball
 dpkg-deb -x "$deb" deb
 tar -xzf packages/*.tar.gz -C tarball --strip-components=1
 for prefix in "$scratch/deb/usr" "$scratch/tarball"; do
-    for file in share/doc/replisim/copyright share/man/man1/replisim.1.gz share/bash-completion/completions/replisim \
+    for file in share/doc/replisim/licenses/libuv1-dev share/doc/replisim/licenses/liblz4-dev \
+        share/doc/replisim/copyright share/man/man1/replisim.1.gz share/bash-completion/completions/replisim \
         share/zsh/vendor-completions/_replisim share/fish/vendor_completions.d/replisim.fish; do
         [ -s "$prefix/$file" ] || fail "$prefix has no $file"
     done

@@ -94,6 +94,7 @@ runs:
     # The directory has only what the check wrote. The manifests stay out of it, because they may have Secrets.
     - if: ${{ !cancelled() && steps.check.outputs.directory }}
       uses: actions/upload-artifact@v7
+      continue-on-error: true # A failed upload must not change the verdict.
       with:
         name: ${{ steps.check.outputs.directory }}
         path: ${{ steps.check.outputs.directory }}
