@@ -45,5 +45,5 @@ jobs:
           # Set --data and --ingest to the load of your cluster.
           options: --data 500GiB --ingest 12/min --fail-on manifests --strict
           # To skip the build, name the tarball of a release, and remove the trigger `push`:
-          # tarball: https://github.com/OWNER/replisim/releases/download/v0.1.0/replisim-0.1.0-linux-x86_64.tar.gz
+          # tarball: https://github.com/OWNER/replisim/releases/download/v0.2.0/replisim-0.2.0-linux-x86_64.tar.gz
           # sha256: CHECKSUM
