@@ -1,5 +1,5 @@
 /* Estimates the time that a walk of Arc over its file manifest takes, besides the checks of the simulated files
- * (docs/check.md, "The load").
+ * (docs/reference/check-rules.md, "The load").
  *
  * A walk reads pages of 1,000 paths from a sorted list, and pauses whenever it has filled the pull queue. Before Arc
  * 27.01 each registration discards that list, so the next page sorts all paths again while registrations wait.

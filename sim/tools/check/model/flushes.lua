@@ -1,5 +1,5 @@
--- Derives the new files of a cluster from its load and from the buffer settings of its writers (docs/check.md, "The
--- load"). A remedy can change those settings, so the result belongs to one model.
+-- Derives the new files of a cluster from its load and from the buffer settings of its writers
+-- (docs/reference/check-rules.md). A remedy can change those settings, so the result belongs to one model.
 local list = require "sim.base.lua.list"
 local merges = require "sim.tools.check.model.merges"
 local native = require "sim.tools.check.model.native"
