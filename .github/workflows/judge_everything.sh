@@ -3,7 +3,7 @@
 # usage: judge_everything.sh DATABASE
 set -eu
 
-# This is the recorded rate of failed runs (docs/measurements.md).
+# This is the tolerated rate of failed runs. The latest sample in docs/measurements.md is somewhat above it.
 recorded_failures=21 recorded_seeds=50000
 
 counts=$(sqlite3 -readonly -separator ' ' "$1" "SELECT count(*),

@@ -109,6 +109,7 @@ pinned system_directory 26 arc-would-not-start-because-storage-local-path-is-in-
 pinned invalid_setting 26 invalid-setting-arc-wal-ack-mode "$arc_27 $(add WAL_ACK_MODE sync)"
 pinned backups_overlap 26 backups-overlap "$arc_27 $(add STORAGE_LOCAL_PATH /app/data)"
 pinned unknown_role 21 arc-would-not-start-because-cluster-role-is-not-writer-rea s/writer/primary/
+pinned unknown_node_role 22 unknown-role "$node $(add CLUSTER_CONTROL_ADDR :8000) s/writer/primary/"
 pinned bootstrap_without_vote 52 arc-would-not-start-because-raft-bootstrap-is-set-for-a-rol \
     '/more variables/r reader.yaml'
 pinned several_bootstraps 26 several-bootstraps "$(add CLUSTER_RAFT_BOOTSTRAP true)"

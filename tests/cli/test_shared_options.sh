@@ -43,7 +43,7 @@ done <<'END'
 -o calibrate check explain fuzz import-k8s report run shrink sweep
 --without explain run shrink sweep
 --verbose check import-k8s run sweep
---budget diff explain fuzz run shrink sweep
+--budget check diff explain fuzz run shrink sweep
 --timeout check diff explain matrix run shrink sweep
 --time fuzz
 END
