@@ -101,6 +101,8 @@ echo rows >c.parquet
 run flush --node "$(control_of writer-2)" c.parquet
 [ ! -s err.txt ] || fail "a new file is reported: $(cat err.txt)"
 read -r path _ <out.txt
+# A flush is acknowledged before it is registered.
+until_true 40 test -e "writer-1/files/$path" || fail "writer-1 does not get $path"
 run flush --node "$(control_of writer-1)" c.parquet
 if grep -q "^$path  " out.txt; then # unless the hour has just ended
     expect 0 "c.parquet replaced the earlier file at $path" "a name that is used again"
