@@ -37,7 +37,7 @@ function answer.of_scenario(report, scenario)
   return { delay = delay_of(nil, scenario), sides = sides, scenarios = { scenario } }
 end
 
---- Of more scenarios than there are colours, takes the first, the last, and some between them.
+--- Takes the first scenario, the last, and as many between them as there are colours left.
 local function overlay(scenarios, name_of)
   local sides, count = {}, math.min(#scenarios, #palette.SERIES)
   for at = 0, count - 1 do

@@ -1,7 +1,7 @@
 -- An experiment compares one kind of symptom, in one operation, between candidates.
 --
--- It begins with the cheap runs of the table, so most of its runs with the user's manifests, and with all fixes, cost
--- nothing. It continues with further seeds, so its answer hardly depends on their number in --seeds.
+-- An experiment begins with the cheap runs of the table, so most of its runs cost nothing. It continues with further
+-- seeds, so its answer hardly depends on their number in --seeds.
 local effect = require "sim.tools.check.runs.effect"
 local explore = require "sim.tools.check.runs.explore"
 local flushes = require "sim.tools.check.model.flushes"

@@ -211,10 +211,8 @@ end
 
 --- Returns true if the symptom returns without a remedy, in the first known runs from which the pool removes it.
 local function returns(state, goal, fewer, pool, count)
-  local function halves(before, seed)
-    return shrinks(state, goal, before, pool, LEAVING_OUT.factor, { seed })
-  end
-  local cured = filter((goal.known or {}).seeds or {}, function(seed) return halves({}, seed) end)
+  local cured = filter((goal.known or {}).seeds or {},
+    function(seed) return shrinks(state, goal, {}, pool, LEAVING_OUT.factor, { seed }) end)
   if not cured[1] then return is_smaller(state, goal, fewer, pool, LEAVING_OUT) ~= "no" end
   return shrinks(state, goal, fewer, pool, LEAVING_OUT.factor, (list.head(cured, count)))
 end

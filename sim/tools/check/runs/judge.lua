@@ -313,7 +313,7 @@ local function find_incomplete(run, add, limit_s)
   end
 end
 
---- Returns true if, for most of the time without a reader, one was in its Service but had its query gate closed.
+--- Returns true if a ready reader's query gate refused queries for most of the time in which no reader answered.
 local function is_due_to_gate(service)
   local gated_s = 0
   for _, period in ipairs(service.no_reader_periods or {}) do

@@ -27,7 +27,7 @@ local FREE_SETTINGS = value.set_of [[
 --- Switching these on is not in doubt either.
 local SWITCHES = value.set_of [[ARC_CLUSTER_FAILOVER_ENABLED ARC_COMPACTION_ENABLED
   ARC_COMPACTION_HOURLY_ENABLED ARC_COMPACTION_DAILY_ENABLED]]
---- Of the settings that the importer does not read, these concern access, stored state, or memory.
+--- These patterns match the unsimulated settings that concern access, stored state, or memory.
 local SENSITIVE =
   { "^ARC_AUTH_", "^ARC_.*_PATH$", "^ARC_.*PAYLOAD_SIZE$", "^ARC_.*MEMORY_LIMIT$", "^GOMEMLIMIT$" }
 local DEFAULTS = { ARC_SERVER_PORT = "8000", ARC_SERVER_TLS_ENABLED = "false",
