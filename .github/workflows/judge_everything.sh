@@ -3,8 +3,8 @@
 # usage: judge_everything.sh DATABASE
 set -eu
 
-# This is the tolerated rate of failed runs. The latest sample in docs/measurements.md is somewhat above it.
-recorded_failures=21 recorded_seeds=50000
+# A sweep is rejected at this rate of failed runs. It leaves room for chance above the rate in docs/measurements.md.
+limit_failures=63 limit_runs=50000
 
 counts=$(sqlite3 -readonly -separator ' ' "$1" "SELECT count(*),
     count(*) FILTER (WHERE end = 'fail'), count(*) FILTER (WHERE end NOT IN ('pass', 'fail')),
@@ -20,11 +20,11 @@ reject()
     echo "::error::$1"
     status=1
 }
-echo "$failed of $runs runs failed. The recorded rate is $recorded_failures in $recorded_seeds."
+echo "$failed of $runs runs failed. The limit is $limit_failures in $limit_runs."
 [ "$runs" -gt 0 ] || reject "The sweep has no results."
 [ "$broken" -eq 0 ] || reject "A guarantee is broken in $broken of $runs runs."
 [ "$aborted" -eq 0 ] || reject "A crash, a timeout or an error ended $aborted of $runs runs."
-if [ "$failed" -gt 0 ] && [ $((failed * recorded_seeds)) -ge $((3 * recorded_failures * runs)) ]; then
-    reject "Runs failed at three times the recorded rate, or more."
+if [ "$failed" -gt 0 ] && [ $((failed * limit_runs)) -ge $((limit_failures * runs)) ]; then
+    reject "The rate of failed runs has reached its limit."
 fi
 exit "$status"

@@ -78,7 +78,7 @@ for file in out.txt old-sweep/index.html old-run/index.html; do lacks "$file" gu
 
 title="the nightly job"
 command -v sqlite3 >/dev/null || { finish; echo "SKIPPED: no sqlite3"; exit 77; }
-sed 's/^recorded_failures=.*/recorded_failures=1 recorded_seeds=8/' "$sources/.github/workflows/judge_everything.sh" >judge.sh
+sed 's/^limit_failures=.*/limit_failures=3 limit_runs=8/' "$sources/.github/workflows/judge_everything.sh" >judge.sh
 # judge SQL REASON: judges the eight runs after a change. The reason is the only one, or is empty if the sweep passes.
 judge()
 {
@@ -92,7 +92,7 @@ judge()
 tolerate="UPDATE guarantee SET tolerated = 1"
 judge "" "A guarantee is broken in 2 of 8 runs."
 judge "$tolerate; UPDATE run SET end = 'fail' WHERE id <= 2" ""
-judge "$tolerate; UPDATE run SET end = 'fail' WHERE id <= 3" "Runs failed at three times the recorded rate, or more."
+judge "$tolerate; UPDATE run SET end = 'fail' WHERE id <= 3" "The rate of failed runs has reached its limit."
 for end in crash error timeout; do
     judge "$tolerate; UPDATE run SET end = '$end' WHERE id = 1" "A crash, a timeout or an error ended 1 of 8 runs."
 done
