@@ -13,7 +13,7 @@
 #               that NUMBER selects
 #   --clang     the same tests, built by clang without sanitizers
 #   --bench     instead, the benchmarks, which need an idle host
-#   --long      instead, every scenario with twenty seeds, planted defects, and other long tests
+#   --long      instead, every scenario with twenty seeds, planted bugs, and other long tests
 #   --nemesis   instead, random faults over many seeds: tests/scenarios/soak.sh
 #   --strict    a skipped test fails, unless tests/rules/may_skip.txt gives a reason
 #   --no-run    only installs and builds what the selected tests need

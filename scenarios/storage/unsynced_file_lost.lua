@@ -3,7 +3,7 @@
 -- listing files that no longer exist anywhere.
 return {
   name = "storage-unsynced-file-lost",
-  about = "In older releases a power loss soon after a flush loses registered files; `current` syncs a file "
+  about = "In Arc, a power loss soon after a flush loses registered files; `current` syncs a file "
     .. "before it registers it.",
   params = { files = 3 },
   cluster = { writers = 1, readers = 2 },

@@ -74,11 +74,11 @@ static const struct sim_sweep_property SWEEP[] = {
      "the runs of a sweep used every check, and caused every fault, state and ack code",
      "Checked by replisim sweep --reach: the counts under `reach` are added up over all runs, and "
      "each must reach its minimum."},
-    {"checkers-bite", "every check is needed: without it a defect would go unnoticed",
-     "Checked with planted defects: each check finds at least one that no other check finds, or "
+    {"checkers-bite", "every check is needed: without it a bug would go unnoticed",
+     "Checked with planted bugs: each check finds at least one that no other check finds, or "
      "tests/mutants/properties.txt says why it is kept."},
     {"quiet-without-mutants", "no check fails on correct code",
-     "Checked over a sweep without planted defects: it must find only known violations by Arc's "
+     "Checked over a sweep without planted bugs: it must find only known violations by Arc's "
      "releases."},
 };
 

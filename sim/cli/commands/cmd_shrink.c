@@ -36,7 +36,7 @@ static struct {
      .help = "selects the first violation of this property; default: the violation " \
              "that the run gives as its reason"}, \
     {"--passes-with", "PROGRAM", .file = &given.request.passes_with, \
-     .help = "accepts only scenarios that pass with this replisim, which lacks the defect"}, \
+     .help = "accepts only scenarios that pass with this replisim, which lacks the bug"}, \
     {"--jobs", "N", .alias = "-j", .count = &given.request.jobs, .min = 1, \
      .max = SHRINK_JOBS_MAX, \
      .help = "runs N simulations in parallel, with the same result; default: the number of " \

@@ -33,7 +33,7 @@ bool cli_refuse(const char *format, ...) __attribute__((format(printf, 1, 2)));
 bool cli_refuse_with(struct sim_builder *error);
 /* Prints the message in `error` without a prefix, and clears it. Returns false. */
 bool cli_fail_with(struct sim_builder *error);
-/* "0.1.0", with the revision of the checkout when there is one: "0.1.0 (gabc1234)". */
+/* Returns the version, with the revision of the checkout when there is one: "1.2.3 (gabc1234)". */
 const char *cli_version(void);
 /* Keeps an allocated string until the process ends, and returns it. */
 const char *cli_keep(char *text);

@@ -263,10 +263,10 @@ run: one run, by `path` and `seed`. With --vary, `path` ends with the run's `--s
   `inconclusive`. `error_kind` is the first line of `error` without numbers
 violation, lag, counter, metric, stage, transfer, slow_copy, lag_part: as in result.json
 visible, visible_part, visible_stage, writes, outage: `visible_seconds`, `visible_parts`,
-  `visible_stages`, `writes` and `availability`. Live runs and those of older versions have no rows
+  `visible_stages`, `writes` and `availability`. Live runs have no rows, nor do some of 0.1.0
 service: the outages and numbers of files in `service`, by `name`, with `seconds` or `count`
-lower_bound, measured, course: as in result.json. Runs of older versions have no rows
-guarantee, caveat: the `guarantees` of a run, by `name`. Runs of older versions have no rows
+lower_bound, measured, course: as in result.json. Runs of 0.1.0 may have no rows
+guarantee, caveat: the `guarantees` of a run, by `name`. Runs of 0.1.0 may have no rows
 stretch, presence: the windows of a run; how long each node was down, unready or behind
 remark, document: `reason`, `releases` and `warnings` of a run; its whole `result`, and `extra`
 sweep: a sweep that wrote here, with its program, seeds, shard, times and `label`

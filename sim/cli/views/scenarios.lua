@@ -1,4 +1,4 @@
--- `replisim list scenarios`: starting points and folders, a list, or an index such as docs/reference/scenarios.md.
+-- `replisim list scenarios`: starting points and folders, a list, or an index in Markdown.
 local releases = require("sim.base.lua.releases")
 local terminal = require "sim.cli.views.terminal"
 local count, group, map = terminal.count, terminal.group, terminal.map
