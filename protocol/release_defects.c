@@ -327,6 +327,24 @@ void rp_defects_fix_traits(rp_defect_set defects, enum rp_release release, struc
             DEFECTS[index].fix_traits(traits);
         }
     }
+    if ((defects & RP_DEFECTS_CONTROL) != 0) {
+        AT_LEAST(traits->deletion_memory, RP_DELETIONS_TOMBSTONES);
+    }
+}
+
+rp_defect_set rp_defects_needing_control(rp_defect_set defects)
+{
+    rp_defect_set needing = 0;
+    for (size_t index = 0; index < DEFECT_COUNT; index++) {
+        RP_FOR_EACH_RELEASE (release) {
+            struct rp_traits traits = *rp_release_traits(release);
+            rp_defects_fix_traits(1U << index, release, &traits);
+            if (traits.deletion_memory != rp_release_traits(release)->deletion_memory) {
+                needing |= 1U << index;
+            }
+        }
+    }
+    return defects & needing;
 }
 
 void rp_defects_fix_ingest(rp_defect_set defects, enum rp_release release,

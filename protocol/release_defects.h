@@ -24,7 +24,11 @@ struct rp_defect {
 
 /* A set of defects has the bit 1 << index for each member. */
 typedef uint32_t rp_defect_set;
-#define RP_DEFECT_COUNT_MAX 32
+#define RP_DEFECT_COUNT_MAX 31
+
+/* This member of a set is not a defect. It adds only the deletion records that some removals need. The records end
+ * other harm too, so a run with them alone shows whether the removal itself is what helps. */
+#define RP_DEFECTS_CONTROL (1U << RP_DEFECT_COUNT_MAX)
 
 /* Returns NULL after the last defect. The most common causes of symptoms come first. */
 const struct rp_defect *rp_defect_at(size_t index);
@@ -34,6 +38,9 @@ void rp_defects_fix_traits(rp_defect_set defects, enum rp_release release,
                            struct rp_traits *traits);
 void rp_defects_fix_ingest(rp_defect_set defects, enum rp_release release,
                            struct rp_ingest_rules *rules);
+
+/* Returns those of the defects whose removal gives some release deletion records. */
+rp_defect_set rp_defects_needing_control(rp_defect_set defects);
 
 bool rp_defect_is_in(size_t index, enum rp_release release, rp_version version);
 /* Returns the first later version of Arc without the defect, such as "26.09.2", or NULL if no model has one. */

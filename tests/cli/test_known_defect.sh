@@ -39,6 +39,13 @@ for release in arc current; do
     lacks said.txt ' defect '
 done
 
+# Removing unregistered-after-restart also adds deletion records. It is not blamed for harm that these alone end.
+summarize run compaction-deletion-slept-through --release arc-26.09
+has said.txt 'reason Queries returned deleted rows'
+lacks said.txt unregistered-after-restart compaction-not-atomic
+summarize run reference-killed-before-it-registered --release arc-26.09
+has said.txt 'defect unregistered-after-restart (known'
+
 cat >hostile.lua <<'END'
 return { name = "hostile", cluster = { writers = 3, readers = 2 }, run = function(c)
   c:flush{ files = 5 }

@@ -140,6 +140,14 @@ static rp_defect_set find_causes(struct search *search, rp_defect_set candidates
     return search->is_unfinished ? 0 : causes;
 }
 
+/* Returns false if a side effect of the removals ends the violation, or if that cannot be ruled out. */
+static bool passes_control(struct search *search, rp_defect_set causes)
+{
+    const rp_defect_set doubtful = rp_defects_needing_control(causes);
+    search->script.removed_defects = (causes & ~doubtful) | RP_DEFECTS_CONTROL;
+    return doubtful == 0 || rerun(search) == ANSWER_STAYS;
+}
+
 /* Returns the defects that can cause harm of a rank, by the symptoms that `check` knows for them. */
 static rp_defect_set likely_defects(enum sim_rank rank)
 {
@@ -207,7 +215,7 @@ json_t *search_known_defects(const struct script_options *script, const json_t *
         present & likely_defects(sim_violation_rank(search.property, search.place));
     const rp_defect_set causes = candidates != 0 ? find_causes(&search, candidates) : 0;
     RP_ASSERT((causes & ~candidates) == 0);
-    if (causes != 0) {
+    if (causes != 0 && passes_control(&search, causes)) {
         return json_pack("{so}", "defects", names_of(causes));
     }
     if (json_is_string(json_object_get(violation, "known_in"))) {
