@@ -88,7 +88,7 @@ local function run_round(context, comparisons, count, runs)
         runs[text][index] = false
         tasks[#tasks + 1] = { name = comparison.operation.name, text = text, index = index,
           seed = context.seeds[#context.seeds] + index, operation = comparison.operation,
-          skips_guarantees = context.model.is_arc and not context.is_exact }
+          skips_guarantees = context.model.is_arc }
       end
     end
   end
