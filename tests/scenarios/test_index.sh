@@ -1,16 +1,19 @@
 #!/bin/sh
-# docs/reference/scenarios.md is what `replisim list scenarios --markdown scenarios` prints, every scenario of it
+# docs/reference/scenarios.md is up to date, every scenario that `replisim list scenarios --markdown` prints
 # says in a sentence what it is for, and the command works on other people's folders too.
 #
 # usage: test_index.sh PROGRAM SOURCES
 set -eu
 . "$2/tests/cli/lib.sh"
 
+sh "$sources/tests/scenarios/print_page.sh" "$program" >manual.md
+diff "$sources/docs/reference/scenarios.md" manual.md ||
+    fail "the page is out of date: sh tests/scenarios/print_page.sh PROGRAM >docs/reference/scenarios.md"
+grep -q '^| `model-rollout` |' manual.md || fail "the page has no starting points"
+[ "$(grep -c '^| `reference-' manual.md)" -eq "$(find "$sources/scenarios/reference" -name '[!_]*.lua' | wc -l)" ] ||
+    fail "the page does not have a row for each scenario in scenarios/reference"
+
 (cd "$sources" && "$program" list scenarios --markdown scenarios) >page.md
-if ! cmp -s page.md "$sources/docs/reference/scenarios.md"; then
-    diff "$sources/docs/reference/scenarios.md" page.md | head -n 20
-    fail "docs/reference/scenarios.md is out of date: replisim list scenarios --markdown scenarios >docs/reference/scenarios.md"
-fi
 count=$(find "$sources/scenarios" -name '*.lua' ! -name '_*' | wc -l)
 [ "$(grep -c '^| `[a-z0-9_/]*\.lua` |' page.md)" -eq "$count" ] || fail "not a row for each of $count scenarios"
 grep -q "lists $count scenarios in " page.md || fail "the page does not count $count scenarios"
