@@ -6,7 +6,7 @@
 #   --seconds S  of processor time for each target (default: 600)
 #   --out DIR    for the grown corpora, the logs and the findings (default: build/fuzz-campaign). A target that
 #                has its row there is not run again: remove DIR/TARGET.row to repeat it.
-#   TARGET       default: the twelve of the protocol and the simulator
+#   TARGET       default: all targets
 # Needs Linux, clang with libFuzzer, and llvm. Exit codes: 0 nothing found; 1 a finding; 2 it could not run.
 set -eu
 
@@ -39,8 +39,9 @@ done
 case $seconds in
 '' | 0* | *[!0-9]*) fail "--seconds takes a whole number above 0, not \"$seconds\"" ;;
 esac
-[ "$#" -gt 0 ] ||
-    set -- frame path json message auth command snapshot forward fetch_client fetch_server cluster api
+if [ "$#" -eq 0 ]; then
+    for corpus in "$root"/tests/fuzz/corpus/*; do set -- "$@" "${corpus##*/}"; done
+fi
 for target in "$@"; do
     [ -f "$root/tests/fuzz/fuzz_$target.c" ] || fail "no target \"$target\"; replisim fuzz --list lists them"
 done
