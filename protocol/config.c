@@ -235,8 +235,8 @@ static const struct row ROWS[] = {
      .offset = AT(max_staleness_ns),
      .unit_ns = RP_NS_PER_S},
     {{"raft_trailing_logs", RP_CONFIG_INTEGER, "", "0", "<= 0: the release's default",
-      "log entries that are kept behind a snapshot; 0 means raft_snapshot_threshold, in Arc's "
-      "releases for 10240"},
+      "log entries that are kept behind a snapshot; 0 means raft_snapshot_threshold, or 10240 "
+      "in Arc's releases"},
      .type = FIELD_COUNT,
      .offset = AT(raft_trailing_logs),
      .count_max = 1000000000},

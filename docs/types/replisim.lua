@@ -52,7 +52,7 @@
 ---@field readers? replisim.Count
 ---@field compactors? replisim.Count
 ---@field consensus? "raft"|"ideal"|replisim.Scenario.cluster.consensus|fun(params: table, drawn: table): any # "ideal" is a simple log, for very large clusters
----@field voters? replisim.Count # writers vote first, then compactors, then readers. Arc's releases ignore this key: all nodes vote, or in `arc-26.09` all writers
+---@field voters? replisim.Count # writers vote first, then compactors, then readers. Arc's releases ignore this key: all nodes vote, or from `arc-26.09` on all writers
 ---@field config? replisim.Config|fun(params: table, drawn: table): any # [configuration keys](config.md); a plain number is in the key's unit. `--config` overrides them
 ---@field release? string # or a version of Arc, such as "26.09.4"
 ---@field releases? table<string, string>|fun(params: table, drawn: table): any # by node id
@@ -252,7 +252,7 @@
 ---@field readers? replisim.Count
 ---@field compactors? replisim.Count
 ---@field consensus? "raft"|"ideal"|replisim.Cluster.cluster.consensus|fun(params: table, drawn: table): any # "ideal" is a simple log, for very large clusters
----@field voters? replisim.Count # writers vote first, then compactors, then readers. Arc's releases ignore this key: all nodes vote, or in `arc-26.09` all writers
+---@field voters? replisim.Count # writers vote first, then compactors, then readers. Arc's releases ignore this key: all nodes vote, or from `arc-26.09` on all writers
 ---@field config? replisim.Config|fun(params: table, drawn: table): any # [configuration keys](config.md); a plain number is in the key's unit. `--config` overrides them
 ---@field release? string # or a version of Arc, such as "26.09.4"
 ---@field releases? table<string, string>|fun(params: table, drawn: table): any # by node id

@@ -1,5 +1,5 @@
 # Installs the licence notice of each library that is linked statically, such as libuv and liblz4, from its Debian
-# package. The file `copyright` covers libraft, which is built from source. bundle.sh covers the shared libraries.
+# package. The file `copyright` covers libraft, which need not be installed. bundle.sh covers the shared libraries.
 get_cmake_property(variables CACHE_VARIABLES)
 list(FILTER variables INCLUDE REGEX "^pkgcfg_lib_")
 list(FILTER variables EXCLUDE REGEX "^pkgcfg_lib_(RAFT|CHECK)_") # Only the tests link libcheck.

@@ -90,6 +90,6 @@ END {
     for (name in explained) {
         if (!(name in properties) || name in found_alone) { print "tests/mutants/properties.txt need not list " name }
     }
-    score = sprintf("find %d of %d scored defects", found, planted)
+    score = sprintf("find %d of %d scored bugs", found, planted)
     if (!index(manual, score)) { print "docs/measurements.md lacks the score: " score }
 }

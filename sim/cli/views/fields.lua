@@ -7,6 +7,7 @@ visible.svg, visible-stages.svg, staleness, stages, distribution, .svg, .png: th
   `run --out DIR`, which need gnuplot. `staleness` is the whole timeline of the run
 report.md, over-time.svg, percentiles.svg: the report of `sweep --out DIR` or `report --out DIR` as
   Markdown, and its pictures
+report.csv, scenario-NAME.html: that report as a table, and its page for each scenario
 NODE.log: the last MiB of a real node's output, from `run --live DRIVER --out DIR`
 FILE.jsonl, FILE.json: a trace of `run --trace FILE`, with one event on each line, or for Perfetto
 FILE.db: the SQLite database of `sweep --db FILE`

@@ -296,7 +296,7 @@ const struct script_option script_cluster_options[] = {
     {"voters", SCRIPT_DRAWN_COUNT, .to = CLUSTER(voter_max), .given = CLUSTER(is_voter_max_set),
      .read = read_voters, .pass = 1, .max = 1000, .by_default = "5",
      .summary = "writers vote first, then compactors, then readers. Arc's releases ignore this "
-                "key: all nodes vote, or in `arc-26.09` all writers"},
+                "key: all nodes vote, or from `arc-26.09` on all writers"},
     {"config", SCRIPT_CONFIG, .is_manual = true, COMPUTED,
      .summary = "[configuration keys](config.md); a plain number is in the key's unit. `--config` "
                 "overrides them"},

@@ -7,19 +7,19 @@ from defect import CLAIM_KINDS, QUICK_KINDS, ROOT
 
 HELP = """usage: sh tests/mutants/run.sh [OPTION...] [ID | FILE.patch]...
 
-Plants defects, one at a time, and looks whether the tests notice them:
+Plants bugs, one at a time, and looks whether the tests notice them:
 
   sh tests/mutants/run.sh hmac-replay-accepted
 
 ID names a patch in tests/mutants; without any, all that have a difficulty are taken. A
-defect of your own is a file that `git diff` wrote; take the change back before you try it.
+bug of your own is a file that `git diff` wrote; take the change back before you try it.
 Unit tests, the scenario library, random faults and the library under sanitizers run in the order
 of their cost until one fails. The same command goes on where it was interrupted.
 
   --no-unit      leaves the unit tests out
-  --all          goes on to the end of the first round, and lists all that notice the defect
-  --budget S     gives up after S seconds of processor time for a defect; default 600
-  --jobs N       tries N defects at a time; default: one for each processor
+  --all          goes on to the end of the first round, and lists all that notice the bug
+  --budget S     gives up after S seconds of processor time for a bug; default 600
+  --jobs N       tries N bugs at a time; default: one for each processor
   --fresh        does not use the results of earlier calls
   --out DIR      for results, and the table and survival curve of the last call; default
                  build/mutants
@@ -33,13 +33,13 @@ instead:
                  without IDs all patches. KIND: scenario, unit, sanitized, sweep, conform, listen, fuzz;
                  or only and live, which take a minute for each patch and run only when asked for.
                  Separate several kinds with commas
-  --build        prints the path of a program with the defect, to run by hand
+  --build        prints the path of a program with the bug, to run by hand
   --sanitize     with --build: a program with sanitizers
-  --canary       tries one defect that is known to be found within a minute, chosen by the hash
+  --canary       tries one bug that is known to be found within a minute, chosen by the hash
                  of the sources
   --record       searches with unit tests last, and writes the results into tests/mutants/score.tsv
 
-exit codes: 0 each defect was found; 1 one was not; 2 the command or a patch is wrong;
+exit codes: 0 each bug was found; 1 one was not; 2 the command or a patch is wrong;
 130 interrupted
 
 docs/testing.md describes the header of a patch.
