@@ -2,7 +2,7 @@
 -- Older releases do not retry such a pull until a restart, although every peer is healthy afterwards.
 return {
   name = "reference-attempts-used-up",
-  about = "After a short outage, Arc before 26.09 does not retry failed pulls until a restart. `current` "
+  about = "After a short outage, Arc before 26.09.2 does not retry failed pulls until a restart. `current` "
     .. "retries them.",
   params = { files = 4 },
   cluster = { writers = 1, readers = 2 },

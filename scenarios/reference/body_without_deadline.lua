@@ -3,7 +3,7 @@
 -- although another peer has the file.
 return {
   name = "reference-body-without-deadline",
-  about = "In Arc before 26.09, a stalled transfer blocks its worker forever. `current` has a timeout "
+  about = "In Arc before 26.09.2, a stalled transfer blocks its worker forever. `current` has a timeout "
     .. "for the whole fetch.",
   params = { bytes = "8MiB" },
   cluster = { writers = 1, readers = 2, config = { replication_pull_workers = 1 } },

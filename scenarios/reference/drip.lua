@@ -2,7 +2,7 @@
 -- pull alive for hours, while an honest peer has the same file.
 return {
   name = "reference-drip",
-  about = "In Arc before 26.09, a peer that sends very slowly occupies a worker indefinitely. In "
+  about = "In Arc before 26.09.2, a peer that sends very slowly occupies a worker indefinitely. In "
     .. "`current`, progress does not extend the timeout.",
   params = {},
   cluster = { writers = 1, readers = 2, config = { replication_pull_workers = 1 } },

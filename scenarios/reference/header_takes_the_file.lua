@@ -3,7 +3,7 @@
 -- name, which is the intact copy.
 return {
   name = "reference-header-takes-the-file",
-  about = "In Arc before 26.09, an ack with a wrong hash makes a reader delete its own intact copy "
+  about = "In Arc before 26.09.3, an ack with a wrong hash makes a reader delete its own intact copy "
     .. "before any data has arrived.",
   params = {},
   cluster = { writers = 1, readers = 2 },

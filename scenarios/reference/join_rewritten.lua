@@ -3,7 +3,7 @@
 -- attacker's address for that reader.
 return {
   name = "reference-join-rewritten",
-  about = "In Arc before 26.09, an attacker can replay a captured join with another address, and all "
+  about = "In Arc before 26.09.2, an attacker can replay a captured join with another address, and all "
     .. "nodes then connect to that address.",
   params = {},
   cluster = { writers = 1, readers = 2 },

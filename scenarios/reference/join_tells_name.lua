@@ -2,7 +2,7 @@
 -- first and report that it is wrong, so anyone who can connect can guess it. `current` always gives the same answer.
 return {
   name = "reference-join-tells-name",
-  about = "Arc before 26.09 checks the cluster name before the MAC, so an unauthenticated peer can guess the name.",
+  about = "Arc before 26.09.2 checks the cluster name before the MAC, so an unauthenticated peer can guess the name.",
   params = {},
   cluster = { writers = 1, readers = 1 },
   closing = "short",

@@ -6,7 +6,7 @@ local signal_stop = require "_stop"
 
 return {
   name = "reference-last-flush",
-  about = "In Arc before 26.09, files that a writer flushes during shutdown are never registered, so "
+  about = "In Arc before 26.09.3, files that a writer flushes during shutdown are never registered, so "
     .. "each rolling update loses the last files.",
   params = { files = 400 },
   cluster = { writers = 2, readers = 1 },

@@ -3,7 +3,7 @@
 -- that node learns of no new files.
 return {
   name = "reference-leave-replay",
-  about = "In Arc before 26.09, a replayed leave notice removes a healthy node, which then receives "
+  about = "In Arc before 26.09.2, a replayed leave notice removes a healthy node, which then receives "
     .. "no new files.",
   params = {},
   cluster = { writers = 1, readers = 2 },

@@ -2,7 +2,7 @@
 -- stays registered and is never replicated.
 return {
   name = "reference-never-replicable",
-  about = "In Arc before 26.09, the manifest accepts paths that a fetch refuses, so those files are "
+  about = "In Arc before 26.09.2, the manifest accepts paths that a fetch refuses, so those files are "
     .. "never replicated. `current` refuses to register them.",
   params = {},
   cluster = { writers = 1, readers = 1 },

@@ -2,7 +2,7 @@
 -- either reads the rows of both.
 return {
   name = "reference-one-folder-for-two",
-  about = "In Arc before 26.09, two measurements can map to one folder, so queries mix their rows.",
+  about = "In Arc before 26.09.2, two measurements can map to one folder, so queries mix their rows.",
   params = {},
   cluster = { writers = 1, readers = 1 },
   closing = "short",

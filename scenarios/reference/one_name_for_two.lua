@@ -2,7 +2,7 @@
 -- map to one file, which has the content that was written last.
 return {
   name = "reference-one-name-for-two",
-  about = "In Arc before 26.09, two different paths can map to one file on disk and overwrite "
+  about = "In Arc before 26.09.2, two different paths can map to one file on disk and overwrite "
     .. "each other.",
   params = {},
   cluster = { writers = 1, readers = 1 },

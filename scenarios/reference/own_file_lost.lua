@@ -2,7 +2,7 @@
 -- wrote itself: the writer reports ready, and its queries miss the file forever.
 return {
   name = "reference-own-file-lost",
-  about = "In Arc before 26.09, a node never fetches a lost file that it wrote itself. `current` fetches "
+  about = "In Arc before 26.09.2, a node never fetches a lost file that it wrote itself. `current` fetches "
     .. "every missing file.",
   params = {},
   cluster = { writers = 1, readers = 2 },

@@ -3,7 +3,7 @@
 -- keeps reporting that it is ready.
 return {
   name = "reference-queue-overflow",
-  about = "In Arc before 26.09, files that overflow the pull queue are not fetched until a restart. "
+  about = "In Arc before 26.09.2, files that overflow the pull queue are not fetched until a restart. "
     .. "`current` finds them with a rescan.",
   params = { files = 60 },
   cluster = function(params)

@@ -2,7 +2,7 @@
 -- ready and its manifest lists them, but its queries miss their rows until it is restarted.
 return {
   name = "reference-removed-from-a-running-node",
-  about = "Arc before 26.09 never notices that files were removed from a running node's disk. `current` "
+  about = "Arc before 26.09.2 never notices that files were removed from a running node's disk. `current` "
     .. "fetches them again within minutes.",
   params = { hours = 1 },
   cluster = { writers = 1, readers = 1 },

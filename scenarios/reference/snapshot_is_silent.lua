@@ -2,7 +2,7 @@
 -- its new files are not announced to the puller, and the manifest is not walked again.
 return {
   name = "reference-snapshot-is-silent",
-  about = "In Arc, a snapshot does not announce its new files to a running node, so releases before 26.09 "
+  about = "In Arc, a snapshot does not announce its new files to a running node, so releases before 26.09.2 "
     .. "never fetch them. `current` fetches them at once.",
   params = { files = 60 },
   cluster = {

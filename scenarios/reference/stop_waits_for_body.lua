@@ -2,7 +2,7 @@
 -- body has ended: the pod is killed at the end of its grace period instead of leaving gracefully.
 return {
   name = "reference-stop-waits-for-body",
-  about = "In Arc before 26.09, a graceful stop waits for a slow download until the pod is killed. "
+  about = "In Arc before 26.09.2, a graceful stop waits for a slow download until the pod is killed. "
     .. "`current` cancels the download.",
   params = { bytes = "20MiB" },
   cluster = { writers = 1, readers = 2 },

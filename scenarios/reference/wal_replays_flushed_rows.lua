@@ -2,7 +2,7 @@
 -- whole active log file, and stores those rows in a second file.
 return {
   name = "reference-wal-replays-flushed-rows",
-  about = "In Arc 26.09.1 and 26.09.2, recovery from the write-ahead log doubles rows that were already flushed.",
+  about = "In Arc before 26.09.3, recovery from the write-ahead log doubles rows that were already flushed.",
   params = {},
   cluster = { writers = 1, readers = 1, config = { ["wal.enabled"] = true } },
   closing = "short",

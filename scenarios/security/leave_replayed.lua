@@ -3,7 +3,7 @@
 -- it refers to a process that has ended.
 return {
   name = "security-leave-replayed",
-  about = "An attacker replays a node's leave notice after its restart. It is ignored; Arc before 26.09 "
+  about = "An attacker replays a node's leave notice after its restart. It is ignored; Arc before 26.09.2 "
     .. "removes the healthy node.",
   phase = 3,
   params = {},

@@ -12,7 +12,7 @@ cat <<'END'
 # Scenarios
 
 `replisim run NAME` runs a bundled scenario, and `replisim describe NAME` shows its parameters, which `--set KEY=VALUE`
-changes. This page has only a selection. `replisim list scenarios` shows the folders of all scenarios, and
+changes. This page has only a selection. `replisim list scenarios` has the rest, and
 `replisim list scenarios WORD` searches them.
 
 ## Starting points
@@ -32,6 +32,9 @@ The scenarios in `scenarios/reference` reproduce defects in the [models of Arc's
 [property](properties.md) that a release violates (`--set release=NAME`), which `replisim matrix NAME` verifies. For
 recent releases, it also says where the defect is in Arc's source, or what fixed it. Arc fails some scenarios of other
 folders too; `replisim list scenarios --markdown` prints this column for all of them.
+
+`arc` stands for [version](../arc-models.md#arcs-versions) 26.09.1, and `arc-26.09` for 26.09.4. A release that a row does
+not name may still fail that scenario through another defect.
 
 | name | what it shows | violated by Arc |
 | --- | --- | --- |
