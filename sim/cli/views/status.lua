@@ -16,7 +16,8 @@ local function print_log(out, log, voters)
   log      generation %d, ends in term %d at entry %d
   check    that its secret is that of the cluster, that it reaches the other nodes,
            and that they run: its log on standard error, and their status, tell
-           only if at least half of its %d voters are lost for good: replisim node --force-new-cluster%s]],
+           only if at least half of its %d voters are lost for good:
+           replisim node --force-new-cluster%s]],
     generation, integer(log.term), log.index, voters,
     generation > 1 and " --generation " .. generation + 1 or "")
 end
