@@ -54,11 +54,11 @@ end
 
 -- Older versions stopped measuring an outage when the scenario returned.
 local OPEN_OUTAGES = [[
-  SELECT run, key FROM document, json_each(result, ?1) WHERE instr(result, '"at_end":true')
+  SELECT run, key FROM document, json_each(result, ?1) WHERE result GLOB '*at_end":true*'
     AND type = 'object' AND json_extract(value, '$.at_end')]]
 local CUT_SHORT = [[
   SELECT run, json_extract(result, '$.visible_seconds.cut_short') FROM document
-  WHERE result GLOB '*"cut_short":[1-9]*']]
+  WHERE result GLOB '*cut_short":[1-9]*']]
 
 --- Reads what older runs say about their lower bounds. They do not say whether the final checks ended a fault.
 local function read_legacy(runs)
