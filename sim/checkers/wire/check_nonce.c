@@ -5,9 +5,10 @@
  *
  * That includes the requests of earlier processes that stopped gracefully on the same volume. The model follows the
  * accepted requests and the faults, and never reads the node's file. */
+#include <stdlib.h>
+
 #include "protocol/limits.h"
 #include "protocol/wire/nonce_cache.h"
-#include "sim/base/hash_set.h"
 #include "sim/checkers/wire/wire.h"
 #include "sim/cluster/pod_memory.h"
 
@@ -22,11 +23,17 @@
 /* If calls take this long, the three calls of a save may not fit into the 3 s that a stop waits. */
 #define SLOW_CALL_NS (900 * RP_NS_PER_MS)
 
+/* The flags share a word with the hash, because a large cluster has millions of these records. */
+#define HASH_BITS 61
+#define HASH_MASK ((UINT64_C(1) << HASH_BITS) - 1)
+
 struct request {
-    uint64_t hash; /* 0: an unknown request from a restored volume, with at most this timestamp */
+    /* 0: an unknown request from a restored volume, with at most this timestamp */
+    uint64_t hash : HASH_BITS;
+    bool is_inherited : 1; /* from an earlier process */
+    bool is_saved : 1;
+    bool may_be_lost : 1;
     int64_t stamp_s;
-    bool is_saved;
-    bool may_be_lost;
 };
 
 /* The state for a pod is the list of the requests that its volume remembers. */
@@ -37,8 +44,8 @@ struct request_list {
 
 /* State for one process. */
 struct nonce_cache_model {
-    struct request_list requests;  /* allocated for the lifetime of the node's process */
-    struct sim_hash_set inherited; /* the hashes of those from earlier processes */
+    /* Allocated for the lifetime of the node's process. The inherited requests come first, sorted by hash. */
+    struct request_list requests;
     bool is_load_over;
     rp_time_ns began_ns, stop_began_ns;
     rp_time_ns load_deadline_ns; /* by the node's clock */
@@ -64,6 +71,15 @@ static int64_t sample_wall_clock(struct check_pod *pod)
 static void append(struct request_list *list, const struct rp_alloc *alloc, struct request request)
 {
     *SIM_APPEND_IN(alloc, list->items, list->count, list->capacity) = request;
+}
+
+/* Makes room for a known number of requests, which repeated doubling would overshoot. */
+static void reserve(struct request_list *list, const struct rp_alloc *alloc, size_t count)
+{
+    if (count > list->capacity) {
+        list->items =
+            sim_array_grow(alloc, list->items, &list->capacity, count, sizeof *list->items);
+    }
 }
 
 static void drop_timestamps_before(struct request_list *list, int64_t stamp_s)
@@ -124,16 +140,34 @@ static void end_load(struct check_pod *pod)
     nonces->is_load_over = true;
 }
 
+static int compare_hashes(const void *left, const void *right)
+{
+    const struct request *a = left, *b = right;
+    return (a->hash > b->hash) - (a->hash < b->hash);
+}
+
+static int compare_with_inherited(const void *key, const void *item)
+{
+    const struct request *request = item;
+    return request->is_inherited ? compare_hashes(key, item) : -1;
+}
+
 static void inherit_requests(struct check_pod *pod)
 {
     struct nonce_cache_model *nonces = pod->process_state[CHECK_NONCE];
     const struct request_list *volume = pod->state[CHECK_NONCE];
+    reserve(&nonces->requests, &pod->memory.alloc, volume->count);
     for (size_t row = 0; row < volume->count; row += 1) {
-        const struct request *request = &volume->items[row];
-        if (request->stamp_s >= sim_pod_wall_s(pod->pod) - check_tolerance_s(pod)) {
-            append(&nonces->requests, &pod->memory.alloc, *request);
-            (void)sim_hash_set_add(&nonces->inherited, &pod->memory.alloc, request->hash);
+        struct request request = volume->items[row];
+        request.is_inherited = true;
+        if (request.stamp_s >= sim_pod_wall_s(pod->pod) - check_tolerance_s(pod)) {
+            append(&nonces->requests, &pod->memory.alloc, request);
         }
+    }
+    /* No check depends on the order of requests with equal hashes. */
+    if (nonces->requests.count > 0) {
+        qsort(nonces->requests.items, nonces->requests.count, sizeof(struct request),
+              compare_hashes);
     }
 }
 
@@ -155,6 +189,7 @@ static void on_published(struct check_pod *pod, struct rp_view path, struct rp_v
     if (rp_view_is(path, RP_NONCE_FILE_NAME)) {
         end_load(pod);
         volume->count = 0;
+        reserve(volume, pod->checks->alloc, nonces->requests.count);
         for (size_t row = 0; row < nonces->requests.count; row += 1) {
             save_request(pod, &nonces->requests.items[row]);
         }
@@ -220,12 +255,14 @@ static void on_disk_restored(struct check_pod *pod)
 static void check_inherited(struct check_pod *pod, const struct rp_observation *seen, uint64_t hash)
 {
     const struct nonce_cache_model *nonces = pod->process_state[CHECK_NONCE];
-    if (!sim_hash_set_contains(&nonces->inherited, hash)) {
+    const struct request key = {.hash = hash & HASH_MASK};
+    if (nonces->requests.count == 0 || bsearch(&key, nonces->requests.items, nonces->requests.count,
+                                               sizeof key, compare_with_inherited) == NULL) {
         return;
     }
     for (size_t row = 0; row < nonces->requests.count; row += 1) {
         const struct request *request = &nonces->requests.items[row];
-        if (request->hash == hash && request->is_saved && must_remember(pod, request)) {
+        if (request->hash == key.hash && request->is_saved && must_remember(pod, request)) {
             check_violate(pod, SIM_PROP_NO_REPLAY, "accepted/restart",
                           "a %.*s request from %.*s is accepted again after a graceful restart",
                           CHECK_TEXT(seen->code), CHECK_TEXT(seen->peer_id));
@@ -244,7 +281,8 @@ bool check_nonce_may_know(const struct check_pod *pod, uint64_t hash, int64_t st
     const struct nonce_cache_model *nonces = pod->process_state[CHECK_NONCE];
     for (size_t row = 0; row < nonces->requests.count; row += 1) {
         const struct request *request = &nonces->requests.items[row];
-        if (request->hash == hash || (request->hash == 0 && stamp_s <= request->stamp_s)) {
+        if (request->hash == (hash & HASH_MASK) ||
+            (request->hash == 0 && stamp_s <= request->stamp_s)) {
             return true;
         }
     }
@@ -293,7 +331,7 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
     end_load(pod);
     check_inherited(pod, seen, hash);
     append(&nonces->requests, &pod->memory.alloc,
-           (struct request){hash, .stamp_s = (int64_t)seen->value});
+           (struct request){.hash = hash & HASH_MASK, .stamp_s = (int64_t)seen->value});
     nonces->due_count -= 1;
     if (nonces->due_count == 0) {
         check_nonce_cache_size(pod, node, wall_s);
