@@ -241,7 +241,8 @@ const struct cli_command cli_delete_command = {
                 "  3  the node refused the request or did not answer\n\n"
                 "examples:\n"
                 "  replisim delete --node 127.0.0.1:9301 default/cpu/2026/04/11/16/a.parquet\n"
-                "  (cd a/files && find default/cpu/2025 -type f) | xargs -r replisim delete\n",
+                "  (cd a/files && find default/cpu/2025 -type f) | xargs -r replisim delete "
+                "--node 127.0.0.1:9301\n",
     .words = &given.words,
     .complete = cli_complete_files,
     .run = run_delete_command,
