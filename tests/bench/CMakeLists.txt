@@ -66,7 +66,8 @@ replisim_add_bench(check_load CPUS 2 COMMAND python3 ${here}/check_load.py ${pro
 
 # Defects can be planted only in the build of the preset `check`. The table has their metrics in every build.
 if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/check")
-    replisim_add_bench(shrink COMMAND sh ${CMAKE_SOURCE_DIR}/tests/mutants/shrink.sh ${CMAKE_SOURCE_DIR})
+    replisim_add_bench(shrink
+        COMMAND sh ${CMAKE_SOURCE_DIR}/tests/mutants/shrink.sh ${CMAKE_SOURCE_DIR} --recorded)
     set_tests_properties(bench.shrink PROPERTIES TIMEOUT 3600)
 else()
     list(APPEND benchmarks shrink)

@@ -1,13 +1,25 @@
 #!/bin/sh
-# Shrinks a generated failure of each of ten planted defects. Each small scenario must stand alone, fail with the defect,
-# and pass without it. Sizes and times are printed as metrics, which only the benchmark bench.shrink judges.
-# usage: shrink.sh SOURCES [ID...]
+# Shrinks a generated failure of each of ten planted bugs. Each small scenario must stand alone,
+# fail with the bug, and pass without it. Sizes and times are printed as metrics.
+#
+# usage: shrink.sh SOURCES [ID...]       shrinks the first failing seed of each bug
+#        shrink.sh SOURCES --recorded    shrinks the failures that bench.shrink was recorded with
+#
+# The cost of shrinking differs a hundredfold between failures, and a better generator or checker
+# changes which seed fails first. The benchmark therefore fixes its seeds and their kinds of run.
 set -eu
 sources=$1
 shift
-[ $# -gt 0 ] || set -- hmac-replay-accepted puller-delete-during-pull handover-skipped fsm-restore-no-enqueue \
-    resume-tail-only-hash stat-error-removes-file merge-in-force-early raft-ack-before-durable gate-without-barrier \
-    recovery-skipped
+is_recorded=false
+shares=
+if [ "$*" = --recorded ]; then
+    is_recorded=true
+    shares="--set busy=0 --set short_limits=0.2"
+    shift
+fi
+[ $# -gt 0 ] || set -- hmac-replay-accepted:46 puller-delete-during-pull:2 handover-skipped:2 \
+    fsm-restore-no-enqueue:72 resume-tail-only-hash:6 stat-error-removes-file:6 \
+    merge-in-force-early:39 raft-ack-before-durable:1 gate-without-barrier:13 recovery-skipped:12
 sound=$sources/build/check/sim/cli/replisim
 generator=$sources/scenarios/nemesis/everything.lua
 scratch=$(mktemp -d)
@@ -20,6 +32,13 @@ fail()
 {
     echo "FAILED: $id: $*"
     failures=$((failures + 1))
+}
+
+# generate PROGRAM COMMAND [OPTION...]: runs the command on the generator with $seed.
+generate()
+{
+    # shellcheck disable=SC2086 # $shares is a list of options.
+    "$@" "$generator" --seed "$seed" -q $shares
 }
 
 # exit_code PROGRAM SCENARIO: prints the exit code of a run with $seed.
@@ -47,21 +66,25 @@ print_metrics()
         }'
 }
 
-# Sets $seed to the first one that fails only with the defect, and $failure_code to the exit code of that run.
+# find_seed FIRST LAST: sets $seed to the first one that fails only with the bug, and $failure_code
+# to the exit code of that run.
 find_seed()
 {
-    for seed in $(seq 1000); do
-        failure_code=$(exit_code "$planted" "$generator")
-        if [ "$failure_code" -ne 0 ] && passes "$sound" "$generator"; then return 0; fi
+    for seed in $(seq "$1" "$2"); do
+        failure_code=0
+        generate "$planted" run >/dev/null 2>&1 || failure_code=$?
+        if [ "$failure_code" -ne 0 ] && generate "$sound" run >/dev/null 2>&1; then return 0; fi
     done
     return 1
 }
 
-for id in "$@"; do
+for bug in "$@"; do
+    id=${bug%:*} first=1 last=1000
+    if $is_recorded; then first=${bug#*:} last=${bug#*:}; fi
     planted=$(sh "$sources/tests/mutants/run.sh" --no-build --build "$id")
-    find_seed || { fail "no seed finds the defect"; continue; }
+    find_seed "$first" "$last" || { fail "no seed of $first..$last finds the bug"; continue; }
     # The second line of `times` has the user and system time of the subshell's children, as in "0m1.5s 0m0.2s".
-    ("$planted" shrink "$generator" --seed "$seed" --jobs 1 --tries "$tries_max" --timeout 1h -q \
+    (generate "$planted" shrink --jobs 1 --tries "$tries_max" --timeout 1h \
         >"$scratch/small.lua" && times >"$scratch/times.txt") ||
         { fail "seed $seed does not shrink"; continue; }
     cpu_s=$(awk -F '[ms ]+' 'NR == 2 { printf "%.1f", 60 * ($1 + $3) + $2 + $4 }' "$scratch/times.txt")
@@ -72,8 +95,8 @@ for id in "$@"; do
     echo "$cpu_s" >>"$scratch/cpu"
     ! grep -q 'helpers\[\|c:nemesis' "$scratch/small.lua" || fail "the generator's code is left"
     [ "$(exit_code "$planted" "$scratch/small.lua")" -eq "$failure_code" ] ||
-        fail "the small scenario does not fail with the defect"
-    passes "$sound" "$scratch/small.lua" || fail "the small scenario does not pass without the defect"
+        fail "the small scenario does not fail with the bug"
+    passes "$sound" "$scratch/small.lua" || fail "the small scenario does not pass without the bug"
 done
 [ "$failures" -eq 0 ] || exit 1
 print_metrics lines
