@@ -101,4 +101,23 @@ holds out.txt "changed Arc manifests" \
     "sorted(each['status'] for id, each in $compared.items() if id.startswith('start/')) == ['listed', 'new']" \
     "{item['name'] for item in r['not_judged'] if not item['is_accepted']} ==
         {'sidecar/arc-reader/exporter', 'probe-arc-port/arc-reader/readinessProbe'}"
+
+# ---- A baseline with a tested fix and an unexplained finding accepts its findings ----
+check operations.yaml fixes.json --only pod-crash,delete-all --strict
+expect 0 '' "a baseline with fixes"
+expect_conditions fixes.json
+holds out.txt "a baseline with fixes" 'r["volumes"] == "local"' \
+    '[(item["name"], item["is_accepted"]) for item in r["not_judged"]] == [("shared-node/db", True)]' \
+    "${compared}['pod-crash/no_leader/db']['status'] == 'listed'" \
+    "${compared}['delete-all/stuck/db']['status'] == 'listed'" \
+    "{each['status'] for id, each in $compared.items() if '/lost/' in id} & {'listed', 'shared'}"
+
+extract_scenarios fixes.json
+run run pod-crash.lua --json
+expect 1 '' "pod-crash of fixes.json"
+holds out.txt "pod-crash of fixes.json" 'r["metrics"]["takes"]["count"] == 1' \
+    '0 < r["service"]["no_leader"]["seconds"] < 10'
+run run delete-all.lua --json
+expect 1 '' "delete-all of fixes.json"
+holds out.txt "delete-all of fixes.json" 'r["lost"]["count"] >= 16'
 finish

@@ -51,6 +51,12 @@ done
 run fuzz --peer "$address" --file db/a --replay fuzz-server-1-39.json
 expect 2 'found with --unregistered' "a replay without an option that the finding needs"
 
+fuzz --replay fuzz-server-2-66.json --json
+expect_replay fuzz-server-2-66.json
+fuzz --replay fuzz-server-2-66.json --baseline server-2-baseline.json --json
+expect 0 '' "the finding of seed 2 with its baseline"
+expect_listed fuzz-server-2-66.json known
+
 run conform "$address" --quick --node-id faulty --file db/a --unregistered db/stray --baseline conform-baseline.json --json
 expect 0 '' "the baseline of conform"
 holds out.txt "the baseline of conform" '[item["id"] for item in r["items"] if item["verdict"] == "known"] ==

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Real nodes still work with what a released version stored or accepted (tests/data/stored): data folders with
-# deletions, a finding of `fuzz --peer`, and a user's driver for `run --live`.
+# deletions or saved nonces, a finding of `fuzz --peer`, and a user's driver for `run --live`.
 # usage: test_stored_nodes.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -8,6 +8,8 @@ set -eu
 # shellcheck source=tests/uv/nodes.sh
 . "$2/tests/uv/nodes.sh"
 command -v python3 >/dev/null 2>&1 || { echo "SKIPPED: no python3" && exit 77; }
+faketime=$(find /usr/lib /usr/local/lib -maxdepth 3 -name libfaketimeMT.so.1 2>/dev/null | head -n 1)
+[ -n "$faketime" ] || { echo "SKIPPED: no libfaketime" && exit 77; }
 stored=$sources/tests/data/stored
 
 # The live run mostly waits, so it runs concurrently with the rest.
@@ -88,6 +90,61 @@ stop "$live"
 [ "$code" -eq 0 ] || fail "the live run exits with $code: $(cat live.log live.json)"
 for part in '"verdict":"pass"' '"live":{"driver":"[^"]*driver.lua"' '"files":1,' '"bytes_replicated":2048,'; do
     grep -q "$part" live.json || fail "the live run lacks $part: $(cat live.json)"
+done
+
+# ---- Data folders with saved nonces ----
+tar -xzf "$stored/nonces.tar.gz" --no-same-owner
+cd nonces
+
+# The clocks start a minute after the recorded requests: the nodes had stopped by then, and the requests are still valid.
+clock_offset_s=$(printf %+d $(($(cat time.txt) + 60 - $(date +%s))))
+seeds=
+for node in writer-1 reader-1; do
+    # sim/tools/live/driver/faketime.lua sets the same options.
+    launch "$node" env LD_PRELOAD="$faketime" FAKETIME="$clock_offset_s" FAKETIME_DONT_FAKE_MONOTONIC=1 \
+        FAKETIME_FORCE_MONOTONIC_FIX=0 NO_FAKE_STAT=1 \
+        ASAN_OPTIONS="${ASAN_OPTIONS:-}:verify_asan_link_order=0:allocator_release_to_os_interval_ms=-1" \
+        "$program" node --data "$node" --listen 127.0.0.1:0 --config "node_id=$node" --role "${node%-*}" \
+        --trace "$node.jsonl" --seeds "$seeds"
+    await_start
+    note_node
+    seeds=$peers
+    # The node will be killed, so libfaketime cannot remove these objects itself.
+    rm -f "/dev/shm/faketime_shm_$pid" "/dev/shm/sem.faketime_sem_$pid"
+done
+
+# has_stored_entries NODE: its file manifest has the path, hash and size of each file from the stored log, which ends at
+# index 33. A file that the writer had to register again would have a higher index.
+has_stored_entries()
+{
+    python3 -c 'import json, sys
+entries = {(event["path"], event["sha256"], str(event["size_bytes"]))
+           for event in map(json.loads, sys.stdin) if event.get("name") == "registered" and event["lsn"] <= 33}
+sys.exit(entries != {tuple(line.split()) for line in open("registered.txt")})' <"$1.jsonl"
+}
+
+# send_request NODE FILE: sends a recorded fetch request, and prints the ack's error code or the SHA-256 of the body.
+send_request()
+{
+    python3 -c 'import hashlib, json, socket, sys
+peer = socket.create_connection(tuple(sys.argv[1].split(":")), 60)
+peer.sendall(sys.stdin.buffer.read())
+answer = peer.makefile("rb")
+ack = json.loads(answer.read(int.from_bytes(answer.read(4), "big"))[1:])
+print(ack.get("code") or hashlib.sha256(answer.read(ack["size_bytes"])).hexdigest())' \
+        "$(cut -d ' ' -f 1 "$1.where")" <"$2"
+}
+
+expect_files registered.txt writer-1 reader-1
+read -r _ sha256 _ <registered.txt
+for node in writer-1 reader-1; do
+    grep -q '"body_bytes":0' "$node.json" || fail "$node fetched stored files again: $(cat "$node.json")"
+    until_true 30 has_stored_entries "$node" || fail "$node has another file manifest: $(grep registered "$node.jsonl")"
+    # The second request has the same timestamp, so its success shows that the first one had not expired.
+    answer=$(send_request "$node" "$node.sent")
+    [ "$answer" = auth ] || fail "$node does not refuse a request with a saved nonce: $answer"
+    answer=$(send_request "$node" "$node.unsent")
+    [ "$answer" = "$sha256" ] || fail "$node does not serve a request with a new nonce: $answer"
 done
 
 finish

@@ -1,6 +1,6 @@
 #!/bin/sh
 # The databases that released versions of `replisim sweep --vary` wrote are reported, resumed and merged with all their
-# rows (varied.tar.gz and capacity.tar.gz in tests/data/stored).
+# rows (varied.tar.gz, capacity.tar.gz and folder.tar.gz in tests/data/stored).
 # usage: test_stored_vary.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -10,11 +10,11 @@ set -eu
 # shellcheck source=tests/cli/lib_json.sh
 . "$2/tests/cli/lib_json.sh"
 
-# unpack SAMPLE: extracts the sample, and keeps a copy of its database in original.db.
+# unpack SAMPLE [DATABASE]: extracts the sample, and keeps a copy of its database in original.db.
 unpack()
 {
     tar -xzf "$sources/tests/data/stored/$1.tar.gz" --strip-components 1 --no-same-owner
-    cp "$1.db" original.db
+    cp "${2:-$1.db}" original.db
 }
 
 sweep()
@@ -35,6 +35,29 @@ new = [{column: row.get(column) for column in old[0]} for row in csv.DictReader(
 missing = [row for row in old if row not in new]
 sys.exit(f"{len(missing)} rows, such as {missing[0]}" if missing else 0)' "$stored_csv" <out.txt ||
         fail "the report of $1 lacks rows of $stored_csv"
+}
+
+# expect_conclusions JSON DATABASE KEY...: the JSON report has the stored capacities, and the stored values of these keys
+# for each scenario. Objects may have gained fields.
+expect_conclusions()
+{
+    run report "$2" --json
+    expect 0 '' "the JSON report of $2"
+    python3 -c 'import json, sys
+def compare(old, new, path):
+    if isinstance(old, dict) and isinstance(new, dict):
+        for key in old:
+            compare(old[key], new.get(key), f"{path}.{key}")
+    elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
+        for index, item in enumerate(old):
+            compare(item, new[index], f"{path}[{index}]")
+    elif old != new:
+        sys.exit(f"{path} is {new}, not {old}")
+old, new = json.load(open(sys.argv[1])), json.load(sys.stdin)
+keys = sys.argv[3:]
+compare([{key: row[key] for key in keys} for row in old["scenarios"]], new["scenarios"], "scenarios")
+compare(old["studies"][0]["capacities"], new["studies"][0]["capacities"], "capacities")' "$@" <out.txt ||
+        fail "the report of $2 has other conclusions"
 }
 
 # expect_rows DATABASE EMPTY_TABLE...: it has each row that the sample has for a run. Runs are matched by path and seed.
@@ -96,28 +119,6 @@ run report merged.db --csv
 expect_runs 3
 
 # ---- A sweep of `capacity` keeps its loads, limiting resources and recovery times ----
-# expect_capacity DATABASE: its JSON report has the stored conclusions. Objects may have gained fields.
-expect_capacity()
-{
-    run report "$1" --json
-    expect 0 '' "the JSON report of $1"
-    python3 -c 'import json, sys
-def compare(old, new, path):
-    if isinstance(old, dict) and isinstance(new, dict):
-        for key in old:
-            compare(old[key], new.get(key), f"{path}.{key}")
-    elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
-        for index, item in enumerate(old):
-            compare(item, new[index], f"{path}[{index}]")
-    elif old != new:
-        sys.exit(f"{path} is {new}, not {old}")
-old, new = json.load(open("capacity.json")), json.load(sys.stdin)
-keys = "varied", "load", "recovery", "transfers"
-compare([{key: row[key] for key in keys} for row in old["scenarios"]], new["scenarios"], "scenarios")
-compare(old["studies"][0]["capacities"], new["studies"][0]["capacities"], "capacities")' <out.txt ||
-        fail "the report of $1 has other conclusions"
-}
-
 unpack capacity
 run merge capacity-merged.db capacity.db
 expect 0 '' "capacity: merge"
@@ -126,7 +127,7 @@ grep -E ',([a-z_.]*stale[a-z_.]*|behind|down|not_ready),' capacity.csv | grep -v
 for database in capacity.db capacity-merged.db; do
     expect_report capacity.csv "$database"
     expect_report window.csv "$database" --window steady
-    expect_capacity "$database"
+    expect_conclusions capacity.json "$database" varied load recovery transfers
 done
 cmp -s capacity.db original.db || fail "capacity: reading changed the file"
 
@@ -137,4 +138,44 @@ expect_rows capacity.db violation metric
 run report capacity.db --json
 holds out.txt "capacity: stored and new runs" \
     '[(row["load"]["runs"], row["load"]["growing_runs"]) for row in r["scenarios"]] == [(3, 0), (3, 3)]'
+
+# ---- The folder of `sweep --out`, whose database has rows in every table ----
+sweep_folder()
+{
+    run sweep folder.lua --vary bytes=1KiB,4KiB --jobs 1 "$@"
+}
+
+unpack folder folder/results.db
+cp -R folder original
+run merge folder-alone.db folder/results.db
+expect 0 '' "folder: merge"
+for database in folder/results.db folder-alone.db; do
+    expect_report original/report.csv "$database"
+    expect_conclusions folder.json "$database" varied median_run stages slow_copies transfers lower_bounds
+done
+diff -rq original folder || fail "folder: reading changed the files"
+
+sweep_folder --seeds 3..3 --db folder-new.db
+expect 1 '' "folder: a new database"
+run merge folder-merged.db folder-new.db folder/results.db --force
+expect 0 '' "folder: merge with a new database"
+expect_rows folder-merged.db
+
+# ---- Resuming into that folder keeps the stored runs, and replaces the report ----
+sweep_folder --seeds 1..2 --out folder --resume --force
+expect 1 '' "folder: resume"
+has out.txt '4 runs were already in the database' '2 passed, 2 failed' 'the cluster has only one reader' \
+    'held after recovery in 2 runs'
+expect_report original/report.csv folder/results.db
+sweep_folder --seeds 1..3 --out folder --resume --force
+expect 1 '' "folder: resume with another seed"
+has out.txt '4 runs were already in the database' '3 passed, 3 failed'
+expect_rows folder/results.db
+has folder/report.csv ',failed_runs,0,,,3,bytes=1KiB' ',failed_runs,3,,,3,bytes=4KiB'
+has folder/report.md '3 of 6 runs failed'
+has folder/index.html '3 of 6 runs failed'
+command -v gnuplot >/dev/null 2>&1 || rm original/*.svg # Only gnuplot can replace the charts.
+for file in original/*; do
+    ! cmp -s "$file" "folder/${file#*/}" || fail "folder: ${file#*/} is still that of the stored sweep"
+done
 finish
