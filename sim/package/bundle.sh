@@ -16,8 +16,8 @@ add_library()
     [ ! -e "$runtime/${1##*/}" ] || return 0
     cp -L "$1" "$runtime"
     if ! package=$(dpkg-query -S "*${1#/usr}" | grep -v '^diversion'); then
-        echo "warning: add the licence of $1 before you distribute it" >&2
-        return 0
+        echo "error: no Debian package has a licence notice for $1" >&2
+        exit 1
     fi
     package=${package%%: *}
     cp "/usr/share/doc/${package%:*}/copyright" "$runtime/licenses/${package%:*}"

@@ -120,6 +120,29 @@ for prefix in "$scratch/deb/usr" "$scratch/tarball"; do
     done
     check_program "$(basename "$prefix")" "$prefix/bin/replisim" "$prefix/share/replisim/scenarios"
 done
+# A static library that is named as -l:FILE gets its notice. One without a notice stops the packaging.
+mkdir linked
+cat >linked/CMakeLists.txt <<END
+cmake_minimum_required(VERSION 3.25)
+project(linked LANGUAGES C)
+include(GNUInstallDirs)
+find_package(PkgConfig)
+pkg_check_modules(LINKED REQUIRED linked)
+include("$sources/sim/package/notices.cmake")
+set(CPACK_PRE_BUILD_SCRIPTS "$sources/sim/package/bundle.cmake")
+include(CPack)
+END
+printf 'Name: linked\nDescription: a test\nVersion: 1\nLibs: -l:liblz4.a -l:libunknown.a\n' >linked/linked.pc
+PKG_CONFIG_PATH=$scratch/linked cmake -G Ninja -S linked -B linked/build >out.txt 2>&1 || fail "cmake: $(cat out.txt)"
+grep -q liblz4-dev linked/build/cmake_install.cmake || fail "-l:liblz4.a has no notice"
+! cpack -G ZIP --config linked/build/CPackConfig.cmake -B linked >out.txt 2>&1 || fail "a package lacks a notice"
+grep -q libunknown.a out.txt || fail "the library without a notice is not named: $(cat out.txt)"
+# The same holds for a shared library.
+mkdir linked/bin
+cp deb/usr/bin/replisim linked/bin
+cp tarball/replisim-runtime/libsqlite3* linked
+! LD_LIBRARY_PATH=$scratch/linked sh "$sources/sim/package/bundle.sh" linked >out.txt 2>&1 || fail "a tarball lacks a notice"
+grep -q 'licence notice for .*libsqlite3' out.txt || fail "the shared library is not named: $(cat out.txt)"
 # If the host's libraries are unusable, the tarball uses its own, also where the program starts itself again.
 mkdir unusable
 for library in tarball/replisim-runtime/libs*; do : >"unusable/${library##*/}"; done
