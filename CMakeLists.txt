@@ -33,6 +33,9 @@ option(REPLISIM_FUZZ "Build the fuzz targets for libFuzzer, with sanitizers (cla
 option(REPLISIM_FUZZ_REPLAY "Build the fuzz targets to replay corpora, without the other tests" OFF)
 option(REPLISIM_FUZZ_INSTALL "Build the preset fuzz too, and install its targets" OFF)
 option(REPLISIM_PROFILE_GUIDED "Build with profile-guided and link-time optimisation (GCC only)" OFF)
+option(REPLISIM_HARDEN "Build with the hardening flags that Ubuntu's GCC has by default" OFF)
+# The first configuration decides, because a change of the launcher compiles everything again.
+option(REPLISIM_USE_CCACHE "Compile with ccache if it is installed" ${REPLISIM_TESTS})
 if(REPLISIM_TESTS)
     pkg_check_modules(CHECK REQUIRED IMPORTED_TARGET check)
     # Some 150 programs are linked, and mold needs a tenth of the time.
@@ -40,6 +43,8 @@ if(REPLISIM_TESTS)
     if(REPLISIM_MOLD)
         add_link_options(-fuse-ld=mold)
     endif()
+endif()
+if(REPLISIM_USE_CCACHE)
     # In its depend mode, ccache does not run the preprocessor a second time when the cache is empty.
     find_program(REPLISIM_CCACHE ccache)
     if(REPLISIM_CCACHE AND NOT DEFINED CMAKE_C_COMPILER_LAUNCHER)
@@ -62,6 +67,11 @@ target_compile_definitions(replisim_options INTERFACE _POSIX_C_SOURCE=200809L)
 # A sweep forks one worker per run. Binding symbols at startup avoids binding them again in each worker.
 if(UNIX AND NOT APPLE)
     target_link_options(replisim_options INTERFACE -Wl,-z,relro,-z,now)
+endif()
+if(REPLISIM_HARDEN)
+    target_compile_options(replisim_options INTERFACE
+        -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3 -fstack-protector-strong -fstack-clash-protection
+        $<$<STREQUAL:${CMAKE_SYSTEM_PROCESSOR},x86_64>:-fcf-protection>)
 endif()
 if(REPLISIM_SANITIZE)
     target_compile_options(replisim_options INTERFACE

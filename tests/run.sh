@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs what is missing, builds with warnings as errors and runs the quick tests: do this before a commit.
+# Installs what is missing, builds and runs the quick tests: do this before a commit.
 #
 # usage: sh tests/run.sh [--slow] [--lint] [CTEST OPTION...]
 #        sh tests/run.sh --all | --sanitize | --clang | --bench | --long [CTEST OPTION...]
@@ -15,7 +15,8 @@
 #   --bench     instead, the benchmarks, which need an idle host
 #   --long      instead, every scenario with twenty seeds, planted bugs, and other long tests
 #   --nemesis   instead, random faults over many seeds: tests/scenarios/soak.sh
-#   --strict    a skipped test fails, unless tests/rules/may_skip.txt gives a reason
+#   --strict    as in CI: compiles with Ubuntu's hardening flags and with warnings as errors, and a skipped test
+#               fails unless tests/rules/may_skip.txt gives a reason
 #   --no-run    only installs and builds what the selected tests need
 # "-R PATTERN" also selects slow tests and linters. The last line says "N passed, N failed"; the exit code is 0
 # only if none failed.
@@ -51,7 +52,7 @@ while :; do
     --no-run) is_build_only=yes ;;
     --bench | --long | --nemesis) only=${1#--} ;;
     -h | --help)
-        sed -n '2,21s/^# \{0,1\}//p' "$0"
+        sed -n '2,22s/^# \{0,1\}//p' "$0"
         exit 0
         ;;
     *) break ;;
@@ -96,8 +97,14 @@ mkdir -p build/python
 ln -sf /usr/bin/python3 build/python/python3
 PATH=$root/build/python:$PATH
 
+# The quick tests share the quick start's build. Benchmarks measure a program without hardening, like the packaged one.
+[ "$preset$needs$is_strict" != check ] || preset=release
+is_hardened=
+[ "$preset" != check ] || [ "$only" = bench ] || is_hardened=$is_strict
 jobs=$(setup_jobs)
-if ! cmake --preset "$preset" || ! cmake --build --preset "$preset" -j "$jobs" ${share:+--target "$share"}; then
+if ! cmake --preset "$preset" -DREPLISIM_TESTS=ON -DCMAKE_COMPILE_WARNING_AS_ERROR="${is_strict:-no}" \
+    -DREPLISIM_HARDEN="${is_hardened:-no}" ||
+    ! cmake --build --preset "$preset" -j "$jobs" ${share:+--target "$share"}; then
     setup_say "error: the build failed"
     echo "0 passed, 1 failed"
     exit 1
@@ -121,7 +128,7 @@ fi
 # match all of them.
 if [ -n "$is_all" ]; then
     left_out='bench|long'
-elif [ -z "$only" ] && [ "$preset" != check ]; then
+elif [ -z "$only" ] && [ "$preset" != check ] && [ "$preset" != release ]; then
     left_out='source|lint|slow|bench|long'
 elif [ -z "$only" ]; then
     case " $* " in

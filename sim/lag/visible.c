@@ -112,7 +112,7 @@ static void report_node(struct reporter *reporter, size_t node)
         }
         reporter->report->cut_short_count += sample.is_cut_short;
         const rp_time_ns hidden_ns =
-            sample.wait_ns - sample.stages_ns[SIM_VISIBLE_LAG_FIRST + SIM_LAG_DOWN];
+            sample.wait_ns - sample.stages_ns[SIM_VISIBLE_LAG_FIRST + (int)SIM_LAG_DOWN];
         if (sample.wait_ns != RP_TIME_NEVER && hidden_ns > reporter->report->hidden_ns) {
             reporter->report->hidden_ns = hidden_ns;
         }

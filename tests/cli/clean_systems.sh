@@ -1,12 +1,13 @@
 #!/bin/sh
-# Follows the README in clean Debian systems, from the packages and from a checkout. Needs debootstrap and root.
+# Follows the README in clean Debian systems, from the packages and from a checkout. Needs root.
 #
 # usage: sh tests/cli/clean_systems.sh FOLDER [SUITE...]      default: bookworm trixie
 #   e.g.  cmake --workflow --preset package && sudo sh tests/cli/clean_systems.sh build/package
 #   ROOTS   where the systems are made and their archives kept for the next time (FOLDER/roots)
 #   MIRROR  the Debian mirror (debootstrap's default)
 #   WAYS    any of "package tarball shell source tests" (all). shell removes all but /bin/sh and the tarball, source
-#           runs the quick start of HEAD, and tests also runs its tests
+#           runs the quick start of HEAD, and tests also runs its tests. A first way "release" does the same, and then
+#           builds the packages and copies them to FOLDER
 # FOLDER holds the .deb and the tarball.
 set -eu
 
@@ -18,6 +19,9 @@ if [ "${1:-}" = --use ]; then
     found=$(replisim check --example | replisim check - --data 10GiB --only rolling-restart --seeds 3) || [ $? = 1 ]
     case $found in 'FAIL  '*) ;; *) exit 1 ;; esac
     replisim fuzz fetch_server --time 10
+    replisim sweep model-rollout --release arc-26.09 --vary replication_reconciliation_interval_seconds=300,30 \
+        --no-verdict --out readme
+    [ -s readme/report.md ]
     replisim sweep capacity --set readers=5 --set zones=2 --vary rate=30/min,60/min,90/min -q --db c.db || [ $? = 1 ]
     replisim report c.db --out lag
     [ -s lag/index.html ]
@@ -33,13 +37,16 @@ if [ "${1:-}" = --inside ]; then
     mount -t tmpfs tmpfs /dev/shm
     mount -t devpts -o newinstance devpts /dev/pts
     case $2 in
-    source | tests)
-        mkdir /replisim && cd /replisim
-        tar -xf /packages/source.tar
+    source | tests | release)
+        apt-get update -q
+        apt-get install -y -q --no-install-recommends git
+        git clone -q file:///packages/source.git /replisim
+        cd /replisim
         sh sim/quickstart.sh
         export PATH="$PWD/build/release/sim/cli:$PATH"
         replisim --version
         [ "$2" = source ] || sh tests/run.sh
+        [ "$2" != release ] || sh sim/package/make.sh
         ;;
     package)
         apt-get update -q
@@ -53,7 +60,8 @@ if [ "${1:-}" = --inside ]; then
         mkdir "/opt/any place"
         tar -xzf /packages/replisim-*.tar.gz -C "/opt/any place" --strip-components=1
         ln -s "/opt/any place/bin/replisim" /usr/local/bin/replisim
-        sh -x "$0" --use
+        [ -s "/opt/any place/share/doc/replisim/licenses/libuv1-dev" ]
+        setpriv --reuid nobody --regid nogroup --clear-groups sh -x "$0" --use
         ;;
     shell)
         mkdir -p /bare/bin /bare/dev /bare/opt /bare/proc /bare/tmp
@@ -71,7 +79,10 @@ if [ "${1:-}" = --inside ]; then
     exit 0
 fi
 
-[ $# -ge 1 ] || { sed -n '4,10s/^# \{0,1\}//p' "$0" >&2; exit 2; }
+[ $# -ge 1 ] || { sed -n '4,11s/^# \{0,1\}//p' "$0" >&2; exit 2; }
+checkout=$(cd "$(dirname "$0")/../.." && pwd)
+(cd "$checkout" && . sim/setup.sh && setup_packages debootstrap debian-archive-keyring git)
+mkdir -p "$1"
 packages=$(cd "$1" && pwd)
 shift
 [ $# -gt 0 ] || set -- bookworm trixie
@@ -93,14 +104,20 @@ for suite in "$@"; do
         mkdir -p "$clean"
         tar -xf "$roots/$suite.tar" -C "$clean"
         mkdir "$clean/packages"
-        cp "$packages"/replisim_*.deb "$packages"/replisim-*.tar.gz "$0" "$clean/packages"
-        git -C "$(dirname "$0")/../.." archive HEAD >"$clean/packages/source.tar"
+        cp "$0" "$clean/packages"
+        case $way in
+        source | tests | release) git clone -q --bare --depth 1 "file://$checkout" "$clean/packages/source.git" ;;
+        *) cp "$packages"/replisim_*.deb "$packages"/replisim-*.tar.gz "$clean/packages" ;;
+        esac
+        [ "$way" != release ] || rm -f "$packages"/replisim_*.deb "$packages"/replisim-*.tar.gz
         cp /etc/resolv.conf "$clean/etc/resolv.conf"
         echo force-unsafe-io >"$clean/etc/dpkg/dpkg.cfg.d/fast"
         # The namespaces remove all mounts and processes when the command ends.
         if unshare --mount --pid --fork chroot "$clean" /usr/bin/env -i /bin/sh -ex \
             "/packages/$(basename "$0")" --inside "$way" >"$clean.log" 2>&1; then
             echo "$suite, $way: good"
+            built=$clean/replisim/build/package
+            [ "$way" != release ] || cp "$built"/*.deb "$built"/*.tar.gz "$packages"
             rm -rf "$clean"
         else
             status=1

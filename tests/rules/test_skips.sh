@@ -38,6 +38,11 @@ expect()
 given true
 expect 0 '^2 passed, 0 failed$' bash .ci/run long
 expect 1 '^0 passed, 1 failed$' bash .ci/run bench
+# Only CI turns warnings into errors. The quick tests use the build of the quick start.
+expect 0 'preset check .*WARNING_AS_ERROR=yes -DREPLISIM_HARDEN=yes' bash .ci/run long
+expect 1 'preset check .*WARNING_AS_ERROR=yes -DREPLISIM_HARDEN=yes' bash .ci/run
+expect 0 'preset release .*WARNING_AS_ERROR=no -DREPLISIM_HARDEN=no' sh tests/run.sh --no-run
+expect 1 '^0$' grep -c 'WARNING_AS_ERROR": "ON\|Werror' "$1/CMakePresets.json"
 given true DISABLED TRUE
 expect 1 '^FAILED: subject was skipped' bash .ci/run long
 given 'sh -c "echo no tool && exit 77"'

@@ -29,7 +29,8 @@ static void remove_tree(int parent, const char *name)
         return;
     }
     if (errno == EISDIR) { /* A program may have made its folder read-only. */
-        (void)fchmodat(parent, name, 0700, 0);
+        const int ignored = fchmodat(parent, name, 0700, 0);
+        (void)ignored;
     }
     _Alignas(struct dirent64) char entries[2048];
     const int folder = openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);

@@ -204,7 +204,7 @@ static bool is_installed(struct fuzz_run *run, const char *program)
     }
     return sim_fail(&run->error,
                     "%s is not installed; the targets need cmake and clang with "
-                    "libFuzzer (Debian: cmake ninja-build clang libclang-rt-14-dev)",
+                    "libFuzzer (Debian: cmake ninja-build clang libclang-rt-dev)",
                     program);
 }
 
