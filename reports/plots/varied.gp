@@ -14,7 +14,10 @@ last = -1
 do for [i = 1:tic_count] {
     # A label is omitted if it would touch the one before it.
     room = (letters(strlen(short(tic_name[i], 14))) + font / 2) / (width - 8.4 * font)
-    set xtics add ((tic_at[i] - last >= room ? short(tic_name[i], 14) : '') tic_at[i])
+    # The label of a tic is a format, so the value gets an ordinary label.
+    set xtics add ('' tic_at[i])
+    set label (tic_at[i] - last >= room ? short(tic_name[i], 14) : '') \
+        at first tic_at[i], screen y(bottom + 1.5 * font) center textcolor rgb soft
     last = tic_at[i] - last >= room ? tic_at[i] : last
 }
 if (is_logarithmic) {
@@ -23,7 +26,7 @@ if (is_logarithmic) {
 }
 if (limit_at >= 0) {
     set arrow 1 from limit_at, graph 0 to limit_at, graph 1 nohead dashtype 3 linewidth 1.5 linecolor rgb soft
-    set label 3 'limit' at limit_at, graph 0.95 right offset -0.5, 0 textcolor rgb soft
+    set label 'limit' at limit_at, graph 0.95 right offset -0.5, 0 textcolor rgb soft
 }
 set key at screen x(is_narrow ? font : 4.5 * font), y(height - 0.2 * font) left bottom vertical Left reverse maxrows legend_rows
 # Markers are characters, because pages drop the definitions that gnuplot's own point types need.

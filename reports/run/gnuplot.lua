@@ -15,7 +15,7 @@ local gnuplot = {}
 ---@field script fun(): string, string returns timeline.js, and its SHA-256 in Base64
 ---@field write fun(name: string, text: string) writes a file of `folder`
 ---@field remove fun(name: string) removes a file of `folder`, if it exists
----@field gnuplot fun(script: string): integer runs gnuplot in `folder`, and returns its exit code or -1
+---@field gnuplot fun(script: string): integer, string runs gnuplot in `folder`; returns its exit code or -1, and errors
 
 ---@class gnuplot.Script
 ---@field output report.Output
@@ -24,22 +24,41 @@ local gnuplot = {}
 local Script = {}
 Script.__index = Script
 
+local LETTER, LETTERS_MAX = ".[\128-\191]*", 200
+
+--- Limits the length of a text, and replaces control characters and the bytes that XML does not allow.
+local function make_printable(text)
+  return (gnuplot.shorten(text, LETTERS_MAX):gsub(LETTER, function(letter)
+    local is_forbidden = letter:find("%c") or letter == "\u{FFFE}" or letter == "\u{FFFF}"
+    if is_forbidden or not utf8.len(letter) then return "\u{FFFD}" end
+  end))
+end
+
+--- Writes every byte but a letter in octal. A digit would otherwise extend the escape before it.
+local function escape(text)
+  return (text:gsub("%A", function(byte) return ("\\%03o"):format(byte:byte()) end))
+end
+
 ---@param output report.Output
 ---@return gnuplot.Script
 function gnuplot.script(output)
   local script = setmetatable({ output = output, lines = {}, files = {} }, Script)
-  script:line("set encoding utf8\nhere = '%s'", (output.plots_folder:gsub("'", "''")))
+  script:line('set encoding utf8\nhere = "%s"', escape(output.plots_folder))
   for name, colour in pairs(palette.light) do script:line("%s = '%s'", name, colour) end
   script:array("shade", palette.SERIES)
   script:array("dash", palette.DASHES)
   return script
 end
 
---- Quotes text as printable ASCII. Any byte that gnuplot could interpret becomes "?".
+--- Returns a string literal that gnuplot draws as `text`. All text reaches gnuplot through this function.
+--- Never use the string as the label of a tic, which is a format.
 ---@param text string
+---@param is_data? boolean The string is plotted "with labels", which decodes escapes a second time.
 ---@return string
-function gnuplot.quote(text)
-  return "'" .. text:sub(1, 200):gsub("[^ -~]", "?"):gsub("['\"`\\;]", "?") .. "'"
+function gnuplot.quote(text, is_data)
+  -- gnuplot would copy "&#x" and "]]>" into an SVG file unescaped, so an invisible character splits them.
+  text = make_printable(text):gsub("&#", "&\u{2060}#"):gsub("%]>", "]\u{2060}>")
+  return '"' .. escape(is_data and escape(text) or text) .. '"'
 end
 
 --- Adds a line. Text from a result must go through gnuplot.quote.
@@ -54,17 +73,21 @@ end
 ---@param letters_max integer
 ---@return string
 function gnuplot.shorten(text, letters_max)
-  if #text <= letters_max then return text end
-  return text:sub(1, (letters_max - 2) // 2) .. ".." .. text:sub(-((letters_max - 1) // 2))
+  local letters = {}
+  for letter in text:gmatch(LETTER) do letters[#letters + 1] = letter end
+  if #letters <= letters_max then return text end
+  return table.concat(letters, "", 1, (letters_max - 2) // 2) .. ".."
+    .. table.concat(letters, "", #letters + 1 - (letters_max - 1) // 2)
 end
 
 --- Defines an array. gnuplot has no empty arrays, so an empty list defines nothing.
 ---@param name string
 ---@param values (string|number)[]
-function Script:array(name, values)
+---@param is_data? boolean see gnuplot.quote
+function Script:array(name, values, is_data)
   if #values == 0 then return end
   self:line("array %s[%d] = [%s]", name, #values, table.concat(list.map(values, function(value)
-    return type(value) == "string" and gnuplot.quote(value) or ("%.9g"):format(value)
+    return type(value) == "string" and gnuplot.quote(value, is_data) or ("%.9g"):format(value)
   end), ", "))
 end
 
@@ -72,10 +95,11 @@ end
 ---@param name string
 ---@param rows table[]
 ---@param keys string[]
-function Script:columns(name, rows, keys)
+---@param is_data? boolean see gnuplot.quote
+function Script:columns(name, rows, keys, is_data)
   self:line("%s_count = %d", name, #rows)
   for _, key in ipairs(keys) do
-    self:array(name .. "_" .. key, list.map(rows, function(row) return row[key] end))
+    self:array(name .. "_" .. key, list.map(rows, function(row) return row[key] end), is_data)
   end
 end
 
@@ -123,15 +147,19 @@ local EXIT_NOT_INSTALLED = 127
 function Script:run()
   if #self.files == 0 then return nil end
   self:line("unset output\n")
-  local code = self.output.gnuplot(table.concat(self.lines, "\n"))
+  local code, errors = self.output.gnuplot(table.concat(self.lines, "\n"))
   if code == 0 then return nil end
   for _, name in ipairs(self.files) do self.output.remove(name) end
   if code == EXIT_NOT_INSTALLED then return "gnuplot is not installed: the report has no plots" end
-  return ("gnuplot failed (exit code %d): the report has no plots"):format(code)
+  local message = errors:reverse():match("%S[^\n]*") or "" -- The last line has the cause.
+  return ("the report has no plots, because gnuplot failed with exit code %d: %s")
+    :format(code, make_printable(message:reverse():match("%s*(.*)")))
 end
 
 -- These rules adapt gnuplot's SVG to a page that embeds several, where ids would conflict.
 local REWRITES = {
+  -- Text loses its quotation marks to entities, so that no rule below can take it for an attribute.
+  { ">[^<]+", function(text) return (text:gsub('"', "&quot;"):gsub("'", "&#39;")) end },
   { "<defs>.-</defs>", "" }, { "<title>.-</title>", "" }, { "<desc>.-</desc>", "" },
   -- In a multiplot, the letter numbers the plot. timeline.js relies on these classes.
   { ' id="gnuplot_plot_%d+a"', ' class="ticks"' },

@@ -130,16 +130,26 @@ static int run_gnuplot(lua_State *lua)
     }
     /* gnuplot reads "-" with one system call for each byte, but buffers a named file. */
     const char *input = access("/proc/self/fd", X_OK) == 0 ? "/proc/self/fd/0" : "-";
+    FILE *errors = tmpfile();
     const int status = process_run(&(struct process_spec){
         .arguments = (const char *const[]){"gnuplot", "-d", input, NULL},
         .environment = (const char *const[]){"LC_ALL=C", "GNUTERM=", "DISPLAY=", NULL},
         .folder = render_context_of(lua)->folder,
         .input = fileno(script),
         .output = PROCESS_DISCARD,
-        .errors = PROCESS_DISCARD});
+        .errors = errors != NULL ? fileno(errors) : PROCESS_DISCARD});
     (void)fclose(script);
     lua_pushinteger(lua, status >= 0 && WIFEXITED(status) ? WEXITSTATUS(status) : -1);
-    return 1;
+    char tail[1024] = "";
+    if (errors != NULL) {
+        if (fseek(errors, 1 - (long)sizeof tail, SEEK_END) != 0) {
+            rewind(errors);
+        }
+        tail[fread(tail, 1, sizeof tail - 1, errors)] = '\0';
+        (void)fclose(errors);
+    }
+    lua_pushstring(lua, tail);
+    return 2;
 }
 
 static void call_report_function(lua_State *lua, void *context)

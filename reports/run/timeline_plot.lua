@@ -387,7 +387,7 @@ function timeline_plot.draw(script, name, drawn, axes, variants)
     script:columns("text", layout.texts, { "x", "y", "text", "colour" })
     script:columns("sample", layout.samples, { "x", "y", "colour", "width", "dash" })
     script:columns("lane", layout.lanes, { "y" })
-    script:columns("note", layout.notes, { "at", "y", "text", "is_last" })
+    script:columns("note", layout.notes, { "at", "y", "text", "is_last" }, true)
     script:draw("timeline", name, variant, layout.y)
     return layout
   end)

@@ -295,6 +295,7 @@ static const struct {
     {"disk,node-1,,1,2\ndisk,node-1,,3,4\n", ">disk of node-1<"},
     {"disk,node-1,,1,2\nclock,node-2,+5s,1,2\n", "&quot;clock of node-2: +5s&quot;"},
     {"partition,,a|b,1,2\n", ">partition<"},
+    {"disk,\"é \"\" 5% \\n `x`\",,1,2\n", ">disk of é &quot; 5% \\n `x`<"},
     {"disk,a-node-whose-name-needs-more-room,,1,2\n", ">disk of a-node-..needs-more-room<"},
 };
 
