@@ -146,11 +146,13 @@ static void limit(const struct process_pool_spec *spec)
     }
 }
 
-/* Ctrl-C reaches the whole group: the parent decides, and its workers go on until then. */
+/* A request to stop may reach the whole process group. Only the parent acts on it, and then kills its workers, so that
+ * it never takes an interrupted run for a crash. */
 static void reset_signals(void)
 {
     signal(SIGINT, SIG_IGN);
-    signal(SIGTERM, SIG_DFL);
+    signal(SIGTERM, SIG_IGN);
+    signal(SIGHUP, SIG_IGN);
     signal(SIGPIPE, SIG_DFL);
 }
 

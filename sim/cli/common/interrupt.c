@@ -137,6 +137,9 @@ void cli_watch_begin(double timeout_s)
     handle(SIGALRM, on_alarm);
     handle(SIGINT, on_interrupt);
     handle(SIGTERM, on_interrupt);
+    if (signal(SIGHUP, SIG_IGN) != SIG_IGN) { /* nohup(1) stays in effect. */
+        handle(SIGHUP, on_interrupt);
+    }
     cli_watch_alarm(timeout_s);
 }
 

@@ -103,6 +103,9 @@ static bool ended(void *context, const struct process_ended *ended)
     const struct sweep_drive_spec *spec = drive->spec;
     struct sweep_task *task = ended->job;
     struct sweep_gathered gathered;
+    if (spec->clockwork->is_interrupted()) {
+        return false; /* The signal may have reached the nodes of a live run, so --resume repeats it. */
+    }
     sweep_gather(ended, task, &gathered);
     if (sweep_seen_take(&drive->seen, gathered.extra)) {
         gathered.run.extra_line = NULL;
