@@ -114,6 +114,6 @@ holds 'any("--accept no/such/item matches nothing" in text for text in d["warnin
 title='--out cannot be written'
 mkdir -p blocked/check.json
 run check bad.yaml --data 64KiB --seeds 1 --only pod-crash --no-fixes --out blocked
-expect 1 'cannot be written' "$title"
+expect 2 'blocked/check.json: was not written by replisim' "$title"
 [ ! -s out.txt ] || fail "$title: $(cat out.txt)"
 finish

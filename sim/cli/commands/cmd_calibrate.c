@@ -157,7 +157,7 @@ static int calibrate_command(void)
 static const struct cli_option option_rows[] = {
     {"--data", "DIR", .folder = &given.data,
      .help = "a folder on the disk to measure; default: the current folder"},
-    {CLI_OUT_FILE, .file = &given.out,
+    {CLI_OUT_FILE, .file = &given.out, .mark = "#*`replisim calibrate`*",
      .help = "saves the measurements as parameters for --set FILE"},
     {"--json", .flag = &given.is_json, .help = "prints the measurements and their spread as JSON"},
     {0},

@@ -296,7 +296,10 @@ static json_t *command_line(const char *last[][2], size_t last_count)
 /* Fails before a long run rather than after it. Returns false after printing an error. */
 static bool make_output_folder(const char *folder)
 {
-    return folder != NULL ? cli_folder_make(folder) : cli_folder_check(".");
+    const char *names =
+        cli_keep(sim_format("fuzz-%s-%" PRIu64 "-+([0-9-]).json", tested_side(), given.seed));
+    return cli_folder_check(folder != NULL ? folder : ".", names) &&
+           (folder == NULL || cli_folder_make(folder));
 }
 
 static bool write_finding(const char *path, json_t *finding, json_t *needs)

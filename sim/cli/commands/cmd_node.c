@@ -119,7 +119,8 @@ static int node_command(void)
     struct rp_config config;
     /* Ignore SIGHUP for now. The node installs its own handler once it has read its certificates. */
     (void)signal(SIGHUP, SIG_IGN);
-    if (!cli_check_wire(given.release)) {
+    if (!cli_check_wire(given.release) ||
+        (given.trace_path != NULL && !cli_report_check("--trace", given.trace_path, NULL))) {
         return CLI_EXIT_WRONG;
     }
     if (given.has_generation && !given.is_forced) {

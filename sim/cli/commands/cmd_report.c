@@ -8,7 +8,6 @@
 #include "sim/base/lua/host.h"
 #include "sim/base/process/temporary.h"
 #include "sim/cli/commands/commands.h"
-#include "sim/cli/commands/sweep_folder.h"
 #include "sim/tools/search/rerun.h"
 #include "sim/tools/search/sweep/load/load.h"
 
@@ -82,7 +81,7 @@ static bool check_options(void)
         return cli_refuse("--gate and --unpaired need results to compare with: --against FILE; for "
                           "an absolute limit, use --at-most");
     }
-    return given.out == NULL || cli_folder_check(given.out);
+    return given.out == NULL || cli_folder_check(given.out, CLI_NAMES_REPORT);
 }
 
 /* ---- Progress ---------------------------------------------------------------------------------- */
@@ -159,6 +158,10 @@ static bool write_pages(json_t *document, const char *plots)
     }
     const int status = report_render("reports.lag.pages", "write", json_incref(document),
                                      folder.temporary, plots, note);
+    if (cli_watch_is_interrupted()) { /* The signal may have ended gnuplot. */
+        atomic_folder_drop(&folder);
+        return false;
+    }
     if (status != REPORT_OK) {
         atomic_folder_drop(&folder);
         return cli_refuse(
@@ -168,25 +171,28 @@ static bool write_pages(json_t *document, const char *plots)
     if (note[0] != '\0') {
         cli_error("warning: %s", note);
     }
-    if (cli_has_foreign_report(given.out)) {
+    if (cli_folder_has_foreign(given.out, "report.md")) {
         cli_error("warning: %s/report.md was not written by replisim, and is kept; move it to get "
                   "the report as Markdown",
                   given.out);
         (void)remove(cli_keep(sim_format("%s/report.md", folder.temporary)));
     }
-    return cli_folder_commit(&folder);
+    return cli_folder_commit(&folder, CLI_NAMES_REPORT, NULL);
 }
 
-/* Writes the report's pages and plots to the --out folder. Returns false after printing an error. */
+/* Writes the report's pages and plots to the --out folder. Returns false after an error or an interrupt. */
 static bool write_report_folder(json_t *document)
 {
     struct search_reruns reruns = {cli_default_jobs(64), .now = cli_watch_now,
+                                   .is_interrupted = cli_watch_is_interrupted,
                                    .run = cli_run_without_page};
     struct sim_builder error = {0};
+    cli_watch_begin(0);
     if (!search_reruns_run(&reruns, json_object_get(document, "scenarios"), &error)) {
         return cli_refuse_with(&error);
     }
-    const bool is_written = write_pages(document, cli_data_path("reports/plots"));
+    const bool is_written =
+        !cli_watch_is_interrupted() && write_pages(document, cli_data_path("reports/plots"));
     process_temporary_remove(reruns.folder);
     return is_written;
 }
@@ -221,7 +227,7 @@ static int write_report(const json_t *outcome, const char *form)
         print_report(document, form);
     }
     if (given.out != NULL && !write_report_folder(document)) {
-        return CLI_EXIT_BROKEN;
+        return cli_watch_is_interrupted() ? CLI_EXIT_INTERRUPTED : CLI_EXIT_BROKEN;
     }
     if (given.out != NULL && given.form == NULL) {
         printf("\nreport: %s/index.html\n", given.out);

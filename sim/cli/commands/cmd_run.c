@@ -261,7 +261,7 @@ static bool write_folder(const struct run *run, bool *has_page_out)
         return false;
     }
     if (!has_result || given.is_page_skipped) {
-        return cli_folder_commit(&folder);
+        return cli_folder_commit(&folder, CLI_NAMES_RUN, given.script.decisions_path);
     }
     int error = report_run_write(folder.temporary, cli_data_path("reports/plots"), note);
     *has_page_out = error == 0;
@@ -275,7 +275,7 @@ static bool write_folder(const struct run *run, bool *has_page_out)
     } else if (note[0] != '\0') {
         cli_error("warning: %s", note);
     }
-    return cli_folder_commit(&folder);
+    return cli_folder_commit(&folder, CLI_NAMES_RUN, given.script.decisions_path);
 }
 
 /* With --json even a scenario that never ran gives an object. */
@@ -441,10 +441,9 @@ static int run_and_tell(struct run *run, struct atomic_file *trace)
 /* Finds problems with the outputs before the run. Returns false after printing an error. */
 static bool open_outputs(struct atomic_file *trace, struct atomic_file *junit)
 {
-    if (cli_is_same_file(given.script.path, given.junit)) {
-        return cli_refuse("--junit %s would overwrite the scenario", given.junit);
-    }
-    return (given.out == NULL || cli_folder_check(given.out)) &&
+    const char *names =
+        given.script.driver != NULL ? "@(" CLI_NAMES_RUN "|" CLI_NAMES_LOGS ")" : CLI_NAMES_RUN;
+    return (given.out == NULL || cli_folder_check(given.out, names)) &&
            (given.trace == NULL || cli_file_open(trace, given.trace)) &&
            (given.junit == NULL || cli_file_open(junit, given.junit));
 }
@@ -545,6 +544,7 @@ static const struct cli_option option_rows[] = {
              "leader, votes, log position, readiness, queues, missing files and pending work; "
              "repeatable. The time may be in the final checks. The run stays the same"},
     {"--trace", "FILE", .file = &given.trace, .is_output = true, .take = take_trace,
+     .mark = "{\"@(time_ns|displayTimeUnit)\":*",
      .help = "records all events. FILE.json opens in ui.perfetto.dev, and FILE.jsonl has one event "
              "per line"},
     {"--trace-nodes", "NAME,...", .take = cli_take_trace_nodes,

@@ -303,7 +303,7 @@ static int write_folder(const char *out, json_t *explanation)
         atomic_folder_drop(&folder);
         return cli_error("%s: the page cannot be written", out);
     }
-    return cli_folder_commit(&folder) ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
+    return cli_folder_commit(&folder, "index.html", NULL) ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
 }
 
 static int explain(json_t *explanation)
@@ -336,7 +336,8 @@ static int explain_command(void)
     given.request.cpu_max_s = given.request.budget_s > 0 ? 0 : EXPLAIN_CPU_MAX_S;
     given.request.jobs =
         given.request.jobs != 0 ? given.request.jobs : cli_default_jobs(EXPLAIN_JOBS_MAX);
-    bool is_ready = prepare(plan) && (given.out == NULL || cli_folder_check(given.out));
+    bool is_ready =
+        prepare(plan) && (given.out == NULL || cli_folder_check(given.out, "index.html"));
     return is_ready ? search(explain) : CLI_EXIT_WRONG;
 }
 

@@ -47,7 +47,7 @@ void cli_complete_described(void);
  * --budget limits the whole command. --timeout limits one run, and exceeding it is an error. */
 /* clang-format off */
 #define CLI_RELEASE    "--release", "RELEASE"
-#define CLI_JUNIT      "--junit", "FILE", .is_output = true
+#define CLI_JUNIT      "--junit", "FILE", .is_output = true, .mark = "<?xml*<testsuite?name=?replisim*"
 #define CLI_OUT_FILE   "--out", "FILE", .alias = "-o", .is_output = true
 #define CLI_OUT_FOLDER "--out", "DIR", .alias = "-o"
 #define CLI_VERBOSE    "--verbose", .alias = "-v"

@@ -5,7 +5,6 @@
 #include <unistd.h>
 
 #include "sim/base/json_value.h"
-#include "sim/base/text.h"
 #include "sim/cli/commands/commands.h"
 
 static const char *path_in(const char *folder, const char *name)
@@ -34,16 +33,22 @@ static bool has_only_errors(const char *path)
     return status == SWEEP_OK && !has_result;
 }
 
-bool cli_has_foreign_report(const char *folder)
+/* Returns false after printing an error if the path names something other than a sweep's database. */
+static bool check_previous(const char *path)
 {
-    /* reports/lag/markdown.lua ends the file with this line. */
-    static const char MARK[] = "<!-- replisim -->\n";
-    const char *path = path_in(folder, "report.md");
-    struct sim_text text;
-    if (sim_text_read_any(path, SIM_TEXT_BYTES_MAX, &text) != 0) {
-        return access(path, F_OK) == 0;
-    }
-    return !cli_has_ending(cli_keep(text.bytes), MARK);
+    char note[SWEEP_NOTE_BYTES];
+    struct sweep_db *db;
+    return cli_is_missing(path) ||
+           (sweep_db_read(path, &db, note) == SWEEP_OK && sweep_db_close(db, note) == SWEEP_OK) ||
+           cli_refuse("%s; move it or choose another folder for --out", note);
+}
+
+bool cli_sweep_folder_check(const char *folder, bool has_own_db)
+{
+    return cli_folder_check(folder, CLI_NAMES_REPORT) &&
+           cli_path_claim("--out", path_in(folder, "report.md"), false) &&
+           (!has_own_db || (cli_path_claim("--out", path_in(folder, "results.db"), false) &&
+                            cli_path_claim("--out", path_in(folder, "previous.db"), false)));
 }
 
 bool cli_sweep_folder_open(const char *folder, const char **db_path,
@@ -60,6 +65,9 @@ bool cli_sweep_folder_open(const char *folder, const char **db_path,
     if (status == SWEEP_ERR_OTHER && is_replaced) {
         /* The earlier runs are kept, since they may have taken hours and --resume is easy to forget. */
         const char *previous = path_in(folder, "previous.db");
+        if (!check_previous(previous)) {
+            return false;
+        }
         if ((has_only_errors(*db_path) ? unlink(*db_path) : rename(*db_path, previous)) != 0) {
             return cli_refuse("%s: cannot be written: %s", previous, strerror(errno));
         }
@@ -70,7 +78,7 @@ bool cli_sweep_folder_open(const char *folder, const char **db_path,
     }
     /* The verdict of an earlier sweep must not remain if this one writes no page. */
     (void)unlink(path_in(folder, "index.html"));
-    if (!cli_has_foreign_report(folder)) {
+    if (!cli_folder_has_foreign(folder, "report.md")) {
         (void)unlink(path_in(folder, "report.md"));
     }
     return true;

@@ -5,6 +5,8 @@
 
 #include "sim/tools/search/sweep/db.h"
 
+/* Checks that the sweep would replace neither a user's file nor another output. */
+bool cli_sweep_folder_check(const char *folder, bool has_own_db);
 /* Creates the folder, and opens the database like sweep_db_open. If `*db_path` is NULL, it is set to the folder's own
  * database. */
 bool cli_sweep_folder_open(const char *folder, const char **db_path,
@@ -12,8 +14,5 @@ bool cli_sweep_folder_open(const char *folder, const char **db_path,
                            struct sweep_db **db_out);
 /* Writes the pages from the closed database, and prints their path unless `is_quiet`. */
 bool cli_sweep_folder_finish(const char *folder, const char *db_path, bool is_quiet);
-
-/* Returns true if the folder has a report.md that replisim did not write, and must therefore keep. Prints nothing. */
-bool cli_has_foreign_report(const char *folder);
 
 #endif

@@ -98,9 +98,7 @@ bool cli_file_open(struct atomic_file *output, const char *path);
 bool cli_file_commit(struct atomic_file *output);
 bool cli_file_write(const char *path, const char *text);
 bool cli_file_write_view(const char *path, const char *view, json_t *document); /* borrows it */
-bool cli_folder_check(const char *path);
-bool cli_folder_open(struct atomic_folder *folder, const char *path);
-bool cli_folder_commit(struct atomic_folder *folder);
+bool cli_folder_open(struct atomic_folder *folder, const char *path); /* see ownership.h */
 /* These functions create an output folder, or the folder of an output file, before the work begins. */
 bool cli_folder_make(const char *path);
 bool cli_file_make_folder(const char *path);
@@ -112,7 +110,7 @@ void cli_remove_unused_folders(void);
 struct sim_world;
 
 double cli_watch_now(void); /* seconds of a monotonic clock */
-/* From now on a time-out (0: none), SIGINT and SIGTERM interrupt the world that is watched. */
+/* From now on a time-out (0: none), SIGINT, SIGTERM and SIGHUP interrupt the world that is watched. */
 void cli_watch_begin(double timeout_s);
 /* In a worker: a time-out alone (0: none). */
 void cli_watch_alarm(double timeout_s);

@@ -161,6 +161,17 @@ static void record(const struct cli_option *row, const char *value)
     }
 }
 
+/* Keeps output files from replacing a file or folder that another option names. */
+static bool claim_input(const struct cli_option *row, const char *value)
+{
+    if (value == NULL || row->is_output) {
+        return true;
+    }
+    const bool is_path = row->folder != NULL || row->parameters != NULL || row->config != NULL ||
+                         strcmp(row->value_name, "FILE") == 0;
+    return !is_path || cli_path_claim(long_name(row), value, false);
+}
+
 /* `value` is NULL for a flag. */
 static bool convert(const struct cli_option *row, const char *value)
 {
@@ -249,7 +260,7 @@ static bool parse_option(struct parser *parser, const char *argument)
     }
     parser->has_value[index] = value != NULL;
     record(row, value);
-    return convert(row, value);
+    return claim_input(row, value) && convert(row, value);
 }
 
 static bool parse_word(const struct cli_command *command, const char *word)
@@ -285,10 +296,13 @@ bool cli_parse(const struct cli_command *command, int argc, char **argv)
     return is_valid;
 }
 
-static bool make_output_folders(const struct cli_command *command)
+static bool prepare_output_files(const struct cli_command *command)
 {
     for (const struct cli_option *row = command->options; !cli_option_is_end(row); row++) {
-        if (row->is_output && *row->file != NULL && !cli_file_make_folder(*row->file)) {
+        const char *path = row->is_output ? *row->file : NULL;
+        if (path != NULL &&
+            !(cli_file_make_folder(path) && cli_path_claim(row->name, path, true) &&
+              (row->mark == NULL || cli_report_check(row->name, path, row->mark)))) {
             return false;
         }
     }
@@ -299,5 +313,5 @@ int cli_execute(const struct cli_command *command, int argc, char **argv)
 {
     cli_command_name = command->name;
     bool is_parsed = (command->parse != NULL ? command->parse : cli_parse)(command, argc, argv);
-    return is_parsed && make_output_folders(command) ? command->run() : CLI_EXIT_WRONG;
+    return is_parsed && prepare_output_files(command) ? command->run() : CLI_EXIT_WRONG;
 }

@@ -8,6 +8,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/cli/common/cli.h"
+#include "sim/cli/common/ownership.h"
 #include "sim/tools/node/settings.h"
 
 struct cli_words {
@@ -35,6 +36,8 @@ struct cli_option {
     const char **text, **file, **folder; /* `file` and `folder` also get path completion. */
     struct cli_words *list;
     bool is_output; /* The command writes `file`, so its folder is created first. */
+    const char
+        *mark; /* The output is a report, and replaces only a file with this mark (ownership.h). */
 
     /* These variables receive the option's value after it is validated and converted. */
     uint64_t *number;
@@ -87,7 +90,7 @@ struct cli_command {
     int (*run)(void);     /* Returns the exit code. */
 };
 
-/* Parses the arguments after argv[0], creates the folders of output files, and runs the command.
+/* Parses the arguments after argv[0], checks the output files and creates their folders, and runs the command.
  * Returns the exit code. */
 int cli_execute(const struct cli_command *command, int argc, char **argv);
 /* Stores the arguments after argv[0] in their targets. Returns false after printing an error. */

@@ -34,29 +34,18 @@ bool cli_file_write_view(const char *path, const char *view, json_t *document)
            cli_file_commit(&output);
 }
 
-bool cli_folder_check(const char *path)
-{
-    struct sim_builder error = {0};
-    return atomic_folder_check(path, &error) || cli_fail_with(&error);
-}
-
 bool cli_folder_open(struct atomic_folder *folder, const char *path)
 {
     struct sim_builder error = {0};
     return atomic_folder_open(folder, path, &error) || cli_fail_with(&error);
 }
 
-bool cli_folder_commit(struct atomic_folder *folder)
-{
-    struct sim_builder error = {0};
-    return atomic_folder_commit(folder, &error) || cli_fail_with(&error);
-}
-
 bool cli_folder_make(const char *path)
 {
     struct sim_builder error = {0};
-    return cli_folder_check(path) &&
-           (atomic_folder_make(path, &created_folders, &error) || cli_fail_with(&error));
+    return (atomic_folder_check(path, &error) &&
+            atomic_folder_make(path, &created_folders, &error)) ||
+           cli_fail_with(&error);
 }
 
 bool cli_file_make_folder(const char *path)

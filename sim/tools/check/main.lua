@@ -78,6 +78,7 @@ local verdict = require "sim.tools.check.runs.verdict"
 
 ---@class preflight.Response has either a refusal or all other members
 ---@field refusal? string
+---@field is_folder_refused? boolean a refusal that the host has printed
 ---@field document? table for the views
 ---@field json? table for --json
 ---@field files? {name: string, text: string}[] the scenarios and patches
@@ -205,6 +206,13 @@ local function add_scenarios(files, outcomes)
   return files
 end
 
+--- Returns a pattern of fnmatch(3) for the files that add_scenarios may add.
+local function scenario_names(plan)
+  local names = list.map(plan, function(operation) return operation.text and operation.name end)
+  return ("@(%s)?(%s)?(%s).lua")
+    :format(table.concat(names, "|"), report.FIXED_SUFFIX, report.SMALL_SUFFIX)
+end
+
 local function run_plan(context, plan)
   local unrun = list.map(plan, function(operation) return judge.judge(context, operation, {}) end)
   local has_conflict = context.known and baseline.accept(context, context.known, unrun)
@@ -235,6 +243,7 @@ function main.check(request)
   context, cause = make_context(request, runner, known)
   if context then plan, cause = operations.plan(context) end
   if not (context and plan) then return { refusal = cause } end
+  if not native.check_folder(scenario_names(plan)) then return { is_folder_refused = true } end
 
   for _, text in ipairs(load.list_warnings(context.load)) do
     table.insert(context.warnings, text)

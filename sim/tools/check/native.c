@@ -202,6 +202,12 @@ static int walk_seconds(lua_State *lua)
     return 1;
 }
 
+static int check_folder(lua_State *lua)
+{
+    lua_pushboolean(lua, host_of(lua)->check_folder(luaL_checkstring(lua, 1)));
+    return 1;
+}
+
 static int make_folder(lua_State *lua)
 {
     lua_pushstring(lua, host_of(lua)->make_folder());
@@ -215,11 +221,15 @@ struct main_call {
 
 static void call_main(lua_State *lua, void *context)
 {
-    static const luaL_Reg functions[] = {
-        {"import_objects", import_objects}, {"run", run},
-        {"parse_quantity", parse_quantity}, {"walk_seconds", walk_seconds},
-        {"show_progress", show_progress},   {"print_line", print_line},
-        {"make_folder", make_folder},       {NULL, NULL}};
+    static const luaL_Reg functions[] = {{"import_objects", import_objects},
+                                         {"run", run},
+                                         {"parse_quantity", parse_quantity},
+                                         {"walk_seconds", walk_seconds},
+                                         {"show_progress", show_progress},
+                                         {"print_line", print_line},
+                                         {"check_folder", check_folder},
+                                         {"make_folder", make_folder},
+                                         {NULL, NULL}};
     struct main_call *call = context;
     lua_getglobal(lua, "require");
     lua_pushliteral(lua, "sim.tools.check.model.native");

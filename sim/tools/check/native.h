@@ -16,6 +16,8 @@ struct preflight_host {
     /* `share` estimates how much of the whole check is done. */
     void (*show_progress)(const char *title, uint64_t run_count, double share);
     void (*print_line)(const char *text); /* on standard error */
+    /* Takes a pattern for the scenarios to write. Returns false after printing why --out cannot be used. */
+    bool (*check_folder)(const char *scenarios);
     /* Creates the directory that takes the place of --out, and returns its path, or NULL if it cannot. */
     const char *(*make_folder)(void);
 };

@@ -153,15 +153,15 @@ static void run_jobs(struct search_reruns *reruns, struct rerun_job *jobs, size_
     char note[PROCESS_NOTE_BYTES];
     for (size_t i = 0; i < count; i++) {
         struct rerun_job *job = &jobs[i];
-        while (!process_pool_has_room(pool)) {
+        while (!process_pool_has_room(pool) && !reruns->is_interrupted()) {
             (void)process_pool_wait(pool, 1);
         }
-        if (worst_run_text(job, "fingerprint") != NULL && can_rerun_job(job) &&
-            process_pool_start(pool, job, note) != 0) {
+        if (!reruns->is_interrupted() && worst_run_text(job, "fingerprint") != NULL &&
+            can_rerun_job(job) && process_pool_start(pool, job, note) != 0) {
             give_up(job, note, "");
         }
     }
-    while (process_pool_running(pool) > 0) {
+    while (process_pool_running(pool) > 0 && !reruns->is_interrupted()) {
         (void)process_pool_wait(pool, 1);
     }
     process_pool_free(pool);

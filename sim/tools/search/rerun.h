@@ -9,7 +9,8 @@
 struct search_reruns {
     /* The caller sets these members, and zeroes the others. */
     uint32_t jobs;
-    double (*now)(void);               /* seconds of a monotonic clock */
+    double (*now)(void); /* seconds of a monotonic clock */
+    bool (*is_interrupted)(void);
     int (*run)(int argc, char **argv); /* Executes `replisim run`, and returns its exit code. */
 
     /* A temporary folder with a subfolder for each run, which the caller removes. */

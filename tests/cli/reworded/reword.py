@@ -39,6 +39,7 @@ EXCEPTIONS = [
     ("sim/tools/search/shrink/lua_tree.lua", ""),  # Lua operators
     ("sim/tools/search/sweep/db_", r"^(stretch|server), |\+ \?"),  # parts of SQL statements
     ("reports/lag/plots.lua", ""), ("reports/run/plots.lua", ""), ("reports/run/gnuplot.lua", ""),  # gnuplot commands
+    ("sim/cli/common/ownership.c", r"\*"),  # patterns for the content of files
     ("reports/run/timeline_plot.lua", "EOD| = %"),
 ]
 

@@ -145,6 +145,7 @@ local releases = require "sim.base.lua.releases"
 ---@field print_line fun(text: string) on standard error
 --- Returns the estimate of sim/base/walk_cost.h.
 ---@field walk_seconds fun(release: string, files: integer, files_per_s: number, high_water: integer): number
+---@field check_folder fun(scenarios: string): boolean see native.h
 ---@field make_folder fun(): string? creates a temporary directory that takes the place of --out
 local native = {}
 
