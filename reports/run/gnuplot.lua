@@ -150,7 +150,9 @@ function Script:run()
   local code, errors = self.output.gnuplot(table.concat(self.lines, "\n"))
   if code == 0 then return nil end
   for _, name in ipairs(self.files) do self.output.remove(name) end
-  if code == EXIT_NOT_INSTALLED then return "gnuplot is not installed: the report has no plots" end
+  if code == EXIT_NOT_INSTALLED and errors == "" then
+    return "gnuplot is not installed: the report has no plots"
+  end
   local message = errors:reverse():match("%S[^\n]*") or "" -- The last line has the cause.
   return ("the report has no plots, because gnuplot failed with exit code %d: %s")
     :format(code, make_printable(message:reverse():match("%s*(.*)")))

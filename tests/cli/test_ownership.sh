@@ -73,6 +73,9 @@ echo mine >old/usage.csv
 keeps old/usage.csv "run tiny.lua --out old"
 rm old/usage.csv
 works "run tiny.lua --out old"
+# An earlier release, or a redirection, writes there again without updating the list.
+cp "$sources/tests/data/stored/result.json" "$sources/tests/data/stored/lag.csv" old
+works "run tiny.lua --out old"
 # Version 0.2.0 listed names without digests.
 cp "$sources"/tests/data/stored/check/node-*.lua old
 printf '\nnode-loss.lua\nscale.lua\n' >old/.replisim-files
@@ -81,6 +84,10 @@ works "$check --no-fixes --out old"
 if [ -e old/node-loss.lua ] || [ ! -e old/node-drain.lua ] || [ ! -e old/scale.lua ]; then
     fail "a list of names: $(ls old)"
 fi
+
+works "$sweep --out old"
+echo mine >old/previous.db
+keeps old/previous.db "$sweep --out old"
 
 # ---- Reports ----
 echo '{"mine": 1}' >mine.json

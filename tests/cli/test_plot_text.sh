@@ -40,10 +40,10 @@ drawn out/index.html
 grep -q 'é\.\.é' out/index.html || fail "a long text is not shortened between letters"
 
 mkdir bin
-printf '#!/bin/sh\necho plot >&2\necho "  line 3: <no> such plot" >&2\necho >&2\nexit 1\n' >bin/gnuplot
+printf '#!/bin/sh\necho plot >&2\necho "  line 3: <no> such plot" >&2\necho >&2\nexit 127\n' >bin/gnuplot
 chmod +x bin/gnuplot
 PATH=$scratch/bin:$PATH
 run run tiny.lua --set text=a --out failed
-expect 0 'gnuplot failed with exit code 1: line 3: <no> such plot$' "an error of gnuplot"
+expect 0 'gnuplot failed with exit code 127: line 3: <no> such plot$' "an error of gnuplot"
 grep -q '&lt;no&gt; such plot' failed/index.html || fail "the page does not show the error"
 finish

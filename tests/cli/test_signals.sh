@@ -27,13 +27,14 @@ for signal in TERM INT HUP; do
     grep -q '"ran":1,' out.txt || fail "SIG$signal: the run is not repeated: $(cat out.txt)"
 done
 
-# A signal that arrives during the plots leaves no incomplete report.
+# A signal that arrives during the plots leaves neither an incomplete report nor the earlier one.
+run sweep long.lua --seeds 1 --set seconds=1 --out report
 mkdir bin
 # shellcheck disable=SC2016 # for the mock
 printf '#!/bin/sh\n[ -e "$0.done" ] || kill $PPID\n: >"$0.done"\nkill $$\n' >bin/gnuplot
 chmod +x bin/gnuplot
 PATH=$scratch/bin:$PATH
 run sweep long.lua --seeds 1 --set seconds=1 --out report
-expect 130 '' "a signal during the plots"
-[ "$(ls -A report)" = results.db ] || fail "an interrupted report leaves: $(ls -A report)"
+expect 130 'interrupted after the last run' "a signal during the plots"
+[ "$(LC_ALL=C ls -Am report)" = '.replisim-files, previous.db, results.db' ] || fail "an interrupted report leaves: $(ls -A report)"
 finish

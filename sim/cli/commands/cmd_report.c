@@ -172,7 +172,8 @@ static bool write_pages(json_t *document, const char *plots)
         cli_error("warning: %s", note);
     }
     if (cli_folder_has_foreign(given.out, "report.md")) {
-        cli_error("warning: %s/report.md was not written by replisim, and is kept; move it to get "
+        cli_error("warning: %s/report.md was not written by replisim or was edited, and is kept; "
+                  "move it to get "
                   "the report as Markdown",
                   given.out);
         (void)remove(cli_keep(sim_format("%s/report.md", folder.temporary)));

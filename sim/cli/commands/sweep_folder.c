@@ -40,7 +40,9 @@ static bool check_previous(const char *path)
     struct sweep_db *db;
     return cli_is_missing(path) ||
            (sweep_db_read(path, &db, note) == SWEEP_OK && sweep_db_close(db, note) == SWEEP_OK) ||
-           cli_refuse("%s; move it or choose another folder for --out", note);
+           cli_refuse(
+               "%s: is not the database of a sweep; move it or choose another folder for --out",
+               path);
 }
 
 bool cli_sweep_folder_check(const char *folder, bool has_own_db)
@@ -77,9 +79,11 @@ bool cli_sweep_folder_open(const char *folder, const char **db_path,
         return cli_refuse("%s", note);
     }
     /* The verdict of an earlier sweep must not remain if this one writes no page. */
-    (void)unlink(path_in(folder, "index.html"));
-    if (!cli_folder_has_foreign(folder, "report.md")) {
-        (void)unlink(path_in(folder, "report.md"));
+    struct atomic_folder empty;
+    if (!cli_folder_open(&empty, folder) ||
+        !cli_folder_commit(&empty, "@(report.md|" CLI_NAMES_REPORT ")", NULL)) {
+        (void)sweep_db_close(*db_out, note);
+        return false;
     }
     return true;
 }

@@ -19,12 +19,11 @@
 #define MARK_BYTES_MAX (1u << 20)
 #define MARK_PAGE      "<!DOCTYPE html>*var(--ground); color: var(--ink); font: 15px/1.5*"
 
-/* How to recognise a file that the list lacks. Its `companions` must be recognised in the same way, which shows that
- * the whole output was written without a list. */
+/* How to recognise a file without its digest. Its `companions` must be recognised too. If the list lacks the file, it must
+ * also lack them, which shows that the whole output was written without a list. */
 static const struct known_file {
     const char *names, *mark, *companions[2];
-    bool
-        is_baseline; /* Users replace it with the output of another check, so its digest is ignored. */
+    bool is_editable; /* Users edit such files, so a digest in the list must match. */
 } KNOWN_FILES[] = {
     {"index.html", .mark = MARK_PAGE},
     {"result.json", .mark = "{\"scenario\":*\"verdict\":*\"fingerprint\":*"},
@@ -33,14 +32,14 @@ static const struct known_file {
     {CLI_NAMES_RUN_PLOTS ".png", "?PNG*", .companions = {"result.json"}},
     {CLI_NAMES_LOGS, "*", .companions = {"result.json"}},
     {"report.csv", .mark = "scenario,node,statistic,value,*"},
-    {"report.md", .mark = "*<!-- replisim -->\n"},
+    {"report.md", .mark = "*<!-- replisim -->\n", .is_editable = true},
     {"scenario-*.html", MARK_PAGE, .companions = {"report.csv"}},
     {"@(over-time|percentiles).svg", "*GNUPLOT*", .companions = {"report.csv"}},
-    {"check?(-failed|-failed-2).json", "{*\"assumed\":*\"replisim check*", .is_baseline = true},
-    {CLI_NAMES_FIXES, "*", .companions = {"check.json", "index.html"}},
+    {"check?(-failed|-failed-2).json", .mark = "{*\"assumed\":*\"replisim check*"},
+    {CLI_NAMES_FIXES, "*", .companions = {"check.json", "index.html"}, .is_editable = true},
     {"@(rolling-restart|pod-crash|node-drain|@(node|zone)-loss|partition|scale|delete-all|"
      "upgrade?(-fault|-pause)|rollback?(-midway|-late))?(-fixed)?(-small).lua",
-     "--*`replisim check`*", .companions = {"check.json", "index.html"}},
+     "--*`replisim check`*", .companions = {"check.json", "index.html"}, .is_editable = true},
     {"fuzz-*.json", .mark = "{*\"replisim_fuzz\":*"},
     {NULL},
 };
@@ -124,16 +123,19 @@ static bool is_ours(const char *list, const char *path)
     while (known->names != NULL && !has_name(path, known->names)) {
         known += 1;
     }
-    if (is_listed(list, path_name(path), "\t") && !known->is_baseline) {
-        return size_of(path) >= 0 && is_listed(list, list_line(path), "\n");
+    const bool has_digest = is_listed(list, path_name(path), "\t");
+    if (has_digest && size_of(path) >= 0 && is_listed(list, list_line(path), "\n")) {
+        return true;
     }
     if (is_listed(list, path_name(path), "\n")) {
         return has_mark(path, known->names != NULL ? known->mark : "*");
     }
-    bool is_known = known->names != NULL && has_mark(path, known->mark);
+    bool is_known =
+        known->names != NULL && !(has_digest && known->is_editable) && has_mark(path, known->mark);
     for (size_t index = 0; is_known && index < 2 && known->companions[index] != NULL; index += 1) {
         const char *name = known->companions[index];
-        is_known = !is_listed(list, name, "") && is_ours(list, join(parent_of(path), name));
+        is_known = (has_digest || !is_listed(list, name, "")) &&
+                   is_ours(list, join(parent_of(path), name));
     }
     return is_known;
 }

@@ -1,8 +1,8 @@
 /* replisim replaces or removes only the files that it wrote.
  *
- * A hidden file in each output folder lists the name and the digest of what replisim wrote there. A file that was edited
- * since then belongs to the user. Single files, and the folders of releases that kept no such list, are recognised by a
- * mark in their content. An empty file has nothing to lose, and may be replaced.
+ * A hidden file in each output folder lists the name and the digest of what replisim wrote there. A scenario, patch or
+ * Markdown report that was edited since then belongs to the user. Other files are also recognised by a mark in their
+ * content, since an earlier release or a redirection writes them without the list. An empty file may be replaced.
  *
  * `names` is an extended pattern of fnmatch(3) for the files that a command may write into a folder. A mark is such a
  * pattern for the content of a file. Unless noted, the functions return false after printing an error. */
