@@ -14,4 +14,4 @@ replisim_add_accuracy(check_screen check_shortcuts.py screen)
 replisim_add_accuracy(check_less_data check_shortcuts.py less_data)
 
 add_test(NAME rules.accuracy COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_accuracy.py)
-set_tests_properties(rules.accuracy PROPERTIES LABELS "unit;source" TIMEOUT 120)
+set_tests_properties(rules.accuracy PROPERTIES LABELS "unit;source")

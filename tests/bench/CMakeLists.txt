@@ -74,4 +74,4 @@ else()
 endif()
 
 add_test(NAME rules.benchmarks COMMAND python3 ${here}/test_judge.py ${benchmarks})
-set_tests_properties(rules.benchmarks PROPERTIES LABELS "unit;source" TIMEOUT 120)
+set_tests_properties(rules.benchmarks PROPERTIES LABELS "unit;source")

@@ -4,7 +4,7 @@ foreach(script IN LISTS scripts)
     string(REGEX REPLACE ".*/test_(.*)\\.sh$" "cli.\\1" name ${script})
     add_test(NAME ${name} COMMAND sh ${script} $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR}
         ${CMAKE_BINARY_DIR})
-    set_tests_properties(${name} PROPERTIES LABELS sim TIMEOUT 600 SKIP_RETURN_CODE 77)
+    set_tests_properties(${name} PROPERTIES LABELS sim SKIP_RETURN_CODE 77)
 endforeach()
 # The sanitizers skip the slow tests. The tests of sim/ and reports/ cover the commands that these run.
 set_tests_properties(cli.check_clients cli.check_delivery cli.check_fields cli.check_fixes cli.check_operations
@@ -24,7 +24,7 @@ set_tests_properties(cli.arc_mock cli.calibrate cli.conform cli.conform_listen c
 set_tests_properties(cli.bundled cli.live_verdicts cli.fuzz_command cli.fuzz_leaks cli.fuzz_verdicts cli.fuzz_waits
     cli.peer_mistakes PROPERTIES LABELS heavy)
 # This test waits for two minutes, so it starts first.
-set_tests_properties(cli.live_scenarios PROPERTIES LABELS slow COST 1000 TIMEOUT 600)
+set_tests_properties(cli.live_scenarios PROPERTIES LABELS slow COST 1000)
 # These tests feed the program files and arguments, so every submission runs them under the sanitizers.
 set_tests_properties(cli.bad_input cli.decisions cli.declare
     cli.encodings cli.import_formats cli.import_k8s cli.options cli.stored cli.values

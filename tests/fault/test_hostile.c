@@ -751,5 +751,3 @@ TEST(names_are_known)
     ck_assert(!fault_hostile_parse(rp_view_text("none"), &kind));
     ck_assert(!fault_hostile_parse(rp_view_text("stall "), &kind));
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

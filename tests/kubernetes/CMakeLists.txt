@@ -4,16 +4,16 @@ foreach(part IN LISTS parts)
     string(REGEX REPLACE ".*/_(.*)\\.lua$" "\\1" name ${part})
     add_test(NAME kubernetes.${name}
         COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/rules.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR} ${name})
-    set_tests_properties(kubernetes.${name} PROPERTIES LABELS sim TIMEOUT 120)
+    set_tests_properties(kubernetes.${name} PROPERTIES LABELS sim)
 endforeach()
 
 add_test(NAME kubernetes.service
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/service.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
-set_tests_properties(kubernetes.service PROPERTIES LABELS sim TIMEOUT 120)
+set_tests_properties(kubernetes.service PROPERTIES LABELS sim)
 
 function(random_test name seeds label)
     add_test(NAME ${name} COMMAND replisim sweep ${CMAKE_CURRENT_SOURCE_DIR}/random.lua --seeds ${seeds} --quiet)
-    set_tests_properties(${name} PROPERTIES LABELS ${label} TIMEOUT 600)
+    set_tests_properties(${name} PROPERTIES LABELS ${label})
 endfunction()
 random_test(kubernetes.random 1..20 sim)
 random_test(kubernetes.random.many_seeds 21..1000 long)

@@ -10,9 +10,9 @@ endif()
 add_test(NAME layering.self_test
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/self_test.sh ${layering} ${CMAKE_C_COMPILER})
 add_test(NAME format COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/format.sh ${CMAKE_SOURCE_DIR})
-set_tests_properties(layering.calls layering.symbols PROPERTIES LABELS unit TIMEOUT 600)
+set_tests_properties(layering.calls layering.symbols PROPERTIES LABELS unit)
 # These tests read only the sources, so one build is enough to run them.
-set_tests_properties(layering.arrows layering.self_test format PROPERTIES LABELS "unit;source" TIMEOUT 600)
+set_tests_properties(layering.arrows layering.self_test format PROPERTIES LABELS "unit;source")
 set_tests_properties(format PROPERTIES SKIP_RETURN_CODE 77)
 
 # Check that the tests named in the docs exist, and that this check fails on an unknown name.
@@ -23,11 +23,11 @@ add_test(NAME docs.named_tests
 file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/wrong.md "`test_frame: no_such_claim`\n")
 add_test(NAME docs.named_tests_fires
     COMMAND sh ${named} ${CMAKE_SOURCE_DIR} ${CMAKE_CURRENT_BINARY_DIR}/wrong.md)
-set_tests_properties(docs.named_tests docs.named_tests_fires PROPERTIES LABELS "unit;source" TIMEOUT 60)
+set_tests_properties(docs.named_tests docs.named_tests_fires PROPERTIES LABELS "unit;source")
 set_tests_properties(docs.named_tests_fires PROPERTIES WILL_FAIL TRUE)
 
 # Check that the paths and functions named in the guides to the code exist, and that this check reports wrong names.
 set(named_code ${CMAKE_CURRENT_SOURCE_DIR}/named_code.py)
 add_test(NAME docs.named_code COMMAND python3 ${named_code} ${CMAKE_SOURCE_DIR} docs/tour.md docs/architecture.md)
 add_test(NAME docs.named_code_fires COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_named_code.sh ${named_code})
-set_tests_properties(docs.named_code docs.named_code_fires PROPERTIES LABELS "unit;source" TIMEOUT 60)
+set_tests_properties(docs.named_code docs.named_code_fires PROPERTIES LABELS "unit;source")

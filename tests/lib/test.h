@@ -19,7 +19,6 @@ struct test_options {
     void (*setup)(void); /* The fixture runs in the process of the test. */
     void (*teardown)(void);
     bool has_no_fixture;   /* The fixture of TEST_DEFAULTS does not apply. */
-    double timeout_s;      /* Zero selects the default of the file, or libcheck's. */
     int signal;            /* The test passes only if this signal ends it. */
     bool is_left_out;      /* The test does not run with these program arguments. */
     const TTest *function; /* TEST sets this member. */
@@ -38,7 +37,7 @@ int test_prepare(int argument_count, char **arguments);
 #define TEST_RUN     (-1)
 #define TEST_SKIPPED 77
 
-/* Sets the fixture and the time limit for all tests of the file that do not name their own. */
+/* Sets the fixture for all tests of the file that do not name their own. */
 struct test_options test_defaults(void);
 #define TEST_DEFAULTS(...)                                                                         \
     struct test_options test_defaults(void)                                                        \

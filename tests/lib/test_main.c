@@ -8,6 +8,9 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+/* This limit only guards against hangs. It is below ctest's, so that libcheck can name the test that hangs. */
+#define TIMEOUT_S "600"
+
 static struct test_entry *entries; /* sorted by line */
 
 void test_register(struct test_entry *entry)
@@ -37,14 +40,10 @@ static TCase *create_libcheck_case(const struct test_options *test)
     const struct test_options defaults = test_defaults();
     const bool has_own_fixture = test->has_no_fixture || test->setup != NULL;
     const struct test_options *fixture = has_own_fixture ? test : &defaults;
-    const double timeout_s = test->timeout_s > 0 ? test->timeout_s : defaults.timeout_s;
     const int end = test->first == 0 && test->end == 0 ? 1 : test->end;
 
     TCase *test_case = tcase_create(test->function->name);
     tcase_add_checked_fixture(test_case, fixture->setup, fixture->teardown);
-    if (timeout_s > 0) {
-        tcase_set_timeout(test_case, timeout_s);
-    }
     tcase_add_loop_test_raise_signal(test_case, test->function, test->signal, test->first, end);
     return test_case;
 }
@@ -66,6 +65,7 @@ int main(int argument_count, char **arguments)
     if (code != TEST_RUN) {
         return code;
     }
+    (void)setenv("CK_DEFAULT_TIMEOUT", TIMEOUT_S, 0);
     Suite *suite = suite_create(arguments[0]);
     for (const struct test_entry *entry = entries; entry != NULL; entry = entry->next) {
         const struct test_options test = entry->options();

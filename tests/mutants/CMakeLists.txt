@@ -1,7 +1,7 @@
 add_test(NAME rules.mutants COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/check.sh ${CMAKE_SOURCE_DIR})
 add_test(NAME rules.mutants_fires
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_check.sh ${CMAKE_CURRENT_SOURCE_DIR}/check.sh)
-set_tests_properties(rules.mutants rules.mutants_fires PROPERTIES LABELS unit TIMEOUT 60
+set_tests_properties(rules.mutants rules.mutants_fires PROPERTIES LABELS unit
     SKIP_RETURN_CODE 77)
 
 # The bench plants defects in the build of the preset `check`.
@@ -9,8 +9,8 @@ if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/check")
     set(bench sh ${CMAKE_CURRENT_SOURCE_DIR}/run.sh --no-build)
     add_test(NAME mutants.bench COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_run.sh ${CMAKE_SOURCE_DIR})
     add_test(NAME mutants.canary COMMAND ${bench} --canary)
-    set_tests_properties(mutants.bench PROPERTIES LABELS slow TIMEOUT 300)
-    set_tests_properties(mutants.canary PROPERTIES LABELS slow TIMEOUT 120)
+    set_tests_properties(mutants.bench PROPERTIES LABELS slow)
+    set_tests_properties(mutants.canary PROPERTIES LABELS slow)
     add_test(NAME mutants.named COMMAND ${bench} --jobs 2 --named=scenario,unit,sweep,conform,listen,fuzz)
     # This test builds the program of the preset `asan`, unless that is up to date.
     add_test(NAME mutants.named_sanitized COMMAND ${bench} --jobs 2 --named=sanitized)
@@ -26,7 +26,7 @@ foreach(kind conform listen)
     set(check sh ${CMAKE_CURRENT_SOURCE_DIR}/${kind}.sh $<TARGET_FILE:replisim> $<TARGET_FILE:replisim>)
     add_test(NAME mutants.${kind}_none COMMAND ${check})
     add_test(NAME mutants.${kind}_not_found COMMAND ${check} json-syntax)
-    set_tests_properties(mutants.${kind}_none mutants.${kind}_not_found PROPERTIES LABELS long TIMEOUT 600)
+    set_tests_properties(mutants.${kind}_none mutants.${kind}_not_found PROPERTIES LABELS long)
     set_tests_properties(mutants.${kind}_not_found PROPERTIES
         PASS_REGULAR_EXPRESSION "FAILED: these items fail: ")
 endforeach()

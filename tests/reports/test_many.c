@@ -190,4 +190,4 @@ TEST(changed_bytes_never_crash)
     free(bytes);
 }
 
-TEST_DEFAULTS(.setup = setup, .teardown = teardown, .timeout_s = 60)
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)

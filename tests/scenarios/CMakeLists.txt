@@ -15,7 +15,7 @@ math(EXPR rest "${few} + 1")
 function(seeds_test name scenario first last label)
     add_test(NAME ${name} COMMAND sh ${seeds} --fingerprints ${first} ${last} ${scenario}
         WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-    set_tests_properties(${name} PROPERTIES LABELS ${label} TIMEOUT 600
+    set_tests_properties(${name} PROPERTIES LABELS ${label}
         ENVIRONMENT "REPLISIM_PROGRAM=$<TARGET_FILE:replisim>")
 endfunction()
 foreach(scenario IN LISTS found)
@@ -56,7 +56,7 @@ foreach(name rotation merge handover)
     add_test(NAME scenarios.steps.${name}.each_step
         COMMAND ${passes_and_prints} "No single fault at any of [0-9]+ steps violates a property"
             $<TARGET_FILE:replisim> sweep ${CMAKE_SOURCE_DIR}/scenarios/steps/${name}.lua --each-step --jobs 1)
-    set_tests_properties(scenarios.steps.${name}.each_step PROPERTIES LABELS long TIMEOUT 600)
+    set_tests_properties(scenarios.steps.${name}.each_step PROPERTIES LABELS long)
 endforeach()
 
 # In these scenarios a correct node looks faulty. No check may fail.
@@ -75,17 +75,17 @@ endforeach()
 add_test(NAME scenarios.no_room_on_the_compactor
     COMMAND ${passes_and_prints} "warning +A merge failed because the volume of compactor-1 has no room"
         $<TARGET_FILE:replisim> run ${CMAKE_CURRENT_SOURCE_DIR}/quiet/no_room_on_the_compactor.lua --seed 1)
-set_tests_properties(scenarios.no_room_on_the_compactor PROPERTIES LABELS sim TIMEOUT 120)
+set_tests_properties(scenarios.no_room_on_the_compactor PROPERTIES LABELS sim)
 
 add_test(NAME scenarios.many_voters COMMAND replisim run ${CMAKE_CURRENT_SOURCE_DIR}/quiet/many_voters.lua --seed 1)
-set_tests_properties(scenarios.many_voters PROPERTIES LABELS sim TIMEOUT 300)
+set_tests_properties(scenarios.many_voters PROPERTIES LABELS sim)
 
 # Making room must not wait for ever for a second copy.
 foreach(setting peers=1 down=true)
     string(REGEX REPLACE "=.*" "" name ${setting})
     add_test(NAME scenarios.compaction.no_room_on_any_node.${name} COMMAND replisim run
         ${CMAKE_SOURCE_DIR}/scenarios/compaction/no_room_on_any_node.lua --set ${setting} --seed 1)
-    set_tests_properties(scenarios.compaction.no_room_on_any_node.${name} PROPERTIES LABELS sim TIMEOUT 120)
+    set_tests_properties(scenarios.compaction.no_room_on_any_node.${name} PROPERTIES LABELS sim)
 endforeach()
 
 # Only a few seeds make the leader change between the departures of two voters.
@@ -95,7 +95,7 @@ seeds_test(scenarios.rotation.stop_together.forty_seeds scenarios/rotation/stop_
 add_test(NAME scenarios.matrix COMMAND replisim matrix scenarios --jobs 2
     WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 # This test is long, so it must not be the last to start.
-set_tests_properties(scenarios.matrix PROPERTIES LABELS slow COST 100 TIMEOUT 900)
+set_tests_properties(scenarios.matrix PROPERTIES LABELS slow COST 100)
 
 # The header of a Kubernetes scenario states the expected verdict of each release.
 foreach(scenario IN LISTS found)
@@ -104,48 +104,48 @@ foreach(scenario IN LISTS found)
         add_test(NAME ${name}
             COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/verdicts.sh $<TARGET_FILE:replisim> 1 20 all ${scenario}
             WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-        set_tests_properties(${name} PROPERTIES LABELS long TIMEOUT 600)
+        set_tests_properties(${name} PROPERTIES LABELS long)
     endif()
 endforeach()
 add_test(NAME scenarios.verdicts
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_verdicts.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
-set_tests_properties(scenarios.verdicts PROPERTIES LABELS sim TIMEOUT 120)
+set_tests_properties(scenarios.verdicts PROPERTIES LABELS sim)
 
 add_test(NAME scenarios.arc_model
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_arc_model.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
-set_tests_properties(scenarios.arc_model PROPERTIES LABELS sim TIMEOUT 120)
+set_tests_properties(scenarios.arc_model PROPERTIES LABELS sim)
 
 add_test(NAME scenarios.models
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_models.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
-set_tests_properties(scenarios.models PROPERTIES LABELS sim TIMEOUT 120)
+set_tests_properties(scenarios.models PROPERTIES LABELS sim)
 
 add_test(NAME scenarios.alike
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_alike.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
-set_tests_properties(scenarios.alike PROPERTIES LABELS sim TIMEOUT 300)
+set_tests_properties(scenarios.alike PROPERTIES LABELS sim)
 
 add_test(NAME scenarios.defects
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_defects.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
-set_tests_properties(scenarios.defects PROPERTIES LABELS sim TIMEOUT 300)
+set_tests_properties(scenarios.defects PROPERTIES LABELS sim)
 
 add_test(NAME scenarios.seeds
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_seeds.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
-set_tests_properties(scenarios.seeds PROPERTIES LABELS sim TIMEOUT 120)
+set_tests_properties(scenarios.seeds PROPERTIES LABELS sim)
 
 add_test(NAME scenarios.copy_of_the_only_voter
     COMMAND replisim sweep ${CMAKE_SOURCE_DIR}/scenarios/consensus/copy_of_a_volume.lua --set voters=1 --seeds 1..12 --jobs 1)
-set_tests_properties(scenarios.copy_of_the_only_voter PROPERTIES LABELS sim TIMEOUT 120)
+set_tests_properties(scenarios.copy_of_the_only_voter PROPERTIES LABELS sim)
 
 add_test(NAME scenarios.data_folder
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_data_folder.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
-set_tests_properties(scenarios.data_folder PROPERTIES LABELS sim TIMEOUT 120)
+set_tests_properties(scenarios.data_folder PROPERTIES LABELS sim)
 
 # docs/reference/scenarios.md is generated.
 add_test(NAME docs.scenarios
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_index.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
-set_tests_properties(docs.scenarios PROPERTIES LABELS sim TIMEOUT 120)
+set_tests_properties(docs.scenarios PROPERTIES LABELS sim)
 
 add_test(NAME scenarios.parquet
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_parquet.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
-set_tests_properties(scenarios.parquet PROPERTIES LABELS sim TIMEOUT 300)
+set_tests_properties(scenarios.parquet PROPERTIES LABELS sim)
 
 replisim_assign_shares()

@@ -731,5 +731,3 @@ TEST(lack_of_memory_keeps_the_job)
         end();
     }
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

@@ -764,4 +764,4 @@ TEST(receipts_are_displaced_only_by_their_origin_or_by_many_origins)
     rp_manifest_free(manifest);
 }
 
-TEST_DEFAULTS(.setup = setup, .teardown = teardown, .timeout_s = 60)
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)

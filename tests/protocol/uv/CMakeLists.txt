@@ -17,10 +17,9 @@ replisim_add_test(uv.store_hash SOURCES test_store_hash.c golden_node.c LINK rep
 target_link_options(test_uv_store_hash PRIVATE -Wl,--wrap=rp_sha256_update)
 if(EXISTS /dev/shm)
     add_test(NAME uv.store_in_memory COMMAND test_uv_store) # small jobs use no threads there
-    set_tests_properties(uv.store_in_memory PROPERTIES LABELS unit TIMEOUT 120
-        ENVIRONMENT "CK_TIMEOUT_MULTIPLIER=10;TMPDIR=/dev/shm")
+    set_tests_properties(uv.store_in_memory PROPERTIES LABELS unit ENVIRONMENT TMPDIR=/dev/shm)
 endif()
 add_test(NAME uv.net_limits COMMAND test_uv_net slow) # waits for ten-second timeouts
-set_tests_properties(uv.net_limits PROPERTIES LABELS slow TIMEOUT 120 ENVIRONMENT "CK_TIMEOUT_MULTIPLIER=10")
+set_tests_properties(uv.net_limits PROPERTIES LABELS slow)
 set_tests_properties(uv.net uv.net_limits PROPERTIES SKIP_RETURN_CODE 77)
 add_subdirectory(durability)

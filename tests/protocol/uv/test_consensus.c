@@ -433,5 +433,3 @@ TEST(folder_in_use_is_refused)
     ck_assert_ptr_nonnull(strstr(group.errors, "in use"));
     group_close(&group);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

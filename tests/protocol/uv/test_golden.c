@@ -181,5 +181,3 @@ TEST(recorded_answers_are_taken_alike, .end = 2)
     }
     golden_fetch_end(&fetching);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

@@ -780,7 +780,7 @@ TEST(strangers_do_not_delay_others)
 
 /* A peer is reset if it never finishes its handshake, or never reads what was sent before the node
  * closed. */
-TEST(silent_peers_are_given_up, .timeout_s = 60, .is_left_out = !is_slow)
+TEST(silent_peers_are_given_up, .is_left_out = !is_slow)
 {
     struct fixture shaking, reading;
     uint64_t sent = 0;

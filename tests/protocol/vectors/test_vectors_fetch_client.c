@@ -53,5 +53,3 @@ TEST(every_recorded_request_is_written_alike)
 {
     ck_assert_uint_gt(recorded_requests_replay(&MACHINE, PIECES, 3), 60);
 }
-
-TEST_DEFAULTS(.timeout_s = 30)

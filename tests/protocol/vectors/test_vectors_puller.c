@@ -279,4 +279,4 @@ TEST(pulls_agree_in_every_generation)
     ck_assert_uint_eq(tally.compared_count, 288);
 }
 
-TEST_DEFAULTS(.setup = setup, .teardown = teardown, .timeout_s = 30)
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)

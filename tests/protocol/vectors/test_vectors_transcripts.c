@@ -146,5 +146,3 @@ TEST(every_recorded_connection_is_answered_alike)
     ck_assert_uint_gt(transcripts_replay(&transcripts, &MACHINE, PIECES, 3), 1500);
     transcripts_close(&transcripts);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

@@ -80,5 +80,3 @@ TEST(message_accepted_in_another_cluster_violates_mac_binds_all, .end = 2)
     sim_world_free(story.first);
     sim_world_spec_clear(&spec);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

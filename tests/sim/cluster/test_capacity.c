@@ -83,5 +83,3 @@ TEST(a_violation_names_the_volume_that_is_too_small, .end = ROWS(failures))
                   "row %d: %s", _i, first->detail);
     script_outcome_clear(&outcome);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

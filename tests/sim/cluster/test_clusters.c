@@ -287,4 +287,4 @@ TEST(crowd_that_starts_at_once_comes_up, .end = ROWS(crowds))
     script_outcome_clear(&outcome);
 }
 
-TEST_DEFAULTS(.setup = set_up, .teardown = tear_down, .timeout_s = 60)
+TEST_DEFAULTS(.setup = set_up, .teardown = tear_down)

@@ -332,5 +332,3 @@ TEST(killed_process_leaves_its_log, .end = 2)
     ck_assert_msg(outcome.end == SCRIPT_END_PASS, "%s", outcome.error);
     script_outcome_clear(&outcome);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

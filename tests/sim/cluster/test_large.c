@@ -164,5 +164,3 @@ TEST(large_cluster_closes_in_good_order)
     ck_assert_uint_eq(seen.stopped_count, 40);
     free(seen.state);
 }
-
-TEST_DEFAULTS(.timeout_s = 120)

@@ -125,5 +125,3 @@ TEST(an_ordinary_run_makes_no_bytes_and_hashes_each_file_once)
     ck_assert_uint_eq(sim_bodies_hashed_bytes(outcome.world->bodies), UINT64_C(5) * 300000);
     script_outcome_clear(&outcome);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

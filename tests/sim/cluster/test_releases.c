@@ -237,5 +237,3 @@ TEST(wait_in_vain_names_what_is_owed)
                      "the moon; failing properties: converges");
     script_outcome_clear(&outcome);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

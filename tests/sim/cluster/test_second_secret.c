@@ -106,5 +106,3 @@ TEST(consensus_with_a_third_secret_is_found_out, .end = 2)
     ck_assert(is_seen == (_i == 1));
     script_outcome_clear(&outcome);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

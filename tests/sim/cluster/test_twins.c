@@ -231,5 +231,3 @@ TEST(shared_name_breaks_lists_members)
     ck_assert(is_found);
     script_outcome_clear(&outcome);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

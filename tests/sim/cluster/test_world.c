@@ -395,8 +395,6 @@ TEST(frozen_process_stops_after_it_thaws)
     sim_world_spec_clear(&spec);
 }
 
-TEST_DEFAULTS(.timeout_s = is_whole ? 300 : 30)
-
 int test_prepare(int argument_count, char **arguments)
 {
     const char *part = argument_count > 1 ? arguments[1] : "";

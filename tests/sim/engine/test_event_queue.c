@@ -187,5 +187,3 @@ TEST(permutation_reorders_an_instant_repeatably)
     ck_assert_int_ne(memcmp(first, plain, sizeof first), 0);
     ck_assert_uint_eq(seen, 0xffff);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

@@ -118,5 +118,3 @@ TEST(misuse_aborts, .end = 4, .signal = SIGABRT)
 }
 
 #endif
-
-TEST_DEFAULTS(.timeout_s = 60)

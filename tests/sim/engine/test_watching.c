@@ -153,4 +153,4 @@ TEST(committed_files_are_listed_in_order_after_each_change)
     script_outcome_clear(&outcome);
 }
 
-TEST_DEFAULTS(.setup = set_up, .teardown = tear_down, .timeout_s = 60)
+TEST_DEFAULTS(.setup = set_up, .teardown = tear_down)

@@ -402,7 +402,7 @@ static const struct {
     {"loses_its_disk", "reader-2", 10, 11, 0, 0, 10, 11},
 };
 
-TEST(run_tells_how_far_each_node_was_behind, .end = ROWS(story_rows), .timeout_s = 60)
+TEST(run_tells_how_far_each_node_was_behind, .end = ROWS(story_rows))
 {
     struct script_outcome outcome;
     run_staleness_scenario(story_rows[_i].story, &outcome);

@@ -176,7 +176,7 @@ static const struct {
 };
 
 /* Every downloaded byte is attributed to a serving node and a pulling node. */
-TEST(bytes_add_up_to_those_of_the_run, .end = ROWS(rows), .timeout_s = 60)
+TEST(bytes_add_up_to_those_of_the_run, .end = ROWS(rows))
 {
     char word[64];
     const char *sets[1] = {word};

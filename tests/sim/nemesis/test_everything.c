@@ -265,7 +265,7 @@ static const struct item *first_unseen(const struct items *items)
 }
 
 /* The test ends as soon as everything has occurred. */
-TEST(generator_draws_every_call_fault_action_and_key, .timeout_s = 300)
+TEST(generator_draws_every_call_fault_action_and_key)
 {
     struct items *items =
         mmap(NULL, sizeof *items, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);

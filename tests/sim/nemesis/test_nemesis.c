@@ -723,5 +723,3 @@ TEST(calls_keep_to_the_nodes_that_a_run_may_have, .end = ROWS(full_rows))
     ck_assert_msg(strstr(text, full_rows[_i].error) != NULL, "%s: %s", full_rows[_i].line, text);
     script_outcome_clear(&outcome);
 }
-
-TEST_DEFAULTS(.timeout_s = 120)

@@ -110,5 +110,3 @@ TEST(defect_that_the_closing_shows_fails_no_story)
     }
     ck_assert_msg(is_shown, "no seed made the closing show a defect");
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

@@ -112,4 +112,4 @@ TEST(names_are_unique_and_explained)
     }
 }
 
-TEST_DEFAULTS(.setup = set_up, .teardown = tear_down, .timeout_s = 60)
+TEST_DEFAULTS(.setup = set_up, .teardown = tear_down)

@@ -146,5 +146,3 @@ TEST(paths_are_kept)
     ck_assert_str_eq(drill.steps[0].paths[1], "b");
     script_drill_clear(&drill);
 }
-
-TEST_DEFAULTS(.timeout_s = 30)

@@ -171,5 +171,3 @@ TEST(every_fault_of_the_catalog_has_a_row)
     }
     free(rows.text);
 }
-
-TEST_DEFAULTS(.timeout_s = 300)

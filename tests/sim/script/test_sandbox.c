@@ -246,5 +246,3 @@ TEST(buffer_outlives_no_error)
     script_free(script);
     ck_assert_uint_eq(memory.live_count, 0);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

@@ -551,4 +551,4 @@ TEST(abandoned_call_leaves_nothing, .end = ROWS(abandoned))
     script_outcome_clear(&outcome);
 }
 
-TEST_DEFAULTS(.setup = set_up, .teardown = tear_down, .timeout_s = 60)
+TEST_DEFAULTS(.setup = set_up, .teardown = tear_down)

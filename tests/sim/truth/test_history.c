@@ -176,5 +176,3 @@ TEST(mistake_is_named, .end = ROWS(mistakes))
                   mistakes[_i].story.sets[0], outcome.error);
     script_outcome_clear(&outcome);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

@@ -394,5 +394,3 @@ TEST(queries_at_random_moments_agree_with_the_ledger)
     ck_assert_uint_gt(tally.returned_count, 50 * count);
     ck_assert_uint_gt(tally.missed_count, 10 * count);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

@@ -105,5 +105,3 @@ TEST(settle_leaves_out_what_is_lost, .end = ROWS(settle_rows))
         outcome.result->violation_count == 0 ? "passes" : outcome.result->violations[0].detail);
     script_outcome_clear(&outcome);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

@@ -181,5 +181,3 @@ TEST(bound_is_the_sum_of_its_terms)
     ck_assert_uint_ge(converge.total_ns, UINT64_MAX / 4);
     sim_world_spec_clear(&spec);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

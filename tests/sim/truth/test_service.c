@@ -257,5 +257,3 @@ TEST(counts_and_leaders_agree_with_queries_under_random_faults, .end = 3 * SEED_
     }
     script_outcome_clear(&outcome);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

@@ -136,5 +136,3 @@ TEST(cut_log_reaches_the_late_as_a_snapshot, .end = 2)
     ck_assert_int_eq(snapshots.has_node, _i == 1);
     ck_assert(snapshots.has_other);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

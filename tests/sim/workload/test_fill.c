@@ -166,5 +166,3 @@ TEST(large_files_differ_from_their_neighbours)
     ck_assert_uint_lt(outcome.result->bytes_hashed, 1000);
     script_outcome_clear(&outcome);
 }
-
-TEST_DEFAULTS(.timeout_s = 120)

@@ -202,7 +202,7 @@ static void flush_new_file(struct fault fault)
 
 /* ---- Tests ------------------------------------------------------------------------------------ */
 
-TEST(node_acknowledges_only_what_is_durable, .timeout_s = 10)
+TEST(node_acknowledges_only_what_is_durable)
 {
     monitor_begin((struct monitor_options){
         .not_final = {STORE "/.replisim/staging/*", "data/raft/*"}, .after_change = check_note});

@@ -434,5 +434,3 @@ TEST(volume_may_be_mounted_on_a_read_only_file_system, .end = 2)
     monitor_expect(DATA_FOLDER, CRASH_CURRENT);
     monitor_end();
 }
-
-TEST_DEFAULTS(.timeout_s = 10)

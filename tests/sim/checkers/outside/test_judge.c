@@ -326,5 +326,3 @@ TEST(expected_violation_that_is_not_judged_is_an_error, .end = ROWS(UNJUDGED))
     ck_assert_ptr_nonnull(strstr(outcome.error, "cannot be judged from outside"));
     script_outcome_clear(&outcome);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

@@ -662,5 +662,3 @@ TEST(idle_cluster_is_cheap)
     ck_assert_uint_lt(events, 60000);
     cluster_close(&cluster);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

@@ -98,5 +98,3 @@ TEST(transport_without_proof_is_found_out, .end = ROWS(bad_rows))
                   result->violation_count > 0 ? result->violations[0].detail : outcome.error);
     script_outcome_clear(&outcome);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

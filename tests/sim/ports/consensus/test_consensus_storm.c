@@ -155,8 +155,6 @@ TEST(nothing_acknowledged_is_lost, .first = first_seed, .end = last_seed + 1)
     free(story);
 }
 
-TEST_DEFAULTS(.timeout_s = 60)
-
 int test_prepare(int argument_count, char **arguments)
 {
     if (argument_count > 2) {

@@ -66,5 +66,3 @@ TEST(leader_has_the_members_of_its_log, .first = 1, .end = 6)
                       : outcome.result->violations[0].detail);
     script_outcome_clear(&outcome);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

@@ -363,5 +363,3 @@ TEST(three_voters_remain, .end = 4)
     ck_assert_int_eq(leaver.outcome.error, RP_ERR_TIMEOUT);
     cluster_close(&cluster);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

@@ -610,5 +610,3 @@ TEST(answer_to_earlier_term_has_a_defined_log_index, .first = 0, .end = 4)
     ck_assert_uint_eq(captured_answer.last_log_index, expected[_i]);
     cluster_close(&cluster);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

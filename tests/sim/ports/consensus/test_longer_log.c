@@ -84,5 +84,3 @@ TEST(longer_log_is_no_copy, .first = 1, .end = 17)
     cluster_run(&cluster, 5 * RP_NS_PER_S);
     cluster_close(&cluster);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

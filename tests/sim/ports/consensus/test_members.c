@@ -219,5 +219,3 @@ TEST(fifty_rotations_lose_nothing, .end = 3)
     ck_assert_uint_lt(cluster.leaderless_max_ns, 5 * RP_NS_PER_S);
     cluster_close(&cluster);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

@@ -122,5 +122,3 @@ TEST(old_entry_is_not_committed_by_counting, .first = 1, .end = 9)
     ck_assert(has_old_entry(story.second));
     cluster_close(cluster);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

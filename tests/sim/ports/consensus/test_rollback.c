@@ -210,5 +210,3 @@ TEST(given_up_members_are_given_up, .end = ROWS(TROUBLES))
     assert_leads(&story, story.follower);
     cluster_close(&story.cluster);
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

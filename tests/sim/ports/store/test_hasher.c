@@ -246,4 +246,4 @@ TEST(a_digest_needs_no_memory)
     }
 }
 
-TEST_DEFAULTS(.setup = set_up, .teardown = tear_down, .timeout_s = 60)
+TEST_DEFAULTS(.setup = set_up, .teardown = tear_down)

@@ -30,7 +30,7 @@ static void tear_down(void)
     ck_assert_uint_eq(memory.live_count, 0);
 }
 
-TEST_DEFAULTS(.setup = set_up, .teardown = tear_down, .timeout_s = 60)
+TEST_DEFAULTS(.setup = set_up, .teardown = tear_down)
 
 /* ---- Helpers ------------------------------------------------------------------------------------ */
 
@@ -116,7 +116,7 @@ TEST(digests_are_true_beyond_4_gib)
     ck_assert_mem_eq(given, expected, RP_SHA256_HEX);
 }
 
-TEST(built_in_states_are_those_of_the_bytes, .is_left_out = !has_states_argument, .timeout_s = 300)
+TEST(built_in_states_are_those_of_the_bytes, .is_left_out = !has_states_argument)
 {
     SHA256_CTX hash;
     size_t wrong_count = 0;

@@ -264,4 +264,4 @@ TEST(a_put_without_memory_leaves_nothing, .first = 1, .end = 9)
     ck_assert(sim_store_verify(stores[0], file_name_at(0), 1, FILE_BYTES));
 }
 
-TEST_DEFAULTS(.setup = set_up, .teardown = tear_down, .timeout_s = 60)
+TEST_DEFAULTS(.setup = set_up, .teardown = tear_down)

@@ -20,7 +20,7 @@ TEST(small_runs_choose_the_runs_at_full_size)
     ck_assert_msg(sim_lua_run(run_file, path, &error) == 0, "%s", error.bytes);
 }
 
-TEST(a_comparison_finds_regressions_and_ignores_luck, .timeout_s = 120)
+TEST(a_comparison_finds_regressions_and_ignores_luck)
 {
     char path[] = REPLISIM_SOURCE_DIR "/tests/sim/tools/check/power.lua";
     struct sim_builder error = {0};

@@ -163,7 +163,7 @@ static void teardown(void)
     sim_world_free(world);
 }
 
-TEST_DEFAULTS(.setup = setup, .teardown = teardown, .timeout_s = 30)
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)
 
 /* ---- Streams ----------------------------------------------------------------------------------- */
 

@@ -488,5 +488,3 @@ TEST(calls_on_lost_files_go)
                   "return fold.drop_dead_calls(tree)",
                   "f[2] = g()\npcall(function() c:delete(f[2][1]) end)");
 }
-
-TEST_DEFAULTS(.timeout_s = 60)

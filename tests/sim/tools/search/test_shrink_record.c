@@ -253,5 +253,3 @@ TEST(an_error_in_the_recorder_of_events_is_reported)
     ck_assert_uint_eq(sim_json_get_count(small, "exit_code"), SCRIPT_END_BROKEN);
     json_decref(small);
 }
-
-TEST_DEFAULTS(.timeout_s = 120)

@@ -488,4 +488,4 @@ TEST(changed_bytes_never_crash)
     free(damaged);
 }
 
-TEST_DEFAULTS(.setup = setup, .teardown = teardown, .timeout_s = 60)
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)

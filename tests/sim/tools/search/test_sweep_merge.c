@@ -269,4 +269,4 @@ TEST(stored_messages_of_an_earlier_version_are_updated, .end = 2)
     ck_assert_str_eq(answer, "settle timed out; failing properties: converges|2|");
 }
 
-TEST_DEFAULTS(.setup = setup, .teardown = teardown, .timeout_s = 60)
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)
