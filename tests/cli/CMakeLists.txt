@@ -30,7 +30,7 @@ set_tests_properties(cli.bad_input cli.decisions cli.declare
     cli.encodings cli.import_formats cli.import_k8s cli.options cli.stored cli.values
     PROPERTIES LABELS input)
 # An example in the help is a live run of a minute, so this test starts first.
-set_tests_properties(cli.run PROPERTIES COST 1000)
+set_tests_properties(cli.real_time PROPERTIES LABELS slow COST 1000)
 set_tests_properties(cli.editor_types PROPERTIES LABELS lint)
 add_test(NAME cli.docs_commands_all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_docs_commands.sh $<TARGET_FILE:replisim>
     ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR} all)

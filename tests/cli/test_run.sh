@@ -181,6 +181,7 @@ for command in run list describe diff; do
     "$program" $command --help | sed -n '/^examples:/,$s/^  replisim //p' >examples.txt
     [ "$(wc -l <examples.txt)" -ge 2 ] || fail "$command --help without examples"
     while read -r line; do
+        case $line in *--live*) continue ;; esac # cli.real_time runs these.
         code=0
         (cd examples && eval "\"\$program\" $line") </dev/null >out.txt 2>err.txt || code=$?
         expect 0 '' "the example: replisim $line"
@@ -200,50 +201,12 @@ for name in query-complete arc partition replication_pull_workers limits small.l
     [ "$(wc -l <out.txt)" -ge 2 ] || fail "describe $name is short"
 done
 
-# A time-out also ends the set-up of a large cluster on a slow network.
-cat >large.lua <<'LUA'
-return { name = "large", cluster = { writers = 1, readers = 150 }, network = { latency = "100ms..400ms" },
-  run = function(c) c:sleep("1s") end }
-LUA
-run run large.lua --timeout 0.2
-expect 3 'stopped by --timeout after 0.2 s of real time' "a time-out in set-up"
-
 # Files as editors and shells leave them, which `lua` takes too: lines keep their numbers.
 printf '\357\273\277#!/usr/bin/env lua\nreturn { name = "marked", closing = "short",\nrun = function(c) error("here") end }\n' >marked.lua
 run run marked.lua
 expect 2 'marked.lua:3: here' "a byte order mark and a line for the shell"
 run sweep marked.lua --seeds 1..1 --json -q
 grep -q 'marked.lua:3: here' out.txt || fail "a sweep reads a marked file otherwise: $(cat out.txt err.txt)"
-
-# ---- Progress: from the second second on, and on a terminal only ----
-cat >long.lua <<'LUA'
-return { name = "long", about = "x", limit = "9000d",
-  run = function(c) c:every("1m", function() print("a minute") end) c:sleep("8000d") end }
-LUA
-run_on_terminal run long.lua --timeout 4
-expect 3 'running for [23] s: [0-9].* of virtual time, [0-9]+ events' "progress on a terminal"
-grep -q 'a minute' err.txt || fail "the scenario prints nothing: $(cat err.txt)"
-run_on_terminal run long.lua --timeout 3 --quiet
-! grep -q 'running for' err.txt || fail "quiet progress: $(cat err.txt)"
-run run long.lua --timeout 3
-! grep -q 'running for' err.txt || fail "progress without a terminal: $(cat err.txt)"
-
-# A time-out during the second run of --check-determinism is not a pass. The test sends the timer's signal itself, soon
-# after the first run has printed its last line.
-echo 'return { name = "twice", closing = "short", run = function(c)
-  for _ = 1, 150 do for _ = 1, 1000000 do end c:sleep("1s") end
-  print("ends")
-end }' >twice.lua
-: >err.txt
-"$program" run twice.lua --check-determinism --timeout 10m >out.txt 2>>err.txt &
-child=$!
-until [ -s err.txt ]; do sleep 0.05; done
-sleep 0.2
-kill -ALRM "$child"
-code=0
-wait "$child" || code=$?
-expect 3 'stopped by --timeout' "a time-out during the second run"
-! grep -q '^PASS' out.txt || fail "a time-out during the second run: $(cat out.txt)"
 
 # The name of a twin is in the plot as it is.
 run run "$sources/scenarios/rotation/two_readers_one_name.lua" --out twins

@@ -6,15 +6,6 @@ set -eu
 # shellcheck source=tests/cli/lib_text.sh
 . "$2/tests/cli/lib_text.sh"
 
-# fits CODE LINES: the last run ended so, within this many lines of 120 columns. Commands are never wrapped.
-fits()
-{
-    expect "$1" '' "$title"
-    [ "$(wc -l <out.txt)" -le "$2" ] || fail "$title: more than $2 lines: $(cat out.txt)"
-    width=$(grep -Ev '^ *(reproduce|explain|shrink|next): ' out.txt | LC_ALL=C.UTF-8 wc -L)
-    [ "$width" -le 120 ] || fail "$title: $width columns: $(cat out.txt)"
-}
-
 cat >noisy.lua <<'END'
 return { name = "noisy", closing = "short", params = { checks = 0, text = "word " },
   cluster = { writers = 3, readers = 1 },
@@ -100,14 +91,4 @@ grep -Eq 'shows 2[0-9] more reasons' out.txt || fail "$title: omitted reasons ar
 run sweep many --seeds 1 --verbose
 [ "$(grep -c 'reproduce: ' out.txt)" -eq 30 ] || fail "$title: --verbose omits causes"
 
-title="scenarios that did not run"
-cat >many/a.lua <<'END'
-return { name = "first", closing = "short", run = function() end }
-END
-cat >many/b.lua <<'END'
-return { name = "endless", run = function(c) while true do c:sleep("1h") end end, limit = "1000h" }
-END
-run sweep many --seeds 1..3 --jobs 1 --budget 3s
-fits 0 40
-head -n 1 out.txt | grep -q '^INCOMPLETE .*31 of 32 scenarios not run' || fail "$title: $(cat out.txt)"
 finish
