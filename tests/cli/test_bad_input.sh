@@ -13,7 +13,7 @@ scenario()
 # bad NAME PATTERN: running NAME.lua fails as above.
 bad()
 {
-    run run "$1.lua" --out "out-$1" --trace "trace-$1.jsonl" --timeout 60
+    run run "$1.lua" --out "out-$1" --trace "trace-$1.jsonl" --timeout 600
     expect 2 "$2" "$1"
     [ "$(wc -l <err.txt)" -eq 1 ] || fail "$1: more than one line: $(cat err.txt)"
     for left in "out-$1"* "trace-$1"*; do

@@ -14,7 +14,7 @@ fi
 nodes=writer
 start writer --role writer --config shutdown_timeout=0
 note_node
-until_true 20 "$program" status --node "$control" || fail "the writer is not ready: $(cat writer.log)"
+until_true "$hang_s" "$program" status --node "$control" || fail "the writer is not ready: $(cat writer.log)"
 echo rows >good.parquet
 
 # refuses PATTERN ARGUMENT...
@@ -73,7 +73,7 @@ if [ -n "${is_small:-}" ]; then
     read -r path _ <large.txt
     run delete --node "$control" "$path"
     expect 0 '' "a deletion on a full volume"
-    until_true 20 test ! -e "writer/files/$path" || fail "the deleted file stays"
+    until_true "$hang_s" test ! -e "writer/files/$path" || fail "the deleted file stays"
     run flush --node "$control" good.parquet
     expect 0 '' "a flush into the freed space"
 fi

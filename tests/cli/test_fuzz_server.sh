@@ -28,7 +28,7 @@ cluster_state()
 seq 2000 >numbers.parquet
 for release in phase2 arc-26.09 current; do
     start "$release" --role writer --release "$release"
-    until_true 20 grep -q '"text":"ready' "$release.log" || fail "$release is not ready"
+    until_true "$hang_s" grep -q '"text":"ready' "$release.log" || fail "$release is not ready"
     give "$control" numbers.parquet
     before=$(cluster_state)
     run fuzz --peer "$peers" --release "$release" --file "$file" --cases 500 --strict

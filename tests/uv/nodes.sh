@@ -5,6 +5,7 @@ pids=
 trap '[ -z "$pids" ] || kill -KILL $pids 2>/dev/null; rm -rf "$scratch"' EXIT
 trap 'exit 130' INT TERM
 export ARC_CLUSTER_SHARED_SECRET=hidden-secret
+hang_s=300 # the limit of a wait whose duration is not under test
 
 # until_true SECONDS COMMAND...
 until_true()
@@ -32,7 +33,7 @@ launch()
 # Waits until the last launched node has started, and sets the addresses $peers, $consensus and $control.
 await_start()
 {
-    tries=100
+    tries=$((hang_s * 10))
     until grep -q '"text":"started:' "$name.log"; do
         tries=$((tries - 1))
         if [ "$tries" -eq 0 ] || ! kill -0 "$pid" 2>/dev/null; then
@@ -112,7 +113,7 @@ give()
     run flush --node "$@"
     expect 0 '' "flush to $name"
     read -r file sha256 size <out.txt
-    until_true 20 has_one_file "$1" || fail "$name does not register $file"
+    until_true "$hang_s" has_one_file "$1" || fail "$name does not register $file"
 }
 
 # hashes NAME: prints the hashes of all the node's files, by path.

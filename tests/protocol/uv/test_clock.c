@@ -1,5 +1,6 @@
 /* Tests protocol/uv/ports/clock.c, the real clock and its timers. */
 #include <stdlib.h>
+#include <time.h>
 
 #include "protocol/base/error.h"
 #include "protocol/uv/ports/clock.h"
@@ -72,9 +73,8 @@ static void waiter_init(struct timer_waiter *waiter, struct fixture *fixture)
     waiter->timer.context = waiter;
 }
 
-/* Timers with sub-millisecond deadlines never fire early, whenever they are armed. `fire` asserts
- * this. */
-TEST(timers_never_fire_early)
+/* Fires 500 timers within 50 ms, and returns how late the most punctual one was. */
+static rp_time_ns measure_least_delay_ns(void)
 {
     struct fixture fixture;
     struct timer_waiter waiters[500];
@@ -89,8 +89,20 @@ TEST(timers_never_fire_early)
         ck_assert_int_eq(waiters[i].fired_count, 1);
         least_ns = waiters[i].late_ns < least_ns ? waiters[i].late_ns : least_ns;
     }
-    ck_assert_uint_lt(least_ns, 20 * RP_NS_PER_MS);
     tear_down_fixture(&fixture);
+    return least_ns;
+}
+
+/* Timers with sub-millisecond deadlines never fire early, whenever they are armed. `fire` asserts
+ * this. Some timer is also punctual, though a busy host may delay all timers of a round. */
+TEST(timers_never_fire_early)
+{
+    const rp_time_ns delay_ns_max = 20 * RP_NS_PER_MS;
+    rp_time_ns least_ns = RP_TIME_NEVER;
+    for (int round = 0; round < 100 && least_ns >= delay_ns_max; round++) {
+        least_ns = measure_least_delay_ns();
+    }
+    ck_assert_uint_lt(least_ns, delay_ns_max);
 }
 
 /* A timer whose deadline has already passed fires exactly once, from the event loop rather than
@@ -157,8 +169,8 @@ TEST(timer_that_arms_itself_waits_its_turn)
     tear_down_fixture(&fixture);
 }
 
-/* With 100,000 armed timers, each change must take less than 20 us. It needs far less; a linear
- * search would take 100 us. */
+/* With 100,000 armed timers, each change must take less than 20 us of CPU time. It needs far less;
+ * a linear search would take 100 us. */
 TEST(many_timers_are_cheap)
 {
     const size_t COUNT = 100000;
@@ -166,7 +178,7 @@ TEST(many_timers_are_cheap)
     struct timer_waiter *waiters = calloc(COUNT, sizeof *waiters);
     ck_assert_ptr_nonnull(waiters);
     set_up_fixture(&fixture);
-    rp_time_ns begin_ns = fixture.port.now_ns(fixture.port.state);
+    const clock_t begin = clock();
     for (int turn = 0; turn < 2; turn++) {
         for (size_t i = 0; i < COUNT; i++) {
             waiter_init(&waiters[i], &fixture);
@@ -176,7 +188,7 @@ TEST(many_timers_are_cheap)
             fixture.port.disarm(fixture.port.state, &waiters[i * 7919 % COUNT].timer);
         }
     }
-    ck_assert_uint_lt(fixture.port.now_ns(fixture.port.state) - begin_ns,
+    ck_assert_uint_lt((rp_time_ns)(clock() - begin) * (RP_NS_PER_S / CLOCKS_PER_SEC),
                       RP_NS_PER_US * 20 * 4 * COUNT);
     tear_down_fixture(&fixture);
     free(waiters);

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <netdb.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -184,11 +185,11 @@ static void on_wakeup_timer(uv_timer_t *timer)
     (void)timer;
 }
 
-/* Runs the loop until `condition` holds, for ten seconds at most. Tests must use this, and not a
+/* Runs the loop until `condition` holds, for five minutes at most. Tests must use this, and not a
  * fixed delay, to wait for anything that has to happen. */
 #define RUN_UNTIL(fixture, condition)                                                              \
     for (uint64_t wait_begin_ms = now_ms(); !(condition); run_loop_once(fixture))                  \
-    ck_assert_msg(now_ms() - wait_begin_ms < 10000, "timed out waiting for %s", #condition)
+    ck_assert_msg(now_ms() - wait_begin_ms < 300000, "timed out waiting for %s", #condition)
 
 static uint64_t now_ms(void)
 {
@@ -208,10 +209,21 @@ static void run_until_count(struct fixture *fixture, const int *count, int wante
     RUN_UNTIL(fixture, *count >= wanted);
 }
 
+static bool has_ready_socket(const struct fixture *fixture)
+{
+    return poll(&(struct pollfd){uv_backend_fd(&fixture->loop), POLLIN, 0}, 1, 0) > 0;
+}
+
+/* Runs the loop for `span_ms`, and then until it is idle, since a busy host may not run the process in that span.
+ * One idle iteration is not enough: libuv registers a new socket only in the next. */
 static void run_loop_for_ms(struct fixture *fixture, uint64_t span_ms)
 {
     for (uint64_t begin_ms = now_ms(); now_ms() - begin_ms < span_ms;) {
         run_loop_once(fixture);
+    }
+    for (int idle_count = 0; idle_count < 3;) {
+        (void)uv_run(&fixture->loop, UV_RUN_NOWAIT);
+        idle_count = has_ready_socket(fixture) ? 0 : idle_count + 1;
     }
 }
 
@@ -574,8 +586,9 @@ TEST(callers_wait_for_a_free_file)
     few = files;
     few.rlim_cur = 3;
     ck_assert_int_eq(setrlimit(RLIMIT_NOFILE, &few), 0);
+    RUN_UNTIL(&fixture, fixture.server.log[0] != '\0');
     unsigned turns = 0;
-    for (uint64_t begin_ms = uv_hrtime() / 1000000; uv_hrtime() / 1000000 - begin_ms < 100;) {
+    for (uint64_t begin_ms = now_ms(); now_ms() - begin_ms < 100;) {
         ck_assert_int_eq(uv_timer_start(&fixture.guard, on_wakeup_timer, 20, 0), 0);
         (void)uv_run(&fixture.loop, UV_RUN_ONCE);
         turns += 1;

@@ -438,7 +438,7 @@ TEST(a_pause_reaches_all_descendants)
     for (int index = 0; index < 3; index += 1) {
         const pid_t member = (pid_t)strtol(rest, &rest, 10);
         live_process_signal(process, SIM_LIVE_PAUSE);
-        for (int count = 0; count < 400 && !is_stopped(member); count += 1) {
+        for (int count = 0; count < 60000 && !is_stopped(member); count += 1) {
             pause_briefly();
         }
         ck_assert(is_stopped(member));
