@@ -12,7 +12,12 @@
 # Exit codes: 0 every run passed, 1 some did not, 2 the command is wrong.
 set -eu
 
-root=$(cd "$(dirname "$0")/../.." && pwd)
+# Hundreds of short tests use this script, so it starts as few processes as it can.
+case $0 in
+/*) script=$0 ;;
+*) script=$PWD/$0 ;;
+esac
+root=${script%/*}/../..
 
 fail()
 {
@@ -52,40 +57,62 @@ if [ $# -eq 0 ]; then
     [ $# -gt 0 ] || fail "no scenarios in $root/scenarios"
 fi
 
-said=$(mktemp)
-idle=$(mktemp)
-trap 'rm -f "$said" "$idle"' EXIT INT TERM
+# From here on, an unquoted variable is split into its lines.
+newline='
+'
+IFS=$newline
+set -f
+
+# read_summary: sets $fingerprint from $said, and $idle to the warnings of no effect that every seed so far has had.
+read_summary()
+{
+    idle_before=$newline$idle idle='' fingerprint=''
+    for line in $said; do
+        case $line in
+        '  fingerprint '*) fingerprint=${line##* } ;;
+        '  warning '*' had no effect: '*)
+            case $idle_before in
+            *"$newline$line$newline"*) ;;
+            *) [ "$seed" -eq "$first" ] || continue ;;
+            esac
+            idle=$idle$line$newline
+            ;;
+        esac
+    done
+}
 
 passed=0
 failed=0
 for scenario in "$@"; do
     seed=$first
-    : >"$idle"
+    idle=
     turn=$(printf %s "${scenario##*/}" | cksum)
     turn=$((${turn%% *} % 50))
     while [ "$seed" -le "$last" ]; do
         code=0
         check=
         [ $((seed % 50)) -ne "$turn" ] || check=--check-hashes
-        "$program" run "$scenario" --seed "$seed" --verbose ${check:+"$check"} >"$said" 2>&1 || code=$?
-        [ "$code" -ne 0 ] || awk -f "$root/tests/scenarios/summary.awk" "$said" || code=1
+        said=$("$program" run "$scenario" --seed "$seed" --verbose ${check:+"$check"} 2>&1) || code=$?
+        [ "$code" -ne 0 ] || awk -f "$root/tests/scenarios/summary.awk" <<END || code=1
+$said
+END
+        read_summary
         if [ "$code" -eq 0 ]; then
             passed=$((passed + 1))
-            [ -z "$shows_fingerprints" ] ||
-                sed -n "s|^ *fingerprint  *|fingerprint: $scenario $seed |p" "$said"
+            [ -z "$shows_fingerprints" ] || echo "fingerprint: $scenario $seed $fingerprint"
         else
             failed=$((failed + 1))
             echo "FAILED: $scenario with seed $seed${check:+ and $check}: exit code $code"
-            cat "$said"
+            printf '%s\n' "$said"
             # A crash has no chance to say it.
-            grep -q '^ *reproduce: ' "$said" ||
+            printf '%s\n' "$said" | grep -q '^ *reproduce: ' ||
                 echo "reproduce: replisim run $scenario --seed $seed"
         fi
-        sed -n 's/^ *warning  *\(.* had no effect: .*\)/\1/p' "$said" | sort -u >>"$idle"
         seed=$((seed + 1))
     done
     case $scenario in tests/regressions/*) continue ;; esac
-    if [ "$first" -lt "$last" ] && sort "$idle" | uniq -c | grep "^ *$((last - first + 1)) "; then
+    if [ "$first" -lt "$last" ] && [ -n "$idle" ]; then
+        printf %s "$idle"
         failed=$((failed + 1))
         echo "FAILED: $scenario: a fault had no effect with any seed"
     fi
