@@ -50,8 +50,8 @@ has out.txt 'kept at guarantee/' 'wrote the file'
 
 title="merged shards"
 sweep() { run sweep case.lua --vary kind=held,broken,tolerated,outside --seeds 1..2 --jobs 1 "$@"; }
-sweep --shard 0/2 --db 0.db
-sweep --shard 1/2 --db 1.db
+sweep --shard 0/2 --db 0.db --json
+sweep --shard 1/2 --db 1.db --json
 run merge all.db 1.db 0.db
 run report all.db --out report
 GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary.md sweep --db all.db --resume --verbose

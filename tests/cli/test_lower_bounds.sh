@@ -26,7 +26,7 @@ END
 # The seed chooses where each run is cut.
 while read -r kind metrics; do
     for metric in $metrics; do
-        run run cut.lua --set kind="$kind" --set tail=310s --at-most "$metric=150s"
+        run run cut.lua --set kind="$kind" --set tail=310s --at-most "$metric=150s" --quiet
         expect 1 "" "$kind: $metric of the whole outage"
         run sweep cut.lua --set kind="$kind" --seeds 1..4 --at-most "$metric=150s" --json --db "$kind-$metric.db"
         jq -se 'map(select(.seed)) | length == 4 and all(.verdict == "fail" or any(.warnings[]; test("undecided")))' \

@@ -35,14 +35,14 @@ return { name = "story", closing = "short", params = { down = "10s" },
     c:sleep("20s")
   end }
 LUA
-run run story.lua --out run
+run run story.lua --out run --quiet
 has run/result.json '"leaders":\[\{[^}]*"node":"writer-1"\},\{[^}]*"node":"writer-[23]"\}'
 has run/staleness.svg '>Throughput \(' '>Backlog \(' '% busy\)<' '>Staleness \(' '>leader<' '>primary<' '>violations<' \
     '>Shaded: the final checks, not to scale.<' '>[a-z-]+ \+[0-9]<' '>lost files<'
 has run/index.html "script-src 'sha256-[A-Za-z0-9+/]{43}='\">"
 
-run sweep story.lua --seeds 1 --db old.db
-run sweep story.lua --seeds 1 --set down=40s --db new.db
+run sweep story.lua --seeds 1 --db old.db --json
+run sweep story.lua --seeds 1 --set down=40s --db new.db --json
 run report new.db --against old.db --out both
 for page in both/index.html both/scenario-story.html; do
     has "$page" '<text>down=[0-9]*s; typical peak' '<text>down=40s<' '>Before: seed 1<' '>Now: seed 1<'

@@ -129,15 +129,30 @@ static bool is_violated(const struct sim_result *result, const char *property)
     return false;
 }
 
-/* One story, two releases, one property that tells them apart; `current` holds all of them. */
+static bool is_same_run(const struct story_row *left, const struct story_row *right)
+{
+    return strcmp(left->story, right->story) == 0 && strcmp(left->words, right->words) == 0;
+}
+
+/* One story, two releases, one property that tells them apart; `current` holds all of them.
+ * The first row of a run also checks the later rows of that run. */
 TEST(release_does_what_its_traits_say, .end = ROWS(rows))
 {
     const struct story_row *row = &rows[_i];
+    for (const struct story_row *earlier = rows; earlier < row; earlier++) {
+        if (is_same_run(earlier, row)) {
+            return;
+        }
+    }
     struct script_outcome outcome;
     run_row(row, &outcome);
-    bool is_seen = is_violated(outcome.result, row->property);
-    ck_assert_msg(is_seen == row->is_broken, "%s %s: %s was%s violated", row->story, row->words,
-                  row->property, is_seen ? "" : " not");
+    for (const struct story_row *same = row; same < rows + ROWS(rows); same++) {
+        if (is_same_run(same, row)) {
+            bool is_seen = is_violated(outcome.result, same->property);
+            ck_assert_msg(is_seen == same->is_broken, "%s %s: %s was%s violated", row->story,
+                          row->words, same->property, is_seen ? "" : " not");
+        }
+    }
     if (strstr(row->words, "release=current") != NULL) {
         const struct sim_result *result = outcome.result;
         ck_assert_msg(outcome.end == SCRIPT_END_PASS, "%s: %s: %s", row->story,

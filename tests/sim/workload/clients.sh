@@ -46,7 +46,7 @@ sees 0 none service arc-26.09 how=readers
 ends()
 {
     run run "$sources/tests/sim/stories/clients.lua" --at-most "$2" --set release=arc-26.09 \
-        --set "case=$3" --set "how=$4"
+        --set "case=$3" --set "how=$4" --quiet
     expect "$1" '' "$*"
 }
 ends 1 no_writer=10s service single
