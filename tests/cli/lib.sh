@@ -19,6 +19,13 @@ run()
     "$program" "$@" >"$scratch/out.txt" 2>"$scratch/err.txt" || code=$?
 }
 
+# run_without_plots ARGUMENT...: like run, but hides gnuplot, which takes most of the time of a short run with --out.
+run_without_plots()
+{
+    code=0
+    PATH=/nonexistent "$program" "$@" >"$scratch/out.txt" 2>"$scratch/err.txt" || code=$?
+}
+
 # run_on_terminal ARGUMENT...: likewise, with standard error on a terminal. No argument needs quotes.
 run_on_terminal()
 {
@@ -49,7 +56,7 @@ newest_arc()
 # Address sanitizers take terabytes of address space, and hold paths of the sources.
 is_sanitized()
 {
-    strings "$program" 2>/dev/null | grep -q __asan_init
+    grep -qF __asan_init "$program"
 }
 
 finish()

@@ -73,7 +73,7 @@ sweep --json
 tail -n 1 out.txt >sweep.json
 holds sweep.json "$title" '[(g["status"], g["cause"], g["runs"]) for g in r["guarantees"] if g["name"] == "kept"] ==
     [("caveat", "excused-loss", 1), ("held", None, 2)]'
-run report all.db --out report
+run_without_plots report all.db --out report
 sweep --resume
 for file in out.txt report/index.html; do
     has "$file" 'loss excused in 1 run (caveats case=crash, seed 1): kept' 'held in 1 run: kept'

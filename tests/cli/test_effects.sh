@@ -88,7 +88,7 @@ scenario 'r:replace{ identity = "new", volume = "keep" }:disk{ slow = "1ms" } c:
 run run s.lua --json
 is_quiet "a fault that was set before the volume arrived"
 scenario 'c:warn("other") w:hostile{ kind = "corrupt-body" }'
-run run s.lua --json --out page
+run_without_plots run s.lua --json --out page
 has '"warnings":\["s.lua:4: n:hostile[^"]*","other"\]' "the order of warnings"
 sed -n '/Effects of faults/,/<\/section>/p' page/index.html | grep -q 's.lua:4' || fail "the page has no effects"
 

@@ -53,7 +53,7 @@ sweep() { run sweep case.lua --vary kind=held,broken,tolerated,outside --seeds 1
 sweep --shard 0/2 --db 0.db --json
 sweep --shard 1/2 --db 1.db --json
 run merge all.db 1.db 0.db
-run report all.db --out report
+run_without_plots report all.db --out report
 GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary.md sweep --db all.db --resume --verbose
 for file in out.txt summary.md report/index.html; do
     has "$file" 'broken in 2 runs (first: case kind=broken, seed 1): kept, readable' 'broken but tolerated in 2 runs' \

@@ -48,7 +48,7 @@ outage() { "$program" run cut.lua --set kind=rescan --set tail="$1" --json | jq 
 run report rescan-incomplete.db --at-most incomplete=10m --at-most stale.max=10m
 grep -q '^all limits met' out.txt || fail "limits above the whole outage: $(cat out.txt)"
 
-run report disk-incomplete.db --against disk-incomplete.db --gate incomplete=5% --at-most incomplete=10m --out page
+run_without_plots report disk-incomplete.db --against disk-incomplete.db --gate incomplete=5% --at-most incomplete=10m --out page
 expect 0 'gate on incomplete of .* is undecided' "two lower bounds"
 grep -q 'verdict open">undecided' page/index.html || fail "the page of an undecided limit"
 

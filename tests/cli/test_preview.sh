@@ -33,7 +33,7 @@ return {
   end,
 }
 LUA
-run run s.lua --set release=v27.01.1-fips --out page
+run_without_plots run s.lua --set release=v27.01.1-fips --out page
 begins_with_notice run
 has page/index.html "$notice" "the page of a run"
 has page/result.json "$record" "the result of a run"

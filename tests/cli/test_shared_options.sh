@@ -110,7 +110,7 @@ wrote s/j.xml s/c/curve.csv
 run sweep small.lua --seeds 1..2 --out s --resume --json
 has '"ran":0' out.txt
 ! grep -v '^{' out.txt || fail "--out adds text to --json"
-run sweep small.lua --seeds 1 --out s --set right=false
+run_without_plots sweep small.lua --seeds 1 --out s --set right=false
 expect 1 '' "another sweep into the same folder"
 has "right=false" s/index.html
 run merge m/all.db s/previous.db
@@ -118,7 +118,7 @@ has '2 runs' out.txt
 run sweep small.lua --seeds 1 --out s --budget 0
 expect 3 '' "a sweep without runs"
 ! grep -qs "right=false" s/index.html || fail "the page of an earlier sweep remains"
-run sweep small.lua --seeds 1 --out t --db d/own.db
+run_without_plots sweep small.lua --seeds 1 --out t --db d/own.db
 wrote t/index.html d/own.db
 [ ! -e t/results.db ] || fail "--out ignores --db"
 

@@ -33,7 +33,7 @@ scenario warned 'c:warn("a <guess>\nof \27 ours") c:flush{} c:warn("a <guess>\no
     c:settle("1m") c:warn("Not reproduced.", { first = true })'
 run run plain.lua
 grep fingerprint out.txt >plain.txt
-run run warned.lua --out warned
+run_without_plots run warned.lua --out warned
 expect 0 '' "a run with warnings"
 line out.txt 2 '^  warning +Not reproduced\.$' "the first warning"
 line out.txt 3 '^  warning +a <guess> of \\x1b ours$' "a warning"
@@ -128,7 +128,7 @@ fails()
 {
     name=$1 reason=$2
     shift 2
-    run run --verbose "$name.lua" --out "$name" "$@"
+    run_without_plots run --verbose "$name.lua" --out "$name" "$@"
     expect 1 '' "$name"
     line out.txt 2 "^  reason +$reason" "$name"
     grep -A 1 '<h1>' "$name/index.html" >head.html
@@ -202,13 +202,13 @@ has out.txt '^ +3 violations; at story/check$' "a repeated check"
 run sweep --verbose ranks.lua --seeds 1
 in_order out.txt sweep
 has out.txt 'for example in the final checks:' sweep
-run report ranks.db --out ranks-pages
+run_without_plots report ranks.db --out ranks-pages
 has ranks-pages/index.html '<h1><span class="verdict fail">' "the page of failed runs"
 has ranks-pages/index.html '<dd>replication_pull_workers=3<' "the page of failed runs"
 has pages/index.html '<h1><span class="verdict pass">' "the page of runs that passed"
-run report warned.db --at-most lag.max=1us --out exceeded
+run_without_plots report warned.db --at-most lag.max=1us --out exceeded
 has exceeded/index.html '<h1><span class="verdict fail">' "the page of an exceeded limit"
-run report upgrade.jsonl --out traced
+run_without_plots report upgrade.jsonl --out traced
 has traced/index.html '<h1><span class="verdict open">simulated<' "the page of a simulated trace"
 
 # ---- Limits

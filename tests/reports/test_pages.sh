@@ -81,7 +81,7 @@ run sweep steady.lua --seeds 1 --vary rate=20/min,60/min --set files=25 --db var
 run report varied.db --out varied
 has varied/index.html '<p><span class="verdict open">simulated<'
 sqlite3 varied.db "UPDATE document SET result = json_set(result, '\$.live.driver', 'replisim')"
-run report varied.db --out live
+run_without_plots report varied.db --out live
 has live/index.html '<p><span class="verdict open">measured<'
 
 # A comparison begins with its verdict.
