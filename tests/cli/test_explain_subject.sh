@@ -7,7 +7,7 @@ set -eu
 
 # The file `a` arrives at once, and is found again after a restart. Only the file `b` has a problem.
 cat >case.lua <<'LUA'
-return { name = "case", closing = "short", params = { case = "late" }, cluster = { readers = 2 },
+return { name = "case", closing = "short", shortcuts = true, params = { case = "late" }, cluster = { readers = 2 },
   expect = { properties = "report", lag_tolerance = "2s" },
   run = function(c)
     local case, writer, reader = c.params.case, c:node("writer-1"), c:node("reader-2")

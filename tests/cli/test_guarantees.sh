@@ -12,7 +12,7 @@ unset GITHUB_ACTIONS
 
 # Arc never registers a flush whose writer crashed first.
 cat >case.lua <<'END'
-return { name = "case", closing = "short", params = { kind = "held" },
+return { name = "case", closing = "short", shortcuts = true, params = { kind = "held" },
   cluster = { writers = 1, readers = 2, release = "arc" },
   expect = function(params) return { accept = params.kind == "tolerated" and { "arc" } or nil } end,
   run = function(c)

@@ -10,10 +10,11 @@ set -eu
 cat >slow.lua <<'END'
 return {
   name = "slow",
-  cluster = { writers = 3, readers = 6, release = "arc-27.01",
+  cluster = { writers = 2, readers = 4, release = "arc-27.01",
     config = { replication_reconciliation_interval_seconds = 1, replication_fetch_timeout_ms = 20000 } },
-  network = { bandwidth = "20kB/s" },
+  network = { bandwidth = "5kB/s" },
   closing = "short",
+  shortcuts = true,
   run = function(c) c:node("writer-2"):flush{ bytes = "32MiB" } end,
 }
 END

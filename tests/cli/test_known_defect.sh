@@ -16,7 +16,7 @@ summarize()
 }
 
 cat >own_file.lua <<'END'
-return { name = "own-file", cluster = { writers = 3, readers = 1 }, params = { fails = false },
+return { name = "own-file", shortcuts = true, cluster = { writers = 3, readers = 1 }, params = { fails = false },
   run = function(c)
     c:node("writer-2"):flush{ files = 2 }
     c:settle()
@@ -40,14 +40,14 @@ for release in arc current; do
 done
 
 # Removing unregistered-after-restart also adds deletion records. It is not blamed for harm that these alone end.
-summarize run compaction-deletion-slept-through --release arc-26.09
+summarize run compaction-deletion-slept-through --release arc-26.09 --set shortcuts=true
 has said.txt 'reason Queries returned deleted rows'
 lacks said.txt unregistered-after-restart compaction-not-atomic
-summarize run reference-killed-before-it-registered --release arc-26.09
+summarize run reference-killed-before-it-registered --release arc-26.09 --set shortcuts=true
 has said.txt 'defect unregistered-after-restart (known'
 
 cat >hostile.lua <<'END'
-return { name = "hostile", cluster = { writers = 3, readers = 2 }, run = function(c)
+return { name = "hostile", shortcuts = true, cluster = { writers = 3, readers = 2 }, run = function(c)
   c:flush{ files = 5 }
   c:settle()
   c:node("writer-1"):hostile{ kind = "corrupt-body" }

@@ -6,7 +6,7 @@ set -eu
 
 cat >cut.lua <<'END'
 return {
-  name = "cut", closing = "short", expect = { properties = "report" },
+  name = "cut", closing = "short", shortcuts = true, expect = { properties = "report" },
   params = { kind = "", tail = "15s..60s" },
   cluster = function(p) return { writers = 1, readers = 1, voters = 1, release = p.kind == "rescan" and "arc-26.09" or "current" } end,
   run = function(c)

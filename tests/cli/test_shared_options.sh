@@ -57,7 +57,7 @@ for command in run 'sweep --seeds 1'; do
     has '"releases": *\["arc-26.09"\]' out.txt
 done
 for command in explain shrink; do
-    run "$command" follower-origin --release phase2 --tries 2
+    run "$command" follower-origin --release phase2 --set shortcuts=true --tries 2
     expect 0 '' "$command of a scenario that fails only as this release"
 done
 for command in run sweep explain shrink diff 'describe converges'; do
@@ -77,7 +77,7 @@ for command in explain shrink; do
     run "$command" small.lua --set right=false --without scenario-check
     expect 2 'passes with seed 1' "$command without the only violated property"
 done
-run shrink follower-origin --release phase2 --without registers-all --tries 2 --out other.lua --json
+run shrink follower-origin --release phase2 --set shortcuts=true --without registers-all --tries 2 --out other.lua --json
 expect 0 '' "shrink without the first violated property"
 ! grep -q '"property":"registers-all"' out.txt || fail "shrink ignores --without"
 has 'reproduce: .* --without registers-all' other.lua

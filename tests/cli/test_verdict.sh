@@ -19,7 +19,7 @@ line()
 scenario()
 {
     cat >"$1.lua" <<END
-return { name = "$1", closing = "short", cluster = { writers = 1, readers = 1 }, ${3:-}
+return { name = "$1", closing = "short", shortcuts = true, cluster = { writers = 1, readers = 1 }, ${3:-}
   run = function(c)
     $2
   end }

@@ -23,7 +23,7 @@ has()
 
 # The run has no controllers or clients. Its leader changes, and the last file is lost.
 cat >story.lua <<'LUA'
-return { name = "story", closing = "short", params = { down = "10s" },
+return { name = "story", closing = "short", shortcuts = true, params = { down = "10s" },
   cluster = { writers = 3, readers = 1, release = "arc" },
   run = function(c)
     c:flush{ files = 2 }

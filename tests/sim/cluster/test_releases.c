@@ -23,7 +23,7 @@ static const struct story_row rows[] = {
     /* The first release would accept any path. */
     {"long_name", "release=phase2", "scenario-check", false},
     /* behaviour.md 12.1: no second look at what was registered again within the grace. */
-    {"paths", "story=again_in_grace release=arc", "no-wrong-delete", true},
+    {"paths", "story=again_in_grace release=arc shortcuts=true", "no-wrong-delete", true},
     {"paths", "story=again_in_grace release=arc-26.09", "no-wrong-delete", false},
     {"paths", "story=again_in_grace release=current", "no-wrong-delete", false},
     /* behaviour.md 12.1: older releases keep their copies; a full queue forgets deletions. */

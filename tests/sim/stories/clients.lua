@@ -316,6 +316,7 @@ return {
     }
   end,
   closing = "short",
+  shortcuts = true,
   limit = "2h",
   expect = { properties = "report", judge = "current" },
   run = function(c) print("seen " .. math.floor(cases[c.params.case](c))) end,

@@ -3,6 +3,7 @@ return {
   name = "stop-ingesting",
   about = "What a writer took in before and during its stop is registered.",
   limit = "30m",
+  shortcuts = true,
   cluster = { writers = 2, readers = 1 },
   run = function(c)
     local writer = c:node("writer-1")

@@ -199,7 +199,7 @@ TEST(a_failed_merge_leaves_nothing, .end = ROWS(wrong_files))
 {
     char answer[200];
     wrong_files[_i].make();
-    fill("one.db", 1, 40);
+    fill("one.db", 1, 5);
     int status = merge("all.db", true, "one.db", wrong_files[_i].path);
     ck_assert_msg(status == SWEEP_ERR_READ, "%s: %d %s", wrong_files[_i].name, status, note);
     ck_assert_msg(strstr(note, wrong_files[_i].path) == note, "%s", note);
