@@ -1,10 +1,10 @@
 replisim_add_test(sim.arrivals SOURCES engine/test_arrivals.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.body SOURCES ports/store/test_body.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.capacity SOURCES cluster/test_capacity.c LINK replisim_script LABELS sim)
-replisim_add_test(sim.catalog SOURCES script/test_catalog.c LINK replisim_script LABELS sim)
-replisim_add_test(sim.chosen SOURCES workload/test_chosen.c LINK replisim_script LABELS sim)
+replisim_add_test(sim.catalog SOURCES script/test_catalog.c LINK replisim_script LABELS slow)
+replisim_add_test(sim.chosen SOURCES workload/test_chosen.c LINK replisim_script LABELS slow)
 replisim_add_test(sim.clock SOURCES engine/test_clock.c LINK replisim_sim LABELS unit)
-replisim_add_test(sim.clusters SOURCES cluster/test_clusters.c LINK replisim_script LABELS sim)
+replisim_add_test(sim.clusters SOURCES cluster/test_clusters.c LINK replisim_script LABELS slow)
 replisim_add_test(sim.coarse SOURCES engine/test_coarse.c LINK replisim_sim LABELS unit)
 # With one seed, the two kinds of run differ by chance too. accuracy.pieces has the real limit.
 add_test(NAME sim.pieces COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/engine/compare_pieces.py
@@ -34,7 +34,7 @@ replisim_add_test(sim.expect SOURCES result/test_expect.c LINK replisim_sim LABE
 replisim_add_test(sim.api SOURCES script/test_api.c LINK replisim_script LABELS unit)
 replisim_add_test(sim.drill SOURCES script/test_drill.c LINK replisim_script LABELS unit)
 replisim_add_test(sim.fault_record SOURCES engine/test_fault_record.c LINK replisim_sim LABELS unit)
-replisim_add_test(sim.faults SOURCES cluster/test_faults.c LINK replisim_script LABELS sim)
+replisim_add_test(sim.faults SOURCES cluster/test_faults.c LINK replisim_script LABELS slow)
 replisim_add_test(sim.fill SOURCES workload/test_fill.c LINK replisim_script LABELS sim)
 replisim_add_test(sim.guarantees SOURCES guarantees/test_guarantees.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.handover SOURCES ports/consensus/test_handover.c LINK replisim_script LABELS sim)
@@ -84,7 +84,7 @@ replisim_add_test(sim.loss SOURCES truth/test_loss.c LINK replisim_script LABELS
 replisim_add_test(sim.members SOURCES ports/consensus/test_members.c ports/consensus/consensus_harness.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.old_term SOURCES ports/consensus/test_old_term.c ports/consensus/consensus_harness.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.mixed_up SOURCES checkers/test_mixed_up.c LINK replisim_sim LABELS sim)
-replisim_add_test(sim.nemesis SOURCES nemesis/test_nemesis.c LINK replisim_script LABELS sim)
+replisim_add_test(sim.nemesis SOURCES nemesis/test_nemesis.c LINK replisim_script LABELS sim heavy)
 replisim_add_test(sim.everything SOURCES nemesis/test_everything.c tools/search/shrink_lua.c LINK replisim_shrink
     LABELS slow)
 replisim_add_test(sim.net SOURCES ports/net/test_net.c LINK replisim_sim LABELS unit)
@@ -112,13 +112,13 @@ replisim_add_test(sim.releases SOURCES cluster/test_releases.c LINK replisim_scr
 replisim_add_test(sim.result SOURCES result/test_result.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.rng SOURCES engine/test_rng.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.rollback SOURCES ports/consensus/test_rollback.c ports/consensus/consensus_harness.c LINK replisim_sim LABELS sim)
-replisim_add_test(sim.sandbox SOURCES script/test_sandbox.c script/fake_world.c LINK replisim_script LABELS unit)
+replisim_add_test(sim.sandbox SOURCES script/test_sandbox.c script/fake_world.c LINK replisim_script LABELS unit heavy)
 replisim_add_test(sim.script SOURCES script/test_script.c LINK replisim_script LABELS sim)
 replisim_add_test(sim.script_calls SOURCES script/test_script_calls.c LINK replisim_script LABELS sim)
 replisim_add_test(sim.second_secret SOURCES cluster/test_second_secret.c LINK replisim_script LABELS sim)
 replisim_add_test(sim.preflight_runs SOURCES tools/check/test_preflight_runs.c LINK replisim_lua LABELS unit)
 replisim_add_test(sim.preflight_patch SOURCES tools/check/test_preflight_patch.c LINK replisim_lua LABELS unit)
-replisim_add_test(sim.shown SOURCES result/test_shown.c LINK replisim_script LABELS sim)
+replisim_add_test(sim.shown SOURCES result/test_shown.c LINK replisim_script LABELS slow)
 replisim_add_test(sim.shrink SOURCES tools/search/test_shrink.c tools/search/shrink_lua.c LINK replisim_shrink LABELS sim)
 replisim_add_test(sim.shrink_record SOURCES tools/search/test_shrink_record.c tools/search/shrink_lua.c
     LINK replisim_shrink LABELS sim)
@@ -127,7 +127,7 @@ replisim_add_test(sim.staleness SOURCES lag/test_staleness.c LINK replisim_scrip
 replisim_add_test(sim.store SOURCES ports/store/test_store.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.store_shared SOURCES ports/store/test_store_shared.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.store_names SOURCES ports/store/test_store_names.c ../lib/pull_bench.c LINK replisim_sim LABELS unit)
-replisim_add_test(sim.sweep_db SOURCES tools/search/test_sweep_db.c tools/search/sweep_files.c tools/search/sweep_runs.c LINK replisim_sweep PkgConfig::SQLITE3 LABELS unit)
+replisim_add_test(sim.sweep_db SOURCES tools/search/test_sweep_db.c tools/search/sweep_files.c tools/search/sweep_runs.c LINK replisim_sweep PkgConfig::SQLITE3 LABELS unit heavy)
 replisim_add_test(sim.sweep_summary SOURCES tools/search/test_sweep_summary.c tools/search/sweep_runs.c LINK replisim_sweep LABELS unit)
 replisim_add_test(sim.sweep_merge SOURCES tools/search/test_sweep_merge.c tools/search/sweep_files.c tools/search/sweep_runs.c LINK replisim_sweep PkgConfig::SQLITE3 LABELS unit)
 replisim_add_test(sim.sweep_plan SOURCES tools/search/test_sweep_plan.c LINK replisim_sweep LABELS unit)
@@ -140,15 +140,13 @@ replisim_add_test(sim.twins SOURCES cluster/test_twins.c tools/search/shrink_lua
     LINK replisim_shrink LABELS sim)
 replisim_add_test(sim.volume SOURCES tools/live/test_volume.c LINK replisim_live LABELS unit)
 replisim_add_test(sim.watching SOURCES engine/test_watching.c LINK replisim_script LABELS sim)
-replisim_add_test(sim.world SOURCES cluster/test_world.c LINK replisim_script LABELS sim)
+replisim_add_test(sim.world SOURCES cluster/test_world.c LINK replisim_script LABELS sim heavy)
 add_test(NAME sim.world_whole COMMAND test_sim_world whole)
 set_tests_properties(sim.world_whole PROPERTIES LABELS long TIMEOUT 3600 COST 100 ENVIRONMENT "CK_DEFAULT_TIMEOUT=0")
 
-set_property(TEST sim.nemesis sim.sandbox sim.sweep_db sim.world APPEND PROPERTY LABELS heavy)
-# The sanitizer pass skips these tests, because it runs all scenarios, which cover the same code.
+# The sanitizer pass skips the slow tests, because it runs all scenarios, which cover the same code.
 add_test(NAME sim.prefix_states COMMAND test_sim_prefix states)
 set_tests_properties(sim.prefix_states PROPERTIES LABELS slow)
-set_tests_properties(sim.catalog sim.chosen sim.clusters sim.faults sim.shown PROPERTIES LABELS slow)
 # The judge finds a deletion that real nodes of phase2 only log.
 add_test(NAME sim.judge_live COMMAND replisim run ${CMAKE_SOURCE_DIR}/scenarios/reference/deletes_only_logged.lua
     --set release=phase2 --live replisim --verbose)
