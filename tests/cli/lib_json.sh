@@ -6,7 +6,7 @@ holds()
 {
     document=$1 subject=$2
     shift 2
-    untrue=$(python3 -c 'import json, sys
+    untrue=$(python3 -S -c 'import json, sys
 r = json.load(open(sys.argv[1]))
 print(*[text for text in sys.argv[2:] if not eval(f"({text})")], sep="; ")' "$document" "$@" 2>&1) || true
     [ -z "$untrue" ] || fail "$subject: not true: $untrue"
@@ -15,7 +15,7 @@ print(*[text for text in sys.argv[2:] if not eval(f"({text})")], sep="; ")' "$do
 # extract_scenarios BASELINE: writes the scenario of each operation in a check.json to OPERATION.lua.
 extract_scenarios()
 {
-    python3 -c 'import json, pathlib, sys
+    python3 -S -c 'import json, pathlib, sys
 for operation in json.load(sys.stdin)["operations"]:
     if "scenario" in operation:
         pathlib.Path(operation["name"] + ".lua").write_text(operation["scenario"])' <"$1"

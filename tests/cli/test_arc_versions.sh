@@ -38,7 +38,7 @@ return { name = "late", closing = "short", expect = { properties = "report" },
     c:check(reader:has(path) and not reader:query().gated, "the reader is behind")
   end }
 END
-    run run late.lua --seed 1
+    run run late.lua --seed 1 --quiet
     expect "$expected" '' "$version: $steps"
 done <<'END'
 26.06.3 0 reader:pause("20s")

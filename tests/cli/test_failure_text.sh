@@ -38,7 +38,7 @@ for text in 'one; two' 'the load timed out: twice' 'the rollout of db ends; pod 
         has out.txt "\"wait\":\"condition\",\"awaited\":\"$text\",\"missing\":[],\"failing\":[]"
         ! grep -Eq '"(no_leader|blocking_pod)"' out.txt || fail "$call: the text became a field"
     done
-    run run text.lua --verbose --out page
+    run_without_plots run text.lua --verbose --out page
     has out.txt "timed out waiting until: $text"
     has page/index.html "timed out waiting until: $text"
     scenario text.lua "c:always('$text', never)"

@@ -255,8 +255,11 @@ static bool send_pattern(struct fixture *fixture, struct net_endpoint *end, uint
     struct rp_block *block;
     uint8_t *bytes;
     ck_assert_int_eq(rp_block_new(&fixture->test.alloc, 262144, &block, &bytes), 0);
-    for (size_t i = 0; i < 262144; i++) {
+    for (size_t i = 0; i < 256; i++) {
         bytes[i] = (uint8_t)i;
+    }
+    for (size_t filled = 256; filled < 262144; filled *= 2) {
+        memcpy(bytes + filled, bytes, filled);
     }
     bool is_room = true;
     while (is_room && *sent < total) {
