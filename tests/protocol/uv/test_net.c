@@ -18,7 +18,7 @@
 #include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
-static bool is_slow; /* The argument "slow" selects the test that waits for real time limits. */
+static bool is_slow; /* The argument "slow" adds the checks that depend on real time. */
 
 /* One node's side of the port, which records the events that it receives. */
 struct net_endpoint {
@@ -752,7 +752,8 @@ static bool was_connection_reset(int fd)
 }
 
 /* A thousand peers that stay silent, send garbage or stall in the handshake do not delay a valid
- * peer, and cost little memory. The node never sees them. */
+ * peer, and cost little memory. The node never sees them. Only the slow run times the dials: on a
+ * busy host, a hundred of them outlast the time limit of the stalled handshakes. */
 TEST(strangers_do_not_delay_others)
 {
     enum { COUNT = 1000 };
@@ -764,8 +765,9 @@ TEST(strangers_do_not_delay_others)
     files.rlim_cur = files.rlim_max; /* both ends are in this process */
     ck_assert_int_eq(setrlimit(RLIMIT_NOFILE, &files), 0);
     set_up_fixture(&fixture, 1);
-    (void)measure_dial_time(&fixture, 20);
-    double alone_ms = measure_dial_time(&fixture, 100);
+    const int dial_count = is_slow ? 100 : 5;
+    (void)measure_dial_time(&fixture, dial_count / 5);
+    double alone_ms = measure_dial_time(&fixture, dial_count);
     size_t before_bytes = 0;
     ck_assert_int_eq(uv_resident_set_memory(&before_bytes), 0);
     for (int i = 0; i < COUNT; i++) {
@@ -776,13 +778,15 @@ TEST(strangers_do_not_delay_others)
             run_loop_for_ms(&fixture, 5);
         }
     }
-    double among_ms = measure_dial_time(&fixture, 100);
+    double among_ms = measure_dial_time(&fixture, dial_count);
     size_t grown_bytes = 0;
     ck_assert_int_eq(uv_resident_set_memory(&grown_bytes), 0);
     grown_bytes -= before_bytes;
-    printf("100 dials: %.1f ms alone, %.1f ms among strangers, who take %zu KiB\n", alone_ms,
-           among_ms, grown_bytes / 1024);
-    ck_assert_double_lt(among_ms, alone_ms * 2);
+    printf("%d dials: %.1f ms alone, %.1f ms among strangers, who take %zu KiB\n", dial_count,
+           alone_ms, among_ms, grown_bytes / 1024);
+    if (is_slow) {
+        ck_assert_double_lt(among_ms, alone_ms * 2);
+    }
     ck_assert(was_connection_reset(fds[0])); /* the oldest connection was evicted */
     ck_assert(!was_connection_reset(fds[COUNT - 1]));
 #ifndef IS_SANITIZED /* the sanitizers quarantine freed memory */
@@ -871,8 +875,5 @@ int test_prepare(int argument_count, char **arguments)
         return TEST_SKIPPED;
     }
     is_slow = strcmp(mode, "slow") == 0;
-    if (is_slow && setenv("CK_RUN_CASE", "silent_peers_are_given_up", 1) != 0) {
-        return EXIT_FAILURE;
-    }
     return strcmp(mode, "speed") == 0 ? benchmark_throughput() : TEST_RUN;
 }
