@@ -124,7 +124,7 @@ expect 0 '' "a trace in the folder of --out"
 [ -s new/deep/t.jsonl ] || fail "no trace in the new folder"
 for folder in here target new/deep; do
     [ -s $folder/result.json ] && [ -s $folder/index.html ] || fail "nothing in $folder"
-    [ -z "$(find $folder -name '*replisim*')" ] || fail "left in $folder: $(ls -A $folder)"
+    [ -z "$(find $folder -name '*replisim*' ! -name .replisim-files)" ] || fail "left in $folder: $(ls -A $folder)"
 done
 [ -L link ] || fail "the link is gone"
 # As another file system's root, where the kernel lets us have one.
