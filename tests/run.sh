@@ -99,12 +99,14 @@ PATH=$root/build/python:$PATH
 
 # The quick tests share the quick start's build. Benchmarks measure a program without hardening, like the packaged one.
 [ "$preset$needs$is_strict" != check ] || preset=release
+target=${share:-all}
+[ "$preset $#" != "release 0" ] || target=quick
 is_hardened=
 [ "$preset" != check ] || [ "$only" = bench ] || is_hardened=$is_strict
 jobs=$(setup_jobs)
 if ! cmake --preset "$preset" -DREPLISIM_TESTS=ON -DCMAKE_COMPILE_WARNING_AS_ERROR="${is_strict:-no}" \
     -DREPLISIM_HARDEN="${is_hardened:-no}" ||
-    ! cmake --build --preset "$preset" -j "$jobs" ${share:+--target "$share"}; then
+    ! cmake --build --preset "$preset" -j "$jobs" --target "$target"; then
     setup_say "error: the build failed"
     echo "0 passed, 1 failed"
     exit 1

@@ -11,11 +11,11 @@ sed 's|path: /readyz, port: 9300|path: /readyz, port: 9301|' "$sources/tests/dat
 check="check db.yaml --data 64KiB --seeds 1 --only pod-crash"
 sweep="sweep tiny.lua --seeds 1"
 
-# works COMMAND: the command, given as one word, reaches a verdict and prints no error about a file.
+# works COMMAND [RUNNER]: the command, given as one word, reaches a verdict and prints no error about a file.
 works()
 {
     # shellcheck disable=SC2086 # a list of words
-    run $1
+    "${2:-run_without_plots}" $1
     if [ "$code" -gt 1 ] || grep -q written err.txt; then fail "$1: exit code $code: $(cat err.txt)"; fi
 }
 
@@ -34,10 +34,9 @@ keeps()
 works "$sweep --db r.db"
 for command in "run tiny.lua" "$sweep" "report r.db" "explain tiny.lua --set fails=true" "$check"; do
     rm -rf ours
-    works "$command --out ours"
+    works "$command --out ours" run
     rm ours/.replisim-files || fail "$command: no list"
-    works "$command --out ours"
-    works "$command --out ours"
+    works "$command --out ours" run
     for file in ours/*; do
         case $file in */report.md) continue ;; esac
         mv "$file" saved
@@ -45,6 +44,7 @@ for command in "run tiny.lua" "$sweep" "report r.db" "explain tiny.lua --set fai
         keeps "$file" "$command --out ours"
         mv saved "$file"
     done
+    works "$command --out ours"
     rm -r ours/* # This leaves the list behind.
     echo mine >ours/index.html
     keeps ours/index.html "$command --out ours"

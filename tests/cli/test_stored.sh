@@ -142,9 +142,9 @@ has_entries()
 LC_ALL=C sort ../flushed.txt >entries.txt
 awk '{ print $2 "  ./" $1 }' entries.txt >hashes.txt
 for node in $nodes; do
-    until_true 60 has_files "$node" 20 || fail "$node lacks stored files: $(cat "$node.json" "$node.log")"
+    until_true "$hang_s" has_files "$node" 20 || fail "$node lacks stored files: $(cat "$node.json" "$node.log")"
     grep -q '"body_bytes":0' "$node.json" || fail "$node fetched stored files again: $(cat "$node.json")"
-    until_true 10 has_entries "$node" || fail "$node has another file manifest: $(grep registered "$node.jsonl")"
+    until_true "$hang_s" has_entries "$node" || fail "$node has another file manifest: $(grep registered "$node.jsonl")"
     grep -q '"name":"restored"' "$node.jsonl" || fail "$node did not load its snapshot"
     hashes "$node" | cmp -s - hashes.txt || fail "$node has other files: $(hashes "$node")"
 done
@@ -155,7 +155,7 @@ run flush --node "$(control_of writer-2)" new.parquet
 expect 0 '' "a flush to the stored cluster"
 read -r file _ <"$scratch/out.txt"
 for node in $nodes; do
-    until_true 30 has_files "$node" 21 || fail "$node lacks the new file: $(cat "$node.json")"
+    until_true "$hang_s" has_files "$node" 21 || fail "$node lacks the new file: $(cat "$node.json")"
     cmp -s new.parquet "$node/files/$file" || fail "$node has other bytes in $file"
 done
 

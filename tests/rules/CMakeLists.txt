@@ -14,7 +14,7 @@ add_test(NAME lint.fires COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_lint.sh ${l
 set_tests_properties(lint.fires PROPERTIES LABELS lint SKIP_RETURN_CODE 77 TIMEOUT 600)
 add_test(NAME rules.tiers COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_tiers.sh ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR})
 add_test(NAME rules.skips COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_skips.sh ${CMAKE_SOURCE_DIR})
-set_tests_properties(rules.tiers rules.skips PROPERTIES LABELS "unit;source" TIMEOUT 120)
+set_tests_properties(rules.tiers rules.skips PROPERTIES LABELS "unit;source")
 add_test(NAME rules.decisions COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/decisions.py ${CMAKE_SOURCE_DIR})
 set_tests_properties(rules.decisions PROPERTIES LABELS "unit;source")
 add_test(NAME rules.waits COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/waits.py ${CMAKE_SOURCE_DIR})
