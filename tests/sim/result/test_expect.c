@@ -123,7 +123,7 @@ struct wait_row {
 #define NEW RP_RELEASE_CURRENT
 static const struct wait_row wait_rows[] = {
     {"nothing expected", false, false, 0, SIM_PROP_CONVERGES, SIM_PROP_CONVERGES, OLD, false},
-    {"accepted", false, true, 0, SIM_PROP_CONVERGES, SIM_PROP_BECOMES_READY, OLD, true},
+    {"accepted", false, true, 0, SIM_PROP_CONVERGES, SIM_PROP_BECOMES_READY, OLD, false},
     {"accepted of others", false, true, 0, SIM_PROP_CONVERGES, SIM_PROP_CONVERGES, NEW, false},
     {"exceptions", true, false, SIM_PROP_NO_REPLAY, SIM_PROP_CONVERGES, SIM_PROP_REGISTERS_ALL, OLD,
      true},
