@@ -106,7 +106,8 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "trigger it.\nFor `current`, the rule holds across graceful restarts, except in the cases "
         "of wire.md 8.5. Arc's releases forget their nonces at every restart, and are judged "
         "within "
-        "each process. A live run judges a restart only if the stop took under 3 s, the pod had no "
+        "each process. In a simulation, a node of Arc must also refuse a fetch that another node "
+        "has accepted. A live run judges a restart only if the stop took under 3 s, the pod had no "
         "disk "
         "fault, and its clock was never set back.",
     [SIM_PROP_FAIL_CLOSED_START] =

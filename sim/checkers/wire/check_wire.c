@@ -108,6 +108,25 @@ static void check_replay(struct check_pod *pod, const struct rp_observation *see
                   CHECK_TEXT(seen->peer_id));
 }
 
+/* Arc's MAC of a fetch does not name its addressee, so any node would serve it. For `current`, check_binding applies the
+ * rules of wire.md 8.7 instead. Each accepted fetch is remembered twice: alone, and with the pod that accepted it. */
+static void check_replay_elsewhere(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct requests *requests = pod->checks->state[CHECK_WIRE];
+    struct remembered *known = &requests->signatures;
+    const uint64_t anywhere = check_wire_request_hash(seen->code, seen->peer_id, seen->sha256);
+    const uint64_t here = anywhere ^ ((sim_pod_number(pod->pod) + 1) << 32);
+    if (sim_pod_release(pod->pod) != RP_RELEASE_CURRENT && is_remembered(known, anywhere) &&
+        !is_remembered(known, here)) {
+        check_violate(
+            pod, SIM_PROP_NO_REPLAY, "accepted/elsewhere",
+            "a fetch request from %.*s is accepted, although another node has accepted it",
+            CHECK_TEXT(seen->peer_id));
+    }
+    (void)sim_hash_set_add(&known->now, pod->checks->alloc, anywhere);
+    (void)sim_hash_set_add(&known->now, pod->checks->alloc, here);
+}
+
 /* ---- What members sign ------------------------------------------------------------------------ */
 
 static void note_signed(struct sim_checks *checks, uint64_t hash)
@@ -509,6 +528,9 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
     if (seen->sha256.length_bytes != 0) {
         check_binding(pod, seen);
         check_replay(pod, seen);
+        if (rp_view_is(seen->code, "fetch")) {
+            check_replay_elsewhere(pod, seen);
+        }
     }
 }
 
