@@ -242,7 +242,7 @@ bool sim_guarantees_judge(const struct sim_probed_cluster *cluster, struct sim_b
     size_t node_count = 0;
     struct sim_account_write *write;
     for (size_t index = 0; (write = write_at(cluster, index)) != NULL; index += 1) {
-        write->is_returned = false;
+        write->is_returned &= cluster->keeps_answers;
     }
     for (size_t index = 0; index < cluster->node_count; index += 1) {
         const struct sim_probed_node *node = &cluster->nodes[index];

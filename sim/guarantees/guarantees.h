@@ -84,6 +84,7 @@ struct sim_probed_cluster {
     struct sim_read (*query)(void *context, uint64_t node, struct rp_view path);
     /* Iterates over the writes that the node returns from a private copy. `*cursor` starts at 0. */
     struct sim_account_write *(*next_private)(void *context, uint64_t node, size_t *cursor);
+    bool keeps_answers; /* A write that the previous probe returned still counts as returned. */
 };
 
 /* Returns the size of the listed files. A node with a smaller volume is not judged. */

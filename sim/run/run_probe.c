@@ -79,7 +79,12 @@ struct sim_probed_cluster sim_run_probe(struct sim_world *world, enum sim_probe_
             .may_resume = !is_refused && (!is_running || leader == SIM_RECOVER_LEADER_STOPPED),
         };
     }
+    /* Without a majority, a node that the final checks have restarted cannot load its file manifest again. That restart
+     * is not the scenario's, so it loses no file. */
+    const bool keeps_answers = world->run->restart_began_ns != 0 &&
+                               leader == SIM_RECOVER_LEADER_LOST &&
+                               world->outside_reason != SIM_JUDGED;
     return (struct sim_probed_cluster){
         &world->account, nodes, world->pod_count, sim_world_true_now(world),
-        world->run,      query, next_private};
+        world->run,      query, next_private,     keeps_answers};
 }
