@@ -215,6 +215,18 @@ static void replay_only_unflushed_rows(struct rp_ingest_rules *rules)
     rules->replays_flushed_rows = false;
 }
 
+/* 7.4 */
+static void ask_others_after_mismatch(struct rp_traits *traits)
+{
+    AT_LEAST(traits->after_mismatch, RP_MISMATCH_ASKS_THREE);
+}
+
+/* wire.md 8.5 */
+static void remember_all_nonces(struct rp_traits *traits)
+{
+    AT_LEAST(traits->replay_memory, RP_REPLAY_EVERY_KIND);
+}
+
 /* ---- The table --------------------------------------------------------------------------------- */
 
 /* clang-format off */
@@ -309,6 +321,12 @@ static const struct rp_defect DEFECTS[] = {
      "a writer registers only the files in its journal, which lacks those of older versions and can lose the newest "
      "in a crash",
      "reference-file-not-in-journal", "unregistered", .fix_traits = register_files_outside_journal},
+    {"corrupt-peer-asked-again",
+     "after a wrong checksum a pull asks no other pod, so one corrupt peer uses up all its attempts",
+     "reference-mismatch-burns-attempts", "", .fix_traits = ask_others_after_mismatch, .fixed_in = "26.09.3"},
+    {"replay-accepted",
+     "a pod does not remember the nonce of every signed request, so it serves a recorded fetch again",
+     "reference-fetch-replay", "", .fix_traits = remember_all_nonces},
 };
 /* clang-format on */
 

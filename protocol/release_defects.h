@@ -13,7 +13,8 @@ struct rp_defect {
     const char *name;     /* stable, since scenarios and baselines contain it */
     const char *text;     /* completes "In Arc 26.09.4, ..." */
     const char *scenario; /* shows the defect */
-    const char *explains; /* kinds of symptom of `replisim check`, separated by spaces */
+    const char
+        *explains; /* kinds of symptom of `replisim check`, separated by spaces; may be empty */
     /* Either of these may be NULL. */
     void (*fix_traits)(struct rp_traits *traits);
     void (*fix_ingest)(struct rp_ingest_rules *rules);

@@ -127,7 +127,6 @@ static struct script *new_run(const struct script_options *options, FILE *log, F
     struct script *script = script_new(options->path, options->seed, log);
     script->text = options->text;
     script->live = options->live;
-    script->skips_hostile = options->skips_hostile;
     script->steps = options->lists_steps ? json_array() : NULL;
     script->push_tables = script_push_tables;
     script_story_new(script, &(struct script_clock){script, world_now, world_schedule, world_end,
@@ -346,7 +345,6 @@ int script_run_file(const struct script_options *options, struct script_outcome 
         run_world(outcome_out->script, options, outcome_out);
     }
     outcome_out->is_out_of_memory = outcome_out->script->is_out_of_memory;
-    outcome_out->has_skipped_hostile = outcome_out->script->has_skipped_hostile;
     return 0;
 }
 

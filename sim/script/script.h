@@ -32,7 +32,6 @@ struct script_options {
     bool is_lean;
     /* A diagnosis sets these. No command line reproduces them. */
     rp_defect_set removed_defects; /* in addition to `cluster.without` */
-    bool skips_hostile;            /* n:hostile does nothing */
     bool is_no_loss;               /* as if the file said expect = { lost = 0 } */
     const char *decisions_path; /* of --decisions, for the line that repeats the run; NULL: none */
     const char *driver;         /* the value of --live, or NULL; see sim/tools/live/run/run.h */
@@ -65,7 +64,6 @@ struct script_outcome {
     char error[SCRIPT_TEXT_MAX]; /* END_ERROR and END_BROKEN: "file:line: what", else "" */
     bool is_run;                 /* an event ran: else nothing may be written to output files */
     bool is_out_of_memory;       /* The scenario was stopped because an allocation failed. */
-    bool has_skipped_hostile;    /* The scenario called n:hostile, and `skips_hostile` was set. */
     char *scenario;              /* owned; the file's `name`, NULL when it could not be read */
     char *params_json;           /* owned; one JSON object in key order, or NULL */
     struct json_t *arguments;    /* owned; the result of script_arguments */

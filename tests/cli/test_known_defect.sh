@@ -28,23 +28,23 @@ END
 
 # The most common defects are tried first, and are innocent here.
 summarize run own_file.lua --release arc
-has said.txt 'reason Queries returned incomplete results' 'defect own-files-not-pulled (known'
+has said.txt 'reason Queries returned incomplete results' 'defect own-files-not-pulled (fixed in'
 lacks said.txt registration-not-retried
 summarize sweep own_file.lua --seeds 1 --vary release=current,arc
-has said.txt 'defect own-files-not-pulled (known'
+has said.txt 'defect own-files-not-pulled (fixed in'
 
 # No defect is blamed for what stays without all of them, or for a failure of `current`.
-for release in arc current; do
-    summarize run own_file.lua --release "$release" --set fails=true
-    lacks said.txt ' defect '
-done
+summarize run own_file.lua --release arc --set fails=true
+has said.txt 'defect (no named defect explains this failure)'
+summarize run own_file.lua --release current --set fails=true
+lacks said.txt ' defect '
 
 # Removing unregistered-after-restart also adds deletion records. It is not blamed for harm that these alone end.
 summarize run compaction-deletion-slept-through --release arc-26.09 --set shortcuts=true
 has said.txt 'reason Queries returned deleted rows'
 lacks said.txt unregistered-after-restart compaction-not-atomic
 summarize run reference-killed-before-it-registered --release arc-26.09 --set shortcuts=true
-has said.txt 'defect unregistered-after-restart (known'
+has said.txt 'defect unregistered-after-restart (no fix is released)'
 
 cat >hostile.lua <<'END'
 return { name = "hostile", shortcuts = true, cluster = { writers = 3, readers = 2 }, run = function(c)
@@ -56,9 +56,10 @@ return { name = "hostile", shortcuts = true, cluster = { writers = 3, readers = 
 end }
 END
 
-# This release survives the hostile peer, and fails only through known violations. The printed advice tolerates them.
+# This release survives the hostile peer, and fails only through known violations. `accept` tolerates them.
 summarize run hostile.lua --release arc-26.09
-has said.txt 'reason No client was harmed' 'unrelated to the hostile peer' 'expect.accept = { "arc-26.09" }'
+has said.txt 'reason No client was harmed'
+lacks said.txt --without
 [ "$(grep -c '^  known  *mac-binds-all' out.txt)" -eq 1 ] || fail "the known violations are not on one line"
 sed 's/run = /expect = { accept = { "arc-26.09" } }, &/' hostile.lua >accepted.lua
 run run accepted.lua --release arc-26.09
@@ -68,5 +69,17 @@ has out.txt 'accepted     violations of '
 # This one does not survive it, so the harm comes before the known violations.
 summarize run hostile.lua --release arc
 has said.txt 'reason Queries returned incomplete results'
-lacks said.txt 'No client was harmed' unrelated
+lacks said.txt 'No client was harmed'
+
+# A removal that only keeps the reader unready does not help it to its files. The named one does.
+summarize run model-hostile-peer --release arc
+has said.txt 'defect corrupt-peer-asked-again (fixed in 26.09.3)'
+run run model-hostile-peer --release arc --set cluster.without=corrupt-peer-asked-again --json
+jq -e '.lag_seconds.missing + .lag_seconds.after_story == 0' out.txt >/dev/null || fail "the harm remains without the named defect"
+
+# Any kind of reason can have a named defect.
+summarize run model-replay --release arc-27.01
+has said.txt 'defect replay-accepted (no fix is released)'
+summarize run reference-body-without-deadline --release 26.09.1
+has said.txt 'defect fetch-without-timeout'
 finish

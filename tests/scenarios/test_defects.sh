@@ -75,6 +75,8 @@ no-pre-vote 26.09.4 no-vain-election
 pre-vote-unanswered 27.01.1 liveness
 empty-volume-votes 26.09.4 consensus-safe
 file-not-in-journal 27.01.1 nothing-forgotten
+corrupt-peer-asked-again 26.09.1 converges
+replay-accepted 26.09.4 no-replay
 END
 cut -d ' ' -f 1 rows.txt | uniq | cmp -s - names.txt || fail "the rows are not those of: $(cat names.txt)"
 

@@ -242,4 +242,18 @@ return {
     source = "registration_outbox.go, RegisterFile and NewRegistrationOutbox",
     notes = "the draft release notes of 27.01.1 (issue 1206), for the files of older versions",
   },
+  ["corrupt-peer-asked-again"] = {
+    harm = "A pod's queries miss the rows of a file, although another pod has an intact copy.",
+    meanwhile = "Replace the damaged copy with an intact one, and restart the pods that lack it.",
+    signs = "The pod that lacks the file logs " .. GIVES_UP .. ", with a checksum mismatch.",
+    source = "filereplication/puller.go, processEntry",
+    notes = "its issue 999",
+  },
+  ["replay-accepted"] = {
+    harm = "Whoever records a fetch request can download its file for the next five minutes.",
+    meanwhile = "Enable TLS between the pods, and let only them reach the coordinator's port.",
+    signs = "No error is logged, because the request is valid.",
+    source = "coordinator.go, handleFetchFile",
+    notes = false,
+  },
 }

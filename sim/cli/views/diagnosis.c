@@ -2,45 +2,25 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/resource.h>
-#include <sys/time.h>
 
 #include "sim/base/json_value.h"
 #include "sim/base/lua/host.h"
 #include "sim/cli/common/options.h"
 #include "sim/tools/search/known_defect.h"
 
-#define REASONS_MAX 3   /* as many as sweep.lua prints in full */
-#define BUDGET_S    8.0 /* of CPU time, for all reruns of a command */
+#define REASONS_MAX     3
+#define EVENT_COUNT_MAX 5000000 /* for all reruns of one reason */
 
 static bool must_stop(void)
 {
     return cli_watch_is_interrupted() || cli_watch_is_timed_out();
 }
 
-static double spent_s(void)
+static void diagnose(json_t *object, const struct script_options *script, const json_t *run,
+                     const json_t *violation)
 {
-    struct rusage usage = {0};
-    (void)getrusage(RUSAGE_CHILDREN, &usage);
-    return (double)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
-           (double)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
-}
-
-/* SIGPROF has no handler, so it ends the process. */
-static void end_after(double cpu_s)
-{
-    const int64_t cpu_us = (int64_t)(cpu_s * 1e6) + 1; /* Zero would disarm the timer. */
-    (void)setitimer(ITIMER_PROF,
-                    &(struct itimerval){.it_value = {cpu_us / 1000000, cpu_us % 1000000}}, NULL);
-}
-
-static void diagnose(json_t *object, const struct script_options *script, const json_t *violation,
-                     double budget_s)
-{
-    const struct search_budget budget = {cli_watch_now, must_stop, spent_s, end_after,
-                                         spent_s() + budget_s};
-    json_t *diagnosis =
-        search_known_defects(script, violation, json_object_get(object, "releases"), &budget);
+    struct search_budget budget = {cli_watch_now, must_stop, EVENT_COUNT_MAX};
+    json_t *diagnosis = search_known_defects(script, run, violation, &budget);
     if (diagnosis != NULL) {
         json_object_set_new(object, "diagnosis", diagnosis);
     }
@@ -53,7 +33,7 @@ void cli_diagnose_run(json_t *document, const struct script_options *script)
     const char *digits =
         cli_keep(sim_lua_text("sim.result.reason", "position", json_incref(violations)));
     if (cli_parse_u64(digits, &position) && position > 0) {
-        diagnose(document, script, json_array_get(violations, position - 1), BUDGET_S);
+        diagnose(document, script, document, json_array_get(violations, position - 1));
     }
 }
 
@@ -76,7 +56,6 @@ void cli_diagnose_sweep(json_t *document, const struct sweep_drive_spec *spec)
     const json_t *reasons = json_object_get(document, "reasons");
     const size_t count =
         json_array_size(reasons) < REASONS_MAX ? json_array_size(reasons) : REASONS_MAX;
-    const double end_s = spent_s() + BUDGET_S;
     const char **sets = sim_calloc(spec->script.set_count + SWEEP_VARIED_MAX, sizeof *sets);
     for (size_t at = 0; at < count; at++) {
         json_t *reason = json_array_get(reasons, at);
@@ -88,9 +67,7 @@ void cli_diagnose_sweep(json_t *document, const struct sweep_drive_spec *spec)
         script.seed = seed_of(reason);
         sweep_add_sets(&script, spec->plan->scenarios[index].sets, sets);
         if (strcmp(sim_json_get_text(reason, "end"), sweep_end_name(SWEEP_END_FAIL)) == 0) {
-            /* One difficult reason must leave time for the others. */
-            const double share = at + 1 < count ? 0.5 : 1;
-            diagnose(reason, &script, reason, share * (end_s - spent_s()));
+            diagnose(reason, &script, json_object_get(reason, "example"), reason);
         }
     }
     free(sets);

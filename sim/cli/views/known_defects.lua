@@ -6,20 +6,21 @@ local known_defects = {}
 
 ---@class known_defects.Diagnosis the result of search_known_defects
 ---@field defects? string[]
----@field is_unrelated? boolean
 ---@field is_unfinished? boolean
 
 local NAMES_SHOWN = 6
 
+local function describe_defect(name)
+  local card = defect_cards.get(name)
+  local is_fixed = card.fixed_in and not card.fixed_in_preview
+  return ("%s (%s)"):format(name, is_fixed and "fixed in " .. card.fixed_in or "no fix is released")
+end
+
 local function describe_defects(names)
   if names[2] then
-    return ("%s: a rerun without all of these known defects has no such harm. `replisim describe \z
-      NAME` explains each."):format(table.concat(names, ", "))
+    return table.concat(names, ", ") .. "; `replisim describe NAME` explains each"
   end
-  local card = defect_cards.get(names[1])
-  local fix = card.fixed_in and not card.fixed_in_preview and ", fixed in " .. card.fixed_in or ""
-  return ("%s (known%s): %s. A rerun without it has no such harm.")
-    :format(card.name, fix, card.text)
+  return describe_defect(names[1]) .. ": " .. defect_cards.get(names[1]).text
 end
 
 --- Prints what the reruns have shown, if anything.
@@ -29,11 +30,10 @@ function known_defects.diagnosis(out, diagnosis)
   if not diagnosis then return end
   if diagnosis.defects then
     out.line("  defect       %s", describe_defects(diagnosis.defects))
-  elseif diagnosis.is_unrelated then
-    out.line("  defect       This known defect is unrelated to the hostile peer: %s",
-      "a rerun without that fault has it too.")
   elseif diagnosis.is_unfinished then
-    out.line("  defect       not identified: the reruns without known defects ran out of time")
+    out.line("  defect       (not identified: the reruns were cut short)")
+  else
+    out.line("  defect       (no named defect explains this failure)")
   end
 end
 
@@ -47,9 +47,8 @@ function known_defects.violations(out, all)
   local names, rest = list.head(list.map(list.group(known, function(item) return item.property end),
     function(items) return items[1].property end), NAMES_SHOWN)
   if not names[1] then return end
-  out.line('  known        %s%s; to tolerate: --without %s, or expect.accept = { "%s" }',
-    table.concat(names, ", "), rest > 0 and (" and %d more"):format(rest) or "",
-    names[2] and "NAME" or names[1], known[1].known_in)
+  out.line("  known        %s%s", table.concat(names, ", "),
+    rest > 0 and (" and %d more"):format(rest) or "")
 end
 
 return known_defects

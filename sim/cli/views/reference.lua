@@ -327,7 +327,7 @@ end
 ---@param tables table
 function reference.defects(out, tables)
   calls.begin_page(out, "defects", "Defects of Arc", [[
-[`replisim check`](../check.md) names these defects of clusters on local storage.
+Failed runs and [`replisim check`](../check.md) name these defects of clusters on local storage.
 `replisim describe NAME` prints one of them.
 
 Language models wrote this page from Arc's source, release notes and manual. The releases are those

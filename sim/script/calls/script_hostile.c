@@ -126,10 +126,6 @@ static int node_hostile(lua_State *lua)
     if (is_set) {
         script_read_options(lua, &options);
     }
-    if (script_of(lua)->skips_hostile) {
-        script_of(lua)->has_skipped_hostile = true;
-        return 0;
-    }
     if (script_get(lua, 2, "paths")) {
         options.spec.context = push_filter(lua, lua_gettop(lua));
         options.spec.matches = matches;

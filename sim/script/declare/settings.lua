@@ -9,7 +9,7 @@ local settings = {}
 
 local SECTIONS = { cluster = true, network = true, storage = true }
 local FLAGS = { ["cluster.tls"] = true, ["cluster.license.clustering"] = true }
-local LISTS = { ["cluster.seeds"] = true, ["cluster.bootstrap"] = true }
+local LISTS = { ["cluster.seeds"] = true, ["cluster.bootstrap"] = true, ["cluster.without"] = true }
 -- These values stay strings even if they look like numbers.
 local TEXTS = { "name$", "release$", "releases%..", "zones%..", "seeds$", "bootstrap$" }
 -- The levels of tables below these keys of a section. Further dots belong to the last key, as in a configuration.

@@ -53,8 +53,7 @@ struct script {
     struct sim_world_spec further_spec; /* owned; of the latest c:cluster */
     lua_Integer named_count;            /* tables and functions that `tostring` has numbered */
     bool has_hinted_at_identity;
-    bool skips_hostile, has_skipped_hostile; /* see script.h */
-    bool uses_operations;                    /* the module replisim.operations has been loaded */
+    bool uses_operations;       /* the module replisim.operations has been loaded */
     struct sim_world *world;    /* borrowed: the scenario's own cluster; NULL until the run */
     struct script_story *story; /* owned; NULL until the run */
     struct script_attacker *attackers; /* in Lua's memory; newest first */

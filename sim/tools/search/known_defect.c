@@ -6,73 +6,160 @@
 #include "protocol/release_defects.h"
 #include "sim/base/json_value.h"
 #include "sim/base/process/pool.h"
+#include "sim/base/text.h"
+#include "sim/engine/trace.h"
+#include "sim/run/run.h"
 
-#define POLL_S  0.1
-#define STUCK_S 60 /* A rerun uses no CPU time while it waits for a scenario from a pipe. */
+#define POLL_S       0.1
+#define IN_TRANSIT_S 10  /* A copy with less lag was merely in transit when the scenario ended. */
+#define STUCK_S      600 /* of real time; only a rerun that hangs takes this long */
 
 /* The answer of a rerun about the violation is unclear if the rerun ended early, or had no result. */
 enum answer { ANSWER_UNCLEAR, ANSWER_STAYS, ANSWER_GONE };
 
 struct report {
     enum answer answer;
-    bool has_skipped_hostile;
+    uint64_t event_count;
 };
 
 struct search {
     struct script_options script;
-    const char *property, *place; /* borrowed */
-    const struct search_budget *budget;
-    struct report report; /* of the latest rerun */
-    double spent_s;       /* before the latest rerun */
+    const json_t *run, *violation; /* borrowed */
+    const char *property, *place;  /* of `violation` */
+    struct search_budget *budget;
+    struct sim_world *world; /* in the process of a rerun */
+    struct report report;    /* of the latest rerun */
     bool is_unfinished;
 };
 
-/* The scenario's own criteria share one property, so only their places tell them apart. */
+static bool is_property(const char *name, enum sim_property property)
+{
+    return strcmp(name, sim_property_name(property)) == 0;
+}
+
+/* The scenario's own criteria share one property, so only their places and lines tell them apart. */
+static bool is_same_cause(const struct search *search, const struct sim_violation *each)
+{
+    if (strcmp(each->property, search->property) != 0) {
+        return false;
+    }
+    if (!is_property(each->property, SIM_PROP_SCENARIO_CHECK)) {
+        return true;
+    }
+    return (sim_is_loss(each->place) && sim_is_loss(search->place)) ||
+           (strcmp(each->place, search->place) == 0 &&
+            sim_json_get_count(each->fields, "line") ==
+                sim_json_get_count(search->violation, "line"));
+}
+
+/* A broken guarantee can vanish while clients fare no better, as when a node without its files merely stays unready. It
+ * is no help either if the missing copies only arrive after the final checks have ended the faults. */
+static bool has_same_harm(const struct search *search, const struct sim_result *rerun)
+{
+    const uint64_t lost_count = sim_json_get_count(json_object_get(search->run, "lost"), "count");
+    const uint64_t missing_count =
+        sim_json_get_count(json_object_get(search->run, "lag_seconds"), "missing");
+    if (is_property(search->property, SIM_PROP_KEPT)) {
+        return lost_count > 0 && rerun->lost_count > 0;
+    }
+    const struct sim_lag_statistics *copies = &rerun->lag.all;
+    const bool are_late =
+        copies->ends[SIM_LAG_AFTER_STORY] >= missing_count && copies->max_s > IN_TRANSIT_S;
+    return is_property(search->property, SIM_PROP_READABLE) && missing_count > 0 &&
+           (copies->ends[SIM_LAG_MISSING] > 0 || are_late);
+}
+
+static bool has_timed_out(const json_t *run)
+{
+    const json_t *rows = json_object_get(run, "violations");
+    for (size_t index = 0; index < json_array_size(rows); index++) {
+        if (is_property(sim_json_get_text(json_array_get(rows, index), "property"),
+                        SIM_PROP_LIVENESS)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Other violations are ignored, except a new timeout: the scenario may then have ended before the cause. */
 static enum answer judge_rerun(const struct search *search, const struct script_outcome *outcome)
 {
     if (outcome->end != SCRIPT_END_PASS && outcome->end != SCRIPT_END_FAIL) {
         return ANSWER_UNCLEAR;
     }
-    const bool is_own = strcmp(search->property, sim_property_name(SIM_PROP_SCENARIO_CHECK)) == 0;
     enum answer answer = ANSWER_GONE;
     for (size_t index = 0; index < outcome->result->violation_count; index++) {
         const struct sim_violation *each = &outcome->result->violations[index];
-        const bool is_same_place = strcmp(each->place, search->place) == 0 ||
-                                   (sim_is_loss(each->place) && sim_is_loss(search->place));
-        if (strcmp(each->property, search->property) == 0 && (!is_own || is_same_place)) {
+        if (is_same_cause(search, each)) {
             return ANSWER_STAYS;
         }
-        if (strcmp(each->property, sim_property_name(SIM_PROP_LIVENESS)) == 0) {
+        if (is_property(each->property, SIM_PROP_LIVENESS) && !has_timed_out(search->run)) {
             answer = ANSWER_UNCLEAR;
         }
     }
-    return answer;
+    return has_same_harm(search, outcome->result) ? ANSWER_STAYS : answer;
+}
+
+static void count_event(void *context, const struct sim_trace_record *record)
+{
+    struct search *search = context;
+    search->report.event_count += record->sort == SIM_TRACE_EVENT;
+    if (search->report.event_count > search->budget->event_count) {
+        sim_world_interrupt(search->world);
+    }
+}
+
+/* A rerun ends as soon as it shows the cause. */
+static void note_violation(void *context, struct sim_world *world,
+                           const struct sim_violation *violation)
+{
+    struct search *search = context;
+    if (is_same_cause(search, violation)) {
+        search->report.answer = ANSWER_STAYS;
+        sim_world_interrupt(world);
+    }
+}
+
+static void watch_world(void *context, struct sim_world *world)
+{
+    struct search *search = context;
+    search->world = world;
+    sim_trace_listen(sim_world_trace(world), &(struct sim_trace_listener){search, count_event});
+    sim_world_watch_run(world,
+                        &(struct sim_run_watch){.context = search, .violated = note_violation});
 }
 
 static int run_in_worker(void *context, void *job, int result_file)
 {
     (void)job;
-    const struct search *search = context;
-    search->budget->end_after(search->budget->limit_s - search->spent_s);
+    struct search *search = context;
     struct script_outcome outcome;
+    search->script.watch_context = search;
+    search->script.world_begins = watch_world;
     sim_must_succeed(script_run_file(&search->script, &outcome));
-    const struct report report = {judge_rerun(search, &outcome), outcome.has_skipped_hostile};
-    process_report(result_file, &report, sizeof report);
+    if (search->report.answer != ANSWER_STAYS) {
+        search->report.answer = judge_rerun(search, &outcome);
+    }
+    process_report(result_file, &search->report, sizeof search->report);
     return 0;
 }
 
 static bool take_report(void *context, const struct process_ended *ended)
 {
     struct search *search = context;
-    search->is_unfinished |= !process_take_report(ended, &search->report, sizeof search->report);
+    uint64_t *left = &search->budget->event_count;
+    search->is_unfinished |= !process_take_report(ended, &search->report, sizeof search->report) ||
+                             search->report.event_count > *left;
+    *left -= search->report.event_count < *left ? search->report.event_count : *left;
     return true;
 }
 
-static bool has_time(struct search *search)
+/* A rerun is expected to need as many events as the original run. */
+static bool may_run(struct search *search)
 {
     const struct search_budget *budget = search->budget;
-    search->spent_s = budget->spent_s();
-    search->is_unfinished |= search->spent_s >= budget->limit_s || budget->is_interrupted();
+    search->is_unfinished |=
+        budget->event_count < sim_json_get_count(search->run, "events") || budget->is_interrupted();
     return !search->is_unfinished;
 }
 
@@ -86,14 +173,14 @@ static enum answer rerun(struct search *search)
                                            .context = search};
     struct process_pool *pool = process_pool_new(&spec);
     char note[PROCESS_NOTE_BYTES];
-    search->report = (struct report){ANSWER_UNCLEAR, false};
-    if (has_time(search) && process_pool_start(pool, search, note) == 0) {
-        while (process_pool_running(pool) > 0 && has_time(search)) {
+    search->report = (struct report){ANSWER_UNCLEAR, 0};
+    if (may_run(search) && process_pool_start(pool, search, note) == 0) {
+        while (process_pool_running(pool) > 0 && may_run(search)) {
             (void)process_pool_wait(pool, POLL_S);
         }
     }
     process_pool_free(pool);
-    return search->report.answer;
+    return search->is_unfinished ? ANSWER_UNCLEAR : search->report.answer;
 }
 
 static bool is_gone_without(struct search *search, rp_defect_set defects)
@@ -112,15 +199,13 @@ static rp_defect_set first_of(rp_defect_set defects, unsigned count)
     return defects & ~rest;
 }
 
-/* Returns a minimal set of the candidates whose removal ends the violation, or 0. The first step doubles the number of
- * removals until it has ended, so a common defect costs one rerun and an unknown cause only a few. */
+/* Narrows down candidates whose removal ends the violation to a minimal set. Returns 0 if the search is unfinished. The
+ * first step doubles the number of removals, so a common defect costs one rerun. */
 static rp_defect_set find_causes(struct search *search, rp_defect_set candidates)
 {
     unsigned enough = 1, too_few = 0;
-    while (!is_gone_without(search, first_of(candidates, enough))) {
-        if (first_of(candidates, enough) == candidates || search->is_unfinished) {
-            return 0;
-        }
+    while (first_of(candidates, enough) != candidates &&
+           !is_gone_without(search, first_of(candidates, enough))) {
         too_few = enough;
         enough *= 2;
     }
@@ -148,25 +233,17 @@ static bool passes_control(struct search *search, rp_defect_set causes)
     return doubtful == 0 || rerun(search) == ANSWER_STAYS;
 }
 
-/* Returns the defects that can cause harm of a rank, by the symptoms that `check` knows for them. */
-static rp_defect_set likely_defects(enum sim_rank rank)
+static bool has_released_fix(size_t index, enum rp_release release, rp_version version)
 {
-    static const char *const SYMPTOMS[SIM_RANK_COUNT][5] = {
-        [SIM_RANK_DATA_LOST] = {"unregistered", "lost"},
-        [SIM_RANK_WRONG_RESULTS] = {"unregistered", "incomplete", "visible", "no_leader"},
-        [SIM_RANK_UNAVAILABLE] = {"stuck", "no_reader", "no_writer", "no_leader"},
-    };
-    rp_defect_set defects = 0;
-    for (size_t index = 0; rp_defect_at(index) != NULL; index++) {
-        for (const char *const *symptom = SYMPTOMS[rank]; *symptom != NULL; symptom++) {
-            defects |= strstr(rp_defect_at(index)->explains, *symptom) != NULL ? 1U << index : 0;
-        }
-    }
-    return defects;
+    char note[RP_RELEASE_NOTE_BYTES];
+    const char *fixed_in = rp_defect_fixed_in(index, release, version);
+    return fixed_in != NULL && rp_release_resolve(rp_view_text(fixed_in), &release, note) &&
+           rp_release_describe(release)->versions.preview_commit == NULL;
 }
 
-/* A model may stand for several versions, and the scenario may run any of them. */
-static rp_defect_set defects_of(const json_t *releases)
+/* Returns the defects of the releases, and adds those with a released fix to `fixed`. A model may stand for several
+ * versions, and the scenario may run any of them. */
+static rp_defect_set defects_of(const json_t *releases, rp_defect_set *fixed)
 {
     rp_defect_set defects = 0;
     for (size_t at = 0; at < json_array_size(releases); at++) {
@@ -179,8 +256,12 @@ static rp_defect_set defects_of(const json_t *releases)
         const char *first = rp_release_describe(release)->versions.first;
         const rp_version oldest = rp_version_parse(rp_view_text(first != NULL ? first : name));
         for (size_t index = 0; rp_defect_at(index) != NULL; index++) {
-            defects |= rp_defect_is_in(index, release, oldest) ? 1U << index : 0;
-            defects |= rp_defect_is_in(index, release, RP_VERSION_LAST) ? 1U << index : 0;
+            const rp_version version =
+                rp_defect_is_in(index, release, oldest) ? oldest : RP_VERSION_LAST;
+            if (rp_defect_is_in(index, release, version)) {
+                defects |= 1U << index;
+                *fixed |= has_released_fix(index, release, version) ? 1U << index : 0;
+            }
         }
     }
     return defects;
@@ -197,33 +278,31 @@ static json_t *names_of(rp_defect_set defects)
     return names;
 }
 
-json_t *search_known_defects(const struct script_options *script, const json_t *violation,
-                             const json_t *releases, const struct search_budget *budget)
+json_t *search_known_defects(const struct script_options *script, const json_t *run,
+                             const json_t *violation, struct search_budget *budget)
 {
     struct search search = {.script = *script,
+                            .run = run,
+                            .violation = violation,
                             .property = sim_json_get_text(violation, "property"),
                             .place = sim_json_get_text(violation, "place"),
                             .budget = budget};
     RP_ASSERT(script->log == NULL && script->record == NULL && script->world_begins == NULL);
-    const rp_defect_set present = defects_of(releases);
-    /* Neither real processes nor replayed decisions can be reproduced from the options alone. */
+    rp_defect_set fixed = 0, causes = 0;
+    const rp_defect_set present = defects_of(json_object_get(run, "releases"), &fixed);
+    /* Real processes, replayed decisions and a scenario from a pipe cannot be reproduced from the options alone. */
     if (present == 0 || script->driver != NULL || script->decisions_path != NULL ||
+        (script->text == NULL && sim_text_is_special_file(script->path)) ||
         sim_is_unseen(search.place)) {
         return NULL;
     }
-    const rp_defect_set candidates =
-        present & likely_defects(sim_violation_rank(search.property, search.place));
-    const rp_defect_set causes = candidates != 0 ? find_causes(&search, candidates) : 0;
-    RP_ASSERT((causes & ~candidates) == 0);
+    if (is_gone_without(&search, present)) {
+        causes =
+            find_causes(&search, fixed != 0 && is_gone_without(&search, fixed) ? fixed : present);
+    }
+    RP_ASSERT((causes & ~present) == 0);
     if (causes != 0 && passes_control(&search, causes)) {
         return json_pack("{so}", "defects", names_of(causes));
     }
-    if (json_is_string(json_object_get(violation, "known_in"))) {
-        search.script.removed_defects = 0;
-        search.script.skips_hostile = true;
-        if (rerun(&search) == ANSWER_STAYS && search.report.has_skipped_hostile) {
-            return json_pack("{sb}", "is_unrelated", true);
-        }
-    }
-    return json_pack("{sb}", "is_unfinished", search.is_unfinished && candidates != 0);
+    return json_pack("{sb}", "is_unfinished", search.is_unfinished);
 }

@@ -1,7 +1,8 @@
 /* Finds the known defects of Arc that cause a violation, by repeating the run without them (protocol/release_defects.h).
  *
- * Only the defects that can cause harm of the violation's rank are tried, the most common first. The evidence is one
- * run: a removal also changes the timing, so a harm that needs a rare order of events can vanish by chance. */
+ * The first rerun lacks all defects. If that helps, they are narrowed down, first among those with a released fix. The
+ * evidence is one run: a removal also changes the timing, so a harm that
+ * needs a rare order of events can vanish by chance. */
 #ifndef REPLISIM_SIM_SEARCH_KNOWN_DEFECT_H
 #define REPLISIM_SIM_SEARCH_KNOWN_DEFECT_H
 
@@ -9,23 +10,20 @@
 
 #include "sim/script/script.h"
 
-/* The budget is CPU time, so that a busy host gives the same answer. */
+/* The budget counts events, so that every host gives the same answer. */
 struct search_budget {
     double (*now)(void); /* seconds of a monotonic clock */
     bool (*is_interrupted)(void);
-    double (*spent_s)(void);         /* the CPU time of all child processes that have ended */
-    void (*end_after)(double cpu_s); /* Ends the calling process after this much CPU time. */
-    double limit_s;                  /* of `spent_s` */
+    uint64_t event_count; /* what remains; each rerun subtracts its events */
 };
 
-/* Examines a violation that fails the run of `script`. The violation is an object with `property`, `place` and perhaps
- * `known_in`; `releases` has the names of the run's releases. Each rerun has its own process.
+/* Examines a violation that fails the run of `script`. `run` has the members `releases`, `events`, `lost`, `lag_seconds`
+ * and `violations` of its result. The violation has `property`, `place` and perhaps `line`. Each rerun has its own process.
  *
- * Returns NULL if nothing can be tried, and otherwise an object that the caller releases. It may have one of these:
- *   defects       the names of the defects without which the violation disappears; each of them is needed
- *   is_unrelated  the violation is known, and it also occurs if no peer turns hostile
- *   is_unfinished the time ran out */
-json_t *search_known_defects(const struct script_options *script, const json_t *violation,
-                             const json_t *releases, const struct search_budget *budget);
+ * Returns NULL if nothing can be tried, and otherwise an object that the caller releases. It has one of these:
+ *   defects       the names of the defects without which the violation and its harm disappear; each of them is needed
+ *   is_unfinished true if the search was cut short, and false if no named defect explains the violation */
+json_t *search_known_defects(const struct script_options *script, const json_t *run,
+                             const json_t *violation, struct search_budget *budget);
 
 #endif

@@ -24,7 +24,8 @@ local function list_defects(context)
   for _, model in ipairs { context.model, context.target } do
     for _, workload in ipairs(model.workloads) do
       for _, row in ipairs(releases.defects(workload.exact_release)) do
-        rows[#rows + 1] = not by_name[row.name] and row or nil
+        -- No operation has an attacker or a corrupt peer, so such defects explain no symptom.
+        if not by_name[row.name] and row.explains ~= "" then rows[#rows + 1] = row end
         local known = by_name[row.name] or row
         by_name[row.name], known.releases = known, known.releases or has_two and {} or nil
         if has_two and (known.releases[#known.releases] or {}).title ~= model.release_title then

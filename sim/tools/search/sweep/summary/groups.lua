@@ -71,6 +71,8 @@ function groups.sorted(by_key)
       path = group.path, scenario = run.scenario, seed = run.seed, ["end"] = run["end"],
       ["repeat"] = run["repeat"], arguments = run.arguments, reason = run.reason,
       releases = run.releases, index = run.index,
+      example = { releases = run.releases, events = run.events, lost = run.lost,
+        lag_seconds = run.lag, violations = run.violations }, -- for search_known_defects
     }
     for key, value in pairs(cause) do row[key] = value end
     rows[#rows + 1] = row
