@@ -138,24 +138,32 @@ function document.load(report)
   return report
 end
 
+local CAUSE = "([%l-]+)=([%l ]*)=([^=]*)=([^=]*)=(%d)" -- as the query in details.lua joins its fields
+
 --- Returns the violated properties of some scenarios, worst first, each with its number of runs and one of them.
 ---@param scenarios lag.Scenario[]
 ---@return { property: string, rank: string?, runs: integer, reason: string?, repeat: string? }[]
 function document.violated(scenarios)
-  local rows, by_name = {}, {}
+  local causes = {}
   for _, scenario in ipairs(scenarios) do
     for _, found in ipairs(scenario.violations) do
-      for name, property, rank in found.names:gmatch("(([%l-]+)=([%l ]*))") do
-        if not by_name[name] then
-          by_name[name] = { property = property, rank = rank ~= "" and rank or nil, runs = 0,
-            reason = found.reason, ["repeat"] = found["repeat"] }
-          rows[#rows + 1] = by_name[name]
-        end
-        by_name[name].runs = by_name[name].runs + found.runs
+      for property, rank, place, known_in, is_final in found.names:gmatch(CAUSE) do
+        causes[#causes + 1] = { property = property, rank = rank ~= "" and rank or nil,
+          place = place, known_in = known_in ~= "" and known_in or nil,
+          final_checks = is_final == "1", found = found }
       end
     end
   end
-  return violations.by_rank(rows)
+  local by_title = list.group(violations.by_rank(causes), violations.title)
+  return list.map(by_title, function(alike)
+    local worst, runs, is_counted = alike[1], 0, {}
+    for _, cause in ipairs(alike) do
+      runs = runs + (is_counted[cause.found] and 0 or cause.found.runs)
+      is_counted[cause.found] = true
+    end
+    return { property = worst.property, rank = worst.rank, runs = runs,
+      reason = worst.found.reason, ["repeat"] = worst.found["repeat"] }
+  end)
 end
 
 --- Returns the scenarios with lost files first, then by their worst violation, then the others.

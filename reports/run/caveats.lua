@@ -6,7 +6,7 @@ local caveats = {}
 
 --- Maps each caveat to the words that replace "held".
 caveats.LABELS = { ["excused-loss"] = "loss excused", ["partly-judged"] = "partly judged",
-  ["after-recovery"] = "held after recovery" }
+  ["after-recovery"] = "held in the end" }
 
 local LACKS = { copy = "some writes are on no running node",
   writer = "no writer was running at the end", reader = "no reader was running at the end" }
@@ -37,9 +37,6 @@ local function describe_outages(item)
       outages[#outages + 1] = kind.text .. " for " .. clients.duration(item[kind.key])
       rest = item[kind.key].at_end and ", past the end of the scenario" or rest
     end
-  end
-  if item.held_after_s then
-    rest = ("%s (recovered within %s after it)"):format(rest, format.seconds(item.held_after_s))
   end
   return outages[1] and table.concat(outages, ", ") .. rest
 end

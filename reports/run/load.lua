@@ -342,7 +342,12 @@ end
 function load.lines(windows, recovery)
   local lines, window = {}, load.choose(windows, recovery ~= nil)
   if window and window.backlog ~= "unknown" then
-    if load.is_judged(window) then describe_window(window, lines) end
+    if load.is_judged(window) then
+      describe_window(window, lines)
+    elseif window.backlog == "growing" and window.slow_disk then
+      lines[1] = { label = "held up by", text = "slow calls to the disk of " .. window.slow_disk,
+        is_bad = true }
+    end
     -- An overloaded cluster has no normal backlog to return to.
     lines[#lines + 1] = window.backlog ~= "growing" and recovery
       and { label = "recovery", text = describe_recovery(recovery) } or nil

@@ -87,7 +87,7 @@ result.guarantees = list(record { name = TEXT, status = TEXT, tolerated = boolea
     by_fault = boolean(false), by_timeout = boolean(false) }),
   unjudged_writes = OPTIONAL_NUMBER, unjudged_nodes = OPTIONAL_NUMBER,
   incomplete = optional(OUTAGE), no_writer = optional(OUTAGE), no_reader = optional(OUTAGE),
-  behind_s = OPTIONAL_NUMBER, held_after_s = OPTIONAL_NUMBER, invisible_s = OPTIONAL_NUMBER,
+  behind_s = OPTIONAL_NUMBER, invisible_s = OPTIONAL_NUMBER,
   wrong_rows_s = OPTIONAL_NUMBER, refused = OPTIONAL_NUMBER,
   starts = optional(record { excused = NUMBER }) })
 

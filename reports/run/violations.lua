@@ -45,18 +45,6 @@ function violations.by_rank(items)
   end)
 end
 
---- Returns a copy in the order of a complete list: the items that fail a run, and then the others. Both begin with the
---- guarantees, and continue by rank.
----@generic T: { property: string, tolerated: boolean?, is_expected: boolean? }
----@param items T[]
----@return T[]
-function violations.guarantees_first(items)
-  return list.sort_by(list.extend({}, items), function(item)
-    return (item.tolerated or item.is_expected) and 1 or 0,
-      guarantees.ORDER[item.property] or math.huge, RANKS[item.rank] or 5, origin_of(item)
-  end)
-end
-
 ---@param item { rank: string? }
 ---@return boolean
 function violations.is_data_loss(item) return RANKS[item.rank] == 1 end
@@ -131,12 +119,12 @@ local function cause_of(item)
   return ("%s:%s: %s"):format(item.file, item.line, (item.message:gsub("%d+", "")))
 end
 
---- Folds a run's violations into a list for each property, guarantees first. Each holds a list of violations for each
+--- Folds a run's violations into a list for each property, worst first. Each holds a list of violations for each
 --- cause.
 ---@param all table[]
 ---@return table[][][]
 function violations.fold(all)
-  local properties = list.group(violations.guarantees_first(all),
+  local properties = list.group(violations.by_rank(all),
     function(item) return violations.title(item) .. tostring(item.tolerated) end)
   return list.map(properties, function(items) return list.group(items, cause_of) end)
 end

@@ -44,15 +44,15 @@ try scaled_out_again 0 --no-loss
 has out.txt 'held: kept'
 
 try behind 0
-has out.txt 'held after recovery: readable; ready nodes were up to 20 s behind'
+has out.txt 'held in the end: readable; ready nodes were up to 20 s behind'
 try incomplete 0
-has out.txt 'held after recovery: readable; queries were incomplete for at least 10' 'recovered within'
+has out.txt 'held in the end: readable; queries were incomplete for at least 10' 'past the end'
 try uncommitted 0
-has out.txt 'held after recovery: readable; a write took'
+has out.txt 'held in the end: readable; a write took'
 try deleted 0
-has out.txt 'held after recovery: nothing-else; ready nodes returned deleted'
+has out.txt 'held in the end: nothing-else; ready nodes returned deleted'
 try one_writer_refuses 0
-has out.txt 'held after recovery: available'
+has out.txt 'held in the end: available'
 try full 0
 has out.txt 'not judged: available, because no writer had room'
 try no_writer 0

@@ -34,7 +34,7 @@ sed -n 2p out.txt >line.txt
 has line.txt '  guarantees   held: kept, readable, nothing-else, available'
 run run case.lua --set kind=broken
 expect 1 '' "$title"
-has out.txt '  guarantees   broken: kept, readable' ' held: nothing-else' 'held after recovery: available' '  reason '
+has out.txt '  guarantees   broken: kept, readable' ' held: nothing-else' 'held in the end: available' '  reason '
 run run case.lua --set kind=outside --without query-complete --out page
 expect 0 '' "outside the fault model"
 for file in out.txt page/index.html; do

@@ -165,7 +165,7 @@ expect_rows folder-merged.db
 sweep_folder --seeds 1..2 --out folder --resume --force
 expect 1 '' "folder: resume"
 has out.txt '4 runs were already in the database' '2 passed, 2 failed' 'the cluster has only one reader' \
-    'held after recovery in 2 runs'
+    'held in the end in 2 runs'
 expect_report original/report.csv folder/results.db
 sweep_folder --seeds 1..3 --out folder --resume --force
 expect 1 '' "folder: resume with another seed"

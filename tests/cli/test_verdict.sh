@@ -178,12 +178,12 @@ return { name = "ranks", closing = "short", cluster = { writers = 3, readers = 0
     c:wait(function() return false end, "1s", "nothing")
   end }
 END
-# in_order FILE NAME: the file names the broken guarantees, and then the three violated properties worst first.
+# in_order FILE NAME: the file names the broken guarantees, then two properties worst first, and then a known violation.
 in_order()
 {
     tr -d '\n' <"$1" >joined.txt
     has joined.txt 'kept \(data lost\).*readable \(wrong results\).*registers-all \(data lost\)' "$2"
-    has joined.txt 'registers-all \(data lost\).*scenario-check.*liveness \(unavailable\)' "$2"
+    has joined.txt 'scenario-check.*liveness \(unavailable\).*registers-all \(data lost\)' "$2"
 }
 config='--config replication_pull_workers=3'
 # shellcheck disable=SC2086

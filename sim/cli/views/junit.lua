@@ -65,7 +65,7 @@ end
 
 --- Returns one line for each cause of a failed run, worst first, or how a run without a verdict ended.
 local function describe_failure(run)
-  local lines = terminal.map(violations.guarantees_first(run.causes), function(cause)
+  local lines = terminal.map(run.causes, function(cause)
     return ("%s %s: %s"):format(violations.title(cause), violations.circumstances({ cause }),
       violations.sentence(cause):sub(1, 300))
   end)

@@ -19,7 +19,7 @@ local view = {}
 
 local SCREEN_LINES = 38 -- The command may add a line about a folder's name, and one about --out.
 local EFFECT_LINES = 3 -- With --vary and --out, it also adds the effect.
-local FULL_REASONS, TABLE_ROWS_SHOWN, NAMES_SHOWN = 3, 10, 6
+local LEADING_REASONS, TABLE_ROWS_SHOWN, NAMES_SHOWN = 3, 10, 6
 local GROUPS_SHOWN = 500 -- The summary page of a GitHub job holds 1 MiB.
 local EXIT_PASS, EXIT_FAIL, EXIT_WRONG = 0, 1, 2
 local ENDS = {
@@ -137,16 +137,14 @@ local function list_scenarios(group, limit)
   return list_names(group.scenarios[1] and group.scenarios or { group.scenario }, limit, "")
 end
 
---- Prints the runs that failed for one reason, with an example. Later reasons get less room.
+--- Prints the runs that failed for one reason, with an example.
 local function print_reason(out, group, position)
   local title = group.property == "" and group["end"] or violations.title(group)
   out.raw("\n  %s in %s of %s", out.paint("red", title), count(group.runs, "run"),
     list_scenarios(group, 2))
-  if position <= FULL_REASONS then
-    out.line("  reason       %s",
-      group.reason ~= "" and group.reason or violations.sentence(group):match("[^\n]*"))
-    known_defects.diagnosis(out, group.diagnosis)
-  end
+  out.line("  reason       %s",
+    group.reason ~= "" and group.reason or violations.sentence(group):match("[^\n]*"))
+  known_defects.diagnosis(out, group.diagnosis)
   out.command("  reproduce: %s", group["repeat"])
   if position == 1 and group["end"] == "fail" then verdict.explain_command(out, group.arguments) end
 end
@@ -173,14 +171,13 @@ local function print_failure_group(out, group, sweep)
   if group["end"] == "fail" then verdict.next_commands(out, group, "    ") end
 end
 
---- Returns the causes of failures: crashes and other internal errors, then broken guarantees, then other violations by
---- rank, then scenario errors.
+--- Returns the causes of failures: crashes and other internal errors, then violations by rank, then scenario errors.
 ---@param sweep sweep.Summary
 ---@return table[]
 function view.groups_by_rank(sweep)
   local sorted = {}
   for _, groups in ipairs(terminal.group(sweep.groups, function(group) return group["end"] end)) do
-    table.move(violations.guarantees_first(groups), 1, #groups, #sorted + 1, sorted)
+    table.move(violations.by_rank(groups), 1, #groups, #sorted + 1, sorted)
   end
   return sorted
 end
@@ -281,7 +278,7 @@ end
 --- Prints each reason once, and one line for the known violations that clients cannot see.
 local function print_reasons(out, sweep)
   for index, group in ipairs((head(sweep.reasons, GROUPS_SHOWN))) do
-    out.item(index == 1 and "essential" or index <= FULL_REASONS and "high" or "medium", "reason")
+    out.item(index == 1 and "essential" or index <= LEADING_REASONS and "high" or "medium", "reason")
     print_reason(out, group, index)
   end
   out.item("essential")

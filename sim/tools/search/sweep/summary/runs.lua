@@ -2,6 +2,7 @@
 local clients = require "reports.run.clients"
 local load = require "reports.run.load"
 local result = require "reports.run.result"
+local violations = require "reports.run.violations"
 
 local runs = {}
 
@@ -20,7 +21,6 @@ local runs = {}
 ---@field line integer
 ---@field rank string
 ---@field known_in? string
----@field severity integer from 1; higher is worse
 
 ---@alias summary.Run table see run_json in summary.c
 
@@ -108,20 +108,22 @@ local function fault_suffix(run)
   return ""
 end
 
---- Sets `totals.reason` to the reason of the first run with the worst exit code. Among such runs, a loss comes first,
---- and then the most severe violation.
----@param totals { reason: string?, reason_weight: integer? }
+--- Sets `totals.reason` to the reason of the first run with the worst exit code and, among those, the worst leading
+--- cause. `totals.cause` is that cause, if the run has one.
+---@param totals { reason: string?, gravity: integer?, cause: summary.Violation? }
 ---@param run summary.Run
 function runs.keep_worst_reason(totals, run)
-  local severity = runs.loss(run) and 99 or 0
-  for _, violation in ipairs(run.violations) do
-    severity = math.max(severity, violation.severity)
+  local cause = violations.by_rank(run.violations)[1]
+  local gravity = runs.GRAVITY[run.exit_code]
+  if gravity == 0 and not runs.loss(run) then return end
+  local is_worse = gravity > (totals.gravity or -1)
+  if gravity == totals.gravity and cause and totals.cause then
+    is_worse = violations.by_rank({ totals.cause, cause })[1] == cause
   end
-  local weight = 100 * runs.GRAVITY[run.exit_code] + severity
   local text = run.reason -- Older results have none.
-  if text == "" then text = run.violations[1] and run.violations[1].detail or run.error end
-  if weight > (totals.reason_weight or 0) and text ~= "" then
-    totals.reason_weight = weight
+  if text == "" then text = cause and cause.detail or run.error end
+  if is_worse and text ~= "" then
+    totals.gravity, totals.cause = gravity, cause
     totals.reason = ("%s (%s, seed %s%s)"):format(cut(text:match("[^\n]*"), 1024),
       cut(run.scenario, 200), run.seed, fault_suffix(run))
   end

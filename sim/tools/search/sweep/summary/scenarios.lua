@@ -3,6 +3,7 @@ local histogram = require "reports.lag.histogram"
 local list = require "sim.base.lua.list"
 local runs = require "sim.tools.search.sweep.summary.runs"
 local statistics = require "reports.lag.statistics"
+local violations = require "reports.run.violations"
 
 local scenarios = {}
 
@@ -65,17 +66,17 @@ local function add_loss(scenario, run, loss)
   if #case.losses < SEEDS_MAX then table.insert(case.losses, loss) end
 end
 
---- The first run without a verdict gives the test case its type, or else the first failed run does.
+--- The first run without a verdict gives the test case its type, or else the cause that its reason describes.
 local function add_failure(case, run)
   local is_error = run["end"] ~= "fail"
-  if case.errors == 0 and (is_error or not case.type) then
-    case.type = run.violations[1] and run.violations[1].property or run["end"]
+  if case.errors == 0 then
+    case.type = case.cause and not is_error and case.cause.property or run["end"]
   end
   if is_error then case.errors = case.errors + 1 end
   if #case.failures < SEEDS_MAX then
     table.insert(case.failures, {
       seed = run.seed, ["repeat"] = run["repeat"], why = runs.describe_end(run),
-      causes = list.head(runs.causes(run), CAUSES_MAX),
+      causes = list.head(violations.by_rank(runs.causes(run)), CAUSES_MAX),
     })
   end
 end

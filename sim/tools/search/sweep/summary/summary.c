@@ -58,17 +58,16 @@ static json_t *violations_json(const struct sweep_run *run)
         json_t *known_in = json_object_get(row, "known_in");
         char *message = sweep_failure_kind(run->result, row);
         json_array_append_new(
-            list,
-            json_pack("{ss ss so ss ss? ss sf sb sb ss si ss ss sI sO*}", "property", property,
-                      "place", place, "message", sim_json_text(message), "node",
-                      sim_json_get_text(row, "node"), "pod", pod[0] != '\0' ? pod : NULL, "detail",
-                      detail, "time_s", json_number_value(json_object_get(row, "time_s")),
-                      "final_checks", json_is_true(json_object_get(row, "final_checks")),
-                      "is_own_check", sim_failure_is_own(place), "rank", sim_rank_name(rank),
-                      "severity", (int)(SIM_RANK_COUNT - rank), "wait",
-                      sim_json_get_text(row, "wait"), "file", sim_json_get_text(row, "file"),
-                      "line", (json_int_t)sim_json_get_count(row, "line"), "known_in",
-                      json_is_string(known_in) ? known_in : NULL));
+            list, json_pack("{ss ss so ss ss? ss sf sb sb ss ss ss sI sO*}", "property", property,
+                            "place", place, "message", sim_json_text(message), "node",
+                            sim_json_get_text(row, "node"), "pod", pod[0] != '\0' ? pod : NULL,
+                            "detail", detail, "time_s",
+                            json_number_value(json_object_get(row, "time_s")), "final_checks",
+                            json_is_true(json_object_get(row, "final_checks")), "is_own_check",
+                            sim_failure_is_own(place), "rank", sim_rank_name(rank), "wait",
+                            sim_json_get_text(row, "wait"), "file", sim_json_get_text(row, "file"),
+                            "line", (json_int_t)sim_json_get_count(row, "line"), "known_in",
+                            json_is_string(known_in) ? known_in : NULL));
         free(message);
     }
     return list;
