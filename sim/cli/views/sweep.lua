@@ -19,7 +19,7 @@ local view = {}
 
 local SCREEN_LINES = 38 -- The command may add a line about a folder's name, and one about --out.
 local EFFECT_LINES = 3 -- With --vary and --out, it also adds the effect.
-local LEADING_REASONS, TABLE_ROWS_SHOWN, NAMES_SHOWN = 3, 10, 6
+local MAIN_REASONS, TABLE_ROWS_SHOWN, NAMES_SHOWN = 3, 10, 6
 local GROUPS_SHOWN = 500 -- The summary page of a GitHub job holds 1 MiB.
 local EXIT_PASS, EXIT_FAIL, EXIT_WRONG = 0, 1, 2
 local ENDS = {
@@ -278,7 +278,7 @@ end
 --- Prints each reason once, and one line for the known violations that clients cannot see.
 local function print_reasons(out, sweep)
   for index, group in ipairs((head(sweep.reasons, GROUPS_SHOWN))) do
-    out.item(index == 1 and "essential" or index <= LEADING_REASONS and "high" or "medium", "reason")
+    out.item(index == 1 and "essential" or index <= MAIN_REASONS and "high" or "medium", "reason")
     print_reason(out, group, index)
   end
   out.item("essential")
