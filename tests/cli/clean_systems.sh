@@ -123,6 +123,7 @@ for suite in "$@"; do
             status=1
             echo "$suite, $way: FAILED, see $clean.log"
             tail -n 20 "$clean.log"
+            [ "$way" != release ] || exit 1 # The other ways need its packages.
         fi
     done
 done

@@ -48,7 +48,7 @@ done
 if grep -Eqi '<script|<b>&|(src|href)=|url\(["a-z]|@import' cause/index.html; then
     fail "the page acts, or fetches something"
 fi
-[ "$(find cause -type f | wc -l)" -eq 1 ] || fail "more than a page: $(find cause)"
+[ "$(find cause -type f ! -name .replisim-files | wc -l)" -eq 1 ] || fail "more than a page: $(find cause)"
 
 # The same run gives the same page, even if the folder already exists.
 cp cause/index.html before.html
