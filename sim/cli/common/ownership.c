@@ -41,7 +41,7 @@ static const struct known_file {
      "upgrade?(-fault|-pause)|rollback?(-midway|-late))?(-fixed)?(-small).lua",
      "--*`replisim check`*", .companions = {"check.json", "index.html"}, .is_editable = true},
     {"fuzz-*.json", .mark = "{*\"replisim_fuzz\":*"},
-    {NULL},
+    {0},
 };
 
 struct claim {
