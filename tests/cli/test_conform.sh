@@ -6,7 +6,7 @@ set -eu
 . "$2/tests/cli/lib.sh"
 # shellcheck source=tests/uv/nodes.sh
 . "$2/tests/uv/nodes.sh"
-printf 'hidden-secret\n' >secret.txt
+echo "$test_secret" >secret.txt
 printf 'another-secret\n' >another.txt
 
 # has VERDICT ITEM: checks that out.txt gives the item this verdict.

@@ -6,7 +6,7 @@ set -eu
 . "$2/tests/cli/lib.sh"
 pids=
 trap '[ -z "$pids" ] || kill -KILL $pids; rm -rf "$scratch"' EXIT INT TERM
-export ARC_CLUSTER_SHARED_SECRET=hidden-secret
+export ARC_CLUSTER_SHARED_SECRET="hidden-secret-$$"
 
 # wait_for FILE PATTERN
 wait_for()

@@ -115,7 +115,7 @@ run flush --node "$writer" "$1"
 expect 2 'secret is missing' "no secret"
 run node --data without --listen 127.0.0.1:0
 expect 2 'shared_secret is empty' "a node without a secret"
-export ARC_CLUSTER_SHARED_SECRET=hidden-secret
+export ARC_CLUSTER_SHARED_SECRET="$test_secret"
 run node --data without --listen 127.0.0.1:0 --config enabled=false
 expect 2 'clustering is off .enabled.: a node cannot run standalone' "a node without a cluster"
 run node --data without --listen 127.0.0.1:0
@@ -131,7 +131,7 @@ run node --config shared_secret=hidden-secret
 expect 2 'give a secret in a file' "a secret among the arguments"
 run node --config second_shared_secret=hidden-secret
 expect 2 'give a secret in a file or in ARC_CLUSTER_SECOND_SHARED_SECRET' "a second secret among the arguments"
-printf 'hidden-secret\n' >secret.txt
+echo "$test_secret" >secret.txt
 printf '[cluster]\nshared_secret_file = "secret.txt"\n' >arc.toml
 run flush --node "$writer" --config arc.toml --measurement more "$1" "$1"
 expect 0 '' "a secret in a file, and a file that is named twice"
@@ -141,7 +141,7 @@ count=$((count + 1))
 until_true 20 has_all reader-2 || fail "the last file does not arrive"
 
 # ---- Stop, and restart on the same data. Two simultaneous signals count as one stop request ----
-export ARC_CLUSTER_SHARED_SECRET=hidden-secret
+export ARC_CLUSTER_SHARED_SECRET="$test_secret"
 kill -STOP "$reader_pid"
 kill -TERM "$reader_pid"
 kill -INT "$reader_pid"

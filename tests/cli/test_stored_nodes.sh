@@ -95,6 +95,7 @@ done
 # ---- Data folders with saved nonces ----
 tar -xzf "$stored/nonces.tar.gz" --no-same-owner
 cd nonces
+export ARC_CLUSTER_SHARED_SECRET=hidden-secret # The recorded requests are signed with it.
 
 # The clocks start a minute after the recorded requests: the nodes had stopped by then, and the requests are still valid.
 clock_offset_s=$(printf %+d $(($(cat time.txt) + 60 - $(date +%s))))

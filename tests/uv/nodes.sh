@@ -4,7 +4,10 @@
 pids=
 trap '[ -z "$pids" ] || kill -KILL $pids 2>/dev/null; rm -rf "$scratch"' EXIT
 trap 'exit 130' INT TERM
-export ARC_CLUSTER_SHARED_SECRET=hidden-secret
+# Nodes dial the addresses that they remember, and a concurrent test may have got such a port since. With the same
+# secret, its node would refuse them as members of another cluster, and they would exit.
+test_secret=hidden-secret-$$
+export ARC_CLUSTER_SHARED_SECRET="$test_secret"
 hang_s=300 # the limit of a wait whose duration is not under test
 
 # until_true SECONDS COMMAND...
