@@ -579,6 +579,9 @@ json_t *sim_usage_recovery_json(const struct sim_usage *usage)
 
 /* ---- usage.csv -------------------------------------------------------------------------------- */
 
+/* A forged command can announce a file of exabytes, which the page of the run would refuse to plot. */
+#define CSV_AMOUNT_MAX 1e17
+
 static void write_series(const struct sim_usage *usage, const struct sim_meter *meter, FILE *file)
 {
     for (size_t index = 1; index < usage->sample_count; index += 1) {
@@ -592,7 +595,7 @@ static void write_series(const struct sim_usage *usage, const struct sim_meter *
         sim_csv_write_escaped_bytes(meter->name, file);
         fprintf(file, "%s,%.6f,%.6f,%.6g\n", is_resource ? "" : ",,",
                 scenario_s(usage, from->at_ns), scenario_s(usage, to->at_ns),
-                is_resource ? fmin(value, 1) : value);
+                fmin(value, is_resource ? 1 : CSV_AMOUNT_MAX));
     }
 }
 
