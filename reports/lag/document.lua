@@ -117,6 +117,7 @@ function document.load(report)
       scenario.visible.slowest_s = scenario.visible.lag.max[1] or nil
     end
     mark_lower_bounds(scenario)
+    report.has_clients = report.has_clients or (scenario.visible or next(scenario.outcome)) ~= nil
     has_traces = has_traces or scenario.is_traced
   end
   assign_page_file_names(scenarios)
@@ -154,8 +155,9 @@ function document.violated(scenarios)
       end
     end
   end
-  local by_title = list.group(violations.by_rank(causes), violations.title)
-  return list.map(by_title, function(alike)
+  local by_property =
+    list.group(violations.by_rank(causes), function(cause) return cause.property end)
+  return list.map(by_property, function(alike)
     local worst, runs, is_counted = alike[1], 0, {}
     for _, cause in ipairs(alike) do
       runs = runs + (is_counted[cause.found] and 0 or cause.found.runs)

@@ -78,11 +78,12 @@ local function render_summary(report)
   add_conclusions(paragraphs, report)
   if report.comparison then
     add("%s", words.unmatched(report.comparison))
-    add("After the change: %s", words.clients(report.scenarios))
     add("After the change: %s", copies)
     add("%s", words.COMPARED_VALUES)
   elseif not report.is_study then
-    add("**What clients saw.** %s", words.clients(report.scenarios))
+    for _, row in ipairs(words.outcome(report.scenarios, grid.code)) do
+      add("- **" .. row[1] .. "** %s", row[2][1])
+    end
     add("**Replication lag.** %s", copies)
   end
   add_warnings(paragraphs, report, false)
@@ -101,7 +102,7 @@ local function choose_tables(report)
   end
   for _, by in ipairs(tables.by(report)) do parts[#parts + 1] = by end
   if report.by or report.is_study then return parts end
-  if words.clients(report.scenarios) then
+  if report.has_clients then
     parts[#parts + 1] = { grid = tables.clients(report, false) }
   end
   parts[#parts + 1] = { grid = tables.scenarios(report, false) }

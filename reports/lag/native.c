@@ -113,7 +113,8 @@ static int next_row(lua_State *lua)
     if (code != SQLITE_ROW) {
         return code == SQLITE_DONE ? 0 : refuse_query(lua, code);
     }
-    RP_ASSERT(strlen(types) == (size_t)count && count <= LUA_MINSTACK);
+    RP_ASSERT(strlen(types) == (size_t)count);
+    luaL_checkstack(lua, count, "columns");
     for (int column = 0; column < count; column++) {
         push_column(lua, types[column], sqlite3_column_value(row, column));
     }

@@ -33,7 +33,10 @@ function native.has_column(table_name, column) end
 ---@param types string
 ---@param sql string
 ---@param parameter string?
----@return fun(): ...
+---@return fun(statement: userdata?): ...
+---@return userdata statement
+---@return nil
+---@return userdata closer
 function native.rows(types, sql, parameter) end
 
 --- Adds a stored histogram, "[[bound, count], ...]", to each of some tables of counts by bucket.

@@ -10,6 +10,7 @@ local guarantees = require "reports.run.guarantees"
 local html = require "reports.run.html"
 local list = require "sim.base.lua.list"
 local markdown = require "reports.lag.markdown"
+local outcome = require "reports.run.outcome"
 local plots = require "reports.lag.plots"
 local remarks = require "reports.run.remarks"
 local reruns = require "reports.lag.reruns"
@@ -87,10 +88,12 @@ local function write_header(page, report, scenarios, collected, has_effect)
     reason = reason .. " " .. overload
   end
   if has_effect then page:paragraph("warn", overload) end
+  local title = scenarios[2] and #scenarios .. " scenarios" or scenarios[1].name
+  local all = list.map(scenarios, function(scenario) return scenario.outcome end)
   local put = has_effect and page.circumstances or page.header
   put(page, {
-    verdict = verdict, title = scenarios[2] and #scenarios .. " scenarios" or scenarios[1].name,
-    reason = reason, remarks = collected,
+    verdict = verdict, title = title .. (verdict == "pass" and outcome.reservation(all) or ""),
+    reason = reason, remarks = collected, outcome = words.outcome(scenarios),
     guarantees = describe_guarantees(scenarios),
   }, {
     { "violated", list.map(failures, function(failure) return failure.violated end) },
@@ -121,7 +124,7 @@ end
 --- Adds the sentences on both delays, and the charts that the page does not have yet.
 local function write_delays(page, report, scenarios, made, output, suffix)
   local totals = #scenarios == 1 and scenarios[1] or report.totals
-  local sentences = { visible = words.clients(scenarios), lag = words.answer(report, totals) }
+  local sentences = { lag = words.answer(report, totals) }
   for _, key in ipairs { made.delay, made.delay == "lag" and "visible" or "lag" } do
     if #scenarios == 1 or not report.is_study then page:paragraph("answer", sentences[key]) end
     if not made.sentence or key ~= made.delay then put_course(page, made, key, output, suffix) end
@@ -248,7 +251,7 @@ local function write_overview(page, report, made, output)
     page:put("<h2>%s by %s</h2>\n", by.heading, report.by)
     grid.put(page, by.grid)
   end
-  if words.clients(report.scenarios) then
+  if report.has_clients then
     page:put("<h2>What clients saw</h2>\n")
     grid.put(page, tables.clients(report, true))
     page:paragraph("soft", '"Visible" is the time from the acknowledgement of a write until a \z

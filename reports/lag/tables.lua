@@ -113,7 +113,7 @@ function tables.by(report)
     return words.combination(scenario.varied, scenario.params, report.by)
   end
   local parts, scenarios = {}, report.by and report.scenarios or {}
-  local rows = words.clients(scenarios) and client_rows(scenarios) or {}
+  local rows = report.has_clients and client_rows(scenarios) or {}
   table.move(BY_ROWS, 1, #BY_ROWS, #rows + 1, rows)
   for _, alike in ipairs(list.group(scenarios,
     function(scenario) return scenario.path .. "\n" .. others(scenario) end)) do

@@ -6,6 +6,7 @@ local document = require "reports.lag.document"
 local effect = require "reports.lag.effect"
 local grid = require "reports.lag.grid"
 local list = require "sim.base.lua.list"
+local outcome = require "reports.run.outcome"
 local remarks = require "reports.run.remarks"
 local tables = require "reports.lag.tables"
 local varied_words = require "reports.lag.varied_words"
@@ -17,9 +18,10 @@ local terminal = {}
 local DESCRIBED_MAX = 6
 
 --- Breaks a sentence before words, so that no new line begins like a command of a CI system.
-local function wrap(text)
+local function wrap(text, indent)
   local cut = #text > grid.COLUMNS and text:sub(1, grid.COLUMNS + 2):match("^.*[^%s%d]() %w")
-  return cut and text:sub(1, cut - 1) .. "\n" .. wrap("   " .. text:sub(cut)) or text
+  if not cut then return text end
+  return text:sub(1, cut - 1) .. "\n" .. wrap((indent or "   ") .. text:sub(cut), indent)
 end
 
 ---@param colours table<string, string> the escape sequences that begin each tone, and `plain`, which ends it
@@ -37,7 +39,8 @@ end
 --- Prints the quantiles of a delay. `samples` is a scenario, or its member `visible`.
 local function print_delay(screen, samples, seeds_min)
   local delay, has_p99 = delays[samples.delay], samples.copies >= words.P99_COPIES_MIN
-  screen.line("  %-12s p50 %s%s, max %s (%s)", delay.key, words.estimate(samples.lag.p50),
+  screen.line("  %-12s p50 %s%s, max %s (%s)",
+    delay == delays.visible and "per node" or delay.key, words.estimate(samples.lag.p50),
     has_p99 and ", p99 " .. words.estimate(samples.lag.p99) or "",
     words.estimate(samples.lag.max), words.worst_run(samples))
   if not samples.is_distributed and samples.seeds > 1 then
@@ -58,14 +61,10 @@ local function print_stages(screen, label, samples, stages)
   screen.line("  %-12s %s", label, table.concat(parts, ", "))
 end
 
-local function print_refills_and_outages(screen, scenario)
+local function print_refills(screen, scenario)
   if scenario.refill_p99 then
     screen.line("  refill       time to refill after a loss: p99 %s, max %s",
       words.seconds(scenario.refill_p99), words.seconds(scenario.refill_max))
-  end
-  for _, kind in ipairs(clients.PROBLEMS) do
-    local text = words.outage({ scenario }, kind)
-    if text then screen.line("  %-12s %s (seed %s)", kind.label, text, scenario[kind.key].seed) end
   end
 end
 
@@ -94,11 +93,18 @@ local function format_scenario_headline(screen, report, scenario)
   return table.concat(clauses, "; ")
 end
 
+local function print_outcome(screen, scenarios)
+  for _, line in ipairs(outcome.lines(words.outcome(scenarios))) do
+    screen.line("%s", wrap(line, (" "):rep(14)))
+  end
+end
+
 local function print_scenario(screen, report, scenario)
   screen.line("\n%s   %s", scenario.name, format_scenario_headline(screen, report, scenario))
   if #report.scenarios > 1 then
     screen.line("  release      %s", remarks.release(scenario.remarks))
   end
+  if report.scenarios[2] then print_outcome(screen, { scenario }) end
   if not scenario.visible then
     screen.line("  visible      not recorded in these results")
   elseif scenario.visible.copies > 0 then
@@ -109,7 +115,7 @@ local function print_scenario(screen, report, scenario)
     print_delay(screen, scenario, report.seeds_min)
     print_stages(screen, "lag stages", scenario, report.stages.lag)
   end
-  print_refills_and_outages(screen, scenario)
+  print_refills(screen, scenario)
   if scenario.behind_runs > 0 then
     screen.line("  stale        a ready node was more than %s behind in %s%s%s",
       words.seconds(report.fresh_s), words.behind_runs(scenario),
@@ -193,9 +199,8 @@ function terminal.render(source)
   end
   print_studies(screen, report)
   local prefix = report.comparison and "After the change: " or ""
-  local seen = words.clients(report.scenarios)
   if not report.is_study then
-    if seen then screen.line("%s%s", prefix, seen) end
+    print_outcome(screen, report.scenarios)
     screen.line("%s%s", prefix, words.answer(report, report.totals))
   end
   print_warnings(screen, report, false)
@@ -210,7 +215,7 @@ function terminal.render(source)
   end
   local is_long = #report.scenarios > DESCRIBED_MAX
   if is_long and not report.by and not report.is_study then
-    if seen then
+    if report.has_clients then
       screen.line("")
       screen.grid(tables.clients(report, false), 1)
     end

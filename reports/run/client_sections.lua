@@ -8,51 +8,6 @@ local violations = require "reports.run.violations"
 
 local client_sections = {}
 
-local function describe_visible(visible)
-  if visible.count == 0 then return "No acknowledged write had to become visible." end
-  if visible.unbounded > 0 then return "Some writes never became visible." end
-  local slowest, unfinished = format.seconds(visible.max), visible.after_story + visible.cut_short
-  if not visible.is_lower_bound.max then
-    return ("Acknowledged writes were visible within %s."):format(slowest)
-  end
-  return ("The slowest write took at least %s: %.0f of %.0f samples were still waiting when the \z
-    scenario ended, or when their node or rows were removed."):format(slowest, unfinished,
-    visible.count)
-end
-
-local function key_numbers(result)
-  local visible, figures = result.visible_seconds, {}
-  for _, row in ipairs { { "p50", "median" }, { "p99", "p99" }, { "max", "maximum" } } do
-    table.insert(figures, { row[2] .. " time until visible", lag_sections.quantile(visible, row[1]),
-      is_bad = visible.count > 0 and visible[row[1]] == math.huge })
-  end
-  if result.service.pods[1] then
-    local outage = result.service.incomplete
-    table.insert(figures,
-      { "incomplete results", clients.duration(outage), is_bad = outage.seconds > 0 })
-  end
-  for _, kind in ipairs(result.availability and clients.OUTAGES or {}) do
-    local outage = result.availability[kind.key]
-    table.insert(figures,
-      { kind.label, clients.duration(outage), is_bad = outage.seconds > (kind.normal_s or 0) })
-  end
-  return figures
-end
-
---- Says how soon writes were visible and what went wrong for clients, with the key numbers.
----@param page html.Page
----@param result table as result.read returns it
-function client_sections.put_answer(page, result)
-  local visible, problems = result.visible_seconds, clients.problems(result)
-  if not (visible or problems[1]) then return end
-  page:put("<h2>What clients saw</h2>\n")
-  page:paragraph(nil, visible and describe_visible(visible))
-  for _, problem in ipairs(problems) do
-    page:paragraph(not problem.is_normal and "warn" or nil, clients.sentence(problem.text))
-  end
-  if visible then page:figures(key_numbers(result)) end
-end
-
 local function put_slowest_write(page, write, pods)
   if not write then return end
   if not write.writer then
@@ -77,12 +32,16 @@ local function put_primaries(page, primaries)
   })
 end
 
---- Adds the sections on the time until writes were visible, and on the primary writer.
+--- Adds the sections on outages, on the time until writes were visible, and on the primary writer.
 ---@param page html.Page
 ---@param run run.Run
 ---@param result table as result.read returns it
 ---@param output report.Output
 function client_sections.put(page, run, result, output)
+  for index, problem in ipairs(clients.problems(result)) do
+    if index == 1 then page:put("<h2>Outages</h2>\n") end
+    page:paragraph(nil, clients.sentence(problem.text))
+  end
   if run.visible.count > 0 then
     page:put("<h2>How soon were writes visible?</h2>\n")
     page:paragraph("soft", "A sample is the time from the acknowledgement of a write until one \z

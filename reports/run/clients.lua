@@ -12,29 +12,17 @@ clients.OUTAGES = {
 ---@class clients.Problem
 ---@field key string the name of the metric
 ---@field label string
----@field text string
+---@field text? string
 ---@field is_count? boolean the metric counts files, instead of seconds
 ---@field normal_s? number an outage up to this long is not highlighted, since any change of the primary causes one
 
 --- Summaries of many runs report these problems, worst first. The first two need controllers or clients.
 ---@type clients.Problem[]
 clients.PROBLEMS = {
-  { key = "unregistered", label = "unregistered", is_count = true,
-    text = "acknowledged files were never registered" },
-  { key = "incomplete", label = "incomplete", text = "queries had missing or duplicate rows" },
+  { key = "unregistered", label = "unregistered", is_count = true },
+  { key = "incomplete", label = "incomplete" },
   table.unpack(clients.OUTAGES),
 }
-
---- Returns "for up to 40 s" or "up to 3 in one run".
----@param kind clients.Problem
----@param worst number the metric in the worst run
----@param is_lower_bound boolean?
----@return string
-function clients.extent(kind, worst, is_lower_bound)
-  if is_lower_bound then return ("for at least %s in one"):format(format.seconds(worst)) end
-  return kind.is_count and ("up to %.0f in one run"):format(worst)
-    or "for up to " .. format.seconds(worst)
-end
 
 --- Capitalizes a text of this module, and ends it with a period.
 ---@param text string
@@ -77,16 +65,10 @@ function clients.is_open(outage)
   return outage.lower_bound == true or outage.lower_bound == nil and outage.at_end == true
 end
 
---- Returns "40 s" or "at least 40 s".
----@param outage { seconds: number, at_end: boolean?, lower_bound: boolean? }
----@return string
-function clients.duration(outage)
-  return (clients.is_open(outage) and "at least " or "") .. format.seconds(outage.seconds)
-end
-
 local function describe_outage(text, outage)
   local total, longest = format.seconds(outage.seconds), format.seconds(outage.longest_s)
-  return ("%s for %s%s, from %.3f s%s"):format(text, clients.duration(outage),
+  return ("%s for %s%s%s, from %.3f s%s"):format(text,
+    clients.is_open(outage) and "at least " or "", total,
     longest == total and "" or (" in total (longest: %s)"):format(longest), outage.first_s,
     outage.at_end and "; this had not ended when the scenario did" or "")
 end
@@ -107,9 +89,9 @@ local function describe_wrong_answers(pods)
     not has_doubled and "missing" or has_missing and "missing or duplicate" or "duplicate")
 end
 
---- Lists what went wrong for clients, other than delays and losses.
+--- Lists the details behind a run's outcome: where and when each outage was, and the writes that were left behind.
 ---@param result table as result.read returns it
----@return { label: string, text: string, is_normal: boolean? }[]
+---@return { label: string, text: string }[]
 function clients.problems(result)
   local problems, writes = {}, result.writes
   local function add(label, text) problems[#problems + 1] = { label = label, text = text } end
@@ -126,17 +108,8 @@ function clients.problems(result)
     local outage = result.availability[kind.key]
     if outage.seconds > 0 then
       add(kind.label, describe_outage(kind.text, outage))
-      problems[#problems].is_normal = outage.seconds <= (kind.normal_s or 0) and not outage.at_end
     end
   end
-  local function add_attempts(key, outcome)
-    if writes[key] == 0 then return end
-    add(key, ("%.0f of %.0f attempts to write %s %s"):format(writes[key],
-      writes.acknowledged + writes.refused + writes.unanswered,
-      writes[key] == 1 and "was" or "were", outcome))
-  end
-  add_attempts("refused", "refused")
-  add_attempts("unanswered", "still waiting for an answer when the scenario ended")
   if writes.unflushed > 0 then
     add("unflushed", writes_were(writes.unflushed) .. " still in no file at the end")
   end

@@ -1,6 +1,5 @@
 -- Counts and describes the outcomes of the guarantees, for all summaries and pages. A result of an older version has no
 -- member `guarantees`, so it is not counted and gets no text.
-local caveats = require "reports.run.caveats"
 local list = require "sim.base.lua.list"
 
 local guarantees = {}
@@ -22,7 +21,8 @@ guarantees.ORDER = { kept = 1, readable = 2, ["nothing-else"] = 3, available = 4
 local STATUS_ORDER =
   { broken = 1, tolerated = 2, caveat = 3, held = 4, ["not-judged"] = 5, unmet = 6 }
 local LABELS = { tolerated = "broken but tolerated", ["not-judged"] = "not judged",
-  unmet = "not judged and not met" }
+  unmet = "not judged and not met", ["excused-loss"] = "loss excused",
+  ["partly-judged"] = "partly judged", ["after-recovery"] = "held in the end" }
 
 --- Adds a count to a list of counts, which stays sorted. An unknown name or status is ignored.
 ---@param counts guarantees.Count[]
@@ -73,19 +73,17 @@ local function subtract_caveats(counts)
 end
 
 local function label(count)
-  return caveats.LABELS[count.cause] or LABELS[count.status] or count.status
+  return LABELS[count.cause] or LABELS[count.status] or count.status
 end
 
 --- Returns a line for each outcome. Guarantees share a line if the rest of its text is the same.
 ---@param counts guarantees.Count[]
 ---@param describe_runs fun(count: guarantees.Count): string
----@param facts table<string, string> a text to append, by the name of the guarantee
 ---@return string[]
-local function describe(counts, describe_runs, facts)
+local function describe(counts, describe_runs)
   local function line(count, names)
     local reason = count.reason and ", because " .. count.reason or ""
-    return ("%s%s: %s%s%s"):format(label(count), describe_runs(count), names, reason,
-      facts[count.name] and "; " .. facts[count.name] or "")
+    return ("%s%s: %s%s"):format(label(count), describe_runs(count), names, reason)
   end
   local groups = list.group(subtract_caveats(counts), function(count) return line(count, "") end)
   return list.map(groups, function(group)
@@ -101,10 +99,8 @@ end
 function guarantees.of_run(items)
   local counts = {}
   guarantees.add(counts, items, {})
-  local facts = {}
-  for _, item in ipairs(items) do facts[item.name] = item.caveat and caveats.describe(item) end
   local lines = describe(list.filter(counts, function(count) return count.status ~= "unmet" end),
-    function() return "" end, facts)
+    function() return "" end)
   local left_s = list.map(items, function(item) return item.left_model_s end)[1]
   lines[#lines + 1] = left_s and ("the run left the fault model at %.3f s"):format(left_s)
   for _, item in ipairs(items) do
@@ -124,28 +120,36 @@ function guarantees.of_runs(counts, names_scenario)
     if count.status == "held" then return runs end
     return ("%s (%s%sseed %s)"):format(runs, count.runs > 1 and "first: " or "",
       names_scenario and count.scenario .. ", " or "", count.seed)
-  end, {})
+  end)
 end
 
---- Returns at most four lines about many runs: those of `of_runs` if they are as few, and else one for each guarantee.
----@param counts guarantees.Count[]
----@param names_scenario boolean
----@return string[]
-function guarantees.briefly(counts, names_scenario)
-  local lines = guarantees.of_runs(counts, names_scenario)
-  if #lines <= 4 then return lines end
-  local judged = list.filter(subtract_caveats(counts),
-    function(count) return count.status ~= "unmet" end)
-  list.sort_by(judged, function(count) return guarantees.ORDER[count.name] end)
-  return list.map(list.group(judged, function(count) return count.name end), function(own)
-    local parts = list.map(list.group(own, label), function(alike, index)
-      local runs = 0
-      for _, count in ipairs(alike) do runs = runs + count.runs end
-      local noun = index > 1 and "" or runs == 1 and " run" or " runs"
-      return ("%s in %d%s"):format(label(alike[1]), runs, noun)
+--- Returns the rows of a short summary, which names only the guarantees that were broken or not judged.
+---@param counts guarantees.Count[] or the member `guarantees` of one run
+---@return html.Row[]
+function guarantees.rows(counts)
+  local function phrase(count, names)
+    local runs = count.runs and (" in %d run%s"):format(count.runs, count.runs == 1 and "" or "s")
+    local is_tolerated = count.tolerated or count.status == "tolerated"
+    return names .. (runs or "") .. (is_tolerated and " (tolerated)" or "")
+      .. (count.reason and ", because " .. count.reason or "")
+  end
+  local function row(title, statuses)
+    local groups =
+      list.group(counts, function(count) return statuses[count.status] and phrase(count, "") end)
+    local phrases = list.map(groups, function(alike)
+      local names = table.concat(list.map(alike, function(count) return count.name end), ", ")
+      return phrase(alike[1], #alike == 4 and "all four guarantees" or names)
     end)
-    return own[1].name .. ": " .. table.concat(parts, ", ")
-  end)
+    return { title, { phrases[1] and table.concat(phrases, "; ") } }
+  end
+  return { row("broken", list.set_of("broken tolerated")),
+    row("not judged", list.set_of("not-judged")) }
+end
+
+---@param items table[] the run's member `guarantees`
+---@return boolean
+function guarantees.are_unjudged(items)
+  return #list.filter(items, function(item) return item.status == "not-judged" end) == 4
 end
 
 return guarantees

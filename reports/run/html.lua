@@ -102,8 +102,11 @@ function html.verdict(verdict)
     verdict)
 end
 
---- Begins a page with its verdict, the reason, the guarantees, the release and further rows, such as the configuration.
----@param header { verdict: string, title: string, reason: string?, remarks: remarks.Remarks?, guarantees: string[]? }
+---@alias html.Header { verdict: string, title: string, reason: string?, outcome: html.Row[]?,
+--- remarks: remarks.Remarks?, guarantees: string[]? }
+
+--- Begins a page with its verdict, the reason, the outcome, the guarantees, the release and further rows.
+---@param header html.Header
 ---@param rows html.Row[]
 function Page:header(header, rows)
   local collected = header.remarks
@@ -116,7 +119,7 @@ function Page:header(header, rows)
 end
 
 --- Adds only the rows of a header.
----@param header { remarks: remarks.Remarks?, guarantees: string[]? }
+---@param header html.Header
 ---@param rows html.Row[]
 function Page:circumstances(header, rows)
   local collected = header.remarks
@@ -125,7 +128,7 @@ function Page:circumstances(header, rows)
     table.insert(rows, { "warning", remarks.warnings(collected, false) })
   end
   table.insert(rows, 1, { "guarantees", header.guarantees or {} })
-  self:rows(rows)
+  self:rows(list.extend(header.outcome or {}, rows))
 end
 
 local TITLE_BYTES_MAX = 24 -- A longer title of a column, such as a configuration key, may wrap.

@@ -45,6 +45,8 @@ local load = {}
 ---@field seconds number? nil if the cluster never recovered
 ---@field load_ended_s number?
 
+load.HELD_UP = "held up by" -- labels the resource behind a backlog that is not overload
+
 local DRAIN_MIN_S = 5 -- A burst that drains sooner is not worth a line.
 local IDLE_SHARE = 0.005 -- A load that uses less of every resource is not worth one either.
 local TEXT_COLUMNS = 84 -- beside the label of a line
@@ -269,8 +271,9 @@ local function describe_window(window, lines)
   if math.abs(offered - 1) > 0.1 then
     rate = load.rate(offered * window.files_per_s, offered * window.bytes_per_s) .. " at the end"
   end
-  local function add(label, text, is_bad)
-    lines[#lines + 1] = text and { label = label, text = text, is_bad = is_bad } or nil
+  local function add(label, text, is_overload)
+    lines[#lines + 1] = text and { label = label, text = text, is_overload = is_overload }
+      or nil
   end
   if window.backlog == "growing" then
     add(window.limit and "overloaded" or "behind", window.limit
@@ -286,11 +289,11 @@ local function describe_window(window, lines)
       load.is_full(busiest) and "without any room" or "sustained"))
     add("busiest", ("%s, at %s"):format(load.resource(busiest), load.percent(busiest.busy)))
     if window.cause then
-      add("limit", load.limit(window))
+      add(load.HELD_UP, load.limit(window))
     elseif burst and burst.limit and burst.drain_s >= DRAIN_MIN_S then
       add("burst", ("a burst or round of merges lasted %s, and its backlog drained in %s")
         :format(format.seconds(burst.seconds), format.seconds(burst.drain_s)))
-      add("limit", load.limit(burst))
+      add(load.HELD_UP, load.limit(burst))
     end
   else
     return
@@ -338,15 +341,16 @@ end
 --- Returns what the summary and the page of a run say.
 ---@param windows load.Window[]
 ---@param recovery load.Recovery?
----@return { label: string, text: string, is_bad: boolean? }[]
-function load.lines(windows, recovery)
+---@param is_late boolean? some writes were late
+---@return { label: string, text: string, is_overload: boolean? }[]
+function load.lines(windows, recovery, is_late)
   local lines, window = {}, load.choose(windows, recovery ~= nil)
   if window and window.backlog ~= "unknown" then
     if load.is_judged(window) then
       describe_window(window, lines)
-    elseif window.backlog == "growing" and window.slow_disk then
-      lines[1] = { label = "held up by", text = "slow calls to the disk of " .. window.slow_disk,
-        is_bad = true }
+    elseif is_late and (window.slow_disk or window.limit) then
+      local disk = window.slow_disk and "slow calls to the disk of " .. window.slow_disk
+      lines[1] = { label = load.HELD_UP, text = disk or load.resource(window.limit) }
     end
     -- An overloaded cluster has no normal backlog to return to.
     lines[#lines + 1] = window.backlog ~= "growing" and recovery

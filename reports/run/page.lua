@@ -10,6 +10,7 @@ local html = require "reports.run.html"
 local lag_sections = require "reports.run.lag_sections"
 local list = require "sim.base.lua.list"
 local load = require "reports.run.load"
+local outcome = require "reports.run.outcome"
 local plots = require "reports.run.plots"
 local read_result = require "reports.run.result".read
 local remarks = require "reports.run.remarks"
@@ -19,22 +20,20 @@ local violations = require "reports.run.violations"
 local run_page = {}
 
 local function put_header(page, run, result)
-  local open = list.filter(result.guarantees, function(item) return item.status ~= "held" end)
-  local qualified = list.filter(result.guarantees, function(item) return item.caveat ~= nil end)
-  local is_complete = #result.without + #result.not_judged + #open == 0
-  local text = is_complete and "Every property held." or "The properties that were checked held."
-  if qualified[1] then text = "No property was violated, but see the guarantees below." end
-  local held = #result.violations + result.lost.count == 0 and text or nil
-  local lines = load.lines(result.load, result.recovery)
-  local is_overloaded = result.verdict == "pass" and lines[1] and lines[1].is_bad
-  if is_overloaded and held then held = "The cluster did not keep up with its load. " .. held end
+  local figures, is_pass = outcome.read(run.result.outcome), result.verdict == "pass"
+  local lines = load.lines(result.load, result.recovery, outcome.worst(figures.late) > 0)
+  local is_overloaded = is_pass and lines[1] and lines[1].is_overload
+  local reservation =
+    outcome.reservation({ figures }, guarantees.are_unjudged(result.guarantees) and "")
   page:header({
     verdict = is_overloaded and lines[1].label or result.verdict or "error",
-    title = result.scenario or "(no name)",
-    reason = result.reason or result.verdict == "pass" and held or nil, remarks = run.remarks,
+    title = (result.scenario or "(no name)") .. (is_pass and reservation or ""),
+    reason = result.reason, remarks = run.remarks,
+    outcome = list.extend(outcome.rows(figures), { outcome.defect(result.outcome) }),
     guarantees = guarantees.of_run(result.guarantees),
   }, {
     remarks.configuration(run.result.config),
+    { "not checked", { result.without[1] and table.concat(result.without, ", ") } },
     { "parameters", { remarks.settings(run.result.params) } },
     { "run", { ("seed %s, %s"):format(run.seed,
       result.live.driver and "real processes, driver " .. result.live.driver or "simulated") } },
@@ -190,7 +189,6 @@ function run_page.write(run, output)
   files.read(run, result, output)
   local figure, warning = plots.draw(run, result.pods, output)
   put_header(page, run, result)
-  client_sections.put_answer(page, result)
   if warning then page:put("<section>%s</section>\n", warning) end
   if figure and not warning then
     timeline_plot.put(page, output, figure)

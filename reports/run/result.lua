@@ -82,14 +82,7 @@ result.recovery = optional(record { node = text("?"), bytes = NUMBER, seconds = 
 --- Reads the member `guarantees` (guarantees.lua).
 result.guarantees = list(record { name = TEXT, status = TEXT, tolerated = boolean(false),
   cause = OPTIONAL_TEXT, reason = OPTIONAL_TEXT, left_model_s = OPTIONAL_NUMBER,
-  unmet = OPTIONAL_TEXT, caveat = OPTIONAL_TEXT, lacks = OPTIONAL_TEXT, violated = OPTIONAL_TEXT,
-  lost = optional(record { count = NUMBER, bytes = NUMBER, writes = NUMBER, on_claims = NUMBER,
-    by_fault = boolean(false), by_timeout = boolean(false) }),
-  unjudged_writes = OPTIONAL_NUMBER, unjudged_nodes = OPTIONAL_NUMBER,
-  incomplete = optional(OUTAGE), no_writer = optional(OUTAGE), no_reader = optional(OUTAGE),
-  behind_s = OPTIONAL_NUMBER, invisible_s = OPTIONAL_NUMBER,
-  wrong_rows_s = OPTIONAL_NUMBER, refused = OPTIONAL_NUMBER,
-  starts = optional(record { excused = NUMBER }) })
+  unmet = OPTIONAL_TEXT, caveat = OPTIONAL_TEXT })
 
 --- Reads the totals of a delay. `count` becomes the number of samples behind the quantiles, as in older results.
 local function totals(value)
@@ -150,6 +143,7 @@ function result.read(document, stages)
       down = NUMBER, max = NUMBER, max_at = OPTIONAL_NUMBER }),
     transfers = list(record { server = TEXT, puller = TEXT, files = NUMBER, bytes = NUMBER,
       wasted_bytes = NUMBER, refused = NUMBER, broken = NUMBER, retries = NUMBER }),
+    outcome = record { defects = list(TEXT), is_unfinished = boolean(nil) },
     load = result.load, recovery = result.recovery, guarantees = result.guarantees,
     slow_copies = list(record(slow_copy)), not_judged = list(TEXT),
     live = record { driver = OPTIONAL_TEXT,

@@ -6,19 +6,7 @@ local violations = require "reports.run.violations"
 
 local reason = {}
 
-local QUOTE_BYTES_MAX, OTHERS_NAMED_MAX = 300, 5
-
---- Says what a broken guarantee means to a client, by its place or else by its name.
-local HARMS = {
-  kept = "acknowledged rows are gone",
-  ["guarantee/one-copy"] = "acknowledged rows were never replicated",
-  ["guarantee/stranded"] = "acknowledged rows are stranded on a volume that no pod uses",
-  readable = "queries returned incomplete results",
-  ["guarantee/doubled"] = "queries counted rows twice",
-  ["nothing-else"] = "a node accepted corrupt data",
-  ["guarantee/deleted"] = "queries returned deleted rows",
-  available = "the cluster did not recover",
-}
+local QUOTE_BYTES_MAX = 300
 
 --- Returns the first line of a text without its final period. A long one is truncated at a character boundary.
 local function excerpt(text)
@@ -85,22 +73,14 @@ local function describe_violation(cause, pods)
     cause.node == "" and "" or " on " .. pod:sub(1, 100), cause.time_s,
     cause.final_checks and ", in the final checks" or "")
   if guarantees.ORDER[cause.property] then
-    return ("%s, which breaks `%s`%s: %s"):format(HARMS[place] or HARMS[cause.property],
-      cause.property, where, excerpt(detail))
+    return ("the guarantee `%s` was broken%s: %s"):format(cause.property, where, excerpt(detail))
   end
   return ("the property %s was violated%s%s: %s"):format(cause.property, where,
-    cause.known_in and ", which is a known defect of " .. cause.known_in or "", excerpt(detail))
+    cause.known_in and ", as is known of " .. cause.known_in or "", excerpt(detail))
 end
 
---- Returns whether all guarantees were judged, and held without a caveat.
-local function is_harmless(result)
-  local held = list.filter(result.guarantees or {},
-    function(item) return item.status == "held" and not item.caveat end)
-  return #held == 4
-end
-
-local function explain_failure(result, failures)
-  local worst, first = failures[1], result.lost.files[1]
+local function explain_failure(result, worst)
+  local first, unseen = result.lost.files[1], result.outcome.never_visible or 0
   local damage, text = describe_damage(result), describe_violation(worst, result.pods)
   local is_loss = worst.place:find("^expect/lost%-")
   local why = first and excerpt(violations.name_pods(first.reason, result.pods, first))
@@ -111,18 +91,10 @@ local function explain_failure(result, failures)
       result.lost.count == 1 and "" or "first ", first.on_claim and "stranded" or "lost", why)
   elseif damage then
     text = damage .. ", and " .. text
-  elseif violations.is_only_known(worst) and is_harmless(result) then
-    text = "no client was harmed, but " .. text
+  elseif unseen > 0 and guarantees.ORDER[worst.property] then
+    text = ("%s never became visible, and %s"):format(clients.lost_subject(0, unseen), text)
   end
-  local groups = list.group(failures, function(failure)
-    return (failure == worst or not violations.is_only_known(failure)) and failure.property
-  end)
-  local others, rest = list.head(
-    list.map(groups, function(group, index) return index > 1 and group[1].property end),
-    OTHERS_NAMED_MAX)
-  if #others == 0 then return text .. "." end
-  return ("%s. Also violated: %s%s."):format(text, table.concat(others, ", "),
-    rest > 0 and " and more" or "")
+  return text .. "."
 end
 
 local function explain_pass(result)
@@ -138,7 +110,7 @@ local function explain_pass(result)
 end
 
 --- Returns the position of the violation that the reason describes, as a decimal number, or "0" if none fails the run.
----@param items table[] the run's violations, each with `is_expected`
+---@param items table[] the run's violations
 ---@return string
 function reason.position(items)
   local worst = violations.by_rank(items)[1]
@@ -149,15 +121,14 @@ function reason.position(items)
 end
 
 --- Returns the reason in one line, or "" for a pass that needs no explanation.
----@param result table some members of result.json, `pods`, `no_leader`, `no_leader_since_s`, and `is_expected` in each
---- violation
+---@param result table some members of result.json, `pods`, `no_leader` and `no_leader_since_s`
 ---@return string
 function reason.text(result)
   local failures = list.map(violations.by_rank(result.violations),
     function(item) return not (item.tolerated or item.is_expected) and item end)
   local text = result.verdict ~= "pass" and result.verdict ~= "fail"
       and ("the run ended without a verdict: %s."):format(excerpt(result.error or ""))
-    or result.verdict == "fail" and failures[1] and explain_failure(result, failures)
+    or result.verdict == "fail" and failures[1] and explain_failure(result, failures[1])
     or explain_pass(result)
   return (text:gsub("^%l", string.upper))
 end

@@ -84,14 +84,19 @@ static void add_lost_file(struct lost_file_list *losses, struct sim_world *world
     *SIM_APPEND(*losses) = lost;
 }
 
-/* Returns true if the file is the newest one that held a lost write. An unregistered rewrite does not count,
- * since the file that it was to replace still has all its rows. */
+/* An unregistered rewrite does not count, since the file that it was to replace still has all its rows. */
+static bool is_lost(const struct sim_account_write *write, struct sim_account_loss *loss_out)
+{
+    return (write->origin == NULL || write->origin->kind == SIM_ACCOUNT_FLUSH ||
+            write->registered_ns != 0) &&
+           sim_account_is_lost(write, loss_out);
+}
+
+/* Returns true if the file is the newest one that held a lost write. */
 static bool has_lost_rows(const struct sim_account_file *file, struct sim_account_loss *loss_out)
 {
     for (size_t row = 0; row < file->write_count; row += 1) {
-        const struct sim_account_write *write = file->writes[row];
-        if ((write->origin->kind == SIM_ACCOUNT_FLUSH || write->registered_ns != 0) &&
-            sim_account_is_lost(write, loss_out) && loss_out->file == file) {
+        if (is_lost(file->writes[row], loss_out) && loss_out->file == file) {
             return true;
         }
     }
@@ -106,6 +111,11 @@ static void collect_lost_files(struct lost_file_list *losses, struct sim_world *
         if (has_lost_rows(version->account, &loss)) {
             add_lost_file(losses, world, &loss);
         }
+    }
+    for (size_t index = 0; index < world->account.write_count; index += 1) {
+        struct sim_account_loss loss;
+        world->run->result.lost_write_count +=
+            is_lost(sim_dense_get(&world->account.writes, index), &loss);
     }
 }
 

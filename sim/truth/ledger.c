@@ -59,9 +59,10 @@ void sim_ledger_waiting(struct sim_world *world, rp_time_ns sent_ns)
     }
 }
 
-void sim_ledger_refused(struct sim_world *world, struct sim_pod *pod)
+void sim_ledger_refused(struct sim_world *world, struct sim_pod *pod, bool is_retry)
 {
     world->run->ledger->refused_count += world->run->phase == SIM_PHASE_STORY;
+    world->run->result.refused_write_count += world->run->phase == SIM_PHASE_STORY && !is_retry;
     sim_ledger_waiting(world, sim_world_true_now(world));
     if (pod != NULL) {
         set_refusing(pod, true);
@@ -82,6 +83,7 @@ static struct sim_write *add_write(struct sim_pod *pod, uint64_t size_bytes)
     write->writer = pod;
     write->acknowledged_ns = sim_world_true_now(pod->world);
     write->size_bytes = size_bytes;
+    write->has_clients = sim_service_has_clients(pod->world);
     *SIM_APPEND(ledger->writes) = write;
     if (sim_world_is_first(pod->world)) {
         ledger->waiting_since.count = 0;

@@ -26,8 +26,8 @@ void sim_ledger_free(struct sim_ledger *ledger);
 
 /* Records a refused write. `pod` is the running node that refused it, or NULL if none took the connection.
  * Without clients, nothing else shows whether that node would take the next write. It therefore counts as refusing
- * until it acknowledges one, for one second at most. */
-void sim_ledger_refused(struct sim_world *world, struct sim_pod *pod);
+ * until it acknowledges one, for one second at most. `is_retry` says that this write was refused before. */
+void sim_ledger_refused(struct sim_world *world, struct sim_pod *pod, bool is_retry);
 /* Records that a write, which was sent at `sent_ns`, still has no acknowledgement. The next acknowledgement of any
  * write withdraws the record, because a client that tried again would then succeed. */
 void sim_ledger_waiting(struct sim_world *world, rp_time_ns sent_ns);

@@ -24,7 +24,8 @@ struct sim_write {
     struct write_place *places;        /* newest first */
     const struct sim_pod *substitute;  /* see find_substitute in run_visible.c */
     bool is_plain;
-    bool is_void; /* a plain write whose file turned out to be the flush of a buffer */
+    bool has_clients; /* the cluster had clients at the acknowledgement */
+    bool is_void;     /* a plain write whose file turned out to be the flush of a buffer */
     bool is_lost;
 };
 

@@ -13,6 +13,7 @@ struct due_file {
     struct due_file *previous, *next; /* of the backlog */
     struct due_file *next_due;        /* in the order of the schedule */
     uint64_t index;
+    bool was_refused;
     struct rp_view path; /* empty until the file is stored */
 };
 
@@ -40,6 +41,7 @@ static int start_file(struct due_file *file, char note_out[160])
     struct sim_flush_spec spec = load->spec.files;
     spec.file_count = 1;
     spec.patience_ns = 0;
+    spec.is_retry = file->was_refused;
     spec.is_for_any_writer = false;
     if (spec.from_count > 0) {
         spec.from_paths += file->index;
@@ -77,7 +79,8 @@ static void start_next(struct open_loop *load)
         load->pod = sim_workload_follow_primary(load->pod, load->failed_ns != 0);
     }
     if (!sim_pod_has_process(load->pod)) {
-        sim_ledger_refused(load->world, NULL);
+        sim_ledger_refused(load->world, NULL, file->was_refused);
+        file->was_refused = true;
         note_failure(load, RP_ERR_STOPPED);
     } else if (load->pod->is_frozen) {
         sim_ledger_waiting(load->world, sim_world_true_now(load->world));
@@ -148,6 +151,7 @@ static void on_file_done(void *context, int error, const struct sim_flush_result
     load->in_progress_count -= 1;
     if (error != 0) {
         RP_QUEUE_APPEND(load->first, load->last, file);
+        file->was_refused = true;
         note_failure(load, error);
         proceed(load, 0);
         return;

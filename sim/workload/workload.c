@@ -110,7 +110,8 @@ static void offer_later(struct sim_flush *flush, int error)
 {
     rp_time_ns now_ns = sim_world_true_now(flush->world);
     if (!flush->spec.is_update) { /* A rewrite is not a write (ledger.h). */
-        sim_ledger_refused(flush->world, sim_pod_has_process(flush->pod) ? flush->pod : NULL);
+        sim_ledger_refused(flush->world, sim_pod_has_process(flush->pod) ? flush->pod : NULL,
+                           flush->failed_ns != 0 || flush->spec.is_retry);
     }
     flush->failed_ns = flush->failed_ns == 0 ? now_ns : flush->failed_ns;
     if (now_ns - flush->failed_ns >= patience_of(flush, error)) {

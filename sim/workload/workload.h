@@ -27,6 +27,7 @@ struct sim_flush_spec {
     const char *const *from_paths;
     const char *const *from_names;
     size_t from_count;
+    bool is_retry; /* an earlier flush of the same file was refused */
 };
 
 /* The schedule of paced load, for comparison with what it achieved. */

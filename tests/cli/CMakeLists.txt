@@ -13,7 +13,7 @@ set_tests_properties(cli.check_clients cli.check_delivery cli.check_fields cli.c
     cli.each_step cli.explain_necessary cli.explain_story cli.shrink_cluster cli.import_setup
     cli.action cli.install cli.recipes cli.ci cli.deploy cli.api_page cli.docs_commands cli.complete cli.describe cli.config cli.lag cli.matrix
     cli.capacity cli.capacity_advice cli.capacity_limits cli.capacity_machine cli.check_load cli.reworded
-    cli.lag_answer cli.check_progress cli.check_properties
+    cli.lag_answer cli.check_progress cli.check_properties cli.leading_cause cli.naive_account
     PROPERTIES LABELS slow)
 # These tests start real nodes or fuzzers, and mostly wait for real time to pass.
 set_tests_properties(cli.arc_mock cli.calibrate cli.conform cli.conform_listen cli.conform_tls cli.fuzz cli.fuzz_listen
@@ -34,8 +34,10 @@ set_tests_properties(cli.real_time PROPERTIES LABELS slow COST 1000)
 set_tests_properties(cli.editor_types PROPERTIES LABELS lint)
 add_test(NAME cli.docs_commands_all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_docs_commands.sh $<TARGET_FILE:replisim>
     ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR} all)
+add_test(NAME cli.leading_cause_all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_leading_cause.sh $<TARGET_FILE:replisim>
+    ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR} 1)
 set_tests_properties(cli.docs_commands_all cli.check_apply cli.check_edits cli.check_samples cli.fuzz_package
-    cli.capacity_live PROPERTIES LABELS long TIMEOUT 3600)
+    cli.capacity_live cli.leading_cause_all PROPERTIES LABELS long TIMEOUT 3600)
 # determinism.builds compares the program that this test builds.
 set_tests_properties(cli.fuzz_package PROPERTIES FIXTURES_SETUP package)
 

@@ -23,17 +23,17 @@ try()
 
 try crash 0 --out page
 for file in out.txt page/index.html; do
-    has "$file" 'loss excused: kept; 3 files (48.0 MiB) were lost because a fault destroyed the last copy'
+    has "$file" 'loss excused: kept' '3 lost'
 done
 holds page/result.json "$title" 'r["guarantees"][0] == {"name": "kept", "status": "held", "caveat": "excused-loss",
     "lost": {"count": 3, "bytes": 48 << 20, "writes": 0, "on_claims": 0, "by_fault": True, "by_timeout": False}}'
-try timeout 0
-has out.txt 'were lost because a stop ran out of time'
+try timeout 0 --json
+holds out.txt "$title" 'r["guarantees"][0]["lost"]["by_timeout"]'
 
 try left_down 0 --no-loss
-has out.txt 'partly judged: kept; 3 writes' 'partly judged: readable'
+has out.txt 'partly judged: kept, readable' '0 lost, 3 never visible'
 try scaled_in 1 --no-loss
-has out.txt 'loss excused: kept; 3 files' 'stranded because a stop ran out of time' 'its claim has the file'
+has out.txt 'loss excused: kept' '3 lost' '3 files are stranded' 'its claim has the file'
 try scaled_in 1 --set release=arc-26.09
 has out.txt 'broken: kept' 'guarantee/stranded'
 try log_on_a_claim 1 --set release=arc-26.09 --set wal=true --no-loss
@@ -44,19 +44,19 @@ try scaled_out_again 0 --no-loss
 has out.txt 'held: kept'
 
 try behind 0
-has out.txt 'held in the end: readable; ready nodes were up to 20 s behind'
+has out.txt 'held in the end: readable' 'ready but behind at least 19 s'
 try incomplete 0
-has out.txt 'held in the end: readable; queries were incomplete for at least 10' 'past the end'
+has out.txt 'held in the end: readable' 'incomplete answers at least 10'
 try uncommitted 0
-has out.txt 'held in the end: readable; a write took'
+has out.txt 'held in the end: readable' '1 took over 10 s'
 try deleted 0
-has out.txt 'held in the end: nothing-else; ready nodes returned deleted'
+has out.txt 'held in the end: nothing-else' 'deleted or damaged rows 25 s'
 try one_writer_refuses 0
-has out.txt 'held in the end: available'
+has out.txt 'held in the end: readable, available' '5 refused'
 try full 0
 has out.txt 'not judged: available, because no writer had room'
 try no_writer 0
-has out.txt 'partly judged: available; no writer was running'
+has out.txt 'partly judged: available' 'no writer at least'
 
 try start_during_faults 1 --set release=arc
 has out.txt 'broken: readable' 'which was registered before it started'

@@ -193,7 +193,7 @@ return { name = "again", about = "A node is restarted.", closing = "short", run 
   print("away for " .. c:now() - began)
 end }
 LUA
-run run again.lua --set cluster.restart=250ms --set cluster.readers=1
+run run again.lua --verbose --set cluster.restart=250ms --set cluster.readers=1
 expect 0 'away for 1.25' "a restart that takes time"
 grep -q 'cluster  *2 nodes' out.txt || fail "--set cluster.readers changes nothing: $(cat out.txt)"
 while read -r given told; do

@@ -102,7 +102,7 @@ expect 1 '' "a failure without a fault"
 says '^No fault was tried' "a failure without a fault"
 
 # The final checks wait until the fault has healed, and a fault that never strikes is reported.
-run run tiny.lua --set fault_at=partition:reader-1:download-published:1:50s
+run run tiny.lua --set fault_at=partition:reader-1:download-published:1:50s --verbose
 says '^  ran +50(\.[0-9]+)? s of virtual time' "a fault that outlasts the scenario"
 scenario names '' 'c:fault_at("file-stored", { node = "writer-1", kind = "kill", for_ = 1 }) c:flush{}
     c:nemesis{ faults = { "crash" }, every = 1, until_ = 3 }'
@@ -116,7 +116,7 @@ run run misspelt.lua
 expect 2 "misspelt.lua:[0-9]*: c:fault_at: the run had no node 'reader1'" "a misspelt node"
 scenario pod '' 'c:statefulset{ name = "db", role = "writer" }
     c:fault_at("file-stored", { node = "db-0", kind = "pause", for_ = "50s" }) c:go(function() c:flush{} end) c:sleep(1)'
-run run pod.lua
+run run pod.lua --verbose
 says '^  ran +5[0-9](\.[0-9]+)? s of virtual time' "the name of a pod"
 scenario bare '' 'c:nemesis{ faults = { "drain", "snapshot" } } c:sleep(1)'
 run run bare.lua

@@ -30,12 +30,16 @@ END
 
 title="a run"
 run run case.lua
-sed -n 2p out.txt >line.txt
-has line.txt '  guarantees   held: kept, readable, nothing-else, available'
+lacks out.txt kept broken judged
+run run case.lua --verbose
+has out.txt '  guarantees   held: kept, readable, nothing-else, available'
 run run case.lua --set kind=broken
 expect 1 '' "$title"
+has out.txt '  broken       kept, readable'
+lacks out.txt nothing-else available
+run run case.lua --set kind=broken --verbose
 has out.txt '  guarantees   broken: kept, readable' ' held: nothing-else' 'held in the end: available' '  reason '
-run run case.lua --set kind=outside --without query-complete --out page
+run run case.lua --set kind=outside --without query-complete --out page --verbose
 expect 0 '' "outside the fault model"
 for file in out.txt page/index.html; do
     has "$file" 'not judged: all four, because a disk ignored syncs' 'the run left the fault model at ' \

@@ -28,7 +28,7 @@ END
 
 # The most common defects are tried first, and are innocent here.
 summarize run own_file.lua --release arc
-has said.txt 'reason Queries returned incomplete results' 'defect own-files-not-pulled (fixed in'
+has said.txt 'reason The guarantee' 'broken readable' 'defect own-files-not-pulled (fixed in'
 lacks said.txt registration-not-retried
 summarize sweep own_file.lua --seeds 1 --vary release=current,arc
 has said.txt 'defect own-files-not-pulled (fixed in'
@@ -41,7 +41,7 @@ lacks said.txt ' defect '
 
 # Removing unregistered-after-restart also adds deletion records. It is not blamed for harm that these alone end.
 summarize run compaction-deletion-slept-through --release arc-26.09 --set shortcuts=true
-has said.txt 'reason Queries returned deleted rows'
+has said.txt 'broken nothing-else'
 lacks said.txt unregistered-after-restart compaction-not-atomic
 summarize run reference-killed-before-it-registered --release arc-26.09 --set shortcuts=true
 has said.txt 'defect unregistered-after-restart (no fix is released)'
@@ -58,18 +58,17 @@ END
 
 # This release survives the hostile peer, and fails only through known violations. `accept` tolerates them.
 summarize run hostile.lua --release arc-26.09
-has said.txt 'reason No client was harmed'
-lacks said.txt --without
-[ "$(grep -c '^  known  *mac-binds-all' out.txt)" -eq 1 ] || fail "the known violations are not on one line"
+has said.txt 'reason The property mac-binds-all' '0 lost, 0 never visible'
+lacks said.txt --without broken
 sed 's/run = /expect = { accept = { "arc-26.09" } }, &/' hostile.lua >accepted.lua
 run run accepted.lua --release arc-26.09
 expect 0 '' "expect.accept"
-has out.txt 'accepted     violations of '
+has out.txt 'accepts the known defects'
 
 # This one does not survive it, so the harm comes before the known violations.
 summarize run hostile.lua --release arc
-has said.txt 'reason Queries returned incomplete results'
-lacks said.txt 'No client was harmed'
+has said.txt 'reason The guarantee' 'broken readable'
+lacks said.txt mac-binds-all
 
 # A removal that only keeps the reader unready does not help it to its files. The named one does.
 summarize run model-hostile-peer --release arc

@@ -55,7 +55,7 @@ has out.txt "^lost 1 file: .*$why" quiet
 
 run run --verbose kept.lua --out kept
 expect 0 '' "nothing is lost"
-lacks out.txt 'lost|no recovery.*copy' "nothing is named where nothing was lost"
+lacks out.txt '(^|[^0]) lost|no recovery.*copy' "nothing is named where nothing was lost"
 has kept/result.json '"lost":\{"count":0,"bytes":0,"files":\[\]\}' "nothing lost"
 lacks kept/index.html 'Lost files' "nothing lost"
 
@@ -234,7 +234,7 @@ has out.txt 'lost 3 files \(192 KiB\) in 3 runs' "a sweep"
 has out.txt 'lost: 3 files in 3 runs, seeds 1, 2, 3' "a sweep"
 has out.txt "$why" "a sweep"
 has out.txt 'explain: replisim explain lost.lua --seed 1 --no-loss' "a sweep"
-lacks out.txt 'kept: ' "a scenario that lost nothing"
+lacks out.txt '    kept: ' "a scenario that lost nothing"
 has junit.xml '3 files were lost in 3 runs' JUnit
 has junit.xml 'seed 2: 1 lost, at .*&lt;b&gt;&quot;it.*&amp;\\x1b.parquet: writer-1 was killed' JUnit
 [ "$(grep -c 'were lost' junit.xml)" -eq 1 ] || fail "JUnit: a loss of a scenario that has none"

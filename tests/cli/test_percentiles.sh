@@ -37,14 +37,14 @@ compared()
 for options in '--seeds 1..7' '--seeds 6' '--seeds 4..7 --set fails=7'; do
     rm -f a.db
     # shellcheck disable=SC2086
-    sweep one.lua $options --db a.db --junit a.xml
+    sweep one.lua $options --db a.db --junit a.xml --verbose
+    has a.xml "$(grep '^  visible ' out.txt || echo none)"
     swept=$(percentiles)
     run report a.db
     same "$swept" "$(percentiles)" "$options: the sweep and the report"
     run report a.db --against a.db
     same "$swept" "$(compared 2)" "$options: the sweep and the comparison's before"
     same "$swept" "$(compared 3)" "$options: the sweep and the comparison's now"
-    has a.xml "$(echo "$swept" | awk -F';' '{ print "visible p50 " $1 ", p99 " $2 }')"
 done
 
 # One seed dominates the copies, and changes unlike the others.

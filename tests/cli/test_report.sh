@@ -212,7 +212,7 @@ cp a.db behind.db
 sqlite3 behind.db "UPDATE presence SET behind_seconds = 3, ready_stalest_seconds = 4 WHERE node = 'reader-1'"
 run report ready.db behind.db --out whole
 answer='In 12 of 13 runs, a ready node was behind, by up to 4 s\. No copy is missing, and the slowest took 5'
-[ "$(sed -n 2p out.txt | grep -c "^$answer")" -eq 1 ] || fail "not the answer over all scenarios: $(head -n 3 out.txt)"
+[ "$(sed '/^release/q' out.txt | grep -c "^$answer")" -eq 1 ] || fail "not the answer over all scenarios: $(head -n 3 out.txt)"
 grep -q "$answer" whole/index.html || fail "the answer over all scenarios is not on the page"
 says '^report: whole/index.html$' "pages"
 run report behind.db --against a.db
@@ -255,7 +255,7 @@ run report trouble.db --out trouble
 expect 0 '' "trouble"
 head -n 6 out.txt >head.txt
 cat >wanted.txt <<'END'
-4 files were lost in 2 of 12 runs: no query will return them.
+4 files were lost in 2 of 12 runs.
   replisim run one.lua --seed 4
 1 of 12 runs failed.
   replisim run one.lua --seed 5

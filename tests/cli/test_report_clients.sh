@@ -96,15 +96,15 @@ END
 # ---- One run ----
 run run --verbose outage.lua --out page
 expect 0 '' "a run"
-says '^  visible  .* max 2[0-9.]* s; 5 samples$' "a run"
+says '^  per node  .* max 2[0-9.]* s; 5 samples$' "a run"
 says '^    stages  .*waiting for commit (9[0-9]|100) %' "a run"
 precedes '^  visible' '^  lag ' "a run"
 says '^  no reader  *no reader answered queries for [0-9.]* s, from ' "a run"
 says '^  no writer  *writes were refused for 2[0-9.]* s, from ' "a run"
-says 'Acknowledged writes were visible within 2[0-9.]* s\.' "a page" page/index.html
+says 'max 2[0-9.]* s, 3 took over 10 s' "a page" page/index.html
 says 'Writes were refused for ' "a page" page/index.html
 says '>waiting for commit</th>' "a page" page/index.html
-precedes 'What clients saw' '<h2>Replication</h2>' "a page" page/index.html
+precedes '<dt>visible' '<h2>Replication</h2>' "a page" page/index.html
 if command -v gnuplot >/dev/null 2>&1; then
     says '>waiting for commit<' "a plot" page/visible-stages.svg
     says '>Time until visible( \(logarithmic\))?<' "a plot" page/visible.svg
@@ -114,10 +114,10 @@ fi
 # Pages without plots are cheaper.
 PATH=/nonexistent "$program" run failover.lua --verbose --out failover >out.txt 2>err.txt
 says '^  primary  *writer-1, then writer-[23] from ' "a failover"
-! grep -q 'no reader' out.txt || fail "an outage that did not happen: $(cat out.txt)"
+! grep -q 'no reader [^0]' out.txt || fail "an outage that did not happen: $(cat out.txt)"
 precedes 'Who was the primary' '>writer-[23]</th>' "a failover" failover/index.html
 
-PATH=/nonexistent "$program" run refill.lua --out refill >out.txt 2>err.txt
+PATH=/nonexistent "$program" run --verbose refill.lua --out refill >out.txt 2>err.txt
 says '^  refill  .* max 2[0-9.]* s; 3 copies$' "a refill"
 says 'the slowest refill took 2[0-9.]* s' "a refill" refill/index.html
 ! grep -qi 'no file had to' out.txt refill/index.html || fail "a refill is denied"
@@ -128,8 +128,8 @@ says '^  refill  .* p99 (2[0-9.]* s), max \1$' "the report of a refill"
 lost='[1-3] acknowledged writes? (was|were) lost from a buffer'
 run run --verbose crash.lua
 says "^  lost  *$lost" "a crash"
-says '^  visible  .*never became visible' "a crash"
-says '^  refused  *2 of [3-5] attempts' "a crash"
+says '^  writes  .*[1-3] never visible' "a crash"
+says '^  writes  *[1-3] acknowledged, 2 refused' "a crash"
 run sweep --verbose crash.lua --seeds 1 --db crash.db --junit junit.xml
 says "^  lost 1 buffer .*; $lost" "the sweep of a crash"
 says "^$lost" "JUnit of a crash" junit.xml
@@ -186,15 +186,15 @@ return {
   end,
 }
 END
-PATH=/nonexistent "$program" run wrong.lua --set wal=true --out wrong >out.txt 2>err.txt &&
+PATH=/nonexistent "$program" run --verbose wrong.lua --set wal=true --out wrong >out.txt 2>err.txt &&
     fail "rows that stay doubled pass"
 says '^  incomplete  *queries on reader-1 had duplicate rows for at least [0-9].*, from ' "duplicate rows"
 says 'Queries on reader-1 had duplicate rows for ' "the page of duplicate rows" wrong/index.html
 run run --verbose wrong.lua
 says '^  incomplete  *queries on reader-1 had missing rows for ' "missing rows"
 run sweep --verbose wrong.lua --seeds 1..2 --junit junit.xml --db wrong.db
-says '^  incomplete  *queries had missing or duplicate rows in 2 runs' "the sweep of missing rows"
-says '^queries had missing or duplicate rows in 2 runs' "JUnit of missing rows" junit.xml
+says 'incomplete answers at least 1[0-9]' "the sweep of missing rows"
+says 'incomplete answers at least 1[0-9]' "JUnit of missing rows" junit.xml
 
 # reported DATABASE METRIC SENTENCE LIMIT: every form of the report has this metric, which is above LIMIT.
 reported()
@@ -212,15 +212,15 @@ reported()
     expect 1 '' "report --at-most $2"
     [ "$(member "scenarios[0].$2.runs")" = 2 ] || fail "$2 in --json: $(cat out.txt)"
 }
-reported wrong.db incomplete 'Queries had missing or duplicate rows in 2 of 2 runs, for at least ' 1s
+reported wrong.db incomplete 'incomplete answers at least 1[0-9]' 1s
 cp wrong.db better.db
 sqlite3 better.db 'UPDATE service SET seconds = 0; DELETE FROM lower_bound'
 run report wrong.db --against better.db --gate incomplete=1s
 expect 0 '' "a gate on incomplete"
 says '^wrong +incomplete .* 0 s +at least 14[0-9.]* s' "a gate on incomplete"
-sqlite3 better.db 'DROP TABLE service'
+sqlite3 better.db 'DROP TABLE service; DROP TABLE outcome'
 run report better.db
-says '^  incomplete  .* in 2 of 2 runs' "a database that has only the documents"
+says 'incomplete answers 1[0-9]' "a database that has only the documents"
 
 # Arc drops the registrations of an isolated writer.
 cat >unregistered.lua <<'END'
@@ -237,14 +237,14 @@ return {
   end,
 }
 END
-PATH=/nonexistent "$program" run unregistered.lua --out unregistered >out.txt 2>err.txt
+PATH=/nonexistent "$program" run --verbose unregistered.lua --out unregistered >out.txt 2>err.txt
 says '^  unregistered 3 acknowledged files were never registered' "unregistered files"
 says '3 acknowledged files were never registered' "their page" unregistered/index.html
 says '>files never registered<' "their page" unregistered/index.html
 run sweep --verbose unregistered.lua --seeds 1..2 --junit junit.xml --db unregistered.db
-says '^  unregistered .* never registered in 2 runs, up to 3 in one' "their sweep"
-says '^acknowledged files were never registered in 2 runs' "their JUnit" junit.xml
-reported unregistered.db unregistered 'Acknowledged files were never registered in 2 of 2 runs, up to 3 in one' 2
+says '3 never visible' "their sweep"
+says '3 never visible' "their JUnit" junit.xml
+reported unregistered.db unregistered '3 never visible' 2
 
 # The disk takes 100 s for one write, so the first one is overdue after 10 to 11 s.
 cat >stall.lua <<'END'
@@ -262,17 +262,17 @@ return {
   end,
 }
 END
-PATH=/nonexistent "$program" run stall.lua --out stall >out.txt 2>err.txt
+PATH=/nonexistent "$program" run --verbose stall.lua --out stall >out.txt 2>err.txt
 says '^  warning  *Writes waited for an answer' "hanging writes"
 says '^  no writer  .* for at least (19|20)[0-9.]* s, .* had not ended' "hanging writes"
-says '^  unanswered  *2 of 2 attempts' "hanging writes"
-says '2 of 2 attempts to write were still waiting' "the page of hanging writes" stall/index.html
+says '^  writes  .* 2 unanswered' "hanging writes"
+says '2 unanswered' "the page of hanging writes" stall/index.html
 run run --verbose stall.lua --set bytes=8KB --at-most no_writer=1s
 expect 1 '' "a write that is answered late"
 says '^  no writer  .* for [4-7][0-9.]* s, from [0-9.]* s$' "a write that is answered late"
 run run --verbose stall.lua --set bytes=2KB --at-most no_writer=0
 expect 0 '' "writes that are answered in time"
-! grep -Eq '^  (warning|unanswered)' out.txt || fail "writes that are answered in time: $(cat out.txt)"
+! grep -Eq '^  warning|unanswered' out.txt || fail "writes that are answered in time: $(cat out.txt)"
 
 cat >leaderless.lua <<'END'
 return {
@@ -295,10 +295,10 @@ says '^  reason  *The cluster has no leader in the final checks ' "no leader aft
 # ---- A sweep ----
 run sweep --verbose outage.lua refill.lua --seeds 1..2 --junit junit.xml
 precedes '^  visible ' '^  lag ' "a sweep"
-says '^  refill  .* in 2 runs, for up to 2[0-9.]* s \(refill, seed [12]\)$' "a sweep"
-says '^  no writer  .* in 2 runs, .*\(outage, seed [12]\)$' "a sweep"
-says '^visible p50 .* max 2[0-9.]* s' "JUnit" junit.xml
-says '^writes were refused in 2 runs' "JUnit" junit.xml
+says '^    refill  .* max 2[0-9.]* s \(seed [12]\)$' "a sweep"
+says '^  outages  .* no writer 2[0-9]' "a sweep"
+says '^  visible  *p50 .* max 2[0-9.]* s' "JUnit" junit.xml
+says 'no writer 2[0-9]' "JUnit" junit.xml
 run sweep outage.lua --seeds 1..9 --db a.db --json
 slowest=$(sqlite3 a.db "SELECT max(json_extract(result, '\$.visible_seconds.max')) FROM document")
 outage=$(sqlite3 a.db "SELECT max(json_extract(result, '\$.availability.no_writer.seconds')) FROM document")
@@ -309,7 +309,7 @@ outage=$(sqlite3 a.db "SELECT max(json_extract(result, '\$.availability.no_write
 # ---- Reports ----
 run report a.db
 precedes '^  visible  ' '^  lag  ' "a report"
-says '^Acknowledged writes waited up to 2.* Writes were refused in 9 of 9 runs' "a report"
+says '^  outages  .* no writer 2[0-9]' "a report"
 run report a.db --json
 [ "$(member 'scenarios[0].visible.samples') $(member 'scenarios[0].no_writer.runs')" = '45 9' ] || fail "--json: $(cat out.txt)"
 says '"visible":\{.*"stages":\{"buffered":' "--json"

@@ -24,7 +24,7 @@ for word in 'word ' 'unbroken' '漢字 ' ' ::error::x'; do
     title="a pass with warnings of '$word'"
     run run noisy.lua --set "text=$word"
     fits 0 16
-    has out.txt '  warning  ' 'guarantees' 'reproduce: '
+    has out.txt '  warning  ' '2 acknowledged' 'reproduce: '
     grep -Eq 'shows 1[0-9] more warnings' out.txt || fail "$title: omitted warnings are not counted: $(cat out.txt)"
     ! grep -q '^ *::' out.txt || fail "$title: a wrapped line is a workflow command"
 

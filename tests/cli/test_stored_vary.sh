@@ -162,7 +162,7 @@ expect 0 '' "folder: merge with a new database"
 expect_rows folder-merged.db
 
 # ---- Resuming into that folder keeps the stored runs, and replaces the report ----
-sweep_folder --seeds 1..2 --out folder --resume --force
+sweep_folder --seeds 1..2 --out folder --resume --force --verbose
 expect 1 '' "folder: resume"
 has out.txt '4 runs were already in the database' '2 passed, 2 failed' 'the cluster has only one reader' \
     'held in the end in 2 runs'

@@ -60,7 +60,7 @@ lacks err.txt hunter2
 grid() { sweep --vary rate=600/min,20/min --vary replication_pull_workers=8,1 --seeds 1..2 "$@"; }
 order='rate=600/min replication_pull_workers=8;rate=600/min replication_pull_workers=1;'
 order="${order}rate=20/min replication_pull_workers=8;rate=20/min replication_pull_workers=1;"
-grid --db "it's.db" --junit grid.xml
+grid --db "it's.db" --junit grid.xml --verbose
 expect 0 '' "a grid"
 has out.txt 'PASS  tiny with 4 combinations of rate and replication_pull_workers, seeds 1..2'
 same "$(column out.txt '^    tiny (rate.*=[18]) +p50.*')" "$order$order" "visible and lag are in the order of the values"

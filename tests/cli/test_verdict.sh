@@ -182,12 +182,12 @@ END
 in_order()
 {
     tr -d '\n' <"$1" >joined.txt
-    has joined.txt 'kept \(data lost\).*readable \(wrong results\).*registers-all \(data lost\)' "$2"
-    has joined.txt 'scenario-check.*liveness \(unavailable\).*registers-all \(data lost\)' "$2"
+    has joined.txt 'kept (\(|in|at).*readable (\(|in|at).*registers-all' "$2"
+    has joined.txt 'scenario-check.*liveness.*registers-all' "$2"
 }
 config='--config replication_pull_workers=3'
 # shellcheck disable=SC2086
-fails ranks 'Acknowledged rows were never replicated, .* on db-[0-2] at .* s, in the final checks: ' $config
+fails ranks '2 acknowledged writes never became visible, .*kept.* on db-[0-2] at .* s, in the final checks: ' $config
 in_order out.txt report
 in_order ranks.xml JUnit
 in_order ranks/index.html "the page of a run"

@@ -1,46 +1,46 @@
-# Compares the guarantees in the summary of one run with the summary's other lines. Exits with 1 if a guarantee is said
-# to have held, without a caveat, beside the harm that it denies, or if a caveat gives another number.
+# Compares the outcome in the verbose summary of one run with its other lines. Exits with 1 if a guarantee is said to
+# have held, without a caveat, beside the harm that it denies, or if the outcome omits harm that the details show.
 
 function complain(text) {
     print "The summary contradicts itself: " text
     is_wrong = 1
 }
 
-# Records the current line as harm. A caveat of that guarantee must contain `quote`.
+# Records the current line as harm to a guarantee. The outcome must contain `quote`.
 function harm(name, quote) {
     harms[name] = $0
-    if (name in caveats && !index(caveats[name], quote)) complain("\"" caveats[name] "\" lacks \"" quote "\"")
+    if (quote != "" && !index(outcome, quote)) complain("\"" outcome "\" lacks \"" quote "\"")
 }
 
 function duration() {
-    match($0, / for [0-9.]+ [a-z]+/)
-    return substr($0, RSTART, RLENGTH)
+    match($0, / for (at least )?[0-9.]+ [a-z]+/)
+    return substr($0, RSTART + 4, RLENGTH - 4)
 }
 
-/^(PASS|FAIL) / { has_verdict = 1 }
+/^(PASS|FAIL) / { verdict = $0 }
+/^  (writes|visible|outages) / { outcome = outcome $0 }
 /^  [^ ]/ { is_guarantee = $1 == "guarantees" }
 is_guarantee {
     has_guarantees = 1
-    line = substr($0, 16)
-    split(line, parts, /[:;] /)
-    count = split(parts[2], names, ", ")
-    for (i = 1; i <= count; i++) {
-        if (parts[1] == "held") plain[names[i]] = 1
-        else if (parts[1] !~ /^broken|^not judged/) caveats[names[i]] = line
-    }
+    split(substr($0, 16), parts, ": ")
+    count = parts[1] == "held" ? split(parts[2], names, ", ") : 0
+    for (i = 1; i <= count; i++) plain[names[i]] = 1
 }
 
-/^  lost +[0-9]+ file/ { harm("kept", "; " $2 " file") }
-/^  lost +[0-9]+ acknowledged/ { harm("kept", "loss excused") }
-/^  unflushed / { harm("kept", "not judged") }
-/^  incomplete / { harm("readable", duration()) }
-/^  stale / { harm("readable", "; ") }
-/^  refused / { harm("available", "; ") }
-/^  no reader / { harm("available", duration()) }
-/^  no writer / && (/had not ended/ || duration() !~ / (ms|us|1 s)$/) { harm("available", duration()) }
+/^  lost +[0-9]+ / { harm("kept", ""); has_loss = 1 }
+/^  unflushed / { harm("kept", "") }
+/^  incomplete / { harm("readable", "incomplete answers" duration()) }
+/^  stale / { harm("readable", "") }
+/^  writes .* [1-9][0-9]* refused/ { harm("available", "") }
+/^  no reader / { harm("available", "no reader" duration()) }
+/^  no writer / && (/had not ended/ || duration() !~ / (ms|us|1 s)$/) { harm("available", "no writer" duration()) }
 
 END {
-    if (has_verdict && !has_guarantees) complain("it does not name the guarantees")
+    if (verdict && !has_guarantees) complain("it does not name the guarantees")
+    if (verdict && has_loss + 0 != (outcome ~ /[1-9][0-9]* lost/)) complain("the lost files differ from:" outcome)
+    if (verdict ~ /^PASS/ && outcome ~ /[1-9][0-9]* never visible/ && verdict !~ /never became visible/) {
+        complain(verdict " omits:" outcome)
+    }
     for (name in harms) {
         if (name in plain) complain(name " held, beside:" harms[name])
     }

@@ -9,7 +9,7 @@ set -eu
 simulate()
 {
     printf 'return { name = "%s", cluster = { %s }, run = function(c)\n%s\nend }\n' "$1" "$2" "$(cat)" >"$1.lua"
-    run run "$1.lua" --seed 1
+    run run "$1.lua" --seed 1 --verbose
 }
 
 passes()

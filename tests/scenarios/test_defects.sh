@@ -13,7 +13,7 @@ run_without()
     file=$sources/scenarios/${1%%-*}/$(echo "${1#*-}" | tr - _).lua
     sed -e "s/^  cluster = {/& without = { $3 },/" \
         -e "/^  cluster = function/,/^  end,/s/return {/& without = { $3 },/" "$file" >scenario.lua
-    run run scenario.lua --seed "$seed" --set "release=$2" --set shortcuts=true --json
+    run run scenario.lua --seed "$seed" --set "release=$2" --set shortcuts=true --json --quiet
     [ "$code" -le 1 ] || fail "$1 as $2 without $3: exit code $code: $(head -n 3 err.txt)"
 }
 
@@ -22,7 +22,7 @@ fingerprint()
     grep -o '"fingerprint":"[0-9a-f]*"' out.txt
 }
 
-run run reference-last-buffer --json --set release=26.09.4 --set shortcuts=true
+run run reference-last-buffer --json --quiet --set release=26.09.4 --set shortcuts=true
 usual=$(fingerprint)
 run_without reference-last-buffer 26.09.4 '"last-flush-not-registered", "pull-not-retried"'
 [ "$(fingerprint)" = "$usual" ] || fail "removing defects that 26.09.4 lacks changes its run"
@@ -31,7 +31,7 @@ grep -q 'defects were removed[^"]*: last-flush-not-registered, pull-not-retried\
 
 # Arc 27.01 syncs both the files that it flushes and those that it pulls.
 for name in storage-unsynced-file-lost reference-power-loss; do
-    run run "$name" --json --set release=arc-27.01
+    run run "$name" --json --quiet --set release=arc-27.01
     grep -q '"lost":{"count":0,' out.txt || fail "$name loses files as arc-27.01"
 done
 

@@ -62,7 +62,10 @@ for harm in 'lost         2 files (2 B)' 'incomplete   queries had missing rows 
     printf '%s\n' 'PASS  good' '  guarantees   held: kept, readable, nothing-else, available' "  $harm" >said
     seeds 1 'held, beside' "$harm" 1 1 good.lua
 done
-printf '%s\n' 'PASS  good' '  guarantees   loss excused: kept; 1 file (1 B) was lost' '  lost         2 files (2 B)' >said
-seeds 1 'lacks "; 2 file"' "another number" 1 1 good.lua
+printf '%s\n' 'PASS  good' '  writes       2 acknowledged, 0 lost, 2 never visible' '  outages      no reader 1 s' \
+    '  guarantees   loss excused: kept' '  lost         2 files (2 B)' '  no reader    no reader answered for 2 s' >said
+for complaint in 'lost files differ' 'PASS  good omits' 'lacks "no reader 2 s"'; do
+    seeds 1 "$complaint" "an outcome that omits harm" 1 1 good.lua
+done
 
 finish

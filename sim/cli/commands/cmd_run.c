@@ -9,6 +9,7 @@
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/run_junit.h"
 #include "sim/cli/commands/trace_limits.h"
+#include "sim/cli/views/diagnosis.h"
 #include "sim/cli/views/summary.h"
 #include "sim/engine/trace.h"
 #include "sim/tools/live/run/run.h"
@@ -328,8 +329,7 @@ static void print_outcome(struct run *run, const char *out)
             cli_error("%s: the result could not be printed", given.script.path);
         }
     } else if (!is_wrong && outcome->result != NULL) { /* A wrong scenario was not judged. */
-        const struct script_options script = given_script();
-        const struct cli_summary summary = {.script = &script,
+        const struct cli_summary summary = {.path = given.script.path,
                                             .report = out,
                                             .is_quiet = given.is_quiet,
                                             .is_verbose = given.is_verbose,
@@ -398,6 +398,10 @@ static int write_and_print(struct run *run, struct atomic_file *trace, int code)
     /* The logs of real processes also explain why a run never began. */
     if (run->outcome.logs != NULL || run->outcome.is_run) {
         is_written = write_trace(run, trace);
+        if (run->outcome.end == SCRIPT_END_FAIL && !given.is_quiet) {
+            const struct script_options script = given_script();
+            cli_diagnose_run(run->outcome.result, &script);
+        }
         is_written = (given.out == NULL || write_folder(run, &has_page)) && is_written;
     }
     print_outcome(run, has_page ? given.out : NULL);

@@ -16,25 +16,24 @@ static bool must_stop(void)
     return cli_watch_is_interrupted() || cli_watch_is_timed_out();
 }
 
-static void diagnose(json_t *object, const struct script_options *script, const json_t *run,
-                     const json_t *violation)
+static json_t *diagnose(const struct script_options *script, const json_t *run,
+                        const json_t *violation)
 {
     struct search_budget budget = {cli_watch_now, must_stop, EVENT_COUNT_MAX};
-    json_t *diagnosis = search_known_defects(script, run, violation, &budget);
-    if (diagnosis != NULL) {
-        json_object_set_new(object, "diagnosis", diagnosis);
-    }
+    return search_known_defects(script, run, violation, &budget);
 }
 
-void cli_diagnose_run(json_t *document, const struct script_options *script)
+void cli_diagnose_run(struct sim_result *result, const struct script_options *script)
 {
+    json_t *document = sim_result_members(result);
     json_t *violations = json_object_get(document, "violations");
     uint64_t position = 0;
     const char *digits =
         cli_keep(sim_lua_text("sim.result.reason", "position", json_incref(violations)));
     if (cli_parse_u64(digits, &position) && position > 0) {
-        diagnose(document, script, document, json_array_get(violations, position - 1));
+        result->diagnosis = diagnose(script, document, json_array_get(violations, position - 1));
     }
+    json_decref(document);
 }
 
 /* A seed above 2^63-1 is a string. */
@@ -67,7 +66,8 @@ void cli_diagnose_sweep(json_t *document, const struct sweep_drive_spec *spec)
         script.seed = seed_of(reason);
         sweep_add_sets(&script, spec->plan->scenarios[index].sets, sets);
         if (strcmp(sim_json_get_text(reason, "end"), sweep_end_name(SWEEP_END_FAIL)) == 0) {
-            diagnose(reason, &script, json_object_get(reason, "example"), reason);
+            json_t *found = diagnose(&script, json_object_get(reason, "example"), reason);
+            json_object_set_new(reason, "diagnosis", json_pack("o?", found));
         }
     }
     free(sets);

@@ -1,11 +1,11 @@
-/* Adds the known defects of Arc behind failures to the documents of the summaries (known_defects.lua). */
+/* Adds the known defects of Arc behind failures to results and summaries. */
 #ifndef REPLISIM_SIM_CLI_VIEWS_DIAGNOSIS_H
 #define REPLISIM_SIM_CLI_VIEWS_DIAGNOSIS_H
 
 #include "sim/tools/search/sweep/runner.h"
 
-/* Sets the member `diagnosis` of a run's document, for the violation that its reason describes. */
-void cli_diagnose_run(json_t *document, const struct script_options *script);
+/* Sets the member `diagnosis` of a failed run, for the violation that its reason describes. */
+void cli_diagnose_run(struct sim_result *result, const struct script_options *script);
 /* Sets the member `diagnosis` of the first `reasons` of a sweep's document. */
 void cli_diagnose_sweep(json_t *document, const struct sweep_drive_spec *spec);
 

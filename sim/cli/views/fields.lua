@@ -30,6 +30,22 @@ release, releases, config: the cluster's release; all that ran; the keys that we
   secrets
 verdict, error: `pass`, `fail`, `error`, or in a live run `inconclusive`; the text of an error
 reason: why the run failed, or why it passed although something went wrong; else null
+outcome: what clients got, with each write counted once; null without a verdict. A figure that was
+  not measured is absent, and `lower_bounds` names those that may be higher
+outcome.acknowledged, outcome.refused, outcome.unanswered, outcome.lost, outcome.never_visible:
+  numbers of writes. A write that was refused, and acknowledged after a retry, counts as both
+outcome.p50_s, outcome.p90_s, outcome.max_s, outcome.timed: the time until every pod that gets
+  queries has a write, or null for never; the number of writes behind these quantiles
+outcome.late, outcome.tolerance_s, outcome.slowest_s: the writes that became visible only after
+  `expect.lag_tolerance`; that time; the longest wait that ended
+outcome.incomplete_s, outcome.no_reader_s, outcome.no_writer_s, outcome.behind_s: the metrics of
+  these names. `behind_s` replaces `incomplete_s` in a run without controllers and clients
+outcome.wrong_rows_s: how long ready nodes returned deleted or damaged rows; 0 if under 10 s
+outcome.attacks, outcome.attacks_accepted, outcome.attacks_unknown: the requests of `a:send` and
+  `a:replay` that reached a node; those that it served; those without an answer
+outcome.broken, outcome.defects, outcome.is_unfinished: the broken guarantees; the known defects
+  behind the reason; without any, whether their search was cut short. Only `run` without `--quiet`
+  stores the last two
 previews: `{release, version, commit, text}` for each release whose model follows a commit of Arc's
   development branch. `text` is also a warning. The JSON of `sweep`, `report`, `matrix`, `shrink`,
   `explain` and `check` has this member too
@@ -67,6 +83,7 @@ guarantees.starts: for `readable`, `{judged, excused, not_judged}`: the processe
 violations: `{property, rank, time_s, final_checks, node, pod, place, detail, tolerated}`. `place`
   is equal for equal causes; `tolerated` ones do not fail the run. `detail` is for people; programs
   should read the following fields, which only some violations have
+violations.is_expected: true if `expect.violates` requires the violation
 violations.known_in: the release of the node, if that release is known to violate the property
 violations.subjects: `{files, nodes, log_entries}`, lists of what the violation is about
 violations.message, violations.file, violations.line: the text of a failed `c:check` or `c:always`,
@@ -201,7 +218,8 @@ decisions: random faults: `{index, nemesis, kind, variant, nodes, left, values, 
   applied, lua}`. The first `left` nodes are one side of a partition; `lua` injects the same fault
 effects: what the faults, attacks and scheduled functions did, by line and kind: `{call, kind,
   nodes, file, line, count, unit, outcome, prevented, warning}`, as in 12 `answer` `forged`. `call`
-  is null for faults that no line asked for. `prevented`: a call returned nil and a reason
+  is null for faults that no line asked for. `prevented`: a call returned nil and a reason.
+  `accepted` and `refused` count the answers to an attacker, if there were any
 vacuous: true if `c:nemesis` did nothing or no file was fetched, so that the run proves little
 ]] },
   { "service", [[
@@ -266,6 +284,8 @@ violation, lag, counter, metric, stage, transfer, slow_copy, lag_part: as in res
 visible, visible_part, visible_stage, writes, outage: `visible_seconds`, `visible_parts`,
   `visible_stages`, `writes` and `availability`. Live runs have no rows, nor do some of 0.1.0
 service: the outages and numbers of files in `service`, by `name`, with `seconds` or `count`
+outcome: as in result.json, without the defects. A quantile that is NULL means never if `timed` is
+  above 0. Runs of earlier releases have no rows
 lower_bound, measured, course: as in result.json. Runs of 0.1.0 may have no rows
 guarantee, caveat: the `guarantees` of a run, by `name`. Runs of 0.1.0 may have no rows
 stretch, presence: the windows of a run; how long each node was down, unready or behind
@@ -311,10 +331,13 @@ choices: along any other `key`: the `value` with the lowest `figure`, and the `v
 limits: `{scenario, figure, at_most, worst, seed, repeat, exceeded, undecided, lower_bound}` for
   each `--at-most`
 undecided: why a limit or change is: `lower bound`, `never arrived`, `absent` or `counted otherwise`
+scenarios.outcome: the `figures` of `sweep --json`; null with `--window`
 scenarios.lower_bounds: the names of the metrics whose values are only lower bounds
 ]] },
   { "sweep --json", [[
 summary, runs, ends, exit_code, stop: true on the last line; totals; why the sweep ended
+outcome: `{scenario, path, runs, figures}`, the worst harm first. Each figure of a run's `outcome`
+  is `{median, lower_bound, worst, worst_lower_bound, seed, runs}`, and null means never
 leaderless: the runs that ended unable to elect a leader, so that only safety was required
 guarantees: `{name, status, cause, reason, runs}` for each guarantee and outcome, and `{scenario,
   seed, repeat}` of the first such run. `status` is `broken`, `tolerated`, `held`, `not-judged` (by

@@ -1,6 +1,7 @@
 -- Reports a sweep or a check to GitHub Actions: annotations, and the summary page of the job.
 local answer = require "reports.check.answer"
 local clients = require "reports.run.clients"
+local outcome = require "reports.run.outcome"
 local sweep_table = require "sim.cli.views.sweep_table"
 local sweep_view = require "sim.cli.views.sweep"
 local terminal = require "sim.cli.views.terminal"
@@ -37,11 +38,16 @@ end
 ---@param out terminal.Output
 ---@param sweep sweep.Summary
 function github.annotations(out, sweep)
-  local limit = #sweep.groups > ANNOTATIONS_MAX and ANNOTATIONS_MAX - 1 or ANNOTATIONS_MAX
-  local groups, rest = head(sweep_view.groups_by_rank(sweep), limit)
+  local limit = #sweep.reasons > ANNOTATIONS_MAX and ANNOTATIONS_MAX - 1 or ANNOTATIONS_MAX
+  local groups, rest = head(sweep.reasons, limit)
   for _, group in ipairs(groups) do
-    local message = ("%s: %s\n%s\n%s"):format(group.place, group.detail, count(group.runs, "run"),
-      group["repeat"])
+    local rows = outcome.rows(outcome.read(group.outcome))
+    table.insert(rows, outcome.defect(group.diagnosis))
+    local lines = outcome.lines(rows)
+    local has_reason = group.property ~= "" and group.reason ~= ""
+    table.insert(lines, 1, has_reason and group.reason or group.detail)
+    local message =
+      ("%s\n%s\n%s"):format(table.concat(lines, "\n"), count(group.runs, "run"), group["repeat"])
     annotate(out, "error", group.property ~= "" and group.property or group["end"], message,
       group.path, error_line_number(group))
   end

@@ -1,8 +1,10 @@
 -- JUnit XML in the dialect that Jenkins, GitLab and GitHub Actions read. It is valid whatever bytes the texts hold.
 local answer = require "reports.check.answer"
 local clients = require "reports.run.clients"
-local format = require "sim.base.lua.format"
+local guarantees = require "reports.run.guarantees"
+local list = require "sim.base.lua.list"
 local markup = require "sim.base.lua.markup"
+local outcome = require "reports.run.outcome"
 local remarks = require "reports.run.remarks"
 local terminal = require "sim.cli.views.terminal"
 local violations = require "reports.run.violations"
@@ -66,7 +68,7 @@ end
 --- Returns one line for each cause of a failed run, worst first, or how a run without a verdict ended.
 local function describe_failure(run)
   local lines = terminal.map(run.causes, function(cause)
-    return ("%s %s: %s"):format(violations.title(cause), violations.circumstances({ cause }),
+    return ("%s %s: %s"):format(cause.property, violations.circumstances({ cause }),
       violations.sentence(cause):sub(1, 300))
   end)
   return lines[1] and table.concat(lines, "\n  also ") or run.why
@@ -76,30 +78,21 @@ local function describe_loss(run)
   return ("%d lost, at %.3f s %s: %s"):format(run.files, run.time_s, run.path, run.reason)
 end
 
+local function describe_outcome(case)
+  local rows = outcome.titled_rows(case.scenario, case.figures, case.runs)
+  table.insert(list.extend(rows, guarantees.rows(case.guarantees)), outcome.defect(case.diagnosis))
+  return table.concat(list.map(outcome.lines(rows), function(line) return "\n" .. line end))
+end
+
 --- Returns <error> if a run had no verdict, else <failure>. Some CI systems show only the message.
 local function failure_or_error_element(case)
   local element, bad_runs = case.errors > 0 and "error" or "failure", case.runs - case.passed
   local message = ("%s%s%d of %d runs failed%s"):format(join_warnings(case, true, "%s "),
     case.reason == "" and "" or case.reason .. "; ", bad_runs, case.runs,
     case.errors > 0 and (", %d of them without a verdict"):format(case.errors) or "")
+  local runs = list_runs(case.failures, bad_runs, describe_failure)
   return tag('      <%s message="%s" type="%s">%s</%s>\n', element, message, case.type,
-    markup.raw(text(list_runs(case.failures, bad_runs, describe_failure))), element)
-end
-
---- Returns a line for the time until writes were visible, for refills, and for each kind of outage that occurred.
-local function describe_times(rows)
-  local function seconds(value) return format.seconds(value or math.huge) end
-  local lines = terminal.map({ "visible", "refill" }, function(key)
-    local row = rows[key]
-    return row and ("\n%s p50 %s, p99 %s, max %s (seed %s)"):format(key, seconds(row.pooled_p50),
-      seconds(row.pooled_p99), seconds(row.max), row.worst_seed)
-  end)
-  for _, kind in ipairs(clients.PROBLEMS) do
-    local row = rows[kind.key]
-    lines[#lines + 1] = row and ("\n%s in %s, %s (seed %s)"):format(kind.text,
-      terminal.count(row.runs, "run"), clients.extent(kind, row.max), row.worst_seed)
-  end
-  return table.concat(lines)
+    markup.raw(text(runs .. describe_outcome(case))), element)
 end
 
 local function system_out(case)
@@ -107,7 +100,7 @@ local function system_out(case)
     case.runs, case.passed, case.unreached ~= 0 and (", %s not run"):format(case.unreached) or "")
   if case.runs > 0 then
     lines = lines .. join_warnings(case, false, "\nwarning %s")
-      .. "\nrelease " .. remarks.release(case.remarks) .. describe_times(case.times)
+      .. "\nrelease " .. remarks.release(case.remarks) .. describe_outcome(case)
   end
   if case.lost_runs == 0 then return lines end
   if case.lost_writes > 0 then lines = lines .. "\n" .. clients.lost_writes(case.lost_writes) end
@@ -128,7 +121,7 @@ local PROBLEMS = {
 --- Prints a sweep, with one test case for each scenario. A sweep that fails as a whole gets a further test case with
 --- an error, so that CI cannot show it as passed.
 ---@param out terminal.Output
----@param sweep { name: string, remarks: remarks.Remarks, cases: table[], problem: string? } see summary.Result
+---@param sweep { name: string, remarks: remarks.Remarks, cases: table[], reasons: table[]?, problem: string? }
 function junit.sweep(out, sweep)
   local suite = {
     name = sweep.name, is_root_named = true, failures = 0, errors = 0, skipped = 0, seconds = 0,
@@ -139,18 +132,21 @@ function junit.sweep(out, sweep)
     table.insert(suite.warnings, line)
   end
   for index, case in ipairs(sweep.cases) do
-    local outcome, total = "", nil
+    case.diagnosis = list.map(sweep.reasons or {}, function(reason)
+      return reason.scenario == case.scenario and reason.property == case.type and reason.diagnosis
+    end)[1]
+    local element, total = "", nil
     if case.passed < case.runs then
-      outcome, total = failure_or_error_element(case), case.errors > 0 and "errors" or "failures"
+      element, total = failure_or_error_element(case), case.errors > 0 and "errors" or "failures"
     elseif case.runs == 0 then
-      outcome = tag('      <skipped message="none of its %s runs finished"/>\n', case.unreached)
+      element = tag('      <skipped message="none of its %s runs finished"/>\n', case.unreached)
       total = "skipped"
     end
     if total then suite[total] = suite[total] + 1 end
     suite.seconds = suite.seconds + case.seconds
     suite.cases[index] = tag('<testcase name="%s" classname="%s" time="%.3f">\n',
         case.scenario, class_name(case.path), case.seconds)
-      .. outcome .. "      <system-out>" .. text(system_out(case))
+      .. element .. "      <system-out>" .. text(system_out(case))
       .. "</system-out>\n    </testcase>"
   end
   if sweep.problem then

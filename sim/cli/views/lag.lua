@@ -53,24 +53,19 @@ local function print_stages(out, label, stages, rows)
     local share = 100 * (seconds[stage.key] or 0) / total
     return share >= 1 and ("%s %.0f %%"):format(stage.description, share)
   end)
-  out.item("verbose")
   if total > 0 then out.raw("  %-12s %s", label, table.concat(shares, ", ")) end
 end
 
 local function print_visible(out, result)
   local visible = result.visible_seconds
-  out.item("medium")
-  if visible.count == 0 then
-    return out.raw("  visible      no acknowledged write had to become visible")
-  end
-  out.raw("  visible      %s",
+  if visible.count == 0 then return end
+  out.raw("  per node     %s",
     describe_totals(out, delays.visible, visible, results.lower_bounds(result, "visible")))
   print_stages(out, "  stages", result.stage_names.visible, result.visible_stages)
 end
 
 local function print_lag(out, result)
   local refills = result.refill_seconds
-  out.item("medium")
   if result.lag_seconds.count > 0 then
     out.raw("  lag          %s",
       describe_totals(out, delays.lag, result.lag_seconds, results.lower_bounds(result, "lag")))
@@ -80,7 +75,6 @@ local function print_lag(out, result)
       result.lost.count > 0 and "was" or "had to be")
   end
   if refills.count > 0 then
-    out.item("low")
     out.raw("  refill       time to refill after a loss: %s",
       describe_totals(out, delays.lag, refills, {}))
   end
@@ -96,7 +90,6 @@ local function print_primaries(out, primaries)
     return text
   end), PRIMARIES_SHOWN)
   if #shown < 2 then return end
-  out.item("verbose")
   out.line("  primary      %s%s", table.concat(shown, ", then "),
     rest > 0 and ", and " .. terminal.count(rest, "more change") or "")
 end
@@ -105,12 +98,14 @@ end
 ---@param out terminal.Output
 ---@param result run.Result
 function lag.load(out, result)
-  local importance = "medium"
-  for _, line in ipairs(load.lines(results.load(result.load), results.recovery(result.recovery))) do
-    if line.is_bad then importance = "high" end
-    if line.label == "simulated" then importance = "verbose" end
-    out.item(line.label == "recovery" and "medium" or importance)
-    out.raw("  %s %s", out.paint(line.is_bad and "red" or "plain", ("%-12s"):format(line.label)),
+  local importance, is_late = "verbose", result.outcome and (result.outcome.late or 0) > 0
+  for _, line in ipairs(
+    load.lines(results.load(result.load), results.recovery(result.recovery), is_late)) do
+    if line.is_overload then importance = "high" end
+    if line.label == "simulated" or line.label == "recovery" then importance = "verbose" end
+    out.item(is_late and line.label == load.HELD_UP and "high" or importance)
+    out.raw("  %s %s",
+      out.paint(line.is_overload and "red" or "plain", ("%-12s"):format(line.label)),
       terminal.escape(line.text))
   end
 end
@@ -119,13 +114,13 @@ end
 ---@param result run.Result
 function lag.of_run(out, result)
   local read = results.read(result, {})
+  out.item(result.live and "medium" or "verbose") -- The outcome of a live run has no delay.
   if result.visible_seconds then print_visible(out, result) end
   print_lag(out, result)
   local stale = lag_sections.stale_nodes(read)
-  out.item(result.service and "verbose" or "medium") -- With pods, `incomplete` says what clients saw.
+  out.item("verbose")
   if stale then out.line("  stale        %s", stale) end
   for _, problem in ipairs(clients.problems(read)) do
-    out.item(problem.is_normal and "low" or "medium", "problem")
     out.raw("  %s %s", out.paint("yellow", ("%-12s"):format(problem.label)),
       terminal.escape(problem.text))
   end

@@ -4,8 +4,9 @@ local cut_off = require "sim.result.cut_off"
 local effects = require "reports.run.effects"
 local format = require "sim.base.lua.format"
 local guarantees = require "reports.run.guarantees"
-local known_defects = require "sim.cli.views.known_defects"
 local lag = require "sim.cli.views.lag"
+local list = require "sim.base.lua.list"
+local outcome = require "reports.run.outcome"
 local remarks = require "reports.run.remarks"
 local screen = require "sim.cli.views.screen"
 local terminal = require "sim.cli.views.terminal"
@@ -25,23 +26,33 @@ local VERDICT_COLOURS = { pass = "green", inconclusive = "yellow" }
 local function label_prefix(name) return name and name .. ": " or "" end
 
 local function print_run_header(out, result)
+  local figures, cause = outcome.read(result.outcome), violations.by_rank(result.violations)[1]
+  local reservation =
+    outcome.reservation({ figures }, guarantees.are_unjudged(result.guarantees) and "")
   out.item("essential")
-  out.raw("%s  %s  seed %s",
+  out.raw("%s  %s  seed %s%s",
     out.paint(VERDICT_COLOURS[result.verdict] or "red", result.verdict:upper()),
-    out.paint("bold", result.scenario or ""), result.seed)
-  verdict.remarks(out, result, guarantees.of_run(result.guarantees))
+    out.paint("bold", result.scenario or ""), result.seed,
+    result.verdict == "pass" and reservation or "")
+  local rows = outcome.rows(figures)
+  if result.verdict == "fail" and cause and cause.line then
+    table.insert(rows, 1, { "failed check", { ("%s:%d"):format(cause.file, cause.line) } })
+  end
+  list.extend(rows, result.is_verbose and { { "guarantees", guarantees.of_run(result.guarantees) } }
+    or guarantees.rows(result.guarantees))
+  table.insert(rows, outcome.defect(result.outcome))
+  verdict.remarks(out, result, function() verdict.rows(out, rows) end)
 end
 
 --- Prints the settings and the size of the run.
 local function print_circumstances(out, result)
   local config, params = remarks.settings(result.config), remarks.settings(result.params)
-  out.item("low")
-  if config then out.line("  config       %s", config) end
   out.item("verbose")
+  if config then out.line("  config       %s", config) end
   out.line("  scenario     %s", result.path)
   if params then out.line("  parameters   %s", params) end
-  out.item("low")
   if result.live then
+    out.item("high")
     out.line("  ran          live with the driver %s: %s for the scenario, %s in total",
       result.live.driver, format.seconds(result.virtual_seconds),
       format.seconds(result.wall_seconds))
@@ -49,7 +60,7 @@ local function print_circumstances(out, result)
     out.raw("  ran          %s of virtual time in %s, %d events",
       format.seconds(result.virtual_seconds), format.seconds(result.wall_seconds), result.events)
   end
-  out.item("low")
+  out.item("verbose")
   out.raw("  cluster      %s, %s, %s replicated", count(result.nodes, "node"),
     count(result.files, "registered file"), format.bytes(result.bytes_replicated))
 end
@@ -57,15 +68,13 @@ end
 --- Returns the number of acknowledged writes that were lost from buffers. Live runs do not record it.
 local function lost_writes(result) return result.writes and result.writes.lost or 0 end
 
-local function pods_of(result) return result.service and result.service.pods end
-
 local function print_lost_files(out, result)
   local lost = result.lost
   if lost.count == 0 then return end
   local may_be_on_disk = #lost.files < lost.count or map(lost.files,
     function(file) return file.cause == "undone" or file.cause == "stranded" end)[1]
   local buffers = map(lost.files, function(file) return file.writes end)
-  out.item("high")
+  out.item("verbose")
   if lost_writes(result) > 0 then
     out.raw("  %s         %s", out.paint("red", "lost"), clients.lost_writes(lost_writes(result)))
   end
@@ -75,12 +84,6 @@ local function print_lost_files(out, result)
       lost.count == 1 and "is" or "are",
       may_be_on_disk and "not returned by any query" or "on no disk any more")
   end
-  if result.verdict == "pass" and not result.is_verbose then
-    out.item("medium")
-    out.line("%15s%s: %s", "", lost.files[1].path,
-      violations.name_pods(lost.files[1].reason, pods_of(result), lost.files[1]))
-  end
-  out.item("verbose")
   for _, file in ipairs((head(lost.files, SAMPLES_SHOWN))) do
     out.line("    %10.3f s  %s%s", file.time_s, label_prefix(file.cluster), file.path)
     out.line("%18s%s%s", "", file.reason, file.pod and file.pod ~= file.node
@@ -91,7 +94,7 @@ local function print_lost_files(out, result)
   end
   out.item(result.verdict == "pass" and "medium" or "verbose")
   if #map(result.violations, function(violation) return violation.is_loss end) == 0 then
-    verdict.loss_command(out, result.arguments, (" "):rep(18))
+    verdict.loss_command(out, result.arguments, "  ")
   end
 end
 
@@ -132,10 +135,10 @@ local function print_coverage(out, result)
     if #names > 0 then out.raw(template, table.concat(map(names, terminal.escape), ", ")) end
   end
   -- c:nemesis records each action as a state of c:sometimes.
-  print_list("high", "  tested       %s", effects.summary(result))
-  print_list("low", "  actions      %s",
+  print_list("verbose", "  tested       %s", effects.summary(result))
+  print_list("verbose", "  actions      %s",
     map(result.reached, function(name) return name:match("^action (.*)") end))
-  print_list("low", "  seen         c:sometimes: %s",
+  print_list("verbose", "  seen         c:sometimes: %s",
     map(result.reached, function(name) return not name:find("^action ") and name end))
   print_list("high", "  never seen   c:sometimes: %s", result.missed)
   print_list("high", "  not checked  %s (--without)", map(result.without, function(name)
@@ -147,7 +150,7 @@ local function print_coverage(out, result)
       total = total + number
       if number > 0 then kinds[#kinds + 1] = number .. " " .. kind end
     end
-    out.item("medium")
+    out.item("verbose")
     out.raw("  faults       %d at random%s%s", total, total > 0 and ": " or "",
       table.concat(kinds, ", "))
   end
@@ -157,7 +160,7 @@ local function print_coverage(out, result)
       out.paint("yellow", "no effect"))
     out.raw("               proves little. Give it more time or more files.")
   end
-  out.item("medium")
+  out.item("verbose")
   if result.closing == "short" then
     out.raw("  final checks short: they ran once, without restarting the nodes")
   end
@@ -193,32 +196,6 @@ local function print_property(out, causes)
   if rest > 0 then out.raw("%18sand %s; --json lists all", "", count(rest, "more cause")) end
 end
 
---- Prints one line for each cause that the reason does not describe, and the names of the other violated properties.
-local function print_other_violations(out, result)
-  local ranked, accepted = violations.by_rank(result.violations), {}
-  local worst = result.verdict == "fail" and ranked[1] or {}
-  out.item("high")
-  if worst.line then out.line("  failed check %s:%d", worst.file, worst.line) end
-  for _, causes in ipairs(violations.fold(ranked)) do
-    local first = causes[1][1]
-    if first.tolerated or first.is_expected then accepted[#accepted + 1] = first.property end
-    for index, cause in ipairs((first.tolerated or first.is_expected) and {} or causes) do
-      local item = cause[1]
-      local has_line = item == worst or violations.is_only_known(item)
-      if not has_line and (index == 1 or item.property == "scenario-check") then
-        local pod = item.node == "" and ""
-          or " on " .. (item.pod or violations.name_pods(item.node, pods_of(result), item))
-        out.item("medium", "violation")
-        out.line("  %-12s %s%s: %s", "also", item.property, pod, item.message
-          and violations.sentence(item) or violations.name_pods(item.detail, pods_of(result), item))
-      end
-    end
-  end
-  out.item("high")
-  known_defects.violations(out, ranked)
-  if accepted[1] then out.line("  accepted     violations of %s", table.concat(accepted, ", ")) end
-end
-
 --- Prints the `explain` and `shrink` commands. Without a property, they take the violation of the reason. Each other
 --- property may have its own cause.
 local function print_next_commands(out, result)
@@ -243,7 +220,6 @@ end
 
 local function print_summary(out, result)
   print_run_header(out, result)
-  if not result.is_verbose then print_other_violations(out, result) end
   lag.load(out, result)
   print_lost_files(out, result)
   lag.of_run(out, result)
@@ -253,9 +229,8 @@ local function print_summary(out, result)
   print_circumstances(out, result)
   out.item("essential")
   if result.live and result.live.compared then print_comparison(out, result.live.compared) end
-  out.item("low")
-  if not result.live then out.raw("  fingerprint  %s", result.fingerprint) end
   out.item("verbose")
+  if not result.live then out.raw("  fingerprint  %s", result.fingerprint) end
   for _, causes in ipairs(violations.fold(result.violations)) do print_property(out, causes) end
   if result.verdict ~= "pass" or result.violations[1] then out.raw("") end
   verdict.late_warnings(out, result)
@@ -285,7 +260,7 @@ function run.summary(out, result)
   else
     local page = screen.new(out)
     print_summary(page, result)
-    page.finish(result.verdict == "pass" and PASS_LINES or FAIL_LINES, result.violations[1] ~= nil)
+    page.finish(result.verdict == "pass" and PASS_LINES or FAIL_LINES, true)
   end
 end
 

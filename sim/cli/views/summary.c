@@ -4,7 +4,6 @@
 #include "reports/run/stages.h"
 #include "sim/base/json_value.h"
 #include "sim/cli/common/cli.h"
-#include "sim/cli/views/diagnosis.h"
 #include "sim/nemesis/nemesis.h"
 #include "sim/result/expect.h"
 
@@ -15,9 +14,8 @@ static void annotate_violations(const struct sim_result *result, json_t *violati
         enum sim_property property;
         const bool has_rule = sim_property_parse(rp_view_text(violation->property), &property);
         json_object_update_new(json_array_get(violations, index),
-                               json_pack("{sb sb ss?}", "is_expected", violation->is_awaited,
-                                         "is_loss", sim_is_loss(violation->place), "rule",
-                                         has_rule ? sim_property_about(property) : NULL));
+                               json_pack("{sb ss?}", "is_loss", sim_is_loss(violation->place),
+                                         "rule", has_rule ? sim_property_about(property) : NULL));
     }
 }
 
@@ -42,10 +40,6 @@ void cli_summary_print(const struct sim_result *result, const struct cli_summary
     json_t *document = sim_result_members(&brief);
     annotate_violations(result, json_object_get(document, "violations"));
 
-    if (result->verdict == SIM_VERDICT_FAIL && !summary->is_quiet) {
-        cli_diagnose_run(document, summary->script);
-    }
-
     char fingerprint[33];
     sim_fingerprint_text(result->fingerprint, fingerprint);
     struct report_remarks remarks = {0};
@@ -61,7 +55,7 @@ void cli_summary_print(const struct sim_result *result, const struct cli_summary
         {"remarks", report_remarks_document(&remarks)},
         {"stage_names", report_stages()},
         {"random_faults", random_faults(result)},
-        {"path", json_string_nocheck(summary->script->path)},
+        {"path", json_string_nocheck(summary->path)},
         {"report", json_string_nocheck(summary->report)},
         {"is_verbose", json_boolean(summary->is_verbose)},
         {"is_repeated", json_boolean(summary->is_repeated)},

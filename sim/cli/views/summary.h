@@ -16,8 +16,8 @@ void cli_run_progress_hide(void);
 FILE *cli_run_progress_log(void);
 
 struct cli_summary {
-    const struct script_options *script; /* how the run was made */
-    const char *report;                  /* the folder of the report, or NULL if none was written */
+    const char *path;   /* of the scenario */
+    const char *report; /* the folder of the report, or NULL if none was written */
     bool is_quiet, is_verbose;
     bool is_repeated; /* A second run with the same seed gave the same result. */
     const struct sim_hash_check *hashes;

@@ -4,7 +4,7 @@ local coverage = require "sim.cli.views.coverage"
 local each_step = require "sim.cli.views.each_step"
 local format = require "sim.base.lua.format"
 local guarantees = require "reports.run.guarantees"
-local known_defects = require "sim.cli.views.known_defects"
+local outcome = require "reports.run.outcome"
 local screen = require "sim.cli.views.screen"
 local sweep_table = require "sim.cli.views.sweep_table"
 local terminal = require "sim.cli.views.terminal"
@@ -40,7 +40,7 @@ local function rows_shown(sweep) return sweep.is_verbose and 12 or 2 end
 
 --- Returns the number of scenarios, or of their combinations with --vary, that were planned and have no run.
 local function count_unrun(sweep)
-  return #map(sweep.outcomes, function(outcome) return outcome.runs == 0 and outcome.is_partial end)
+  return #map(sweep.outcomes, function(each) return each.runs == 0 and each.is_partial end)
 end
 
 --- Returns the verdict in its colour. An interrupted sweep without a failure has neither passed nor failed.
@@ -86,9 +86,11 @@ local function print_sweep_header(out, sweep)
     subject = ("%s with %d %s of %s"):format(sweep.only_name or subject, sweep.combinations,
       sweep.varied[2] and "combinations" or "values", table.concat(sweep.varied, " and "))
   end
-  out.raw("%s  %s, %s%s%s", coloured_verdict(out, sweep), terminal.escape(subject), seeds,
+  local reservation = outcome.reservation(map(sweep.outcome, function(row) return row.figures end),
+    sweep.unjudged_runs > 0 and " in " .. count(sweep.unjudged_runs, "run"))
+  out.raw("%s  %s, %s%s%s%s", coloured_verdict(out, sweep), terminal.escape(subject), seeds,
     sweep.shard[2] > 1 and (", shard %d/%d"):format(table.unpack(sweep.shard)) or "",
-    describe_gaps(sweep))
+    describe_gaps(sweep), sweep.exit_code == EXIT_PASS and reservation or "")
 end
 
 local function print_runs(out, sweep)
@@ -139,12 +141,12 @@ end
 
 --- Prints the runs that failed for one reason, with an example.
 local function print_reason(out, group, position)
-  local title = group.property == "" and group["end"] or violations.title(group)
+  local title = group.property == "" and group["end"] or group.property
   out.raw("\n  %s in %s of %s", out.paint("red", title), count(group.runs, "run"),
     list_scenarios(group, 2))
   out.line("  reason       %s",
     group.reason ~= "" and group.reason or violations.sentence(group):match("[^\n]*"))
-  known_defects.diagnosis(out, group.diagnosis)
+  verdict.rows(out, { outcome.defect(group.diagnosis) })
   out.command("  reproduce: %s", group["repeat"])
   if position == 1 and group["end"] == "fail" then verdict.explain_command(out, group.arguments) end
 end
@@ -165,16 +167,14 @@ local function print_failure_group(out, group, sweep)
   for _, reason in ipairs(sweep.reasons) do
     local is_same = reason.property == group.property and reason.place == group.place
       and reason["repeat"] == group["repeat"]
-    if is_same then known_defects.diagnosis(out, reason.diagnosis) end
+    if is_same then verdict.rows(out, { outcome.defect(reason.diagnosis) }) end
   end
   out.line("    reproduce: %s", group["repeat"])
   if group["end"] == "fail" then verdict.next_commands(out, group, "    ") end
 end
 
 --- Returns the causes of failures: crashes and other internal errors, then violations by rank, then scenario errors.
----@param sweep sweep.Summary
----@return table[]
-function view.groups_by_rank(sweep)
+local function groups_by_rank(sweep)
   local sorted = {}
   for _, groups in ipairs(terminal.group(sweep.groups, function(group) return group["end"] end)) do
     table.move(violations.by_rank(groups), 1, #groups, #sorted + 1, sorted)
@@ -191,7 +191,7 @@ local function print_losses(out, sweep)
     clients.lost_noun(lost.files, lost.writes), format.bytes(lost.bytes), count(lost.runs, "run"),
     lost.writes > 0 and "; " .. clients.lost_writes(lost.writes) or "")
   for _, loss in ipairs(shown) do
-    out.item(sweep.groups[1] and "low" or "medium", "loss")
+    out.item(sweep.groups[1] and "low" or "medium", "example")
     local runs = ("%s %s%s"):format(count(loss.runs, "run, seed", "runs, seeds"),
       table.concat(loss.seeds, ", "), loss.runs > #loss.seeds and ", ..." or "")
     out.line("    %s: %d %s in %s", loss.scenario, loss.files,
@@ -200,7 +200,6 @@ local function print_losses(out, sweep)
     out.line("      %s", loss.example)
     verdict.loss_command(out, loss.arguments, "      ")
   end
-  out.item("medium", "loss")
   if rest > 0 then out.raw("    and in %d more scenarios; --json and --db list all", rest) end
 end
 
@@ -252,20 +251,24 @@ end
 --- Prints what the runs have in common: the warnings, the guarantees and the measurements.
 local function print_totals(out, sweep)
   local names_scenario = sweep.scenarios * sweep.combinations > 1
-  local describe = sweep.is_verbose and guarantees.of_runs or guarantees.briefly
   -- On a screen, the failures have their own reasons.
   local document = { remarks = sweep.remarks, has_printed_previews = true,
     reason = (sweep.is_verbose or not sweep.reasons[1]) and sweep.reason or nil }
   if not sweep.is_quiet or document.reason or #sweep.warnings > 0 then
-    local counts = sweep.is_quiet and {} or sweep.guarantees
-    verdict.remarks(out, document, describe(counts, names_scenario))
+    verdict.remarks(out, document, function()
+      if sweep.is_quiet then return end
+      times.outcomes(out, sweep)
+      out.item("essential")
+      verdict.rows(out, not sweep.is_verbose and guarantees.rows(sweep.guarantees)
+        or { { "guarantees", guarantees.of_runs(sweep.guarantees, names_scenario) } })
+    end)
   end
   verdict.late_warnings(out, document)
   times.overload(out, sweep)
   if not sweep.is_quiet then
     out.item("essential")
     print_runs(out, sweep)
-    out.item("low")
+    out.item(sweep.ran < sweep.runs and "high" or "low")
     print_times(out, sweep)
     times.delays(out, sweep)
     out.item("high")
@@ -275,7 +278,7 @@ local function print_totals(out, sweep)
   if sweep.is_reach_listed then coverage.reach(out, sweep) end
 end
 
---- Prints each reason once, and one line for the known violations that clients cannot see.
+--- Prints each reason once.
 local function print_reasons(out, sweep)
   for index, group in ipairs((head(sweep.reasons, GROUPS_SHOWN))) do
     out.item(index == 1 and "essential" or index <= MAIN_REASONS and "high" or "medium", "reason")
@@ -283,12 +286,10 @@ local function print_reasons(out, sweep)
   end
   out.item("essential")
   if sweep.reasons[1] then out.raw("") end
-  out.item("high")
-  known_defects.violations(out, sweep.groups)
 end
 
 local function print_groups(out, sweep)
-  local groups, rest = head(view.groups_by_rank(sweep), GROUPS_SHOWN)
+  local groups, rest = head(groups_by_rank(sweep), GROUPS_SHOWN)
   for _, group in ipairs(groups) do print_failure_group(out, group, sweep) end
   if rest > 0 then out.raw("\n  and %d more causes; --json, --junit and --db list all", rest) end
 end

@@ -2,6 +2,7 @@
 local list = require "sim.base.lua.list"
 local screen = require "sim.cli.views.screen"
 local terminal = require "sim.cli.views.terminal"
+local worst = require "reports.run.outcome".worst
 local sweep_table = {}
 
 ---@class sweep_table.Table
@@ -19,6 +20,7 @@ local function describe(outcome)
   if failed > 0 then return ("FAIL %d/%d"):format(failed, outcome.runs) end
   local remarks = { "pass" }
   remarks[#remarks + 1] = outcome.lost_runs > 0 and "data lost"
+    or worst(outcome.figures.never_visible) > 0 and "writes never visible"
     or outcome.tolerating_runs > 0 and "with violations" or nil
   if outcome.is_partial then
     table.insert(remarks, "only " .. terminal.count(outcome.runs, "run"))

@@ -1,13 +1,14 @@
--- Delays, outages and overload in the summary of a sweep. A delay of nil is infinite.
-local clients = require "reports.run.clients"
+-- The outcomes, delays and overload in the summary of a sweep. A delay of nil is infinite.
 local delays = require "reports.run.delays"
 local format = require "sim.base.lua.format"
 local list = require "sim.base.lua.list"
+local outcome = require "reports.run.outcome"
 local terminal = require "sim.cli.views.terminal"
+local verdict = require "sim.cli.views.verdict"
 local times = {}
 
 local SCENARIOS_SHOWN, COMBINATIONS_SHOWN = 6, 100
-local REFILLS = { key = "refill", label = "refill", text = "nodes refilled lost copies" }
+local REFILLS = { key = "refill", samples = "copies" }
 
 local function seconds(value) return format.seconds(value or math.huge) end
 
@@ -32,10 +33,10 @@ end
 local function print_delay(out, delay, sweep)
   local rows, limit = sweep[delay.key], sweep.varied and COMBINATIONS_SHOWN or SCENARIOS_SHOWN
   if #rows == 0 then return end
-  out.item((sweep.varied or #rows == 1) and "medium" or "low")
   local is_ordered = sweep.varied and #rows <= limit
   local shown, rest = terminal.head(is_ordered and rows or slowest_first(rows), limit)
-  out.raw("  %-12s by %s, over all %s of all runs%s:", delay.key,
+  out.raw("  %-12s by %s, over all %s of all runs%s:",
+    delay == delays.visible and "per node" or delay.key,
     sweep.varied and "value" or "scenario", delay.samples, rest > 0 and ", slowest first" or "")
   print_rows(out, shown, function(row)
     local function percentile(rank)
@@ -50,16 +51,14 @@ local function print_delay(out, delay, sweep)
   end)
 end
 
---- Prints in how many runs something happened, and names the run in which it lasted longest.
-local function print_longest(out, kind, rows)
-  if #rows == 0 then return end
-  out.item("medium", "problem")
-  local runs, worst = 0, slowest_first(rows)[1]
-  for _, row in ipairs(rows) do runs = runs + row.runs end
-  out.line("  %-12s %s in %s, %s (%s, seed %s)", kind.label, kind.text,
-    terminal.count(runs, "run"),
-    worst.max and clients.extent(kind, worst.max, worst.lower_bound) or "and some never arrived",
-    worst.scenario, worst.worst_seed)
+--- Prints the outcome of each scenario, the worst harm first.
+---@param out terminal.Output
+---@param sweep sweep.Summary
+function times.outcomes(out, sweep)
+  for index, row in ipairs(sweep.outcome) do
+    out.item(index == 1 and "essential" or "medium", "outcome")
+    verdict.rows(out, outcome.titled_rows(row.scenario, row.figures, row.runs))
+  end
 end
 
 ---@param out terminal.Output
@@ -83,10 +82,10 @@ end
 ---@param out terminal.Output
 ---@param sweep sweep.Summary
 function times.delays(out, sweep)
+  out.item(sweep.outcome[1] and "verbose" or "low") -- Older results have no outcome.
   print_delay(out, delays.visible, sweep)
   print_delay(out, delays.lag, sweep)
-  print_longest(out, REFILLS, sweep.refill)
-  for _, kind in ipairs(clients.PROBLEMS) do print_longest(out, kind, sweep[kind.key]) end
+  print_delay(out, REFILLS, sweep)
 end
 
 return times

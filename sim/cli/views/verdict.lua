@@ -1,6 +1,6 @@
--- The lines that accompany any verdict: warnings, the guarantees, the reason, the release, and the next commands.
-local known_defects = require "sim.cli.views.known_defects"
+-- The lines that accompany any verdict: warnings, the reason, the release, and the next commands.
 local list = require "sim.base.lua.list"
+local outcome = require "reports.run.outcome"
 local remarks = require "reports.run.remarks"
 local verdict = {}
 
@@ -23,7 +23,7 @@ local function print_warnings(out, collected, kind)
   end
 end
 
---- A document may also have `diagnosis`, a known_defects.Diagnosis, and `has_printed_previews`.
+--- A document may also have `has_printed_previews`.
 ---@alias verdict.Document { remarks: remarks.Remarks, reason: string?, [string]: any }
 
 --- Prints the notice of each release that is only a preview.
@@ -31,22 +31,23 @@ end
 ---@param collected remarks.Remarks
 function verdict.previews(out, collected) print_warnings(out, collected, "previews") end
 
+---@param out terminal.Output
+---@param rows html.Row[]
+function verdict.rows(out, rows)
+  for _, line in ipairs(outcome.lines(rows)) do out.line("%s", line) end
+end
+
 --- Prints the lines below a verdict. If it has a reason, the caller prints the violations and then `late_warnings`.
 ---@param out terminal.Output
 ---@param document verdict.Document
----@param guarantee_lines? string[]
-function verdict.remarks(out, document, guarantee_lines)
-  if document.reason then
-    out.item("essential")
-    out.line("  reason       %s", document.reason)
-    known_defects.diagnosis(out, document.diagnosis)
-  end
+---@param print_outcome? fun() prints what follows the reason and the warnings that qualify the verdict
+function verdict.remarks(out, document, print_outcome)
+  out.item("essential")
+  if document.reason then out.line("  reason       %s", document.reason) end
   if not document.has_printed_previews then verdict.previews(out, document.remarks) end
   if not document.reason then print_warnings(out, document.remarks, "others") end
-  for index, line in ipairs(guarantee_lines or {}) do
-    out.item(index == 1 and "essential" or "high", "guarantee")
-    out.line("  %-12s %s", index == 1 and "guarantees" or "", line)
-  end
+  out.item("essential")
+  if print_outcome then print_outcome() end
   if document.remarks.runs > 0 then
     out.item("essential")
     out.raw("  release      %s", remarks.release(document.remarks))

@@ -68,6 +68,10 @@ static int push_reply(lua_State *lua)
     } else if (!has_status) {
         script_set_text(lua, "status", rp_message_type_name(exchange->type));
     }
+    /* A refused heartbeat gets no answer, and LeaderInfo only redirects the request. */
+    const bool is_ok = script_get(lua, lua_gettop(lua), "status") && script_is_text(lua, -1, "ok");
+    lua_pop(lua, 1);
+    sim_effect_add_answer(exchange->effect, is_ok || exchange->type == RP_MSG_HEARTBEAT_ACK);
     script_set_text(lua, "type", rp_message_type_name(exchange->type));
     lua_pushvalue(lua, fields);
     lua_setfield(lua, -2, "fields");

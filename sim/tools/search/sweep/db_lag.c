@@ -6,7 +6,7 @@
 #include "sim/base/builder.h"
 #include "sim/tools/search/sweep/db_internal.h"
 
-#define COLUMNS_MAX 16
+#define COLUMNS_MAX 24
 
 struct column {
     const char *name, *type;
@@ -116,6 +116,31 @@ static const struct lag_table lag_tables[] = {
      "writes",
      NULL,
      {{COUNT("acknowledged")}, {COUNT("refused")}, {COUNT("lost")}, {COUNT("unflushed")}}},
+    {"outcome",
+     "outcome",
+     NULL,
+     {{COUNT("acknowledged")},
+      {COUNT("refused")},
+      {COUNT("unanswered")},
+      {COUNT("lost")},
+      {COUNT("never_visible")},
+      {COUNT("timed")},
+      {REAL("p50_s")},
+      {REAL("p90_s")},
+      {REAL("max_s")},
+      {REAL("slowest_s")},
+      {COUNT("late")},
+      {REAL("tolerance_s")},
+      {REAL("incomplete_s")},
+      {REAL("behind_s")},
+      {REAL("wrong_rows_s")},
+      {REAL("no_reader_s")},
+      {REAL("no_writer_s")},
+      {COUNT("attacks")},
+      {COUNT("attacks_accepted")},
+      {COUNT("attacks_unknown")},
+      {TEXT("lower_bounds")},
+      {TEXT("broken")}}},
     {"outage",
      "availability",
      "name",

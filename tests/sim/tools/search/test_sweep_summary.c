@@ -404,7 +404,7 @@ TEST(junit_tells_each_scenario)
         "      <system-out>2 runs, 2 passed, 3 not run\nrelease not recorded</system-out>",
         "<failure message=\"lacks a file (b, seed 1); 2 of 3 runs failed\" "
         "type=\"query-complete\">seed 1: "
-        "query-complete (wrong results) at reader/walk-done/pull-failed: reader-2: lacks a file\n"
+        "query-complete at reader/walk-done/pull-failed: reader-2: lacks a file\n"
         "  reproduce: replisim run scenarios/b.lua --seed 1\nseed 4: ",
         "--seed 4\n</failure>",
         "3 runs, 1 passed, 2 not run",

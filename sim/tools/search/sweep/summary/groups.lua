@@ -70,7 +70,7 @@ function groups.sorted(by_key)
       runs = group.runs, first = group.first, scenarios = json.keys(group.scenarios),
       path = group.path, scenario = run.scenario, seed = run.seed, ["end"] = run["end"],
       ["repeat"] = run["repeat"], arguments = run.arguments, reason = run.reason,
-      releases = run.releases, index = run.index,
+      releases = run.releases, index = run.index, outcome = run.outcome,
       example = { releases = run.releases, events = run.events, lost = run.lost,
         lag_seconds = run.lag, violations = run.violations }, -- for search_known_defects
     }

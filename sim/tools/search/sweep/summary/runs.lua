@@ -21,6 +21,7 @@ local runs = {}
 ---@field line integer
 ---@field rank string
 ---@field known_in? string
+---@field is_expected? boolean
 
 ---@alias summary.Run table see run_json in summary.c
 

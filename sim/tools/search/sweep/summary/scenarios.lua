@@ -1,6 +1,7 @@
 -- Adds up the runs of one scenario of a sweep: its delays, outages, losses, c:sometimes conditions and JUnit test case.
 local histogram = require "reports.lag.histogram"
 local list = require "sim.base.lua.list"
+local outcome = require "reports.run.outcome"
 local runs = require "sim.tools.search.sweep.summary.runs"
 local statistics = require "reports.lag.statistics"
 local violations = require "reports.run.violations"
@@ -23,10 +24,10 @@ function scenarios.new(planned)
     name = name, base_name = planned.name, varied = planned.varied, path = planned.path,
     written_names = planned.written_names,
     is_reached = {}, name_count = 0, times = {}, lost_bytes = 0, overloads = {},
-    tolerating_runs = 0,
+    tolerating_runs = 0, figures = {},
     case = {
       scenario = name, path = planned.path, runs = 0, passed = 0, errors = 0, seconds = 0,
-      lost_runs = 0, lost_files = 0, lost_writes = 0, failures = {}, losses = {},
+      lost_runs = 0, lost_files = 0, lost_writes = 0, failures = {}, losses = {}, guarantees = {},
     },
   }
 end
@@ -89,6 +90,7 @@ function scenarios.add(scenario, run)
   case.runs, case.seconds = case.runs + 1, case.seconds + run.wall_s
   scenario.has_error = scenario.has_error or run["end"] == "error"
   runs.keep_worst_reason(case, run)
+  outcome.add(scenario.figures, outcome.read(run.outcome), run.seed)
   add_names(scenario, run.reached, true)
   add_names(scenario, run.missed, false)
   for name, time in next, runs.times(run) do add_time(scenario.times, name, run, time) end
@@ -159,6 +161,7 @@ end
 ---@field passed integer
 ---@field errors integer runs without a verdict
 ---@field lost_runs integer
+---@field figures outcome.Figures?
 ---@field tolerating_runs integer runs that passed with a violation
 ---@field is_partial boolean some planned runs are missing
 
@@ -171,7 +174,7 @@ function scenarios.outcome(scenario, is_partial)
   return {
     name = scenario.name, base_name = scenario.base_name, path = scenario.path,
     values = table.concat(values, " "), runs = case.runs, passed = case.passed,
-    errors = case.errors, lost_runs = case.lost_runs,
+    errors = case.errors, lost_runs = case.lost_runs, figures = case.figures,
     tolerating_runs = scenario.tolerating_runs, is_partial = is_partial,
   }
 end

@@ -58,8 +58,8 @@ static json_t *violations_json(const struct sweep_run *run)
         json_t *known_in = json_object_get(row, "known_in");
         char *message = sweep_failure_kind(run->result, row);
         json_array_append_new(
-            list, json_pack("{ss ss so ss ss? ss sf sb sb ss ss ss sI sO*}", "property", property,
-                            "place", place, "message", sim_json_text(message), "node",
+            list, json_pack("{ss ss so ss ss? ss sf sb sb ss ss ss sI sO* sO*}", "property",
+                            property, "place", place, "message", sim_json_text(message), "node",
                             sim_json_get_text(row, "node"), "pod", pod[0] != '\0' ? pod : NULL,
                             "detail", detail, "time_s",
                             json_number_value(json_object_get(row, "time_s")), "final_checks",
@@ -67,7 +67,8 @@ static json_t *violations_json(const struct sweep_run *run)
                             sim_failure_is_own(place), "rank", sim_rank_name(rank), "wait",
                             sim_json_get_text(row, "wait"), "file", sim_json_get_text(row, "file"),
                             "line", (json_int_t)sim_json_get_count(row, "line"), "known_in",
-                            json_is_string(known_in) ? known_in : NULL));
+                            json_is_string(known_in) ? known_in : NULL, "is_expected",
+                            json_object_get(row, "is_expected")));
         free(message);
     }
     return list;
@@ -112,6 +113,7 @@ static json_t *run_json(const struct sweep_run *run)
         {"reason", json_string(sim_json_get_text(result, "reason"))},
         {"repeat", json_string(sim_json_get_text(result, "repeat"))},
         {"arguments", sim_arguments_of(result)},
+        {"outcome", json_incref(json_object_get(result, "outcome"))},
         {"guarantees", json_incref(json_object_get(result, "guarantees"))},
         {"releases", json_incref(json_object_get(result, "releases"))},
         {"reached", json_incref(json_object_get(result, "reached"))},

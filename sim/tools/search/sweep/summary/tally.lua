@@ -3,6 +3,7 @@ local groups = require "sim.tools.search.sweep.summary.groups"
 local guarantees = require "reports.run.guarantees"
 local json = require "sim.base.lua.json"
 local list = require "sim.base.lua.list"
+local outcome = require "reports.run.outcome"
 local result = require "reports.run.result"
 local runs = require "sim.tools.search.sweep.summary.runs"
 local scenarios = require "sim.tools.search.sweep.summary.scenarios"
@@ -30,7 +31,8 @@ local LINE = {
   "virtual_seconds", "lag", "lost", "groups", "not_reached", "never_reached_states", "reach",
   "under_floor", "novelty", "each_step", "releases", "previews", "warnings", "reason",
   "visible", "refill", "no_reader", "no_writer", "incomplete", "unregistered", "overloaded",
-  "leaderless", "guarantees",
+  "leaderless", "guarantees", "outcome",
+  outcome = { "scenario", "path", "runs", "figures" },
   guarantees = { "name", "status", "cause", "reason", "runs", "scenario", "seed", "repeat" },
   overloaded = { "scenario", "path", "runs", "all_runs", "limit", "limit_runs" },
   visible = DELAY, lag = DELAY, refill = DELAY, no_reader = OUTAGE, no_writer = OUTAGE,
@@ -87,7 +89,7 @@ function tally.new(plan)
       varied = varied, combinations = #all // file_count,
       only_name = file_count == 1 and all[1].base_name or nil,
       scenarios = file_count, vacuous = 0, leaderless = 0, events = 0, bytes_replicated = 0,
-      virtual_seconds = 0.0, each_step = plan.each_step, guarantees = {},
+      virtual_seconds = 0.0, each_step = plan.each_step, guarantees = {}, unjudged_runs = 0,
     },
   }
 end
@@ -113,7 +115,10 @@ function tally.add(sum, index, run)
   document.events = document.events + run.events
   document.bytes_replicated = document.bytes_replicated + run.bytes_replicated
   document.virtual_seconds = document.virtual_seconds + run.virtual_s
-  guarantees.add(document.guarantees, result.guarantees(run.guarantees), run)
+  local judged = result.guarantees(run.guarantees)
+  guarantees.add(document.guarantees, judged, run)
+  guarantees.add(scenario.case.guarantees, judged, run)
+  if guarantees.are_unjudged(judged) then document.unjudged_runs = document.unjudged_runs + 1 end
   runs.keep_worst_reason(document, run)
   if runs.GRAVITY[run.exit_code] > runs.GRAVITY[sum.exit_code] then
     sum.exit_code = run.exit_code
@@ -166,10 +171,17 @@ function tally.finish(sum, totals)
   if document.varied then
     sum.started = list.filter(sum.scenarios, function(scenario) return scenario.case.runs > 0 end)
   end
-  for _, scenario in ipairs(sum.started) do scenario.case.times = scenarios.time_rows(scenario) end
+  document.outcome = list.map(sum.started, function(scenario)
+    local case = scenario.case
+    scenario.time_rows, case.figures =
+      scenarios.time_rows(scenario), outcome.combine(scenario.figures)
+    return next(case.figures)
+      and { scenario = case.scenario, path = case.path, runs = case.runs, figures = case.figures }
+  end)
+  list.sort_by(document.outcome, function(row) return outcome.harm(row.figures) end)
   for _, name in ipairs { "visible", "lag", "refill", "no_reader", "no_writer", "incomplete",
     "unregistered" } do
-    document[name] = list.map(sum.started, function(scenario) return scenario.case.times[name] end)
+    document[name] = list.map(sum.started, function(scenario) return scenario.time_rows[name] end)
   end
   document.overloaded = list.map(sum.started, scenarios.overload_row)
   document.lost = sum_losses(list.map(sum.started, scenarios.loss_row))

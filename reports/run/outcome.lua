@@ -1,0 +1,197 @@
+-- Prints the outcome of a run (sim/result/outcome.h), or of many runs, as the rows that all summaries and pages share.
+local defect_cards = require "sim.base.lua.defect_cards"
+local format = require "sim.base.lua.format"
+local list = require "sim.base.lua.list"
+
+local outcome = {}
+
+--- One run has only the first two members.
+---@class outcome.Figure
+---@field median number? nil or math.huge means "never", also in `worst`
+---@field lower_bound boolean?
+---@field runs integer? those that measured the figure
+---@field worst number?
+---@field worst_lower_bound boolean?
+---@field seed integer|string|nil that of the first run with the worst value
+
+---@alias outcome.Figures table<string, outcome.Figure> a figure that was not measured is absent
+
+--- The keys of all figures. Those that rank scenarios come first, from the worst harm down.
+outcome.KEYS = { "lost", "never_visible", "attacks_accepted", "incomplete_s", "wrong_rows_s",
+  "late", "no_reader_s", "refused", "behind_s", "no_writer_s", "slowest_s", "unanswered", "p50_s",
+  "p90_s", "max_s", "acknowledged", "timed", "tolerance_s", "attacks", "attacks_unknown" }
+
+local IS_QUANTILE = list.set_of("p50_s p90_s max_s")
+
+--- Returns the figures of one run.
+---@param record any the member `outcome` of a stored result, which is untrusted; older results have none
+---@return outcome.Figures
+function outcome.read(record)
+  if type(record) ~= "table" then return {} end
+  local figures, is_timed = {}, type(record.timed) == "number" and record.timed > 0
+  for _, key in ipairs(outcome.KEYS) do
+    if type(record[key]) == "number" then
+      figures[key] = { median = record[key] }
+    elseif is_timed and IS_QUANTILE[key] then
+      figures[key] = { median = math.huge }
+    end
+  end
+  for _, key in ipairs(type(record.lower_bounds) == "table" and record.lower_bounds or {}) do
+    if figures[key] then figures[key].lower_bound = true end
+  end
+  return figures
+end
+
+--- Adds one run to `columns`, which starts as an empty table.
+---@param columns table
+---@param figures outcome.Figures
+---@param seed integer|string
+function outcome.add(columns, figures, seed)
+  for key, figure in next, figures do
+    local column, value = columns[key] or { least_bound = math.huge }, figure.median
+    local sign = key == "acknowledged" and -1 or 1
+    if not column.seed or sign * value > sign * column.worst then
+      column.worst, column.seed = value, seed
+    end
+    if figure.lower_bound then column.least_bound = math.min(column.least_bound, value) end
+    columns[key], column[#column + 1] = column, value
+  end
+end
+
+--- Returns the median and the worst of each figure. Of two middle values it takes the upper, which a run really had.
+---@param columns table
+---@return outcome.Figures
+function outcome.combine(columns)
+  local figures = {}
+  for key, column in next, columns do
+    table.sort(column)
+    local median = column[#column // 2 + 1]
+    local function is_bound(value) return value < math.huge and column.least_bound <= value end
+    figures[key] = { median = median, lower_bound = is_bound(median), worst = column.worst,
+      worst_lower_bound = is_bound(column.worst), seed = column.seed, runs = #column }
+  end
+  return figures
+end
+
+--- Returns the value of a figure in the worst run, or 0 if it is absent.
+---@param figure outcome.Figure?
+---@return number
+function outcome.worst(figure)
+  if not figure then return 0 end
+  return figure[figure.seed and "worst" or "median"] or math.huge
+end
+
+--- Returns the keys for list.sort_by that put the worst harm first.
+---@param figures outcome.Figures
+---@return number ...
+function outcome.harm(figures)
+  return table.unpack(list.map(outcome.KEYS, function(key) return -outcome.worst(figures[key]) end))
+end
+
+local function show_value(key, value, is_lower_bound)
+  if (value or math.huge) == math.huge then return "never" end
+  return (is_lower_bound and "at least " or "")
+    .. (key:find("_s$") and format.seconds(value) or ("%.0f"):format(value))
+end
+
+--- Each part of a row is a key and its template. A part with `needs` appears only if all those figures are above 0.
+local ROWS = {
+  { label = "writes", { "acknowledged", "%s acknowledged" }, { "refused", "%s refused" },
+    { "unanswered", "%s unanswered", needs = { "unanswered" } }, { "lost", "%s lost" },
+    { "never_visible", "%s never visible" } },
+  { label = "visible", { "p50_s", "p50 %s" }, { "p90_s", "p90 %s" }, { "max_s", "max %s" },
+    { "late", "%s took over %s", needs = { "late" } },
+    { "slowest_s", "longest wait that ended %s", needs = { "late", "never_visible" } } },
+  { label = "outages", { "incomplete_s", "incomplete answers %s" },
+    { "behind_s", "ready but behind %s" }, { "no_reader_s", "no reader %s" },
+    { "no_writer_s", "no writer %s" },
+    { "wrong_rows_s", "deleted or damaged rows %s", needs = { "wrong_rows_s" } } },
+  { label = "attacks", { "attacks", "%s sent" }, { "attacks_accepted", "%s accepted" },
+    { "attacks_unknown", "%s unknown (no answer)", needs = { "attacks_unknown" } } },
+}
+
+local function show_part(figures, part)
+  local key, figure = part[1], figures[part[1]]
+  for _, needed in ipairs(part.needs or {}) do
+    if outcome.worst(figures[needed]) == 0 then return nil end
+  end
+  if not figure then return nil end
+  local median = show_value(key, figure.median, figure.lower_bound)
+  local worst = figure.seed and show_value(key, figure.worst, figure.worst_lower_bound) or median
+  return part[2]:format(median, format.seconds(outcome.worst(figures.tolerance_s)))
+    .. (worst == median and "" or (" (seed %s: %s)"):format(figure.seed, worst))
+end
+
+--- Returns the rows about many runs, below one that says what they are. Returns none if nothing was measured.
+---@param name string
+---@param figures outcome.Figures
+---@param runs integer
+---@return html.Row[]
+function outcome.titled_rows(name, figures, runs)
+  local rows, measured = outcome.rows(figures), (figures.acknowledged or {}).runs or runs
+  local title =
+    "of " .. name .. (runs > 1 and ": the median run, and in parentheses the worst" or "")
+  if measured < runs then
+    title = ("%s; only %d of %d runs measured this"):format(title, measured, runs)
+  end
+  return rows[1] and list.extend({ { "outcome", { title } } }, rows) or {}
+end
+
+--- Returns the rows that have a figure. They contain no text of a user.
+---@param figures outcome.Figures
+---@return html.Row[]
+function outcome.rows(figures)
+  return list.map(ROWS, function(row)
+    local parts = list.map(row, function(part) return show_part(figures, part) end)
+    return parts[1] and { row.label, { table.concat(parts, ", ") } }
+  end)
+end
+
+--- Returns rows as lines of a summary.
+---@param rows html.Row[]
+---@return string[]
+function outcome.lines(rows)
+  local lines = {}
+  for _, row in ipairs(rows) do
+    for index, text in ipairs(row[2]) do
+      lines[#lines + 1] = ("  %-12s %s"):format(index == 1 and row[1] or "", text)
+    end
+  end
+  return lines
+end
+
+--- Returns the row that names the known defects behind a failure. It is empty unless they were searched for.
+---@param diagnosis { defects: string[]?, is_unfinished: boolean? }? the result of search_known_defects
+---@return html.Row
+function outcome.defect(diagnosis)
+  local names, text = diagnosis and diagnosis.defects or {}, nil
+  local card = #names == 1 and defect_cards.get(names[1])
+  if card then
+    local is_fixed = card.fixed_in and not card.fixed_in_preview
+    text = ("%s (%s): %s"):format(names[1],
+      is_fixed and "fixed in " .. card.fixed_in or "no fix is released", card.text)
+  elseif names[1] then
+    text = table.concat(names, ", ") .. "; `replisim describe NAME` explains each"
+  elseif diagnosis and diagnosis.is_unfinished ~= nil then
+    text = diagnosis.is_unfinished and "(not identified: the reruns were cut short)"
+      or "(no named defect explains this failure)"
+  end
+  return { "defect", { text } }
+end
+
+--- Returns what must follow the word PASS, as in ", but writes never became visible", or "".
+---@param all outcome.Figures[] one for each scenario
+---@param unjudged string|false|nil says in which runs no guarantee was judged; "" for the only run
+---@return string
+function outcome.reservation(all, unjudged)
+  local harms = { { "lost", "were lost" }, { "never_visible", "never became visible" } }
+  local verbs = list.map(harms, function(harm)
+    local harmed = list.filter(all, function(each) return outcome.worst(each[harm[1]]) > 0 end)
+    return harmed[1] and harm[2]
+  end)
+  local parts = { verbs[1] and "writes " .. table.concat(verbs, " or ") }
+  if unjudged then parts[#parts + 1] = "no guarantee was judged" .. unjudged end
+  return parts[1] and ", but " .. table.concat(parts, ", and ") or ""
+end
+
+return outcome

@@ -1,0 +1,118 @@
+#include "sim/result/outcome.h"
+
+#include <math.h>
+
+#include "sim/base/json_value.h"
+#include "sim/result/measurement.h"
+
+/* A figure counts as exact if its ceiling is this close, as in reports. */
+#define NEGLIGIBLE_FACTOR 1.05
+
+static void add_figure(json_t *outcome, const char *key, json_t *value, bool is_lower_bound)
+{
+    json_object_set_new(outcome, key, value);
+    if (is_lower_bound) {
+        json_array_append_new(json_object_get(outcome, "lower_bounds"), json_string(key));
+    }
+}
+
+static void add_count(json_t *outcome, const char *key, uint64_t count)
+{
+    add_figure(outcome, key, sim_json_count(count), false);
+}
+
+/* NAN adds nothing, and INFINITY becomes null. */
+static void add_seconds(json_t *outcome, const char *key, double value_s, double ceiling_s)
+{
+    if (!isnan(value_s)) {
+        add_figure(outcome, key, sim_json_real(value_s), ceiling_s > NEGLIGIBLE_FACTOR * value_s);
+    }
+}
+
+static void add_writes(json_t *outcome, const struct sim_result *result)
+{
+    const struct sim_write_waits *waits = &result->waits;
+    add_count(outcome, "acknowledged", sim_json_get_count(result->writes, "acknowledged"));
+    add_count(outcome, "refused", result->refused_write_count);
+    add_count(outcome, "unanswered", sim_json_get_count(result->writes, "unanswered"));
+    add_count(outcome, "never_visible", waits->all.ends[SIM_LAG_MISSING]);
+    add_count(outcome, "timed", sim_lag_count(&waits->all));
+    RP_ASSERT(sim_lag_count(&waits->all) <= sim_json_get_count(outcome, "acknowledged"));
+    if (sim_lag_count(&waits->all) == 0) {
+        return;
+    }
+    add_seconds(outcome, "p50_s", waits->all.p50_s, waits->all.ceilings_s[0]);
+    add_seconds(outcome, "p90_s", waits->all.p90_s, waits->all.ceilings_s[1]);
+    add_seconds(outcome, "max_s", waits->all.max_s, waits->all.ceilings_s[3]);
+    add_seconds(outcome, "tolerance_s", (double)waits->tolerance_ns / 1e9, 0);
+    add_figure(outcome, "late", sim_json_count(waits->late_count), waits->maybe_late_count > 0);
+    if (waits->all.ends[SIM_LAG_ARRIVED] > 0) {
+        add_figure(outcome, "slowest_s", json_real((double)waits->slowest_ns / 1e9),
+                   waits->has_lower_bound);
+    }
+}
+
+static void add_outage(json_t *outcome, const char *key, const struct sim_result *result,
+                       enum sim_measure measure)
+{
+    const struct sim_measurement found = sim_measurement_of(result, measure);
+    add_seconds(outcome, key, found.value, found.ceiling);
+}
+
+/* Only the effects of a:send and a:replay count answers. */
+static void add_attacks(json_t *outcome, const json_t *effects)
+{
+    uint64_t sent_count = 0, accepted_count = 0, refused_count = 0;
+    for (size_t index = 0; index < json_array_size(effects); index += 1) {
+        const json_t *record = json_array_get(effects, index);
+        const char *kind = sim_json_get_text(record, "kind");
+        if (strcmp(kind, "send") == 0 || strcmp(kind, "replay") == 0) {
+            sent_count += sim_json_get_count(record, "count");
+            accepted_count += sim_json_get_count(record, "accepted");
+            refused_count += sim_json_get_count(record, "refused");
+        }
+    }
+    RP_ASSERT(accepted_count + refused_count <= sent_count);
+    if (sent_count > 0) {
+        add_count(outcome, "attacks", sent_count);
+        add_count(outcome, "attacks_accepted", accepted_count);
+        add_count(outcome, "attacks_unknown", sent_count - accepted_count - refused_count);
+    }
+}
+
+json_t *sim_outcome_json(const struct sim_result *result)
+{
+    if (result->verdict != SIM_VERDICT_PASS && result->verdict != SIM_VERDICT_FAIL) {
+        return json_null();
+    }
+    json_t *outcome = json_pack("{s[]}", "lower_bounds");
+    add_count(outcome, "lost", result->lost_write_count);
+    if (result->writes != NULL) {
+        add_writes(outcome, result);
+    }
+    add_outage(outcome, "incomplete_s", result, SIM_MEASURE_INCOMPLETE);
+    /* A node whose replication is off never counts as behind, so a 0 would say nothing. */
+    const bool is_watched = result->guarantees.reason != SIM_UNJUDGED_TURNED_OFF ||
+                            sim_measurement_of(result, SIM_MEASURE_BEHIND).value > 0;
+    if (result->service == NULL && result->lag.staleness != NULL && is_watched) {
+        add_outage(outcome, "behind_s", result, SIM_MEASURE_BEHIND);
+    }
+    add_outage(outcome, "no_reader_s", result, SIM_MEASURE_NO_READER);
+    add_outage(outcome, "no_writer_s", result, SIM_MEASURE_NO_WRITER);
+    if (result->guarantees.is_complete && !result->is_judged_from_outside) {
+        const rp_time_ns wrong_ns = result->guarantees.wrong_rows_ns;
+        add_seconds(outcome, "wrong_rows_s",
+                    wrong_ns < SIM_ACCOUNT_NOTICE_NS ? 0 : (double)wrong_ns / 1e9, 0);
+    }
+    add_attacks(outcome, result->effects);
+    json_t *broken = json_array();
+    for (enum sim_guarantee each = 0; each < SIM_GUARANTEE_COUNT; each += 1) {
+        const struct sim_violation *violation = sim_guarantee_violation(result, each);
+        if (violation != NULL) {
+            json_array_append_new(broken, json_string(violation->property));
+        }
+    }
+    json_object_set_new(outcome, "broken", broken);
+    json_object_update(outcome, result->diagnosis);
+    return outcome;
+}

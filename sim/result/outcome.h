@@ -1,0 +1,11 @@
+/* Assembles the member `outcome` of result.json, which says what clients got (docs/results.md, "The outcome").
+ * reports/run/outcome.lua prints it. */
+#ifndef REPLISIM_SIM_RESULT_OUTCOME_H
+#define REPLISIM_SIM_RESULT_OUTCOME_H
+
+#include "sim/result/result.h"
+
+/* Returns an object that the caller releases, or JSON's null if the run has no verdict. */
+struct json_t *sim_outcome_json(const struct sim_result *result);
+
+#endif

@@ -1,0 +1,12 @@
+#!/bin/sh
+# The rows `writes` and `visible` of the outcome agree with the account that naive_account.lua keeps.
+# usage: test_naive_account.sh PROGRAM SOURCES [BUILD [SEEDS]]
+set -eu
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+
+run sweep "$sources/tests/cli/naive_account.lua" --seeds "${4:-1..30}" --vary release=current,arc-26.09 \
+    --set shortcuts=true --no-verdict --db runs.db --json
+expect 0 '' "the sweep"
+python3 "$sources/tests/cli/naive_account.py" <out.txt || fail "the accounts differ"
+finish

@@ -1,0 +1,61 @@
+#!/bin/sh
+# The outcome counts each write once, and every view prints it.
+# usage: test_outcome.sh PROGRAM SOURCES
+set -eu
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+# shellcheck source=tests/cli/lib_text.sh
+. "$2/tests/cli/lib_text.sh"
+# shellcheck source=tests/cli/lib_json.sh
+. "$2/tests/cli/lib_json.sh"
+unset GITHUB_ACTIONS
+cp "$sources/tests/cli/outcome.lua" .
+
+# try CASE [OPTION...]
+try()
+{
+    title=$1
+    shift
+    run_without_plots run outcome.lua --set "case=$title" --out page "$@"
+    expect 0 '' "$title"
+}
+
+try cut_off
+for file in out.txt page/index.html; do
+    has "$file" '20 acknowledged, 0 refused, 0 lost, 0 never visible' 'p90 2 min' '5 took over 10 s'
+done
+lacks out.txt ', but' kept attacks
+try refused
+holds page/result.json "$title" 'r["outcome"]["refused"] == 1 < r["writes"]["refused"]'
+try lost_merge
+has out.txt 'seed 1, but writes were lost' '4 lost, 0 never visible'
+try set_up
+holds page/result.json "$title" 'r["outcome"]["late"] == 0' 'r["outcome"]["timed"] == r["outcome"]["acknowledged"] - 5'
+try attacks
+has out.txt '3 sent, 1 accepted, 1 unknown'
+try slow_link
+has out.txt 'max at least'
+grep -q '^  held up by .*link.*reader-2' out.txt || fail "the link is not named: $(cat out.txt)"
+try plain --config replication_enabled=false
+for file in out.txt page/index.html; do
+    has "$file" ', but writes never became visible, and no guarantee was judged' '3 never visible' 'p50 never'
+done
+
+title="a sweep that passes"
+run sweep outcome.lua --seeds 1..3 --vary replication_enabled=true,false
+has out.txt 'but writes never became visible' 'pass, writes never visible'
+grep '^  outcome  *of' out.txt | head -n 1 | grep -q '=false' || fail "the worst harm is not first: $(cat out.txt)"
+
+title="a sweep that fails"
+GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=job.md run_without_plots sweep outcome.lua --set case=cut_off --seeds 1..3 \
+    --at-most visible.max=10s --junit junit.xml --out sweep
+grep -h '^::error' out.txt err.txt >annotations.txt || fail "no annotation"
+"$program" report sweep/results.db >report.txt
+for file in annotations.txt job.md junit.xml report.txt sweep/index.html sweep/report.md; do
+    has "$file" 'A limit was exceeded' '20 acknowledged, 0 refused, 0 lost, 0 never visible'
+done
+sqlite3 sweep/results.db 'SELECT max_s, seed FROM outcome JOIN run ON id = run ORDER BY 1' | tr '|\n' , >stored.txt
+run report sweep/results.db --json
+holds out.txt "$title" "[round(r['scenarios'][0]['outcome']['max_s'][key], 6) for key in ('median', 'worst', 'seed')]
+    == [round([$(cat stored.txt)][index], 6) for index in (2, 4, 5)]"
+finish
