@@ -45,7 +45,7 @@ local load = {}
 ---@field seconds number? nil if the cluster never recovered
 ---@field load_ended_s number?
 
-load.HELD_UP = "held up by" -- labels the resource behind a backlog that is not overload
+load.HELD_UP = "held up by" -- labels the resource behind late writes, unless it is overloaded
 
 local DRAIN_MIN_S = 5 -- A burst that drains sooner is not worth a line.
 local IDLE_SHARE = 0.005 -- A load that uses less of every resource is not worth one either.
@@ -289,11 +289,11 @@ local function describe_window(window, lines)
       load.is_full(busiest) and "without any room" or "sustained"))
     add("busiest", ("%s, at %s"):format(load.resource(busiest), load.percent(busiest.busy)))
     if window.cause then
-      add(load.HELD_UP, load.limit(window))
+      add("limit", load.limit(window))
     elseif burst and burst.limit and burst.drain_s >= DRAIN_MIN_S then
       add("burst", ("a burst or round of merges lasted %s, and its backlog drained in %s")
         :format(format.seconds(burst.seconds), format.seconds(burst.drain_s)))
-      add(load.HELD_UP, load.limit(burst))
+      add("limit", load.limit(burst))
     end
   else
     return
@@ -341,20 +341,21 @@ end
 --- Returns what the summary and the page of a run say.
 ---@param windows load.Window[]
 ---@param recovery load.Recovery?
----@param is_late boolean? some writes were late
+---@param held_up load.Finding? that member of the outcome
 ---@return { label: string, text: string, is_overload: boolean? }[]
-function load.lines(windows, recovery, is_late)
+function load.lines(windows, recovery, held_up)
   local lines, window = {}, load.choose(windows, recovery ~= nil)
   if window and window.backlog ~= "unknown" then
-    if load.is_judged(window) then
-      describe_window(window, lines)
-    elseif is_late and (window.slow_disk or window.limit) then
-      local disk = window.slow_disk and "slow calls to the disk of " .. window.slow_disk
-      lines[1] = { label = load.HELD_UP, text = disk or load.resource(window.limit) }
-    end
+    if load.is_judged(window) then describe_window(window, lines) end
     -- An overloaded cluster has no normal backlog to return to.
     lines[#lines + 1] = window.backlog ~= "growing" and recovery
       and { label = "recovery", text = describe_recovery(recovery) } or nil
+  end
+  local found = held_up and list.filter({ held_up, window },
+    function(each) return each.slow_disk or each.limit end)[1]
+  if found and not (lines[1] and lines[1].is_overload) then
+    local disk = found.slow_disk and "slow calls to the disk of " .. found.slow_disk
+    table.insert(lines, 1, { label = load.HELD_UP, text = disk or load.resource(found.limit) })
   end
   return lines
 end

@@ -21,7 +21,7 @@ local run_page = {}
 
 local function put_header(page, run, result)
   local figures, is_pass = outcome.read(run.result.outcome), result.verdict == "pass"
-  local lines = load.lines(result.load, result.recovery, outcome.worst(figures.late) > 0)
+  local lines = load.lines(result.load, result.recovery, result.outcome.held_up)
   local is_overloaded = is_pass and lines[1] and lines[1].is_overload
   local reservation =
     outcome.reservation({ figures }, guarantees.are_unjudged(result.guarantees) and "")

@@ -89,6 +89,9 @@ rp_time_ns sim_usage_longest_round_trip(const struct sim_usage *usage);
 /* These functions return the members `load` and `recovery` of result.json, or NULL. The caller releases them. */
 struct json_t *sim_usage_load_json(const struct sim_usage *usage);
 struct json_t *sim_usage_recovery_json(const struct sim_usage *usage);
+/* Returns what limited a node's copies in a period, as in `load`, or NULL if that was not recorded. */
+struct json_t *sim_usage_limit_json(const struct sim_usage *usage, uint64_t number,
+                                    rp_time_ns from_ns, rp_time_ns to_ns);
 /* Writes usage.csv. Errors: RP_ERR_IO. */
 RP_MUST_USE int sim_usage_write_csv(const struct sim_usage *usage, FILE *file);
 

@@ -577,6 +577,20 @@ json_t *sim_usage_recovery_json(const struct sim_usage *usage)
         has_load_ended ? json_real(lag_seconds(all->last_ns - recovery->from_ns)) : json_null());
 }
 
+json_t *sim_usage_limit_json(const struct sim_usage *usage, uint64_t number, rp_time_ns from_ns,
+                             rp_time_ns to_ns)
+{
+    const struct usage_node *node = sim_dense_get(&usage->nodes, number);
+    const rp_time_ns end_ns =
+        usage->sample_count > 1 ? usage->samples[usage->sample_count - 1].at_ns : 0;
+    const struct usage_period period = {from_ns, to_ns < end_ns ? to_ns : end_ns};
+    if (node == NULL || node->workers == NULL || period.to_ns < from_ns + RP_NS_PER_S) {
+        return NULL;
+    }
+    const struct usage_limit limit = usage_find_limit(usage, node, period, 0);
+    return add_limit(&limit, json_object());
+}
+
 /* ---- usage.csv -------------------------------------------------------------------------------- */
 
 /* A forged command can announce a file of exabytes, which the page of the run would refuse to plot. */

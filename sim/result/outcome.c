@@ -46,6 +46,7 @@ static void add_writes(json_t *outcome, const struct sim_result *result)
     add_seconds(outcome, "max_s", waits->all.max_s, waits->all.ceilings_s[3]);
     add_seconds(outcome, "tolerance_s", (double)waits->tolerance_ns / 1e9, 0);
     add_figure(outcome, "late", sim_json_count(waits->late_count), waits->maybe_late_count > 0);
+    (void)json_object_set(outcome, "held_up", waits->limit); /* NULL adds nothing. */
     if (waits->all.ends[SIM_LAG_ARRIVED] > 0) {
         add_figure(outcome, "slowest_s", json_real((double)waits->slowest_ns / 1e9),
                    waits->has_lower_bound);
@@ -101,8 +102,10 @@ json_t *sim_outcome_json(const struct sim_result *result)
     add_outage(outcome, "no_writer_s", result, SIM_MEASURE_NO_WRITER);
     if (result->guarantees.is_complete && !result->is_judged_from_outside) {
         const rp_time_ns wrong_ns = result->guarantees.wrong_rows_ns;
+        const bool is_open = sim_guarantee_violation(result, SIM_NOTHING_ELSE) != NULL;
         add_seconds(outcome, "wrong_rows_s",
-                    wrong_ns < SIM_ACCOUNT_NOTICE_NS ? 0 : (double)wrong_ns / 1e9, 0);
+                    wrong_ns < SIM_ACCOUNT_NOTICE_NS ? 0 : (double)wrong_ns / 1e9,
+                    is_open ? INFINITY : 0);
     }
     add_attacks(outcome, result->effects);
     json_t *broken = json_array();

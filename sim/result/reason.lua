@@ -16,7 +16,7 @@ local function excerpt(text)
   return line:gsub("%.+$", "") .. (is_cut and " [...]" or "")
 end
 
-local function describe_loss(lost)
+local function describe_loss(lost, write_count)
   if lost.on_claims and lost.on_claims.count == lost.count then
     local subject, is_singular = clients.lost_subject(lost.count, 0)
     return ("%s %s stranded on retained claims"):format(subject, is_singular and "is" or "are")
@@ -29,12 +29,16 @@ local function describe_loss(lost)
     return ("%d %s were lost"):format(lost.count, clients.lost_noun(lost.count, writes))
   end
   local subject, is_singular = clients.lost_subject(files, writes)
+  if writes == 0 and write_count > files then
+    subject = ("%s with %d writes"):format(subject, write_count)
+  end
   return subject .. (is_singular and " was lost" or " were lost")
 end
 
 --- Describes losses and a missing leader, which are reported even if the run passed.
 local function describe_damage(result)
-  local parts = { result.lost.count > 0 and describe_loss(result.lost) or nil }
+  local parts =
+    { result.lost.count > 0 and describe_loss(result.lost, result.outcome.lost) or nil }
   if result.no_leader then
     local since_s = result.no_leader_since_s
     parts[#parts + 1] = ("the cluster has %s (%s)"):format(
@@ -94,7 +98,10 @@ local function explain_failure(result, worst)
   elseif unseen > 0 and guarantees.ORDER[worst.property] then
     text = ("%s never became visible, and %s"):format(clients.lost_subject(0, unseen), text)
   end
-  return text .. "."
+  local ending = list.filter(result.violations,
+    function(item) return item.wait and item.place ~= "story/eventually" end)[1]
+  if not ending or ending == worst then return text .. "." end
+  return ("%s. A failed wait ended the scenario at %.3f s."):format(text, ending.time_s)
 end
 
 local function explain_pass(result)

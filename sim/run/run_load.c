@@ -2,6 +2,8 @@
 #include "sim/base/json_value.h"
 #include "sim/run/run_internal.h"
 
+#define STALLED_SHARE 0.1
+
 static struct sim_usage_host describe_host(void *context, uint64_t number)
 {
     const struct sim_pod *pod = ((struct sim_run *)context)->pods[number];
@@ -57,6 +59,12 @@ void sim_run_end_load(struct sim_run *run)
     json_t *machine = machine_json(run);
     for (size_t row = 0; row < json_array_size(run->result.load); row += 1) {
         json_t *window = json_array_get(run->result.load, row);
+        /* Without a leader, registrations pile up at any load. */
+        if (run->last_leader == NULL && json_is_null(json_object_get(window, "node")) &&
+            json_number_value(json_object_get(window, "carried")) < STALLED_SHARE) {
+            json_object_update_new(
+                window, json_pack("{ss sn sb}", "cause", "fault", "limit", "disturbed", true));
+        }
         if (row == 0 || json_object_get(window, "carried") != NULL) {
             json_object_set(window, "machine", machine);
         }

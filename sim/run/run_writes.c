@@ -83,12 +83,28 @@ static size_t count_setup_writes(const struct sim_ledger *ledger)
     return 0;
 }
 
+/* Returns what limited the node whose copy ended the write's wait, or NULL if no copy did. */
+static json_t *find_limit(const struct sim_ledger *ledger, const struct sim_write *write,
+                          rp_time_ns wait_ns)
+{
+    const rp_time_ns end_ns = write->acknowledged_ns + wait_ns;
+    for (size_t index = 0; index < write->world->pod_count; index += 1) {
+        const struct sim_pod *pod = write->world->pods[index];
+        if (sim_visible_sighting_ns(ledger, write, pod) == end_ns) {
+            return sim_usage_limit_json(ledger->run->usage, pod->number, write->acknowledged_ns,
+                                        end_ns);
+        }
+    }
+    return NULL;
+}
+
 void sim_run_note_waits(struct sim_run *run)
 {
     const struct sim_ledger *ledger = run->ledger;
     struct sim_write_waits *totals = &run->result.waits;
     struct lag_entry *waits = sim_calloc(ledger->writes.count + 1, sizeof *waits), wait;
     const size_t setup_count = count_setup_writes(ledger);
+    const struct sim_write *slowest = NULL;
     size_t count = 0;
     RP_ASSERT(ledger->closed_ns == sim_run_now(run));
     totals->tolerance_ns = run->worlds[0]->spec.lag_tolerance_ns;
@@ -105,9 +121,14 @@ void sim_run_note_waits(struct sim_run *run)
             totals->late_count += wait.lag_ns > totals->tolerance_ns;
             totals->maybe_late_count += wait.is_lower_bound && wait.lag_ns <= totals->tolerance_ns;
             totals->has_lower_bound |= wait.is_lower_bound;
+            slowest = wait.lag_ns > totals->slowest_ns ? write : slowest;
             totals->slowest_ns = later(wait.lag_ns, totals->slowest_ns);
             waits[count++] = wait;
         }
+    }
+    if (slowest != NULL && totals->late_count > 0) {
+        json_t *limit = find_limit(ledger, slowest, totals->slowest_ns);
+        totals->limit = limit != NULL ? limit : json_object();
     }
     waits = lag_sort(waits, count);
     lag_find_quantiles(&totals->all, waits);

@@ -50,6 +50,24 @@ function cases.slow_link(c, writer)
   writer:flush { files = 60, bytes = "1MiB", rate = "60/min" }
 end
 
+function cases.slow_for_a_while(c)
+  c:clients { rate = "60/min" }
+  c:node("reader-1"):disk { slow = "3s", for_ = "1m" }
+  c:sleep("2m")
+end
+
+function cases.no_majority(c)
+  c:clients { rate = "60/min" }
+  c:sleep("10s")
+  for _, reader in ipairs(c:readers()) do reader:kill() end
+  c:sleep("1m")
+end
+
+function cases.stuck(c, writer)
+  cases.lost_merge(c, writer)
+  c:wait(function() return false end, "1s")
+end
+
 function cases.plain(_, writer) writer:flush { files = 3 } end
 
 ---@type replisim.Scenario

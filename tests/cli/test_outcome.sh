@@ -24,7 +24,7 @@ try cut_off
 for file in out.txt page/index.html; do
     has "$file" '20 acknowledged, 0 refused, 0 lost, 0 never visible' 'p90 2 min' '5 took over 10 s'
 done
-lacks out.txt ', but' kept attacks
+lacks out.txt ', but' kept attacks 'held up'
 try refused
 holds page/result.json "$title" 'r["outcome"]["refused"] == 1 < r["writes"]["refused"]'
 try lost_merge
@@ -36,6 +36,12 @@ has out.txt '3 sent, 1 accepted, 1 unknown'
 try slow_link
 has out.txt 'max at least'
 grep -q '^  held up by .*link.*reader-2' out.txt || fail "the link is not named: $(cat out.txt)"
+try slow_for_a_while
+has out.txt 'held up by   slow calls to the disk of reader-1'
+try no_majority
+lacks out.txt overloaded advice
+run run outcome.lua --set case=stuck --no-loss --verbose
+has out.txt '1 file with 4 writes was lost' 'A failed wait ended the scenario'
 try plain --config replication_enabled=false
 for file in out.txt page/index.html; do
     has "$file" ', but writes never became visible, and no guarantee was judged' '3 never visible' 'p50 never'

@@ -183,7 +183,7 @@ static bool has_lost_its_name(struct check_pod *pod, const struct sim_version *v
 }
 
 /* Returns true after a warning if a crash has destroyed the note, which alone shows that the version is a flush.
- * This takes a disk that ignores syncs, since crash-durable demands that every note is synced. */
+ * This takes a lost volume or a disk that ignores syncs, since crash-durable demands that every note is synced. */
 static bool warn_if_note_is_lost(struct check_pod *pod, const struct sim_version *version)
 {
     char name[RP_FLUSH_NOTE_NAME_BYTES];
@@ -193,9 +193,8 @@ static bool warn_if_note_is_lost(struct check_pod *pod, const struct sim_version
     if (damage == NULL || !damage->is_by_crash) {
         return false;
     }
-    sim_world_warn(
-        pod->checks->world,
-        "A flush was not recovered, because its disk ignored a sync and lost the flush note.");
+    sim_world_warn(pod->checks->world,
+                   "A flush was not recovered, because a fault destroyed its flush note.");
     return true;
 }
 

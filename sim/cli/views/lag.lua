@@ -98,12 +98,12 @@ end
 ---@param out terminal.Output
 ---@param result run.Result
 function lag.load(out, result)
-  local importance, is_late = "verbose", result.outcome and (result.outcome.late or 0) > 0
+  local importance, held_up = "verbose", result.outcome and result.outcome.held_up
   for _, line in ipairs(
-    load.lines(results.load(result.load), results.recovery(result.recovery), is_late)) do
+    load.lines(results.load(result.load), results.recovery(result.recovery), held_up)) do
     if line.is_overload then importance = "high" end
     if line.label == "simulated" or line.label == "recovery" then importance = "verbose" end
-    out.item(is_late and line.label == load.HELD_UP and "high" or importance)
+    out.item(line.label == load.HELD_UP and "high" or importance)
     out.raw("  %s %s",
       out.paint(line.is_overload and "red" or "plain", ("%-12s"):format(line.label)),
       terminal.escape(line.text))

@@ -26,7 +26,8 @@ local VERDICT_COLOURS = { pass = "green", inconclusive = "yellow" }
 local function label_prefix(name) return name and name .. ": " or "" end
 
 local function print_run_header(out, result)
-  local figures, cause = outcome.read(result.outcome), violations.by_rank(result.violations)[1]
+  local figures = outcome.read(result.outcome)
+  local cause = violations.by_rank(result.violations)[1] --[[@as table?]]
   local reservation =
     outcome.reservation({ figures }, guarantees.are_unjudged(result.guarantees) and "")
   out.item("essential")

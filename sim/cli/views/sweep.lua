@@ -258,9 +258,8 @@ local function print_totals(out, sweep)
     verdict.remarks(out, document, function()
       if sweep.is_quiet then return end
       times.outcomes(out, sweep)
-      out.item("essential")
-      verdict.rows(out, not sweep.is_verbose and guarantees.rows(sweep.guarantees)
-        or { { "guarantees", guarantees.of_runs(sweep.guarantees, names_scenario) } })
+      out.item(sweep.outcome[1] and "verbose" or "high")
+      verdict.rows(out, { { "guarantees", guarantees.of_runs(sweep.guarantees, names_scenario) } })
     end)
   end
   verdict.late_warnings(out, document)

@@ -22,6 +22,7 @@ local function describe(outcome)
   remarks[#remarks + 1] = outcome.lost_runs > 0 and "data lost"
     or worst(outcome.figures.never_visible) > 0 and "writes never visible"
     or outcome.tolerating_runs > 0 and "with violations" or nil
+  if outcome.is_unjudged then table.insert(remarks, "not judged") end
   if outcome.is_partial then
     table.insert(remarks, "only " .. terminal.count(outcome.runs, "run"))
   end

@@ -1,6 +1,7 @@
 -- The outcomes, delays and overload in the summary of a sweep. A delay of nil is infinite.
 local delays = require "reports.run.delays"
 local format = require "sim.base.lua.format"
+local guarantees = require "reports.run.guarantees"
 local list = require "sim.base.lua.list"
 local outcome = require "reports.run.outcome"
 local terminal = require "sim.cli.views.terminal"
@@ -58,6 +59,7 @@ function times.outcomes(out, sweep)
   for index, row in ipairs(sweep.outcome) do
     out.item(index == 1 and "essential" or "medium", "outcome")
     verdict.rows(out, outcome.titled_rows(row.scenario, row.figures, row.runs))
+    verdict.rows(out, guarantees.rows(row.guarantees))
   end
 end
 

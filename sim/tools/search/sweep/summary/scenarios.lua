@@ -163,6 +163,7 @@ end
 ---@field lost_runs integer
 ---@field figures outcome.Figures?
 ---@field tolerating_runs integer runs that passed with a violation
+---@field is_unjudged boolean? some run judged no guarantee
 ---@field is_partial boolean some planned runs are missing
 
 ---@param scenario summary.Scenario
@@ -176,6 +177,7 @@ function scenarios.outcome(scenario, is_partial)
     values = table.concat(values, " "), runs = case.runs, passed = case.passed,
     errors = case.errors, lost_runs = case.lost_runs, figures = case.figures,
     tolerating_runs = scenario.tolerating_runs, is_partial = is_partial,
+    is_unjudged = scenario.is_unjudged,
   }
 end
 

@@ -118,7 +118,9 @@ function tally.add(sum, index, run)
   local judged = result.guarantees(run.guarantees)
   guarantees.add(document.guarantees, judged, run)
   guarantees.add(scenario.case.guarantees, judged, run)
-  if guarantees.are_unjudged(judged) then document.unjudged_runs = document.unjudged_runs + 1 end
+  if guarantees.are_unjudged(judged) then
+    document.unjudged_runs, scenario.is_unjudged = document.unjudged_runs + 1, true
+  end
   runs.keep_worst_reason(document, run)
   if runs.GRAVITY[run.exit_code] > runs.GRAVITY[sum.exit_code] then
     sum.exit_code = run.exit_code
@@ -175,8 +177,8 @@ function tally.finish(sum, totals)
     local case = scenario.case
     scenario.time_rows, case.figures =
       scenarios.time_rows(scenario), outcome.combine(scenario.figures)
-    return next(case.figures)
-      and { scenario = case.scenario, path = case.path, runs = case.runs, figures = case.figures }
+    return next(case.figures) and { scenario = case.scenario, path = case.path, runs = case.runs,
+      figures = case.figures, guarantees = case.guarantees }
   end)
   list.sort_by(document.outcome, function(row) return outcome.harm(row.figures) end)
   for _, name in ipairs { "visible", "lag", "refill", "no_reader", "no_writer", "incomplete",
