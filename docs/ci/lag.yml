@@ -1,6 +1,11 @@
-# Fails a pull request that increases the replication lag of the scenarios in the folder `scenarios`, and keeps one
-# comment with the comparison up to date. It does not judge whether the scenarios pass; scenarios.yml does that. Copy
-# this file to .github/workflows/ once the base branch has the scenarios, and replace OWNER and CHECKSUM.
+# Fails a pull request that makes any scenario worse for clients than it is on the base branch, and keeps one comment
+# with the comparison up to date. Each branch supplies its own inputs, so an upgrade is compared too:
+#
+#   scenarios/    the scenarios
+#   arc-release   one line with the release to simulate, such as 26.09.4
+#   arc.toml      the configuration of the nodes, which may be empty
+#
+# Copy this file to .github/workflows/ once the base branch has these, and replace OWNER and CHECKSUM.
 name: lag
 on:
   pull_request:
@@ -30,10 +35,12 @@ jobs:
       # The checkout is the merge of the pull request, so its first parent is the base branch.
       - name: sweep
         run: |
-          # Without the folder, replisim would sweep its own scenarios.
+          # Without these checks, replisim would sweep its own scenarios, or its own implementation instead of Arc.
           sweep() {
             [ -d scenarios ] || { echo "::error::The $1 has no folder named scenarios."; exit 1; }
-            replisim sweep scenarios --seeds 1..20 --no-verdict --db "$2"
+            release=$(LC_ALL=C tr -cd '[:graph:]' <arc-release) || true
+            [ -n "$release" ] || { echo "::error::The $1 names no release in the file arc-release."; exit 1; }
+            replisim sweep scenarios --release "$release" --config arc.toml --seeds 1..30 --no-verdict --db "$2"
           }
           sweep "pull request" new.db
           git worktree add --detach "$RUNNER_TEMP/base" HEAD^1
@@ -44,8 +51,8 @@ jobs:
         run: |
           export MARKER='<!-- replisim-lag -->'
           echo "$MARKER" >lag.md
-          replisim report new.db --against main.db --gate lag.p99=5% --markdown >>lag.md || code=$?
-          [ "${code:-0}" -lt 2 ] || echo '**Replication lag was not compared.** The log has the error.' >>lag.md
+          replisim report new.db --against main.db --gate all --markdown >>lag.md || code=$?
+          [ "${code:-0}" -lt 2 ] || echo '**The pull request was not compared.** The log has the error.' >>lag.md
           cat lag.md
           # Other workflows comment as the same user, so the marker identifies this one's comment.
           comment() {

@@ -1,8 +1,8 @@
-# For a repository that holds scenarios only: copy this file to .github/workflows/ there. The program comes from the
-# image that docs/ci/Dockerfile builds.
+# Runs the scenarios of a repository with new seeds every night, and fails if any run does. A scenario that names no
+# release runs replisim's own implementation, not Arc. For pull requests, use lag.yml. Copy this file to
+# .github/workflows/. The program comes from the image that docs/ci/Dockerfile builds.
 name: scenarios
 on:
-  pull_request:
   schedule:
     - cron: "17 2 * * *"
   workflow_dispatch:
@@ -22,14 +22,12 @@ jobs:
       - uses: actions/checkout@v7
       - name: sweep
         env:
-          EVENT: ${{ github.event_name }}
           SCENARIOS: .
-        # A pull request has the same few seeds each time, a night a hundred that no other night has.
+        # Each night has a hundred seeds that no other night has.
         run: |
           day=$(($(date +%s) / 86400))
-          seeds=$((day * 100))..$((day * 100 + 99)) budget=1h
-          [ "$EVENT" != pull_request ] || { seeds=1..15 budget=10m; }
-          replisim sweep "$SCENARIOS" --seeds "$seeds" --timeout 2m --budget "$budget" \
+          seeds=$((day * 100))..$((day * 100 + 99))
+          replisim sweep "$SCENARIOS" --seeds "$seeds" --timeout 2m --budget 1h \
             --db sweep.db --junit junit.xml
       - uses: actions/upload-artifact@v7
         if: always()

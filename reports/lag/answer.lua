@@ -1,5 +1,5 @@
--- Chooses what a page and report.md say first: the effect, the settings that the charts overlay, and the assumptions.
-local effect = require "reports.lag.effect"
+-- Chooses what a page and report.md say first: the headline, the settings that the charts overlay, and the assumptions.
+local comparison_view = require "reports.lag.comparison_view"
 local list = require "sim.base.lua.list"
 local load = require "reports.run.load"
 local palette = require "reports.run.palette"
@@ -13,79 +13,50 @@ local answer = {}
 
 ---@class lag.Answer
 ---@field sentence string? without its period; nil if nothing is compared
----@field remark string?
----@field delay "visible"|"lag" the one that the sentence is about
+---@field verdict string? that of the gates
+---@field delay "visible"|"lag" that of the first chart
+---@field study lag.Study? the one whose capacity the sentence gives
 ---@field sides lag.Side[]
 ---@field scenarios lag.Scenario[] those among the sides
 
-local function delay_of(change, scenario)
-  local is_visible = not change or change.figure:find("^visible")
-  return is_visible and scenario.visible and scenario.visible.copies > 0 and "visible" or "lag"
+local function delay_of(scenario)
+  return scenario.visible and scenario.visible.copies > 0 and "visible" or "lag"
 end
 
 --- Returns one scenario, after its baseline if it has one.
----@param report lag.Report
 ---@param scenario lag.Scenario
 ---@return lag.Answer
-function answer.of_scenario(report, scenario)
+function answer.of_scenario(scenario)
   local sides = { { name = scenario.name, scenario = scenario } }
   if scenario.baseline then
-    local compared = assert(effect.of_report(report))
-    sides = { { name = compared.old, scenario = scenario.baseline },
-      { name = compared.new, scenario = scenario } }
+    sides = { { name = "before", scenario = scenario.baseline },
+      { name = "after", scenario = scenario } }
   end
-  return { delay = delay_of(nil, scenario), sides = sides, scenarios = { scenario } }
+  return { delay = delay_of(scenario), sides = sides, scenarios = { scenario } }
 end
 
 --- Takes the first scenario, the last, and as many between them as there are colours left.
-local function overlay(scenarios, name_of)
+local function overlay(scenarios)
   local sides, count = {}, math.min(#scenarios, #palette.SERIES)
   for at = 0, count - 1 do
     local scenario = scenarios[1 + at * (#scenarios - 1) // math.max(count - 1, 1)]
-    sides[at + 1] = { name = name_of(scenario), scenario = scenario }
+    local name = scenario.is_studied and words.combination(scenario.varied) or scenario.name
+    sides[at + 1] = { name = name, scenario = scenario }
   end
-  return { delay = delay_of(nil, scenarios[1]), sides = sides, scenarios = scenarios }
+  return { delay = delay_of(scenarios[1]), sides = sides, scenarios = scenarios }
 end
 
-local function own_name(scenario) return scenario.name end
-
-local function of_sweeps(report, compared, quote)
-  local lead = effect.leads(compared)[1]
-  local scenario =
-    list.filter(report.scenarios, function(each) return each.name == lead.scenario end)[1]
-  local made = report.comparison and answer.of_scenario(report, scenario) or overlay(
-    list.filter(report.scenarios, function(each) return each.scenario == scenario.scenario end),
-    own_name)
-  made.delay, made.sentence, made.remark =
-    delay_of(lead, scenario), effect.sentence(compared, quote)
-  return made
-end
-
-local function of_study(report, study, compared, quote)
-  local lead = effect.leads(compared)[1]
-  local made = overlay(list.map(compared.indexes, function(at) return report.scenarios[at] end),
-    function(scenario) return words.combination(scenario.varied) end)
-  made.delay, made.sentence, made.remark =
-    delay_of(lead, made.scenarios[1]), effect.sentence(compared, quote)
-  local is_load = compared.key == study.keys[study.load_key]
-  for _, capacity in ipairs(is_load and study.capacities or {}) do
-    if capacity.with == compared.with then
-      local is_same_pair = compared.old_value == capacity.sustained
-        and compared.new == compared.key .. "=" .. (capacity.exceeded or "")
-      local pair = (" from %s to %s,"):format(quote(compared.old), quote(compared.new))
-      made.sentence = ("%s:%s %s"):format(varied_words.bounds(compared.key, capacity, quote),
-        is_same_pair and "" or pair, effect.clause(lead))
-      made.remark = capacity.exceeded and ("The limit is %s."):format(load.limit(capacity, quote))
-        or made.remark
-    end
-  end
+--- Describes the first capacity of a study.
+local function of_capacity(report, study, quote)
+  local capacity, other_key = study.capacities[1], 3 - study.load_key
+  local made = overlay(list.map(study.points,
+    function(point) return point.values[other_key] == capacity.with and point.scenario end))
   local scope = { report.studies[2] and study.scenario }
-  scope[#scope + 1] =
-    compared.with and words.combination(made.scenarios[1].varied, nil, compared.key)
-  if scope[1] then
-    made.sentence = ("With %s: %s"):format(quote(table.concat(scope, " ")), made.sentence)
-    made.remark = made.remark .. " This is the largest effect; the others follow below."
-  end
+  scope[#scope + 1] = capacity.with and study.keys[other_key] .. "=" .. capacity.with
+  made.sentence = (scope[1] and ("With %s: "):format(quote(table.concat(scope, " "))) or "")
+    .. varied_words.bounds(study.keys[study.load_key], capacity, quote)
+    .. (capacity.exceeded and "; the limit is " .. load.limit(capacity, quote) or "")
+  made.study = study
   return made
 end
 
@@ -93,15 +64,24 @@ end
 ---@param quote lag.Quote
 ---@return lag.Answer
 function answer.of(report, quote)
-  local compared, effects, study_of = effect.of_report(report), {}, {}
-  if compared then return of_sweeps(report, compared, quote) end
-  for _, study in ipairs(report.studies) do
-    for _, each in ipairs(study.effects) do effects[#effects + 1], study_of[each] = each, study end
+  local first = report.comparisons[1]
+  local study = list.filter(report.studies, function(each) return each.capacities[1] end)[1]
+  if study and not report.comparison then return of_capacity(report, study, quote) end
+  if not first then
+    local ranked = report.ranked[1] and report.ranked or report.scenarios
+    return overlay((list.head(ranked, #palette.SERIES)))
   end
-  compared = effect.largest(effects)
-  if compared then return of_study(report, study_of[compared], compared, quote) end
-  return overlay(list.head(report.ranked[1] and report.ranked or report.scenarios, #palette.SERIES),
-    own_name)
+  local scenarios = list.map(first.indexes, function(index) return report.scenarios[index] end)
+  local made = report.comparison and answer.of_scenario(scenarios[1]) or overlay(scenarios)
+  made.sentence, made.verdict = comparison_view.headline(report, quote)
+  if not report.comparison then
+    local has_several =
+      list.group(report.comparisons, function(each) return each.old .. each.new end)[2]
+    made.sentence = ("From %s to %s, %s"):format(
+      has_several and "the first value" or quote(first.old),
+      has_several and "the others" or quote(first.new), made.sentence)
+  end
+  return made
 end
 
 --- Says what ran, and on which hardware.

@@ -12,7 +12,7 @@ local function describe_delay(runs, delay)
   return { curve = histogram.curve(pool), course = course.combine(runs), copies = pool.size }
 end
 
---- Returns the member `baseline` of a scenario. It is shaped like a scenario, so that its `worst` can be rerun, but
+--- Returns the member `baseline` of a scenario. It is shaped like a scenario, so that its `example` can be rerun, but
 --- that run is the one with the seed of the scenario's worst run.
 ---@param old lag.Group
 ---@param scenario table as summary.of returns it
@@ -23,8 +23,8 @@ function baseline.of(old, scenario)
   described.visible =
     describe_delay(list.map(old.runs, function(run) return run.visible end), old.visible.delay)
   for _, run in ipairs(not (old.is_traced or scenario.is_traced) and old.runs or {}) do
-    if read.shown_seed(run.seed) == scenario.worst.seed then
-      described.worst = { ["repeat"] = run["repeat"], fingerprint = run.fingerprint }
+    if read.shown_seed(run.seed) == scenario.example.seed then
+      described.example = { ["repeat"] = run["repeat"], fingerprint = run.fingerprint }
     end
   end
   return described

@@ -7,7 +7,9 @@ local course = {}
 ---@class lag.Course
 ---@field rows number[][] { time, median over the runs, least, greatest }, by time
 ---@field span_s number A row has the longest wait that began within this time before it.
----@field peak { at_s: number, wait_s: number } the medians of each run's longest wait and of its time
+---@field peak_s number the median of each run's longest wait that ended
+---@field never_s number[] the times at which some run began a wait that never ended
+---@field never_runs integer the runs with such a wait
 
 ---@alias lag.Mark { at_s: number, text: string }
 
@@ -44,14 +46,16 @@ function course.read(runs, request)
   end
 end
 
---- Adds the waits of one run to the lists in `slots`. Returns the longest, and its time.
-local function add_run(slots, own, slot_s)
-  local longest, last, peak = {}, -1, nil
+--- Adds the waits of one run that ended to the lists in `slots`, and the slots of the others to `is_never`. Returns
+--- the longest wait that ended, and whether there are others.
+local function add_run(slots, is_never, own, slot_s)
+  local longest, last, peak_s, has_never = {}, -1, nil, false
   for index = 0, SLOTS_MAX - 1 do
-    local wait_s = own[index]
-    if wait_s then
-      last = math.floor(index * own.slot_s / slot_s)
-      if not peak or wait_s > own[peak] then peak = index end
+    local wait_s, at = own[index], math.floor(index * own.slot_s / slot_s)
+    if wait_s == math.huge then
+      is_never[at], has_never = true, true
+    elseif wait_s then
+      last, peak_s = at, math.max(peak_s or 0, wait_s)
       for slot = last, last + SPAN_SLOTS - 1 do
         if wait_s > (longest[slot] or -1) then longest[slot] = wait_s end
       end
@@ -61,7 +65,7 @@ local function add_run(slots, own, slot_s)
     local values = slots[slot] or {}
     slots[slot], values[#values + 1] = values, longest[slot]
   end
-  return own[peak], peak and (peak + 0.5) * own.slot_s
+  return peak_s, has_never
 end
 
 --- Sorts the values, and returns the upper median. Unlike a mean, it has occurred in some run.
@@ -79,17 +83,20 @@ function course.combine(runs)
     if not run.course then return nil end
     courses[#courses + 1], slot_s = run.course, math.max(slot_s, run.course.slot_s)
   end
-  local slots, peaks_s, times_s, rows = {}, {}, {}, {}
+  local slots, is_never, peaks_s, rows, never_s, never_runs = {}, {}, {}, {}, {}, 0
   for _, own in ipairs(courses) do
-    peaks_s[#peaks_s + 1], times_s[#times_s + 1] = add_run(slots, own, slot_s)
+    local peak_s, has_never = add_run(slots, is_never, own, slot_s)
+    peaks_s[#peaks_s + 1], never_runs = peak_s, never_runs + (has_never and 1 or 0)
   end
   for slot = 0, SLOTS_MAX - 1 do
     local values = slots[slot] or {}
+    values[1] = values[1] or is_never[slot] and math.huge
     local median_s = middle(values)
     rows[#rows + 1] = median_s and { (slot + 1) * slot_s, median_s, values[1], values[#values] }
+    never_s[#never_s + 1] = is_never[slot] and (slot + 1) * slot_s
   end
-  return rows[1] and { rows = rows, span_s = SPAN_SLOTS * slot_s,
-    peak = { wait_s = middle(peaks_s), at_s = middle(times_s) } }
+  return rows[1] and { rows = rows, span_s = SPAN_SLOTS * slot_s, never_s = never_s,
+    never_runs = never_runs, peak_s = middle(peaks_s) or math.huge }
 end
 
 --- Returns the marks that most runs have, each at its median time. The Nth mark of a kind is the same in all runs.

@@ -3,6 +3,7 @@
 -- The document is that of `report --json` (docs/results.md) with further members. After loading, "never" is math.huge,
 -- and an unknown number is nil, or false in an array. An estimate is { value, low, high }.
 local list = require "sim.base.lua.list"
+local outcome = require "reports.run.outcome"
 local violations = require "reports.run.violations"
 
 local document = {}
@@ -26,7 +27,7 @@ local document = {}
 
 ---@class lag.Report
 ---@field scenarios lag.Scenario[]
----@field ranked lag.Scenario[] those that replicated anything, by most missing copies and then by greatest lag
+---@field ranked lag.Scenario[] those with writes or copies: by harm, then by missing copies, then by lag
 ---@field studies lag.Study[]
 ---@field totals lag.Totals
 ---@field [string] any
@@ -82,14 +83,10 @@ local function sum_scenario_totals(scenarios)
 end
 
 local function rank_scenarios_worst_first(scenarios)
-  local ranked = list.map(scenarios, function(scenario) return scenario.copies > 0 and scenario end)
-  table.sort(ranked, function(a, b)
-    local a_s, b_s = math.max(a.slowest_s or 0, 0), math.max(b.slowest_s or 0, 0)
-    if a.missing ~= b.missing then return a.missing > b.missing end
-    if a_s ~= b_s then return a_s > b_s end
-    return a.index < b.index
-  end)
-  return ranked
+  local ranked =
+    list.filter(scenarios, function(each) return each.copies > 0 or each.outcome.max_s end)
+  list.sort_by(ranked, function(each) return -each.missing, -(each.slowest_s or 0) end)
+  return list.sort_by(ranked, function(each) return outcome.harm(each.outcome) end)
 end
 
 --- Sets `is_lower_bound` in the estimates and outages that the member `lower_bounds` names.
@@ -181,14 +178,14 @@ function document.by_rank(report)
 end
 
 --- Returns the changes with the given outcomes, in that order.
----@param report lag.Report|lag.Effect
+---@param report lag.Report
 ---@param outcomes ("slower"|"faster"|"same"|"cannot tell")[]
 ---@return table[]
 function document.changes(report, outcomes)
   local changes = {}
-  for _, outcome in ipairs(outcomes) do
+  for _, wanted in ipairs(outcomes) do
     for _, change in ipairs(report.changes) do
-      if change.outcome == outcome then changes[#changes + 1] = change end
+      if change.outcome == wanted then changes[#changes + 1] = change end
     end
   end
   return changes

@@ -1,7 +1,7 @@
 -- A report over many runs as a comment on a pull request.
 local answer = require "reports.lag.answer"
+local comparison_view = require "reports.lag.comparison_view"
 local document = require "reports.lag.document"
-local effect = require "reports.lag.effect"
 local grid = require "reports.lag.grid"
 local list = require "sim.base.lua.list"
 local remarks = require "reports.run.remarks"
@@ -18,6 +18,7 @@ local COMMAND_MAX = 4000 -- A longer command is omitted from the pull request co
 local INLINE_MAX = 1000 -- the limit for a command or a reason inside a sentence
 local WARNINGS_MAX = 6000 -- character limit for the warnings above the verdict, and separately for those below
 local CONCLUSIONS_MAX = 12000 -- characters for the conclusions of studies
+local UNCHANGED_MAX = 6 -- Further tables of a comparison are shown only if they have a change.
 local HEADINGS_MAX = 4000 -- characters reserved for the text between tables
 
 local function add_warnings(paragraphs, report, is_first)
@@ -51,9 +52,9 @@ local function add_conclusions(paragraphs, report)
   end
 end
 
---- Returns everything that precedes the tables.
+--- Returns the paragraphs that accompany the tables.
 local function render_summary(report)
-  local paragraphs, copies = {}, words.answer(report, report.totals)
+  local paragraphs = {}
   local function add(template, text)
     if text then table.insert(paragraphs, template:format(text)) end
   end
@@ -66,25 +67,18 @@ local function render_summary(report)
   add_warnings(paragraphs, report, true)
   add("**%s**", words.limits(report))
   if report.comparison then
-    add("**Replication lag: %s**", words.verdicts(report))
-    add("%s.", (effect.sentence(assert(effect.of_report(report)), grid.code)))
     add("**Warning:** %s.", words.weak_gates(report.comparison, grid.code))
     add("%s", words.counted_otherwise(report.changes))
     add("What differs: %s", grid.code(words.differences(report)))
-  elseif report.sides then
-    add("%s", ("**%s.** %s"):format(effect.sentence(report.sides, grid.code)))
+    add("%s", report.comparison.has_metric_gates and words.COMPARED_VALUES)
   end
   add("**Overloaded.** %s", varied_words.overload(report, report.scenarios, grid.code))
   add_conclusions(paragraphs, report)
-  if report.comparison then
-    add("%s", words.unmatched(report.comparison))
-    add("After the change: %s", copies)
-    add("%s", words.COMPARED_VALUES)
-  elseif not report.is_study then
+  if not (report.comparisons[1] or report.is_study) then
     for _, row in ipairs(words.outcome(report.scenarios, grid.code)) do
       add("- **" .. row[1] .. "** %s", row[2][1])
     end
-    add("**Replication lag.** %s", copies)
+    add("**Replication lag.** %s", words.answer(report, report.totals))
   end
   add_warnings(paragraphs, report, false)
   add("release %s\n\n", grid.code(remarks.release(report.remarks)))
@@ -92,16 +86,20 @@ local function render_summary(report)
 end
 
 local function choose_tables(report)
-  local parts = {}
-  if report.unmet[1] then parts[1] = { grid = tables.unmet_limits(report) } end
-  if report.comparison then parts[#parts + 1] = { grid = tables.changes(report) } end
+  local parts = list.map(comparison_view.tables(report), function(each, index)
+    return index > 1 and (each.is_notable or index <= UNCHANGED_MAX) and each
+  end)
+  if report.unmet[1] then parts[#parts + 1] = { grid = tables.unmet_limits(report) } end
+  if report.comparison and report.comparison.has_metric_gates then
+    parts[#parts + 1] = { grid = tables.changes(report) }
+  end
   if report.is_side_by_side then parts[#parts + 1] = { grid = tables.side_by_side(report) } end
   for _, study in ipairs(report.by and {} or report.studies) do
     parts[#parts + 1] =
       { heading = varied_words.title(study), grid = varied_words.table(study, false) }
   end
   for _, by in ipairs(tables.by(report)) do parts[#parts + 1] = by end
-  if report.by or report.is_study then return parts end
+  if report.by or report.is_study or report.comparison then return parts end
   if report.has_clients then
     parts[#parts + 1] = { grid = tables.clients(report, false) }
   end
@@ -132,7 +130,8 @@ local function trim_tables_to_fit(parts, room)
 end
 
 local function worst_command(report)
-  local command = (report.ranked[1] or report.scenarios[1]).worst["repeat"]
+  local command = (comparison_view.tables(report)[1] or {}).command
+    or (report.ranked[1] or report.scenarios[1]).example["repeat"]
   if not command or #command > COMMAND_MAX then return "" end
   local block = command:find("```", 1, true) and "~~~~~~~~\n%s\n~~~~~~~~\n" or "```sh\n%s\n```\n"
   return "\nReproduce the worst run:\n\n" .. block:format(command)
@@ -177,8 +176,17 @@ local function render_first_tables_only(parts, room)
   return table.concat(blocks, "\n")
 end
 
-local function render(report)
-  local text, parts, command = render_summary(report), choose_tables(report), worst_command(report)
+--- Returns the headline in its template and the first table of a comparison, or nil if nothing is compared.
+local function render_opening(report, made, template)
+  local first = comparison_view.tables(report)[1]
+  local verdict = made.verdict and made.verdict:upper() .. ": " or ""
+  return made.sentence and template:format(verdict .. made.sentence) .. "\n"
+    .. (first and "\n" .. block(first, grid.markdown(first.grid, #first.grid.rows)) or "")
+end
+
+local function render(report, opening)
+  local text = (opening and opening .. "\n" or "") .. render_summary(report)
+  local parts, command = choose_tables(report), worst_command(report)
   local room = CHARACTERS_MAX - COMMAND_MAX - HEADINGS_MAX - grid.width(text)
   if empty_tables_length(parts) <= CHARACTERS_MAX then
     local comment = text .. render_trimmed_tables(parts, room) .. command
@@ -189,7 +197,10 @@ end
 
 ---@param source table the document of report.lua
 ---@return string
-function markdown.render(source) return render(document.load(source)) end
+function markdown.render(source)
+  local report = document.load(source)
+  return render(report, render_opening(report, answer.of(report, grid.code), "**%s**"))
+end
 
 --- Returns report.md, which begins like the page.
 ---@param report lag.Report
@@ -197,8 +208,8 @@ function markdown.render(source) return render(document.load(source)) end
 ---@return string
 function markdown.file(report, pictures)
   local made = answer.of(report, grid.code)
-  local scope = report.window and (" (window %s)"):format(grid.code(report.window)) or ""
-  local parts = { "# " .. (made.sentence or "Replication lag") .. scope, made.remark }
+  local parts = { render_opening(report, made, "# %s") or "# Replication lag" }
+  parts[2] = report.window and ("Only the window %s counts."):format(grid.code(report.window))
   parts[#parts + 1] = select(2, words.verdict(report, report.scenarios))
   parts[#parts + 1] =
     made.sentence and "**Assumed:** " .. answer.assumptions(report, made, grid.code)

@@ -1,6 +1,7 @@
 -- Writes a report over many runs as files that open offline: index.html, a page for each scenario, report.csv,
 -- and report.md with its pictures.
 local answer = require "reports.lag.answer"
+local comparison_view = require "reports.lag.comparison_view"
 local csv = require "reports.lag.csv"
 local delays = require "reports.run.delays"
 local document = require "reports.lag.document"
@@ -53,25 +54,21 @@ local function put_course(page, made, key, output, suffix)
   page:paragraph("soft", plots.caption(made.sides, key))
 end
 
---- Names the settings whose runs failed, unless all did, and gives one reason.
-local function explain_failures(scenarios)
-  local names = list.map(scenarios, function(each) return next(each.troubles) and each.name end)
-  local failures = words.failures(scenarios)
-  local reason = failures[1] and failures[#failures].reason
-  local where = names[1] and #names < math.min(#scenarios, 4)
-    and " This happened only in " .. table.concat(names, ", ") .. "." or ""
-  return where .. (reason and " One reason: " .. reason or "")
-end
-
---- Begins the page of a comparison. Whether the runs passed is another question, and has its own line.
+--- Begins the page of a comparison with its headline, first table and chart. Whether the runs passed follows them.
 local function write_effect(page, report, made, output)
   local verdict, reason = words.verdict(report, report.scenarios)
-  page:put("<h1>%s</h1>\n", made.sentence)
-  page:paragraph(nil, made.remark)
-  if verdict == "pass" and not report.comparison then verdict = words.origin(report.scenarios) end
-  page:put("<p>%s %s%s</p>\n", html.verdict(verdict), reason, explain_failures(report.scenarios))
-  for _, text in ipairs(remarks.warnings(report.remarks, true)) do page:paragraph("warn", text) end
+  local first = not made.study and comparison_view.tables(report)[1]
+  local badge = made.verdict and html.fragment("%s ", html.verdict(made.verdict))
+  page:put("<h1>%s%s</h1>\n", badge or "", made.sentence)
+  page:put('<div class="opening%s"><div>\n', first and " beside" or "")
+  page:paragraph("soft", first and first.heading or nil)
+  grid.put(page, first and first.grid or varied_words.table(assert(made.study), true))
+  page:put("</div><div>\n")
   put_course(page, made, made.delay, output, "")
+  page:put("</div></div>\n")
+  if verdict == "pass" then verdict = words.origin(report.scenarios) end
+  page:put("<p>%s %s</p>\n", made.verdict and "" or html.verdict(verdict), reason)
+  for _, text in ipairs(remarks.warnings(report.remarks, true)) do page:paragraph("warn", text) end
   page:rows { { "what differs", { report.comparison and words.differences(report) } },
     { "assumed", { answer.assumptions(report, made, tostring) } } }
 end
@@ -121,12 +118,13 @@ local function write_failures(page, scenarios)
   end
 end
 
---- Adds the sentences on both delays, and the charts that the page does not have yet.
+--- Adds the sentence on lag, and the charts that the page does not have yet.
 local function write_delays(page, report, scenarios, made, output, suffix)
   local totals = #scenarios == 1 and scenarios[1] or report.totals
-  local sentences = { lag = words.answer(report, totals) }
   for _, key in ipairs { made.delay, made.delay == "lag" and "visible" or "lag" } do
-    if #scenarios == 1 or not report.is_study then page:paragraph("answer", sentences[key]) end
+    if key == "lag" and not made.sentence then
+      page:paragraph("answer", words.answer(report, totals))
+    end
     if not made.sentence or key ~= made.delay then put_course(page, made, key, output, suffix) end
     gnuplot.put_figure(page, output, ("%s/%s-percentiles%s"):format(output.folder, key, suffix),
       ("The %s by percentile. The tables have the numbers."):format(delays[key].name))
@@ -146,30 +144,23 @@ end
 local function write_worst_run(page, report, scenario, output)
   if scenario.seeds == 0 then return end
   if scenario.seeds > 1 then
-    page:put("<h2>The run with the greatest lag: %s</h2>\n", words.worst_run(scenario))
-    if scenario.slowest_s == math.huge then
-      page:put("<p>Some of its copies never arrived. ")
-    elseif scenario.slowest_s then
-      page:put("<p>Its slowest copy took %s. ", words.estimate(scenario.lag.max))
-    else
-      page:put("<p>It replicated no file. ")
-    end
+    page:put("<h2>The worst run: %s</h2>\n", words.worst_run { worst = scenario.example })
+    page:rows(outcome.rows(scenario.example.outcome or {}))
     if scenario.seeds >= report.seeds_min then -- "rule of three": an event unseen in n runs has probability below 3/n
-      page:put("Given %d runs, up to %.2g %% of other random seeds could give a worse one \z
-        (95 %% confidence). ", scenario.seeds, 300 / scenario.seeds)
+      page:put("<p>Given %d runs, up to %.2g %% of other random seeds could give a worse one \z
+        (95 %% confidence).</p>\n", scenario.seeds, 300 / scenario.seeds)
     end
-    page:put("</p>\n")
   end
   page:paragraph("soft", report.window and "The timeline shows the whole run.")
   report.warning = reruns.put(page, scenario, output) or report.warning
   if scenario.seeds > 1 or not scenario.is_traced then
     page:put("<p>%s:</p>\n<pre>%s</pre>\n",
       scenario.is_traced and "Report on it alone" or "Reproduce it",
-      scenario.worst["repeat"] or "(not known)")
+      scenario.example["repeat"] or "(not known)")
   end
-  if scenario.baseline and scenario.baseline.worst then
+  if scenario.baseline and scenario.baseline.example then
     page:put("<p>Reproduce the baseline's run:</p>\n<pre>%s</pre>\n",
-      scenario.baseline.worst["repeat"])
+      scenario.baseline.example["repeat"])
   end
 end
 
@@ -210,34 +201,27 @@ end
 local function scenario_page(report, scenario, output)
   local page = html.page()
   write_header(page, report, { scenario }, scenario.remarks)
-  write_delays(page, report, { scenario }, answer.of_scenario(report, scenario), output,
+  write_delays(page, report, { scenario }, answer.of_scenario(scenario), output,
     report.scenarios[2] and "-" .. scenario.index or "")
   write_failures(page, { scenario })
   write_scenario_details(page, report, scenario, output)
   return page
 end
 
-local WORST_SCENARIOS_MAX = 5
-
-local function write_worst_scenarios(page, report)
-  if #report.scenarios == 1 or #report.ranked == 0 then return end
-  page:put("<h2>The slowest scenarios</h2>\n<section><ul>\n")
-  for rank = 1, math.min(#report.ranked, WORST_SCENARIOS_MAX) do
-    local scenario = report.ranked[rank]
-    page:put('<li><a href="%s">%s</a>: %s</li>\n', scenario.page, scenario.name,
-      words.answer(report, scenario))
+--- Adds the tables that the top of the page does not have.
+local function write_comparisons(page, report, made)
+  for index, each in ipairs(comparison_view.tables(report)) do
+    if index > 1 or made.study then
+      page:put("<h2>%s</h2>\n", each.heading)
+      grid.put(page, each.grid)
+    end
+    page:rows { { "reproduce", { each.command }, is_command = true } }
   end
-  page:put("</ul></section>\n")
-end
-
-local function write_comparison(page, report)
-  page:put("<h2>What changed: %s</h2>\n", words.verdicts(report))
-  page:paragraph("soft", 'Each run is compared with the earlier run of the same seed. A metric is \z
-    slower or faster only if its whole 95 % confidence interval lies beyond the limit.')
-  grid.put(page, tables.changes(report))
-  page:paragraph("soft", words.COMPARED_VALUES)
-  page:paragraph("soft", words.wall_time(report.comparison))
-  page:paragraph("soft", words.unmatched(report.comparison))
+  if report.comparison and report.comparison.has_metric_gates then
+    page:put("<h2>Gates on single metrics</h2>\n")
+    grid.put(page, tables.changes(report))
+    page:paragraph("soft", words.COMPARED_VALUES)
+  end
 end
 
 local function write_overview(page, report, made, output)
@@ -254,8 +238,8 @@ local function write_overview(page, report, made, output)
   if report.has_clients then
     page:put("<h2>What clients saw</h2>\n")
     grid.put(page, tables.clients(report, true))
-    page:paragraph("soft", '"Visible" is the time from the acknowledgement of a write until a \z
-      node can return its rows. Outages are those of the worst run.')
+    page:paragraph("soft", '"Per node" is the time from the acknowledgement of a write until a \z
+      node can return its rows. Outages and counts are those of the worst run.')
   end
   page:put("<h2>Scenarios</h2>\n")
   grid.put(page, tables.scenarios(report, true))
@@ -272,13 +256,12 @@ local function index_page(report, made, output)
   end
   page:paragraph(#report.exceeded > 0 and "bad" or nil, words.limits(report))
   if report.unmet[1] then grid.put(page, tables.unmet_limits(report)) end
-  if report.comparison then write_comparison(page, report) end
-  varied_page.put(page, report, output)
+  write_comparisons(page, report, made)
+  varied_page.put(page, report, output, made.study)
   write_delays(page, report, report.scenarios, made, output, "")
   if made.sentence then write_header(page, report, report.scenarios, report.remarks, true) end
   write_failures(page, report.scenarios)
   if report.is_study then return page end
-  write_worst_scenarios(page, report)
   if is_single_run(report) then
     write_scenario_details(page, report, report.scenarios[1], output)
   else
@@ -315,7 +298,7 @@ function pages.write(source, output)
   local script, made = gnuplot.script(output), answer.of(report, tostring)
   plots.draw(script, made.sides, "", report.window ~= nil)
   for index, scenario in ipairs(report.scenarios[2] and report.scenarios or {}) do
-    plots.draw(script, answer.of_scenario(report, scenario).sides, "-" .. index,
+    plots.draw(script, answer.of_scenario(scenario).sides, "-" .. index,
       report.window ~= nil)
   end
   varied_page.draw(script, report)

@@ -5,6 +5,7 @@ local gnuplot = require "reports.run.gnuplot"
 local list = require "sim.base.lua.list"
 local palette = require "reports.run.palette"
 local percentiles = require "reports.run.percentiles"
+local words = require "reports.lag.words"
 
 local plots = {}
 
@@ -69,16 +70,19 @@ local function place_marks(curves, numbers, from_s, to_s, variant)
 end
 
 local function draw_course(script, name, curves, is_window)
-  local from_s, to_s, values = is_window and math.huge or 0, 0, {}
+  local from_s, to_s, values, nevers = is_window and math.huge or 0, 0, {}, {}
   local slowest = 1 -- The marks of this curve continue through the chart.
   for index, curve in ipairs(curves) do
-    local rows, peak = curve.points.rows, curve.points.peak
-    if peak.wait_s > curves[slowest].points.peak.wait_s then slowest = index end
+    local rows, peak_s, never_runs = curve.points.rows, curve.points.peak_s, curve.points.never_runs
+    if peak_s > curves[slowest].points.peak_s then slowest = index end
     from_s, to_s = math.min(from_s, 0.99 * rows[1][1]), math.max(to_s, 1.02 * rows[#rows][1])
     for _, mark in ipairs(is_window and {} or curve.marks) do to_s = math.max(to_s, mark.at_s) end
     for _, row in ipairs(rows) do list.extend(values, { table.unpack(row, 2) }) end
-    curve.peak = ("typical peak: %s, at %s")
-      :format(format.seconds(peak.wait_s), format.rough_seconds(peak.at_s))
+    for _, at_s in ipairs(curve.points.never_s) do
+      nevers[#nevers + 1], values[#values + 1] = { at = at_s, lane = index }, math.huge
+    end
+    curve.peak = "typical peak: " .. format.seconds(peak_s)
+      .. (never_runs > 0 and "; never in " .. words.counted(never_runs, "run") or "")
   end
   local place = percentiles.delay_axis(script, values, true)
   script:line("$course << EOD")
@@ -90,6 +94,7 @@ local function draw_course(script, name, curves, is_window)
   end
   script:line("EOD\nfrom_s = %.6e\nto_s = %.6e\nslowest = %d", from_s, to_s, slowest)
   script:columns("curve", curves, { "name", "peak", "colour", "dash" })
+  script:columns("never", nevers, { "at", "lane" })
   local numbers, texts = number_marks(curves)
   for _, variant in ipairs(VARIANTS) do
     local marks = place_marks(curves, numbers, from_s, to_s, variant)
@@ -128,8 +133,8 @@ function plots.caption(sides, key)
   local spans = list.group(list.map(curves_of(sides, key, "course"),
     function(curve) return format.seconds(curve.points.span_s) end), tostring)
   local parts = { spans[1] and ("Each point is the longest wait of the %s in the %s before it. \z
-    A line ends with its load. The typical peak, and the time of any numbered stop or fault, are \z
-    medians over the seeds.")
+    A dot marks waits that never ended in some run. A line ends with its load. The typical \z
+    peak, and the time of any numbered stop or fault, are medians over the seeds.")
     :format(key == "lag" and "copies due" or "writes acknowledged",
       table.concat(list.map(spans, function(alike) return alike[1] end), " or ")) }
   parts[#parts + 1] = absent[1] and ("%d of %d settings have no curve over time, because traces \z

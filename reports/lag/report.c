@@ -31,6 +31,23 @@ static bool parse_percentage(const char *text, double *factor_out)
     return strspn(text, "0123456789.") > 0 && strcmp(end, "%") == 0 && isfinite(*factor_out);
 }
 
+/* Parses "all", or a gate on a row of figures.lua that is not a metric. Changes `why` only if it knows the name. */
+static json_t *parse_row_gate(const char *text, char why[SIM_LIMIT_NOTE_BYTES])
+{
+    const size_t length = strcspn(text, "=");
+    char *unit = sim_lua_text("reports.lag.figures", "unit", json_stringn_nocheck(text, length));
+    const bool is_row = unit[0] != '\0' && text[length] == '=';
+    double factor = 1;
+    free(unit);
+    if (strcmp(text, "all") == 0 || (is_row && parse_percentage(text + length + 1, &factor))) {
+        return json_pack("{ss% sf}", "figure", text, length, "share", factor - 1);
+    }
+    if (is_row) {
+        snprintf(why, SIM_LIMIT_NOTE_BYTES, "the limit is not a percentage such as 5%%");
+    }
+    return NULL;
+}
+
 json_t *many_gate_parse(const char *text, char note_out[REPORT_NOTE_BYTES])
 {
     char why[SIM_LIMIT_NOTE_BYTES];
@@ -39,7 +56,8 @@ json_t *many_gate_parse(const char *text, char note_out[REPORT_NOTE_BYTES])
     double factor;
     const char *value = sim_limit_parse_name(text, &measure, why);
     if (value == NULL) {
-        return refuse_option("--gate", text, why, note_out);
+        json_t *gate = parse_row_gate(text, why);
+        return gate != NULL ? gate : refuse_option("--gate", text, why, note_out);
     }
     const bool takes_percentage = sim_measure_unit(measure) != SIM_UNIT_COUNT;
     if (takes_percentage && parse_percentage(value, &factor)) {

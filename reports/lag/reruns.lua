@@ -16,7 +16,7 @@ end
 
 --- Returns why the baseline's run cannot be drawn, or nil if it can.
 local function baseline_obstacle(old)
-  if not old.worst then return "it has no run with this seed." end
+  if not old.example then return "it has no run with this seed." end
   if not old.rerun_folder then return old.rerun_problem or "its run could not be reproduced." end
   if old.is_rerun_exact then return nil end
   return "this replisim does not reproduce its run, because the program or the scenario has \z
@@ -48,7 +48,7 @@ function reruns.put(page, scenario, output)
   end
   local warning = script:run()
   for index, side in ipairs(warning and {} or sides) do
-    if old then page:put("<h3>%s: seed %s</h3>\n", side.title, tostring(scenario.worst.seed)) end
+    if old then page:put("<h3>%s: seed %s</h3>\n", side.title, tostring(scenario.example.seed)) end
     timeline_plot.put(page, output, side.figure)
     page:paragraph("soft", index == #sides and side.figure.about or nil)
   end

@@ -50,10 +50,14 @@ local function find(group, kind, name)
   end
 end
 
+-- A real node has these off by default.
+local SIMULATED_DEFAULTS = { enabled = "true", replication_enabled = "true" }
+
 --- Results without a release are old and do not record the keys that the scenario set, so no default applies to them.
 local function find_or_default(group, kind, name)
+  local default = SIMULATED_DEFAULTS[name] or native.config_defaults[name]
   return find(group, kind, name)
-    or kind == "config" and find(group, "origin", "release") and native.config_defaults[name] or nil
+    or kind == "config" and find(group, "origin", "release") and default or nil
 end
 
 --- Returns the value of a parameter, of a configuration key, or of "release", "nodes" or "replisim".

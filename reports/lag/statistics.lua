@@ -94,7 +94,8 @@ end
 
 --- Returns the two-sided p-value of Wilcoxon's signed-rank test. Differences of 0 are ignored.
 ---@param differences number[]
----@return number
+---@return number probability
+---@return number direction has the sign of the differences with the greater sum of ranks
 function statistics.wilcoxon(differences)
   local sizes, ranks, positive, all, squares = {}, {}, 0, 0, 0.0
   for _, difference in ipairs(differences) do
@@ -109,9 +110,10 @@ function statistics.wilcoxon(differences)
     end
   end
   if #ranks > EXACT_MAX then
-    return normal_p_value((positive - all / 2) / math.sqrt(squares / 4))
+    return normal_p_value((positive - all / 2) / math.sqrt(squares / 4)), positive - all / 2
   end
-  return math.min(1.0, 2 * subset_sum_probability(ranks, math.min(positive, all - positive)))
+  return math.min(1.0, 2 * subset_sum_probability(ranks, math.min(positive, all - positive))),
+    positive - all / 2
 end
 
 --- Returns the two-sided p-value of the Mann-Whitney test for two unpaired samples.

@@ -70,6 +70,13 @@ local function if_known(key, show)
   return function(scenario) return scenario[key] and show(scenario[key]) or "not known" end
 end
 
+--- Counts the writes of the worst run. Older results have only the samples of all runs.
+local function never_visible_cell(scenario)
+  local writes, samples = scenario.outcome.never_visible, (scenario.visible or {}).missing
+  if writes then return failure_count_cell(writes.worst) end
+  return samples and bad_if(samples > 0, words.counted(samples, "sample")) or "not known"
+end
+
 --- Returns the titles and cell functions of what clients saw. A problem that no scenario measured is omitted.
 local function client_rows(scenarios)
   local rows = list.map(clients.PROBLEMS, function(kind)
@@ -80,9 +87,9 @@ local function client_rows(scenarios)
           words.value(found.max, kind.is_count and "count" or "seconds", found.is_lower_bound))
       end) }
   end)
-  return { { "never visible", if_known("visible", member("missing", failure_count_cell)) },
-    { "visible max", if_known("visible", worst) }, { "visible p99", if_known("visible", p99) },
-    { "visible p50", if_known("visible", p50) }, table.unpack(rows) }
+  return { { "never visible", never_visible_cell },
+    { "per node max", if_known("visible", worst) }, { "per node p99", if_known("visible", p99) },
+    { "per node p50", if_known("visible", p50) }, table.unpack(rows) }
 end
 
 --- Returns the table of the time until writes were visible, and of the outages in the worst run.

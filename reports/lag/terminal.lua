@@ -1,9 +1,9 @@
 -- The summary of a report over many runs on the terminal. The conclusion comes first.
 local answer = require "reports.lag.answer"
 local clients = require "reports.run.clients"
+local comparison_view = require "reports.lag.comparison_view"
 local delays = require "reports.run.delays"
 local document = require "reports.lag.document"
-local effect = require "reports.lag.effect"
 local grid = require "reports.lag.grid"
 local list = require "sim.base.lua.list"
 local outcome = require "reports.run.outcome"
@@ -122,8 +122,8 @@ local function print_scenario(screen, report, scenario)
       scenario.ready_stalest and ", by up to " .. words.seconds(scenario.ready_stalest) or "",
       scenario.is_stalest_open and " or more" or "")
   end
-  if scenario.copies > 0 then
-    screen.line("  worst run    %s", scenario.worst["repeat"] or "not known")
+  if scenario.copies > 0 or scenario.example.outcome then
+    screen.line("  worst run    %s", scenario.example["repeat"] or "not known")
   end
   for index, note in ipairs(scenario.notes) do
     screen.line("  %-12s %s", index == 1 and "note" or "", note)
@@ -155,18 +155,32 @@ local function print_failures_and_limits(screen, report)
   end
 end
 
+--- Of many tables, only the first and those with a change are printed.
+local function print_comparisons(screen, report)
+  local all, omitted = comparison_view.tables(report), 0
+  for index, each in ipairs(all) do
+    if index == 1 or each.is_notable or #all <= DESCRIBED_MAX then
+      screen.line("\n%s", each.heading)
+      screen.grid(each.grid)
+      if each.command then screen.line("reproduce: %s", each.command) end
+    else
+      omitted = omitted + 1
+    end
+  end
+  if omitted > 0 then screen.line("\nNo change in %d more; --json lists all.", omitted) end
+  if all[1] then screen.line("") end
+end
+
 local function print_changes(screen, report)
+  if report.comparison.has_metric_gates then
+    screen.grid(tables.changes(report))
+    screen.line("\n%s", words.COMPARED_VALUES)
+  end
   local wall_time = words.wall_time(report.comparison)
-  local unmatched = words.unmatched(report.comparison)
-  screen.line("Replication lag: %s", words.verdicts(report))
-  screen.line("%s.", wrap((effect.sentence(assert(effect.of_report(report)), tostring))))
-  screen.line("What differs: %s\n", words.differences(report))
-  screen.grid(tables.changes(report))
-  screen.line("\n%s", words.COMPARED_VALUES)
   local counted_otherwise = words.counted_otherwise(report.changes)
+  screen.line("What differs: %s", words.differences(report))
   if counted_otherwise then screen.line("%s", wrap(counted_otherwise)) end
   if wall_time then screen.line("%s", wall_time) end
-  if unmatched then screen.line("%s", unmatched) end
 end
 
 local function print_studies(screen, report)
@@ -191,17 +205,19 @@ end
 function terminal.render(source)
   local report = document.load(source)
   local screen = new_screen(report.colours)
-  print_failures_and_limits(screen, report)
-  if report.comparison then print_changes(screen, report) end
-  if report.sides then
-    local sentence, remark = effect.sentence(report.sides, tostring)
-    screen.line("%s\n%s", wrap(sentence .. "."), wrap("  " .. remark))
+  local made = answer.of(report, tostring)
+  if made.sentence and not made.study then
+    screen.line("%s", made.verdict and made.verdict:upper() .. "  " .. made.sentence
+      or wrap(made.sentence))
+    print_comparisons(screen, report)
   end
+  if report.comparison then print_changes(screen, report) end
+  print_failures_and_limits(screen, report)
   print_studies(screen, report)
-  local prefix = report.comparison and "After the change: " or ""
-  if not report.is_study then
+  if made.study then print_comparisons(screen, report) end
+  if not made.sentence then
     print_outcome(screen, report.scenarios)
-    screen.line("%s%s", prefix, words.answer(report, report.totals))
+    screen.line("%s", words.answer(report, report.totals))
   end
   print_warnings(screen, report, false)
   screen.line("release  %s", remarks.release(report.remarks))
@@ -213,6 +229,7 @@ function terminal.render(source)
     screen.line("\n%s", by.heading)
     screen.grid(by.grid, 1)
   end
+  if report.comparison then return table.concat(screen.lines, "\n") .. "\n" end
   local is_long = #report.scenarios > DESCRIBED_MAX
   if is_long and not report.by and not report.is_study then
     if report.has_clients then

@@ -2,7 +2,6 @@
 -- the highest load that is sustained and its limit. For any other key, they say which value has the least delay.
 local compare = require "reports.lag.compare"
 local document = require "reports.lag.document"
-local effect = require "reports.lag.effect"
 local list = require "sim.base.lua.list"
 
 local varied = {}
@@ -46,7 +45,6 @@ local varied = {}
 ---@field points lag.Point[]
 ---@field capacities lag.Capacity[]
 ---@field choices lag.Choice[]
----@field effects lag.Effect[] one for each key and value of the other key
 
 local NEAR_SHARE = 0.8 -- A resource that is this busy, relative to the limit, is named too.
 
@@ -203,53 +201,13 @@ local function is_plainly_slower(point, other)
     and load_of(point, "growing_runs") == point.scenario.seeds
 end
 
---- More healthy pods lower every percentile, although no pod gets its data sooner.
-local function is_diluted(old, new)
-  local longest = quantiles_of({ old, new }, "visible", "max")
-    or quantiles_of({ old, new }, "lag", "max")
-  if not longest or #old.scenario.nodes == #new.scenario.nodes then return false end
-  return math.max(table.unpack(longest)) <= 1.1 * math.min(table.unpack(longest))
-end
-
-local function compare_points(old, new)
-  local changes = compare.groups(old.group, new.group)
-  for _, change in ipairs(changes) do
-    if change.outcome == "cannot tell" and change.figure:find("%.p%d+$")
-      and not change.undecided then
-      local outcome = change.pooled_now > change.pooled_before and "slower" or "faster"
-      local is_plain =
-        { slower = is_plainly_slower(new, old), faster = is_plainly_slower(old, new) }
-      if is_plain[outcome] then
-        change.outcome, change.verdict, change.seeds_needed = outcome, outcome, 0
-      end
-    end
-  end
-  return changes
-end
-
---- Compares the two points of a series whose delays differ most, in their own order.
----@param series lag.Point[]
----@param key integer
----@param name string
----@return lag.Effect
-local function find_effect(series, key, name)
-  local old, new, widest = series[1], series[#series], 0
-  for _, delay in ipairs { "visible", "lag" } do
-    for _, quantile in ipairs { "p99", "p50" } do
-      local values, low, high = quantiles_of(series, delay, quantile) or { 0 }, 1, 1
-      for at, value in ipairs(values) do
-        low, high = value < values[low] and at or low, value > values[high] and at or high
-      end
-      local size = effect.size(delay, values[low], values[high])
-      if size > widest then
-        old, new, widest = series[math.min(low, high)], series[math.max(low, high)], size
-      end
-    end
-  end
-  return { key = name, with = old.values[3 - key], old = name .. "=" .. old.values[key],
-    new = name .. "=" .. new.values[key], changes = compare_points(old, new),
-    old_value = old.values[key], is_diluted = is_diluted(old, new),
-    indexes = list.map(series, function(point) return point.index end) }
+--- Matches each value of a key with its first.
+local function match_with_first(series, key, name)
+  local indexes = list.map(series, function(point) return point.index end)
+  return list.map(series, function(point, at)
+    return at > 1 and { old = series[1].group, new = point.group, indexes = indexes,
+      old_name = name .. "=" .. series[1].values[key], new_name = point.values[key] }
+  end)
 end
 
 ---@param all lag.Point[]
@@ -296,18 +254,21 @@ end
 
 ---@param points lag.Point[]
 ---@param keys string[]
+---@param matches lag.Match[] gets those along each key, unless a capacity describes it
 ---@return lag.Study
-local function new_study(points, keys)
+local function new_study(points, keys, matches)
   local first = assert(points[1].scenario)
   local study = { scenario = first.base_name, params = first.params, keys = keys, points = points,
-    load_key = find_load_key(points, #keys), capacities = {}, choices = {}, effects = {} }
+    load_key = find_load_key(points, #keys), capacities = {}, choices = {} }
   for key, name in ipairs(keys) do
     for _, series in ipairs(document.series(points, key)) do
-      study.effects[#study.effects + 1] = series[2] and find_effect(series, key, name)
       if key == study.load_key then
         study.capacities[#study.capacities + 1] = find_capacity(series, key)
       else
         study.choices[#study.choices + 1] = find_best(series, key, name)
+      end
+      if key ~= study.load_key or not study.capacities[1] then
+        list.extend(matches, match_with_first(series, key, name))
       end
     end
   end
@@ -319,8 +280,9 @@ end
 ---@param results lag.Results
 ---@param scenarios lag.Scenario[] the summaries of its groups
 ---@return lag.Study[]
+---@return lag.Match[]
 function varied.studies(results, scenarios)
-  local keys, points = results.varied, {}
+  local keys, points, matches = results.varied, {}, {}
   for index, group in ipairs(#keys <= 2 and keys[1] ~= "label" and results.groups or {}) do
     local values = list.map(group.varied, function(key) return not key.is_unset and key.value end)
     if keys[1] and #values == #keys and #group.runs > 0 then
@@ -331,8 +293,8 @@ function varied.studies(results, scenarios)
   local of_scenarios =
     list.group(points, function(point) return point.group.path .. "\n" .. point.group.params end)
   return list.map(of_scenarios, function(found)
-    return #found > 1 and new_study(found, table.move(keys, 1, #keys, 1, {}))
-  end)
+    return #found > 1 and new_study(found, table.move(keys, 1, #keys, 1, {}), matches)
+  end), matches
 end
 
 return varied

@@ -162,23 +162,23 @@ end
 ---@param page html.Page
 ---@param report lag.Report
 ---@param output report.Output
-function varied_page.put(page, report, output)
+---@param shown lag.Study? the one whose table the page has already
+function varied_page.put(page, report, output, shown)
   for index, study in ipairs(report.studies) do
     if report.studies[2] or not report.is_study then
       page:put("<h2>%s%s</h2>\n", varied_words.title(study),
         study.params == "" and "" or ", " .. study.params)
     end
-    grid.put(page, varied_words.table(study, true))
-    page:paragraph("soft", "Each value links to its details, and to the timeline of its worst run.")
-    -- The top of the page says all that there is to say about two values.
-    local is_said = #report.scenarios == 2 and report.is_study and not study.load_key
-    for _, sentences in ipairs(is_said and {} or varied_words.conclusions(study, tostring)) do
+    if study ~= shown then grid.put(page, varied_words.table(study, true)) end
+    page:paragraph("soft", '"Per node" is the time until one node can return a write. Each value \z
+      links to its details, and to the timeline of its worst run.')
+    for _, sentences in ipairs(varied_words.conclusions(study, tostring)) do
       page:put('<p class="answer"><strong>%s</strong> %s</p>\n', sentences[1],
         table.concat(sentences, " ", 2))
     end
     for _, measure in ipairs(MEASURES) do
       gnuplot.put_figure(page, output, output.folder .. "/" .. plot_name(index, measure),
-        title_of(study, measure) .. " for each value. The table below has the numbers.")
+        title_of(study, measure) .. " for each value. The table has the numbers.")
     end
     if #study.points > 2 then put_legend(page, study) end
     page:rows { { "note", { varied_words.note(report, study) } } }

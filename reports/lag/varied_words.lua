@@ -1,10 +1,10 @@
 -- Puts overload and the conclusions of varied.lua into sentences and a table.
 local clients = require "reports.run.clients"
-local effect = require "reports.lag.effect"
 local format = require "sim.base.lua.format"
 local grid = require "reports.lag.grid"
 local list = require "sim.base.lua.list"
 local load = require "reports.run.load"
+local outcome = require "reports.run.outcome"
 local words = require "reports.lag.words"
 
 local varied_words = {}
@@ -113,46 +113,6 @@ local function describe_capacity(study, capacity, quote)
   return parts
 end
 
-local function list_values(values, quote)
-  return table.concat(list.map(values, quote), ", ")
-end
-
---- Compares each value with the one whose delay is lowest.
-local function describe_ranking(choice, quote)
-  local parts = list.map(choice.others, function(other)
-    local factor, size = other.factor or math.huge, "higher"
-    if other.outcome ~= "slower" then
-      size = other.outcome == "same" and "within 5 %" or "not clearly different"
-    elseif factor < math.huge then
-      size = factor >= 2 and ("%.3g times as high"):format(factor)
-        or load.percent(factor - 1) .. " higher"
-    end
-    return ("%s with %s"):format(size, quote(other.value))
-  end)
-  return ("Compared with %s, %s is %s.")
-    :format(quote(choice.value), choice.figure:gsub("%.", " "), table.concat(parts, ", and "))
-end
-
---- No value is called the best, because a key such as the number of readers has other purposes than a low delay.
----@param study lag.Study
----@param compared lag.Effect
----@param quote lag.Quote
----@return string[]
-local function describe_effect(study, compared, quote)
-  local sentence, remark = effect.sentence(compared, quote)
-  local parts = { sentence .. ".", remark ~= "" and remark or nil }
-  for _, choice in ipairs(study.choices) do
-    if choice.key == compared.key and choice.with == compared.with then
-      parts[#parts + 1] = choice.others[2] and describe_ranking(choice, quote)
-      parts[#parts + 1] = choice.excluded[1] and ("Runs failed or lost files with %s.")
-        :format(list_values(choice.excluded, quote))
-      parts[#parts + 1] = choice.overloaded[1] and ("The cluster is overloaded with %s.")
-        :format(setting(choice.key, table.concat(choice.overloaded, ","), quote))
-    end
-  end
-  return parts
-end
-
 --- Returns the conclusions of a study, each as a list of sentences. One that holds for several values of the other key
 --- is stated once.
 ---@param study lag.Study
@@ -165,12 +125,6 @@ function varied_words.conclusions(study, quote)
   end)
   if study.load_key and #found == 0 then
     found[1] = { sentences = { "No value is judged for overload, because " .. TOO_SHORT } }
-  end
-  for _, compared in ipairs(study.effects) do
-    if compared.key ~= study.keys[study.load_key] or not study.capacities[1] then
-      found[#found + 1] = { key = study.keys[study.keys[1] == compared.key and 2 or 1],
-        with = compared.with, sentences = describe_effect(study, compared, quote) }
-    end
   end
   local groups = list.group(found, function(each) return table.concat(each.sentences) end)
   local basis =
@@ -232,9 +186,9 @@ local function recovery_cell(scenario)
 end
 
 local function failures_cell(scenario)
-  local parts = list.map({ { scenario.lost_files, "lost" }, { scenario.missing, "missing" },
-    { scenario.missing == 0 and scenario.visible and scenario.visible.missing or 0,
-      "never visible" },
+  local never = outcome.worst(scenario.outcome.never_visible)
+  local parts = list.map({ { scenario.lost_files, "files lost" },
+    { never > 0 and 0 or scenario.missing, "copies missing" }, { never, "never visible in a run" },
     { scenario.failed_runs + scenario.without_result, "failed" } },
     function(row) return row[1] > 0 and words.count(row[1]) .. " " .. row[2] end)
   return parts[1] and bad_if(true, table.concat(parts, ", "))
@@ -266,8 +220,8 @@ local COLUMNS = {
     local bytes_per_s = row.load and row.load.zone_bytes_per_s or 0
     return bytes_per_s > 0 and format.bytes(bytes_per_s) .. "/s"
   end },
-  { "visible p50", function(row) return quantile_cell(row.visible, "p50") end },
-  { "visible p99", function(row) return quantile_cell(row.visible, "p99") end },
+  { "per node p50", function(row) return quantile_cell(row.visible, "p50") end },
+  { "per node p99", function(row) return quantile_cell(row.visible, "p99") end },
   { "lag p99", function(row) return quantile_cell(row, "p99") end },
   { "recovery", function(row) return row.recovery and recovery_cell(row) end },
 }

@@ -32,6 +32,10 @@ do for [i = 1:mark_count] {
     set label mark_text[i] at first mark_at[i], screen y(at_y) left offset 0.3, 0 textcolor rgb curve_colour[mark_lane[i]]
     if (mark_lane[i] == slowest) { set arrow from mark_at[i], graph 0 to mark_at[i], graph 1 nohead back dashtype 3 linecolor rgb fault }
 }
+do for [i = 1:never_count] {
+    set label '' at first never_at[i], never_s * (1.03 - 0.03 * never_lane[i]) front point pointtype 7 pointsize 0.5 \
+        linecolor rgb curve_colour[never_lane[i]]
+}
 do for [i = 1:key_count] {
     set label key_text[i] at screen x(is_narrow ? font : left), y(lane_y(lanes + i) + 0.2 * font) left textcolor rgb soft
 }

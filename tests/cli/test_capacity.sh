@@ -56,7 +56,7 @@ LUA
 
 run run --verbose load.lua --set case=link --out link
 expect 0 '' "overload does not change the verdict"
-[ "$(sed -n 5p out.txt | cut -c1-12)" = "  overloaded" ] || fail "overload does not follow the verdict: $(head -n 5 out.txt)"
+grep -A 1 '^  release' out.txt | grep -q '^  overloaded' || fail "overload does not follow the verdict: $(head -n 5 out.txt)"
 # The link carries 60 %. Once files have waited for 10 s, the other reader sends a few.
 says 'the cluster carried 6[0-7] % of 120 files/min' "10 of 16.8 Mbit/s"
 says 'limit +the link from writer-1 to reader-1 \(10 Mbit/s\)' "a slow link"
@@ -146,19 +146,19 @@ grep -q 'class="verdict [a-z]*">overloaded' plain/index.html || fail "the verdic
 
 far="--set zones=2 --set readers=1 --set zone_latency=50ms --set file_size=64KiB --set rate=8/s --set duration=25s"
 # shellcheck disable=SC2086
-run sweep capacity $far --seeds 1..7 --vary replication_pull_workers=1,4,8 --db workers.db -q
+run sweep capacity $far --seeds 1..8 --vary replication_pull_workers=4,1,8 --db workers.db -q
 run report workers.db
-says 'Compared with [48], .* within 5 % with [48]' "enough workers"
-says 'times as high with 1,' "too few workers"
+sed -n '/=8 against/,/^$/p' out.txt | grep -q '^visible p90 .* same$' || fail "enough workers: $(cat out.txt)"
+says '^visible p90 .* worse$' "too few workers"
 # shellcheck disable=SC2086
 run sweep capacity $far --seeds 1..2 --vary replication_pull_workers=1,4 --db few.db -q
 run report few.db
-says '^replication_pull_workers=4 is faster than 1: ' "overload in every run"
-says 'overloaded with replication_pull_workers=1\.' "overload in every run"
+says '^4 +sustained' "overload in every run"
+says '^1 +growing' "overload in every run"
 run sweep load.lua --set case=link --seeds 1..2 --vary link=50Mbit/s,100Mbit/s --db close.db -q
 run report close.db
-says '^These runs cannot tell whether link=100Mbit/s differs from 50Mbit/s' "two seeds"
-says 'Try [0-9]+' "two seeds"
+says '^From link=50Mbit/s to 100Mbit/s, cannot tell' "two seeds"
+says 'try [0-9]+' "two seeds"
 # shellcheck disable=SC2086
 run run --verbose capacity $far --config replication_pull_workers=1
 says 'advice +Raise replication_pull_workers' "too few workers"

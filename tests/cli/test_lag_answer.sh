@@ -9,12 +9,13 @@ has() { grep -Eq -- "$2" "$1" || fail "$1 lacks $2"; }
 # The README's picture is the one that its command draws.
 # shellcheck disable=SC2046 # a list of words
 run $(sed -n 's/^\$ replisim \(sweep model-rollout .*\)/\1/p' "$sources/README.md")
-has out.txt '^effect: .*=30 is faster than 300: the p99 lag is'
-has lag/index.html '^<h1>[a-z_]*=30 is faster than 300: .* times lower\)</h1>'
+has out.txt '^effect: .*=300 to 30, better: longest wait'
+has lag/index.html '^<h1>From [a-z_]*=300 to 30, better: [a-z, ]*</h1>'
 has lag/index.html '^<p><span class="verdict fail">fail</span> 20 of 20 runs failed'
 has lag/report.md '^!\[.*\]\(over-time.svg\)'
 has lag/percentiles.svg '>99\.9<'
 has lag/over-time.svg '5 stop arc-writer-0'
+has lag/over-time.svg 'never in [0-9]+ runs'
 texts() { grep -o '<text>.*</text>' "$1"; }
 [ "$(texts lag/over-time.svg)" = "$(texts "$sources/docs/over-time.svg")" ] || fail "docs/over-time.svg is outdated"
 
@@ -78,7 +79,7 @@ return { name = "one", closing = "short", params = { rate = "1/s" }, cluster = {
   end }
 END
 run sweep one.lua --vary cluster.readers=2,8 --out kept
-grep -q '^effect: .* same longest wait' out.txt || fail "healthy readers dilute a percentile: $(cat out.txt)"
+grep -q '^effect: .* no significant change' out.txt || fail "healthy readers dilute a percentile: $(cat out.txt)"
 echo notes >kept/report.md
 run sweep one.lua --seeds 1 --set rate=bad --out kept
 run sweep one.lua --seeds 1 --set rate=bad --out kept

@@ -42,7 +42,8 @@ for options in '--seeds 1..7' '--seeds 6' '--seeds 4..7 --set fails=7'; do
     swept=$(percentiles)
     run report a.db
     same "$swept" "$(percentiles)" "$options: the sweep and the report"
-    run report a.db --against a.db
+    sqlite3 a.db "DELETE FROM run WHERE end = 'error'" # Gates refuse such runs.
+    run report a.db --against a.db --gate visible.p50=5% --gate visible.p99=5% --gate lag.p50=5% --gate lag.p99=5%
     same "$swept" "$(compared 2)" "$options: the sweep and the comparison's before"
     same "$swept" "$(compared 3)" "$options: the sweep and the comparison's now"
 done

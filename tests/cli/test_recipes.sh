@@ -111,8 +111,8 @@ for set in good failing wrong; do
 
     script docs/ci/scenarios.yml sweep
     code=0
-    SCENARIOS=set/$set EVENT=pull_request "$shell" -e script.sh >out.txt 2>err.txt || code=$?
-    verdict "$code" "$set, a pull request"
+    SCENARIOS=set/$set "$shell" -e script.sh >out.txt 2>err.txt || code=$?
+    verdict "$code" "$set, a night of a user's scenarios"
     rm sweep.db
 done
 
@@ -131,20 +131,30 @@ install_with()
 install_with release.tar.gz || fail "the installation: $(cat out.txt)"
 [ -x "$(cat path.txt)/replisim" ] || fail "the program is not on the PATH"
 
-# The pull request adds a scenario with a syntax error.
-git init -q repository
-for set in good wrong; do
-    cp -R set/$set/. repository/scenarios
+# sweep_pull_request: commits the repository's files, and runs the workflow's sweeps in it.
+sweep_pull_request()
+{
     git -C repository add .
-    git -C repository -c user.name=test -c user.email=test@example.com commit -qm $set
-done
-script docs/ci/lag.yml sweep
-! "$shell" -e script.sh >out.txt 2>&1 || fail "the workflow passes without scenarios"
+    git -C repository -c user.name=test -c user.email=test@example.com commit -q --allow-empty -m change
+    rm -rf runner/base
+    git -C repository worktree prune
+    script docs/ci/lag.yml sweep
+    (cd repository && "$shell" -e ../script.sh) >out.txt 2>&1 || { rm -f repository/*.db && return 1; }
+    mv repository/*.db .
+    script docs/ci/lag.yml compare
+}
+git init -q repository
+! sweep_pull_request || fail "the workflow passes without scenarios"
 grep -q 'no folder named scenarios' out.txt || fail "no scenarios: $(cat out.txt)"
-(cd repository && "$shell" -e ../script.sh) >out.txt 2>&1 || fail "the sweeps: $(cat out.txt)"
-mv repository/*.db .
+cp -R set/good repository/scenarios
+touch repository/arc.toml repository/arc-release
+! sweep_pull_request || fail "the workflow passes without a release"
+grep -q 'pull request names no release' out.txt || fail "no release: $(cat out.txt)"
+printf '\357\273\27726.09.4\r\n' >repository/arc-release
+! sweep_pull_request || fail "the workflow passes without a release on the base branch"
+cp set/wrong/typo.lua repository/scenarios
+sweep_pull_request || fail "the sweeps: $(cat out.txt)"
 
-script docs/ci/lag.yml compare
 cat >bin/gh <<'END'
 #!/bin/sh
 echo "$*" >gh.txt
@@ -158,20 +168,26 @@ echo '[{"id": 11, "user": {"login": "github-actions[bot]"}, "body": "another wor
 grep -q 'was not compared' lag.md || fail "a scenario that does not run: $(cat lag.md)"
 grep -q 'POST repos/o/r/issues/7/comments --field body=@lag.md' gh.txt || fail "no new comment: $(cat gh.txt)"
 sed -i 's/somebody/github-actions[bot]/' comments.json
-cp main.db new.db
+
+# The model scenarios fail on Arc, but the gate passes until a change makes them worse.
+rm repository/scenarios/*
+cp "$sources"/scenarios/models/*.lua repository/scenarios
+sed -i 's/^  run = /  shortcuts = true,\n&/' repository/scenarios/* # This saves idle events.
+git -C repository add .
+git -C repository -c user.name=test -c user.email=test@example.com commit -qm models
+sweep_pull_request || fail "the sweeps of the models: $(cat out.txt)"
 PULL=7 "$shell" -e script.sh >out.txt 2>err.txt || fail "a pull request that changes nothing: $(cat err.txt)"
 grep -q 'PATCH repos/o/r/issues/comments/12 ' gh.txt || fail "the comment was not updated: $(cat gh.txt)"
-grep -q '^\*\*Replication lag: ' lag.md || fail "the comment: $(cat lag.md)"
+grep -q '^\*\*PASS: ' lag.md || fail "the comment: $(cat lag.md)"
 GH_CODE=4 PULL=7 "$shell" -e script.sh >out.txt 2>err.txt || fail "a comment that cannot be written fails the gate"
-if command -v sqlite3 >/dev/null 2>&1; then
-    sqlite3 new.db 'UPDATE run SET lag_p99 = lag_p99 * 2'
-    rm gh.txt
-    code=0
-    GH_CODE=4 PULL=7 "$shell" -e script.sh >out.txt 2>err.txt || code=$?
-    [ "$code" -eq 1 ] || fail "a slower pull request: exit code $code"
-    grep -q 'gate failed' lag.md || fail "a slower pull request: $(cat lag.md)"
-    [ -e gh.txt ] || fail "a slower pull request has no comment"
-fi
+printf '[cluster]\nreplication_enabled = false\n' >repository/arc.toml
+sweep_pull_request || fail "the sweeps without replication: $(cat out.txt)"
+rm gh.txt
+code=0
+GH_CODE=4 PULL=7 "$shell" -e script.sh >out.txt 2>err.txt || code=$?
+[ "$code" -eq 1 ] || fail "a harmful pull request: exit code $code: $(cat err.txt)"
+grep -q '^\*\*FAIL: worse: never visible' lag.md || fail "a harmful pull request: $(cat lag.md)"
+[ -e gh.txt ] || fail "a harmful pull request has no comment"
 
 # ---- Kubernetes ----
 

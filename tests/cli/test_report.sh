@@ -55,8 +55,8 @@ sed -n 's/^  worst run  *replisim \(run .*\)/\1/p' out.txt >command.txt
 # shellcheck disable=SC2046 # the words of a command
 run $(cat command.txt) --json
 expect 0 '' "the worst run again"
-[ "$(sqlite3 :memory: "SELECT json_extract(readfile('out.txt'), '\$.lag_seconds.max')")" = \
-    "$(sqlite3 a.db 'SELECT max(lag_max) FROM run')" ] || fail "$(cat command.txt) is not the worst run"
+[ "$(sqlite3 :memory: "SELECT json_extract(readfile('out.txt'), '\$.outcome.max_s')")" = \
+    "$(sqlite3 a.db 'SELECT max(max_s) FROM outcome')" ] || fail "$(cat command.txt) is not the worst run"
 
 # ---- Pages work offline, are deterministic, and have no broken links ----
 run report a.db b.db --out pages
@@ -84,7 +84,7 @@ fi
 # ---- Comparison with --against ----
 run report a.db --against a.db --gate lag.p99=5%
 expect 0 '' "against itself"
-says '^Replication lag: 2 metrics unchanged$' "against itself"
+says '^PASS  no significant change$' "against itself"
 says 'over all copies of the compared runs' "the two kinds of quantiles"
 run sweep one.lua --seeds 1..2 --db few.db
 run report few.db --against few.db --gate lag.p99=5%
@@ -177,12 +177,13 @@ run report a.db --against workers.db --against down.db
 expect 2 'several of the results .* "--config replication_pull_workers=1" and .* "down=5s"' "two that are equally near"
 sed 's/"one"/"two"/' one.lua >two.lua
 run sweep two.lua --seeds 1 --set down=5s --db two.db -q
+sqlite3 two.db 'UPDATE outcome SET late = 1'
 run report a.db two.db --out both
 ! command -v gnuplot >/dev/null 2>&1 || sed '/<h2/q' both/index.html | grep -q '>two</t' ||
     fail "the chart does not name the scenarios: $(cat err.txt)"
-grep -m 1 '^<li>' both/index.html | grep -q '>two</a>: .* the slowest took 5' || fail "the worst scenario is not first: $(cat both/index.html)"
+grep -q 'of two, the worst scenario' both/index.html || fail "the worst scenario is not first: $(cat both/index.html)"
 run report a.db --against a.db --against two.db
-says '^Scenarios without a counterpart: 1 only in --against\.$' "a scenario that is missing now"
+says '; 1 scenario removed$' "a scenario that is missing now"
 run report two.db --against a.db
 expect 2 'no scenario in common: two here, and one in --against; sweep two.lua for both' "another scenario"
 
@@ -215,10 +216,11 @@ answer='In 12 of 13 runs, a ready node was behind, by up to 4 s\. No copy is mis
 [ "$(sed '/^release/q' out.txt | grep -c "^$answer")" -eq 1 ] || fail "not the answer over all scenarios: $(head -n 3 out.txt)"
 grep -q "$answer" whole/index.html || fail "the answer over all scenarios is not on the page"
 says '^report: whole/index.html$' "pages"
+sqlite3 behind.db 'UPDATE outcome SET behind_s = 3'
 run report behind.db --against a.db
-says '^After the change: In 12 of 12 runs, a ready node was behind, by up to 4 s' "the answer beside a comparison"
+says '^ready but behind +0 s +3 s +worse' "the answer beside a comparison"
 run report behind.db --against a.db --markdown
-says '^After the change: In 12 of 12 runs, a ready node was behind' "the answer beside a comparison in Markdown"
+says '^..worse: ready but behind' "the answer beside a comparison in Markdown"
 run report ready.db behind.db --markdown
 says "$answer" "the answer over all scenarios in Markdown"
 
@@ -231,7 +233,7 @@ for form in '' --markdown; do
     head -n 1 out.txt | grep -q 'sweep has not finished: these are its runs so far' || fail "an unfinished sweep $form: $(head -n 2 out.txt)"
 done
 run report a.db --against half.db
-head -n 1 out.txt | grep -q '^A sweep in --against has not finished' || fail "an unfinished sweep behind --against: $(head -n 2 out.txt)"
+head -n 1 out.txt | grep -q 'a sweep has not finished' || fail "an unfinished sweep behind --against: $(head -n 2 out.txt)"
 
 # ---- Absolute limits, which need no baseline ----
 run report a.db --at-most lag.max=1h --at-most missing=0 --at-most lost=0
@@ -335,13 +337,13 @@ sqlite3 many.db "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n 
 INSERT INTO run (sweep, path, scenario, seed, end, fingerprint, wall_seconds, lag_count, lag_unbounded, lag_p50, lag_p90, lag_p99, lag_max, repeat)
 SELECT sweep, i || '.lua', 'a scenario with quite a long name, which is number ' || i, 1, end, fingerprint, wall_seconds, lag_count, 0, lag_p50, lag_p90,
 lag_p99, lag_max, repeat FROM run, n WHERE run.id = 1"
-run report many.db --against many.db --markdown
+run report many.db --against many.db --gate lag.p50=5% --gate lag.p99=5% --markdown
 expect 0 '' "Markdown"
 size=$(wc -m <out.txt)
 if [ "$size" -le 50000 ] || [ "$size" -gt 65536 ]; then
     fail "Markdown: $size characters"
 fi
-says '^\*\*Replication lag: [0-9,]+ metrics unchanged\*\*$' "Markdown: the answer first"
+says '^\*\*UNDECIDED: no significant change' "Markdown: the answer first"
 says '^The first [0-9]+ of [0-9]+ rows\.$' "Markdown"
 says '^replisim run ' "Markdown"
 

@@ -336,9 +336,9 @@ for row in visible.p50=5%:1 visible.p90=5s:1 visible.p99=5%:1 visible.max=60s:0 
     expect "${row#*:}" '' "--gate ${row%:*}"
 done
 run report b.db --against a.db
-says '^outage +visible.p99 +slower ' "a comparison without gates"
+says '^longest wait .* worse$' "a comparison without gates"
 run report a.db b.db --by cut
-says '^visible max +2[0-9.]* s +4[0-9.]* s$' "--by"
+says '^per node max +2[0-9.]* s +4[0-9.]* s$' "--by"
 
 # One run that loses a buffer does not change the median run.
 cp a.db lost.db

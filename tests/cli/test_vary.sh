@@ -134,7 +134,7 @@ run report grid.db --openmetrics
 same "$(column out.txt '^replisim_copies_missing.*node="reader-1",parameters="([^"]*)".*')" "$order" "OpenMetrics"
 run report grid.db --at-most lag.max=1ns --json
 expect 1 '' "a limit"
-grep -o '"scenario":"tiny rate[^"]*"' out.txt >limits.txt
+jq '.limits[].scenario' out.txt >limits.txt
 same "$(column limits.txt '.*"tiny (.*)"')" "$order" "--at-most"
 has out.txt '"varied":{"rate":"20/min","replication_pull_workers":"8"}'
 run report grid.db --by rate
@@ -153,7 +153,7 @@ sweep --vary bytes=1Ki,2Ki --seeds 1 --db old.db
 sweep --vary bytes=4Ki,1024 --seeds 1 --db new.db
 run report new.db --against old.db
 expect 0 '' "a comparison"
-has out.txt 'What differs: nothing' '1 only here, 1 only in --against'
+has out.txt 'What differs: nothing' '1 scenario added; 1 scenario removed'
 sweep --vary bytes=4Ki,8Ki --seeds 1 --db apart.db
 run report apart.db --against old.db
 expect 2 'no value of --vary in common: bytes=4Ki here, and bytes=1Ki' "no common value"

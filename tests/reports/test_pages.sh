@@ -45,7 +45,7 @@ run sweep story.lua --seeds 1 --db old.db --json
 run sweep story.lua --seeds 1 --set down=40s --db new.db --json
 run report new.db --against old.db --out both
 for page in both/index.html both/scenario-story.html; do
-    has "$page" '<text>down=[0-9]*s; typical peak' '<text>down=40s<' '>Before: seed 1<' '>Now: seed 1<'
+    has "$page" '<text>before; typical peak' '<text>after<' '>Before: seed 1<' '>Now: seed 1<'
     [ "$(grep -o '{&quot;shown&quot;:[0-9.]*' "$page" | uniq -c | awk '{ print $1 }')" = 2 ] || fail "$page: the axes differ"
     ! grep -q 'more workers' "$page" || fail "$page gives advice that follows from nothing"
 done
@@ -88,13 +88,13 @@ has live/index.html '<p><span class="verdict open">measured<'
 run sweep steady.lua --seeds 1..8 --label a --db a.db
 run sweep steady.lua --seeds 1..8 --label b --set link=1MiB/s --db b.db
 run report a.db b.db --out sides
-has sides/index.html '<h1>link=1MiB/s is faster than the default configuration: '
-head -n 1 out.txt | grep -q '^link=1MiB/s is faster than' || fail "no verdict first: $(cat out.txt)"
+has sides/index.html '<h1>From the default configuration to link=1MiB/s, better: visible'
+head -n 1 out.txt | grep -q 'link=1MiB/s, better: visible' || fail "no verdict first: $(cat out.txt)"
 run report a.db b.db --by label --markdown
-head -n 1 out.txt | grep -q 'label=b.* is faster than .label=a' || fail "no verdict first: $(cat out.txt)"
-has both/index.html '<h1>[^<]*down=40s [^<]*: [^<]* is '
+head -n 1 out.txt | grep -q 'From .label=a. to .label=b.*, better' || fail "no verdict first: $(cat out.txt)"
+has both/index.html '<h1>cannot tell: [^<]*; try [0-9]+ seeds'
 run report varied.db --against varied.db --markdown
-head -n 1 out.txt | grep -q '^..Replication lag: ' || fail "no verdict first: $(cat out.txt)"
+head -n 1 out.txt | grep -q '^..no significant change' || fail "no verdict first: $(cat out.txt)"
 
 # The colours of alarms are reserved for problems.
 orange='stroke="#ee7410"'

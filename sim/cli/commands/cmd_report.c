@@ -44,7 +44,7 @@ static bool parse_gate_option(const char *value)
     if (!add_gate(&given.gates, gate, note)) {
         return false;
     }
-    const char *limit = strchr(value, '=') + 1;
+    const char *limit = strchr(value, '=') != NULL ? strchr(value, '=') + 1 : value;
     if (limit[strspn(limit, "0123456789.")] == '\0' &&
         json_real_value(json_object_get(gate, "amount")) > 0 &&
         strcmp(sim_json_get_text(gate, "unit"), "count") != 0) {
@@ -295,8 +295,9 @@ static const struct cli_option option_rows[] = {
     {"--against", "FILE", .list = &given.against, .complete = cli_complete_files,
      .help = "compares with these baseline results, seed by seed; repeatable"},
     {"--gate", "WHAT=LIMIT", .take = parse_gate_option, .complete = cli_complete_limits,
-     .help = "fails if WHAT regressed by more than LIMIT, as in lag.p99=5%, stale.max=200ms or "
-             "missing=0; repeatable. Needs --against"},
+     .help = "`--gate all` fails if any figure of the outcome is worse. Another gate fails if WHAT "
+             "regressed by more than LIMIT, as in lag.p99=5% or no_writer=5s, and overrides that "
+             "figure's default; repeatable. Needs --against"},
     {"--at-most", "WHAT=LIMIT", .take = parse_at_most_option, .complete = cli_complete_limits,
      .help = "fails if WHAT exceeds LIMIT in any run, as in lag.p99=10s; repeatable"},
     {"--unpaired", .flag = &given.is_unpaired,
@@ -308,11 +309,14 @@ static const struct cli_option option_rows[] = {
          "controllers or clients "
          "it can also be incomplete, no_leader, unregistered or avoidable_loss; `replisim "
          "describe stale.max` explains one. A limit is refused if a run lacks its metric, as "
-         "older databases, traces and live runs lack visible.\n\n"
-         "Runs are paired by scenario, seed and the values of `sweep --vary`. The report first "
+         "older databases, traces and live runs lack visible. A gate can also allow a percentage "
+         "more of never_visible, refused, late, attacks, wrong_rows, guarantees or checks.\n\n"
+         "Runs are paired by scenario, seed and the values of `sweep --vary`. Each figure is "
+         "worse, better or the same, or the runs cannot tell. The report also "
          "lists what else differs: "
          "program, release, configuration or parameters. Traces have no seeds, so a folder of "
-         "traces is compared unpaired with the scenario of its name. The verdict is \"slower\", "
+         "traces is compared unpaired with the scenario of its name. For a gate on a metric, the "
+         "verdict is \"slower\", "
          "\"faster\" or \"same\" if the data proves it, and otherwise \"cannot tell\", with an "
          "estimate of the seeds needed. Differences below 1 ms or 1 KiB count as \"same\". A gate "
          "fails on \"slower\", or if more copies are missing than before. A gate on visible also "
@@ -347,14 +351,14 @@ const struct cli_command cli_report_command = {
         "sweep --db`, a folder of `replisim run --out`, a trace of `replisim run --trace "
         "FILE.jsonl`, or a folder with one `replisim node --trace` file for each node. A folder of "
         "such folders counts as several runs.\n\n"
-        "The report first says how soon acknowledged writes were visible to queries, and whether "
-        "readers or writers were unavailable. It then says whether a ready node was ever behind, "
+        "The report first gives the outcome: what became of the writes, and the outages. It then "
+        "says whether a ready node was ever behind, "
         "how long replication took, and why. In \"p99 9.1 s (8.8..9.5)\", 99 % of all copies "
         "arrived within 9.1 s, and the range is the 95 % confidence interval. A copy that never "
         "arrived has infinite lag.\n\n"
         "For a sweep with --vary, it says which load is sustained, which resource limits it, and "
-        "how long a recovery takes. For a key that does not change the load, it says how much the "
-        "delays differ, or that the runs cannot tell.\n",
+        "how long a recovery takes. For a key that does not change the load, it compares each "
+        "value with the first.\n",
     .options = option_rows,
     .epilogue = "exit codes:\n"
                 "  0  success\n"
@@ -367,7 +371,7 @@ const struct cli_command cli_report_command = {
                 "  replisim sweep capacity --vary rate=60/min,120/min,240/min --db rates.db\n"
                 "  replisim report rates.db --out out/rates\n"
                 "  replisim report w1.db w2.db --by replication_pull_workers --out out/workers\n"
-                "  replisim report new.db --against old.db --gate lag.p99=5% --markdown\n"
+                "  replisim report new.db --against old.db --gate all --markdown\n"
                 "  replisim report new.db --at-most stale.max=10s --at-most missing=0\n"
                 "  replisim report traces/ new.db --out out/both\n",
     .words = &given.paths,

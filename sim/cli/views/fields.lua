@@ -40,6 +40,8 @@ outcome.late, outcome.tolerance_s, outcome.slowest_s: the writes that became vis
   `expect.lag_tolerance`; that time; the longest wait that ended
 outcome.incomplete_s, outcome.no_reader_s, outcome.no_writer_s, outcome.behind_s: the metrics of
   these names. `behind_s` replaces `incomplete_s` in a run without controllers and clients
+outcome.held_up: if writes were late, what limited the copy that the slowest waited for: `{cause,
+  limit, slow_disk, failing}` as in `load`, or an empty object
 outcome.wrong_rows_s: how long ready nodes returned deleted or damaged rows; 0 if under 10 s
 outcome.attacks, outcome.attacks_accepted, outcome.attacks_unknown: the requests of `a:send` and
   `a:replay` that reached a node; those that it served; those without an answer
@@ -284,8 +286,8 @@ violation, lag, counter, metric, stage, transfer, slow_copy, lag_part: as in res
 visible, visible_part, visible_stage, writes, outage: `visible_seconds`, `visible_parts`,
   `visible_stages`, `writes` and `availability`. Live runs have no rows, nor do some of 0.1.0
 service: the outages and numbers of files in `service`, by `name`, with `seconds` or `count`
-outcome: as in result.json, without the defects. A quantile that is NULL means never if `timed` is
-  above 0. Runs of earlier releases have no rows
+outcome: as in result.json, without `held_up` and the defects. A quantile that is NULL means never
+  if `timed` is above 0. Runs of earlier releases have no rows
 lower_bound, measured, course: as in result.json. Runs of 0.1.0 may have no rows
 guarantee, caveat: the `guarantees` of a run, by `name`. Runs of 0.1.0 may have no rows
 stretch, presence: the windows of a run; how long each node was down, unready or behind
@@ -308,6 +310,10 @@ lag, median_run: `[value, low, high]` (95 % interval) over all copies; of the me
 run_range: `[median, least, greatest]` of single runs
 worst: `{seed, repeat}` of the run with the slowest copy
 troubles: `{runs, files, seed, repeat}` for `lost`, `failed` and `without_result`
+comparisons: `{scenario, old, seeds, ended_early, rows}` for each table of a comparison. A row is
+  `{figure, unit, before, now, verdict, closed, probability, seeds_needed, repeat}`; `closed` fails
+  its gate. `ended_early` counts the runs that a failed wait ended, on the side with fewer of them
+newly_failing: the scenarios on `current` that fail `--gate all` because a seed failed
 changes: `{scenario, figure, before, now, change, change_is, pairs, verdict, closed, probability,
   seeds_needed}`; `change_is` is `factor` or `difference`. `before` and `now` are medians of runs
 pooled_before, pooled_now: the values of a change that the report prints: lag and visible over all

@@ -23,7 +23,7 @@ struct rerun_job {
 
 static const char *worst_run_text(const struct rerun_job *job, const char *key)
 {
-    return report_text(json_object_get(job->scenario, "worst"), key, NULL);
+    return report_text(json_object_get(job->scenario, "example"), key, NULL);
 }
 
 /* ---- What may be run --------------------------------------------------------------------------- */

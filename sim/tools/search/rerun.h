@@ -17,8 +17,8 @@ struct search_reruns {
     char folder[200];
 };
 
-/* Reruns the member `worst` of each of a report's `scenarios`, and of its `baseline` if it has one. Sets these members
- * next to `worst`: `rerun_problem` if the run is not possible, and otherwise `rerun_folder` with its result files,
+/* Reruns the member `example` of each of a report's `scenarios`, and of its `baseline` if it has one. Sets these members
+ * next to `example`: `rerun_problem` if the run is not possible, and otherwise `rerun_folder` with its result files,
  * `rerun_result` with a part of its result.json, and `is_rerun_exact` if the fingerprint is the original's.
  * Returns false if the temporary folder cannot be created. */
 bool search_reruns_run(struct search_reruns *reruns, json_t *scenarios,
