@@ -46,7 +46,7 @@ set(CPACK_REPLISIM_PROGRAMS ${CMAKE_BINARY_DIR}/sim/cli/replisim ${fuzz_programs
 set(CPACK_PROJECT_CONFIG_FILE ${CMAKE_CURRENT_SOURCE_DIR}/depends.cmake)
 set(CPACK_PRE_BUILD_SCRIPTS ${CMAKE_CURRENT_SOURCE_DIR}/bundle.cmake)
 # gnuplot draws the plots of a report. Without it, the report has none and says so.
-set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "gnuplot-nox | gnuplot")
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "gnuplot-nox | gnuplot, binutils | llvm")
 set(CPACK_DEBIAN_PACKAGE_DESCRIPTION
 "replisim runs clusters of nodes that replicate files from one another, in one
 process and on virtual time, and plays incidents against them that are written

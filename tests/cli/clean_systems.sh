@@ -18,7 +18,7 @@ if [ "${1:-}" = --use ]; then
     [ -s report/index.html ]
     found=$(replisim check --example | replisim check - --data 10GiB --only rolling-restart --seeds 3) || [ $? = 1 ]
     case $found in 'FAIL  '*) ;; *) exit 1 ;; esac
-    replisim fuzz fetch_server --time 10
+    replisim fuzz --budget 10
     replisim sweep model-rollout --release arc-26.09 --vary replication_reconciliation_interval_seconds=300,30 \
         --no-verdict --out readme
     [ -s readme/report.md ]

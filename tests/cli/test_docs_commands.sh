@@ -65,7 +65,7 @@ if [ -z "$slow" ]; then
     run_page "$sources/docs/live.md" 2
 
     enter fuzzing
-    run_page "$sources/docs/fuzzing.md" 6 fetch_server # The README has run that target.
+    run_page "$sources/docs/fuzzing.md" 6 'fuzz --budget 60' # The README has run that command.
 fi
 
 enter running

@@ -11,8 +11,6 @@ sed 's/ .*//' out.txt >listed.txt
 ls "$sources"/tests/fuzz/fuzz_*.c | sed 's/.*fuzz_\(.*\)\.c/\1/' | sort >there.txt
 cmp -s listed.txt there.txt || fail "list: $(tr '\n' ' ' <listed.txt)"
 
-run fuzz
-expect 2 'name a target' 'no target'
 run fuzz fram
 expect 2 'did you mean frame' 'a slip'
 run fuzz frame --time 0
@@ -69,14 +67,15 @@ fi
 
 mv mini 'a b'
 run fuzz frame --source 'a b' --budget 1m --corpus kept/frame --out found/frame
-expect 1 'building the target frame' 'a finding'
+expect 1 'building frame' 'a finding'
 head -n 1 out.txt | grep -q '^FAIL  1 finding' || fail "the verdict: $(cat out.txt)"
-grep -q '^findings    1: .*not an x' out.txt || fail "a finding: $(cat out.txt err.txt)"
+grep -q '^frame.c:1: .*not an x' out.txt || fail "a finding: $(cat out.txt err.txt)"
 [ -d kept/frame ] || fail "a finding: no corpus"
-written=$(sed -n 's/^written to  //p' out.txt)
+grep -q '^  stack  *LLVMFuzzerTestOneInput .*fuzz_frame.c:9' out.txt || fail "no stack: $(cat out.txt)"
+written=$(sed -n 's/^  input  *//p' out.txt)
 [ -f "$written" ] || fail "a finding: not written: $(cat out.txt)"
 [ "$(dirname "$written")" = found/frame ] || fail "a finding is not in the folder of --out: $written"
-repeat=$(sed -n 's/^repeat      //p' out.txt)
+repeat=$(sed -n 's/^replay: //p' out.txt)
 if sh -c "$repeat" >again.txt 2>&1; then
     fail "a finding: does not repeat: $repeat"
 fi
@@ -86,16 +85,10 @@ mv 'a b' mini
 cp mini/build/fuzz/tests/fuzz/fuzz_frame finds
 rm -r mini/build
 sed -i "s/'x'/300/" mini/tests/fuzz/fuzz_frame.c
-echo 'int never_called(void) { return 1; }' >>mini/tests/fuzz/fuzz_frame.c
-printf 'frame tests/fuzz/fuzz_frame.c\npath tests\n' >mini/tests/fuzz/modules.txt
 run fuzz frame --source mini --time 2
 expect 0 '^[12] of 2 s: at least [0-9]+ executions' 'nothing found'
-grep -q '[0-9]% of all [1-9][0-9]* edges' out.txt || fail "no share of edges: $(cat out.txt)"
-! command -v llvm-symbolizer >/dev/null || grep -q ' 50% of the 2 functions in tests/fuzz/fuzz_frame.c$' out.txt ||
-    fail "no share of functions: $(cat out.txt)"
 grep -q '^executions  [1-9][0-9]* in .* a second' out.txt || fail "nothing found: $(cat out.txt)"
 head -n 1 out.txt | grep -q '^PASS  no finding' || fail "the verdict: $(cat out.txt)"
-grep -q '^findings    none' out.txt || fail "nothing found: $(cat out.txt)"
 
 # An installed target needs no tool and no sources; its corpus is the user's.
 mkdir -p usr/bin usr/libexec/replisim usr/share/replisim/tests/fuzz/corpus/frame
@@ -124,7 +117,8 @@ cp finds usr/libexec/replisim/fuzz_frame
 run_installed "XDG_CACHE_HOME=$scratch/cache" frame
 expect 1 '' 'installed, a finding'
 [ -d cache/replisim/corpus/frame ] || fail "no corpus in the cache: $(cat out.txt)"
-grep -q 'from the seeds' "$(sed -n 's/^written to  //p' out.txt)" || fail "the installed seeds are not read"
+grep -q '^executions  [1-3] ' out.txt || fail "the installed seeds are not read: $(cat out.txt)"
+[ "$(wc -c <"$(sed -n 's/^  input  *//p' out.txt)")" -lt 17 ] || fail "the input is not minimised"
 
 # What cannot be built is the sources' fault, told with the compiler's words.
 echo 'broken' >>mini/tests/fuzz/fuzz_frame.c

@@ -38,7 +38,7 @@ while read -r option expected; do
     [ "$actual" = "$expected" ] || fail "$option is an option of: $actual"
 done <<'END'
 --release check conform describe diff explain fuzz import-k8s matrix node run shrink sweep
---junit check conform run sweep
+--junit check conform fuzz run sweep
 --out calibrate check explain fuzz import-k8s report run shrink sweep
 -o calibrate check explain fuzz import-k8s report run shrink sweep
 --without explain run shrink sweep

@@ -16,9 +16,13 @@ if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/check")
     add_test(NAME mutants.named_sanitized COMMAND ${bench} --jobs 2 --named=sanitized)
     add_test(NAME mutants.each_step COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_each_step.sh ${CMAKE_SOURCE_DIR})
     add_test(NAME mutants.shrink COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/shrink.sh ${CMAKE_SOURCE_DIR})
-    set_tests_properties(mutants.named mutants.named_sanitized mutants.each_step PROPERTIES LABELS long TIMEOUT 1800)
+    file(GLOB fetch_patches CONFIGURE_DEPENDS fetch/*.patch)
+    add_test(NAME mutants.fuzz_protocol
+        COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/bench/fuzz_protocol.py ${fetch_patches})
+    set_tests_properties(mutants.named mutants.named_sanitized mutants.each_step mutants.fuzz_protocol
+        PROPERTIES LABELS long TIMEOUT 1800)
     set_tests_properties(mutants.shrink PROPERTIES LABELS long TIMEOUT 3600)
-    set_tests_properties(mutants.named mutants.named_sanitized PROPERTIES PROCESSORS 2)
+    set_tests_properties(mutants.named mutants.named_sanitized mutants.fuzz_protocol PROPERTIES PROCESSORS 2)
 endif()
 
 # Without a defect, no item fails, and the script reports an item that was expected to fail.

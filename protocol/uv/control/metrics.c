@@ -169,6 +169,9 @@ int real_metrics_write(const struct real_status_source *subject, struct rp_buffe
     write_gauge(&writer, "peers", "known nodes, this one included", seen.peer_count);
     write_gauge(&writer, "connections", "open peer connections, inbound and outbound",
                 seen.connection_count);
+    struct rp_node_tally tally;
+    write_gauge(&writer, "slots_used", "slots that inbound connections and served fetches occupy",
+                rp_node_tally(subject->node, &tally) ? tally.inbound_count + tally.serve_count : 0);
     write_gauge(&writer, "register_queue_depth", "local files waiting to be registered",
                 seen.registrar.queue_depth + seen.registrar.under_way_count);
     write_counter(&writer, "registered", "local files registered", seen.registrar.applied);

@@ -1,21 +1,25 @@
 /* replisim fuzz: finds the target and its corpus, installed or in a checkout, and prints what sim/tools/search/fuzz.c found.
- * With --peer, it fuzzes a running node (sim/tools/peer/fuzz), and writes each finding to a file. */
+ * With --peer, it fuzzes a running node (sim/tools/peer/fuzz), and writes each finding to a file.
+ * With neither, fuzz_suite.c runs both. */
 #include <inttypes.h>
 #include <string.h>
 
 #include "protocol/base/nearest.h"
 #include "sim/base/arguments.h"
 #include "sim/base/json_value.h"
+#include "sim/cli/commands/fuzz_suite.h"
 #include "sim/cli/commands/peer_common.h"
-#include "sim/tools/search/fuzz.h"
+#include "sim/tools/node/test_node.h"
 
 #define DEFAULT_SECONDS 60.0
+#define JOBS_MAX        256
 
 static struct {
-    const char *target, *source, *corpus, *replay, *out, *unregistered,
+    const char *target, *source, *corpus, *replay, *out, *unregistered, *junit,
         *baseline;  /* NULL if not given */
     double seconds; /* 0 if not given */
     uint64_t seed, case_count_max;
+    uint32_t jobs; /* 0 if not given */
     bool is_list, is_steps, keeps_going, is_strict, is_json;
 } given = {.seed = 1, .case_count_max = UINT64_MAX};
 
@@ -25,8 +29,8 @@ static double began_s;
 
 static void print_building(const struct fuzz_run *run)
 {
-    cli_refuse("building the target %s in %s/build/fuzz; the first build takes a minute or two",
-               run->target, run->data);
+    cli_refuse("building %s in %s/build/fuzz; the first build takes a minute or two",
+               given.target != NULL ? given.target : "the targets", run->data);
 }
 
 /* A log gets a line after a second, every 10 s in the first minute, and then every minute. libFuzzer reports its count
@@ -40,26 +44,6 @@ static void print_progress(const struct fuzz_run *run)
         due_s = (elapsed_s / interval_s + 1) * interval_s;
         fprintf(stderr, "%" PRIu64 " of %.0f s: at least %llu executions, %llu edges%s", elapsed_s,
                 run->seconds, run->executions, run->edges, cli_has_terminal() ? "\x1b[K\r" : "\n");
-    }
-}
-
-/* No input takes the edges of failed assertions and sanitizer checks, so the share of functions says more. */
-static void print_coverage(const struct fuzz_run *run)
-{
-    printf("coverage    %llu edges, %llu features\n", run->edges, run->features);
-    if (run->functions_total > 0) {
-        printf("            %llu%% of the %llu functions in",
-               100 * run->functions / run->functions_total, run->functions_total);
-        for (size_t i = 0; i < run->modules.count; i++) {
-            printf("%s %s", i > 0 ? "," : "", run->modules.items[i]);
-        }
-        printf("\n");
-    }
-    if (run->edges_total > 0) {
-        printf(
-            "            %llu%% of all %llu edges, which include failed assertions and code that "
-            "the target never calls\n",
-            100 * run->edges / run->edges_total, run->edges_total);
     }
 }
 
@@ -77,36 +61,12 @@ static void print_outcome(const struct fuzz_run *run)
 {
     printf("executions  %llu in %.0f s, %llu a second\n", run->executions,
            cli_watch_now() - began_s, run->per_second);
-    print_coverage(run);
+    printf("coverage    %llu edges, %llu features\n", run->edges, run->features);
     printf("corpus      %llu inputs; new ones are kept in %s\n", run->inputs, run->corpus);
-    if (run->cause[0] == '\0') {
-        printf("findings    none\n");
-        return;
+    if (run->cause[0] != '\0') {
+        printf("\n");
+        cli_view(stdout, "fuzz.target_finding", fuzz_finding_json(run));
     }
-    printf("findings    %s1%s: %s\n", cli_colour(stdout, CLI_RED), cli_colour(stdout, CLI_PLAIN),
-           run->cause);
-    if (run->written[0] != '\0') {
-        printf("written to  %s\n", run->written);
-        struct sim_builder line = {0};
-        sim_shell_quote(&line, rp_view_text(run->binary));
-        sim_builder_text(&line, " ");
-        sim_shell_quote(&line, rp_view_text(run->written));
-        cli_line(stdout, "repeat      %s", cli_keep(sim_builder_take(&line)));
-    }
-}
-
-/* Prints the error of a result, if it has one, and returns its exit code. */
-static int exit_code(struct fuzz_run *run, enum fuzz_result result)
-{
-    if (result == FUZZ_DONE || result == FUZZ_INTERRUPTED) {
-        return result == FUZZ_DONE ? CLI_EXIT_PASS : CLI_EXIT_INTERRUPTED;
-    }
-    cli_refuse_with(&run->error);
-    size_t first = run->line_count > FUZZ_TAIL_LINES ? run->line_count - FUZZ_TAIL_LINES : 0;
-    for (size_t i = first; i < run->line_count; i++) {
-        fprintf(stderr, "  %s\n", run->tail[i % FUZZ_TAIL_LINES]);
-    }
-    return result == FUZZ_NOT_BUILT ? CLI_EXIT_WRONG : CLI_EXIT_BROKEN;
 }
 
 static int fuzz(struct fuzz_run *run)
@@ -118,7 +78,7 @@ static int fuzz(struct fuzz_run *run)
         print_verdict(run, result);
         print_outcome(run);
     }
-    return run->cause[0] != '\0' ? CLI_EXIT_FAIL : exit_code(run, result);
+    return run->cause[0] != '\0' ? CLI_EXIT_FAIL : cli_fuzz_exit_code(run, result);
 }
 
 /* ---- A running node -------------------------------------------------------------------------- */
@@ -293,11 +253,25 @@ static json_t *command_line(const char *last[][2], size_t last_count)
     return sim_json_text(cli_keep(sim_builder_take(&line)));
 }
 
+/* Returns the command that replays a finding of replisim's own node, or without a path repeats the whole search. */
+static json_t *own_command_line(const char *path)
+{
+    struct sim_builder line = {0};
+    if (path != NULL) {
+        sim_builder_text(&line, "replisim fuzz --replay ");
+        sim_shell_quote(&line, rp_view_text(path));
+    } else {
+        sim_builder_format(&line, "replisim fuzz --seed %" PRIu64 " --budget %g", given.seed,
+                           given.seconds);
+    }
+    return sim_json_text(cli_keep(sim_builder_take(&line)));
+}
+
 /* Fails before a long run rather than after it. Returns false after printing an error. */
-static bool make_output_folder(const char *folder)
+static bool make_output_folder(const char *folder, const char *side)
 {
     const char *names =
-        cli_keep(sim_format("fuzz-%s-%" PRIu64 "-+([0-9-]).json", tested_side(), given.seed));
+        cli_keep(sim_format("fuzz-%s-%" PRIu64 "-+([0-9-]).json", side, given.seed));
     return cli_folder_check(folder != NULL ? folder : ".", names) &&
            (folder == NULL || cli_folder_make(folder));
 }
@@ -344,45 +318,49 @@ static void save_finding(json_t *findings, size_t index, json_t *needs)
     if (given.replay != NULL || write_finding(path, finding, needs)) {
         const char *replay[][2] = {{"--replay", path}};
         json_object_set_new(finding, "file", sim_json_text(path));
-        json_object_set_new(finding, "replay", command_line(replay, 1));
+        json_object_set_new(finding, "replay",
+                            cli_peer.guard != NULL ? own_command_line(path)
+                                                   : command_line(replay, 1));
     }
     if (given.replay == NULL) {
         const char *rerun[][2] = {{"--seed", seed}, {"--cases", number}, {"--keep-going", NULL}};
         const bool keeps_going = given.keeps_going || given.baseline != NULL;
-        json_object_set_new(finding, "rerun", command_line(rerun, keeps_going ? 3 : 2));
+        json_object_set_new(finding, "rerun",
+                            cli_peer.guard != NULL ? own_command_line(NULL)
+                                                   : command_line(rerun, keeps_going ? 3 : 2));
     }
 }
 
 static void print_peer_progress(json_t *progress)
 {
     const uint64_t elapsed_s = sim_json_get_count(progress, "seconds");
-    if (cli_has_terminal() || elapsed_s % 60 == 0) {
+    if (cli_peer.guard == NULL && (cli_has_terminal() || elapsed_s % 60 == 0)) {
         fprintf(stderr, "%" PRIu64 " requests in %" PRIu64 " s, %" PRIu64 " findings%s",
                 sim_json_get_count(progress, "requests"), elapsed_s,
                 sim_json_get_count(progress, "findings"), cli_has_terminal() ? "\x1b[K\r" : "\n");
     }
 }
 
-/* `code` is the exit code of the run. Returns that of the command. */
-static int print_summary(json_t *run, int code)
+static const char *verdict_name(int code)
 {
-    const char *verdict = code == CLI_EXIT_PASS          ? "pass"
-                          : code == CLI_EXIT_FAIL        ? "fail"
-                          : code == CLI_EXIT_INTERRUPTED ? "interrupted"
-                                                         : "incomplete";
-    json_t *report =
-        json_pack("{ss so ss ss so}", "verdict", verdict, "peer", sim_json_text(cli_peer.address),
-                  "side", tested_side(), "release", rp_release_name(cli_peer.release), "seed",
-                  sim_json_seed(given.seed));
-    json_object_update(report, run);
+    return code == CLI_EXIT_PASS          ? "pass"
+           : code == CLI_EXIT_FAIL        ? "fail"
+           : code == CLI_EXIT_INTERRUPTED ? "interrupted"
+                                          : "incomplete";
+}
+
+/* Prints the report and releases it. `code` is the exit code of the run. Returns that of the command. */
+static int print_report(json_t *report, const char *view, int code)
+{
     if (given.is_json) {
         return cli_print_json(report, JSON_INDENT(2)) == CLI_EXIT_PASS ? code : CLI_EXIT_BROKEN;
     }
-    cli_view(stdout, "fuzz.summary", report);
+    cli_view(stdout, view, report);
     return code;
 }
 
-static int fuzz_and_report(json_t *finding, json_t *baseline)
+/* Returns the exit code. Unless the options were wrong, it sets a report, which the caller releases. */
+static int fuzz_node(json_t *finding, json_t *baseline, json_t **report_out)
 {
     json_t *replay = json_object_get(finding, "steps");
     json_t *limits = json_pack("{sI sf so sb sO? so?}", "seed", (json_int_t)given.seed, "seconds",
@@ -412,7 +390,13 @@ static int fuzz_and_report(json_t *finding, json_t *baseline)
     if (code == CLI_EXIT_PASS && json_is_true(json_object_get(run, "fails_for_skipped"))) {
         code = CLI_EXIT_FAIL;
     }
-    code = code == CLI_EXIT_WRONG ? code : print_summary(run, code);
+    if (code != CLI_EXIT_WRONG) {
+        *report_out =
+            json_pack("{ss so ss ss so}", "verdict", verdict_name(code), "peer",
+                      sim_json_text(cli_peer.address), "side", tested_side(), "release",
+                      rp_release_name(cli_peer.release), "seed", sim_json_seed(given.seed));
+        json_object_update(*report_out, run);
+    }
     json_decref(result);
     return code;
 }
@@ -438,17 +422,138 @@ static int fuzz_peer(void)
         return CLI_EXIT_WRONG;
     }
     json_t *finding = given.replay != NULL ? read_finding(given.replay) : NULL;
-    if (given.replay != NULL ? finding == NULL : !make_output_folder(given.out)) {
+    if (given.replay != NULL ? finding == NULL : !make_output_folder(given.out, tested_side())) {
         json_decref(baseline);
         return CLI_EXIT_WRONG;
     }
     int code = cli_peer_open();
     if (code == CLI_EXIT_PASS) {
-        code = fuzz_and_report(finding, baseline);
+        json_t *report = NULL;
+        code = fuzz_node(finding, baseline, &report);
+        code = report != NULL ? print_report(report, "fuzz.summary", code) : code;
     }
     json_decref(baseline);
     json_decref(finding);
     return cli_peer_close(code);
+}
+
+/* ---- The whole protocol ---------------------------------------------------------------------- */
+
+/* Fails a report with a finding that no single case has caused. */
+static json_t *add_failure(json_t *report, const char *cause)
+{
+    json_object_update_new(report,
+                           json_pack("{ss s[{ss s[] so}]}", "verdict", "fail", "findings", "cause",
+                                     cause, "stack", "replay", own_command_line(given.replay)));
+    return report;
+}
+
+/* Returns the report on a node that has started, or NULL after printing an error. */
+static json_t *fuzz_started_node(struct live_test_node *node)
+{
+    struct sim_builder error = {0};
+    if (cli_peer.listen == NULL) {
+        if (!live_test_node_store_files(node, &error)) {
+            cli_refuse_with(&error);
+            return NULL;
+        }
+        cli_peer.file = node->file.path;
+        cli_peer.sha256 = node->file.sha256;
+        given.unregistered = LIVE_TEST_UNREGISTERED;
+    }
+    json_t *finding = given.replay != NULL ? read_finding(given.replay) : NULL, *report = NULL;
+    if (given.replay != NULL && finding == NULL) {
+        return NULL;
+    }
+    const int code = fuzz_node(finding, NULL, &report);
+    if (code == CLI_EXIT_WRONG && finding == NULL) {
+        return add_failure(json_object(), "The node cannot complete a valid fetch.");
+    }
+    const long used_count = code == CLI_EXIT_PASS ? live_test_node_await(node, "slots_used", 0) : 0;
+    const char *cause =
+        used_count < 0
+            ? "The node no longer answers on its control port."
+            : cli_keep(sim_format(
+                  "The node leaks slots: %ld are in use, although all connections were closed.",
+                  used_count));
+    return used_count != 0 ? add_failure(report, cause) : report;
+}
+
+/* Runs in its own process, so it can set the options as if the user had given them. */
+static json_t *fuzz_own_node(const char *side, const struct folder_guard *guard)
+{
+    static struct live_test_node node;
+    struct sim_builder error = {0};
+    const bool is_pulling = strcmp(side, "puller") == 0;
+    if (!live_test_node_prepare(&node, cli_keep(sim_format("%s/%s", guard->path, side)), is_pulling,
+                                &error)) {
+        cli_refuse_with(&error);
+        return NULL;
+    }
+    for (size_t index = 0; index < node.command.count; index++) {
+        *SIM_APPEND(cli_peer.command) = node.command.items[index];
+    }
+    cli_peer.guard = guard;
+    cli_peer.address = node.address;
+    if (is_pulling) {
+        cli_peer.listen = "127.0.0.1:0";
+        cli_peer.fetch_timeout = cli_keep(sim_format("%d", LIVE_TEST_FETCH_TIMEOUT_S));
+        cli_peer.fetch_timeout_s = LIVE_TEST_FETCH_TIMEOUT_S;
+    }
+    given.is_strict = true;
+    const int code = cli_peer_open();
+    const bool is_ready = live_test_node_await(&node, "ready", 1) == 1;
+    json_t *report = code == CLI_EXIT_PASS ? fuzz_started_node(&node) : NULL;
+    if (code == CLI_EXIT_WRONG && is_ready) {
+        report = add_failure(json_object(), "The node does not accept a valid request.");
+    }
+    (void)cli_peer_close(report != NULL ? CLI_EXIT_PASS : CLI_EXIT_BROKEN);
+    return report;
+}
+
+/* Returns the side of the finding to replay, or NULL after printing an error. */
+static const char *replayed_side(void)
+{
+    json_t *finding = json_load_file(given.replay, 0, NULL);
+    const char *side = cli_keep(sim_copy_text(sim_json_get_text(finding, "side")));
+    json_decref(finding);
+    if (strcmp(side, "server") == 0 || strcmp(side, "puller") == 0) {
+        return side;
+    }
+    json_decref(read_finding(given.replay));
+    return NULL;
+}
+
+static int fuzz_protocol(void)
+{
+    given.seconds = given.seconds > 0 ? given.seconds : DEFAULT_SECONDS;
+    const struct cli_fuzz_suite suite = {.target = {.out = given.out,
+                                                    .seconds = given.seconds,
+                                                    .seed = (uint32_t)(given.seed % INT32_MAX) + 1,
+                                                    .on_build = print_building},
+                                         .source = given.source,
+                                         .corpus = given.corpus,
+                                         .only_side = given.replay != NULL ? replayed_side() : NULL,
+                                         .jobs = given.jobs > 0 ? given.jobs
+                                                                : cli_default_jobs(JOBS_MAX),
+                                         .keeps_going = given.keeps_going,
+                                         .test_node = fuzz_own_node};
+    if (given.replay != NULL ? suite.only_side == NULL
+                             : !make_output_folder(given.out, "@(server|puller)")) {
+        return CLI_EXIT_WRONG;
+    }
+    json_t *parts = NULL;
+    int code = cli_fuzz_suite_run(&suite, &parts);
+    if (parts == NULL) {
+        return code;
+    }
+    json_t *report = json_pack("{ss so so}", "verdict", verdict_name(code), "seed",
+                               sim_json_seed(given.seed), "parts", parts);
+    if (given.junit != NULL && !cli_file_write_view(given.junit, "junit.fuzz", report) &&
+        code == CLI_EXIT_PASS) {
+        code = CLI_EXIT_WRONG;
+    }
+    return print_report(report, "fuzz.protocol", code);
 }
 
 /* ---- The command ----------------------------------------------------------------------------- */
@@ -490,11 +595,16 @@ static bool parse_arguments(const struct cli_command *command, int argc, char **
     if (!cli_parse(command, argc, argv)) {
         return false;
     }
-    const struct cli_option *first = cli_option_find(command, rp_view_text("--peer"));
-    for (int index = 1; index < argc && cli_peer.address == NULL && !cli_peer.is_client; index++) {
+    const bool has_peer = cli_peer.address != NULL || cli_peer.is_client;
+    if ((has_peer || given.target != NULL) && (given.jobs > 0 || given.junit != NULL)) {
+        return cli_refuse("--jobs and --junit cannot be used with a target, --peer or --client");
+    }
+    const struct cli_option *first =
+        cli_option_find(command, rp_view_text(given.target != NULL ? "--seed" : "--peer"));
+    for (int index = 1; index < argc && !has_peer; index++) {
         const struct rp_view name = rp_view_make(argv[index], strcspn(argv[index], "="));
         const struct cli_option *row = cli_option_find(command, name);
-        if (row != NULL && row > first) {
+        if (row != NULL && row >= first && row->flag != &given.is_steps) {
             return cli_refuse("%s needs --peer HOST:PORT or --client", row->name);
         }
     }
@@ -526,7 +636,7 @@ static int fuzz_command(void)
         return CLI_EXIT_PASS;
     }
     if (run.target == NULL) {
-        return cli_error("replisim fuzz: name a target; replisim fuzz --list lists them");
+        return fuzz_protocol();
     }
     if (!check_target(run.target) || (run.out != NULL && !cli_folder_make(run.out))) {
         return CLI_EXIT_WRONG;
@@ -534,9 +644,8 @@ static int fuzz_command(void)
     const char *installed = cli_helper_path(cli_keep(sim_format("fuzz_%s", run.target)));
     enum fuzz_result result =
         fuzz_prepare(&run, installed, cli_data_path("."), given.source, given.corpus);
-    const int code = result == FUZZ_DONE ? fuzz(&run) : exit_code(&run, result);
+    const int code = result == FUZZ_DONE ? fuzz(&run) : cli_fuzz_exit_code(&run, result);
     path_list_clear(&run.texts);
-    path_list_clear(&run.modules);
     return code;
 }
 
@@ -551,8 +660,20 @@ static const struct cli_option option_rows[] = {
      .help = "folder for the files of findings; default: the current folder"},
     {"--corpus", "DIR", .folder = &given.corpus,
      .help = "folder of the corpus; default: ~/.cache/replisim/corpus/TARGET (or below "
-             "XDG_CACHE_HOME), and in a checkout build/fuzz/corpus/TARGET"},
+             "XDG_CACHE_HOME), and in a checkout build/fuzz/corpus/TARGET. Without a target, each "
+             "gets a folder in DIR"},
     {"--source", "DIR", .folder = &given.source, .help = "builds the target from this checkout"},
+    CLI_HEADING("the whole protocol:"),
+    {"--jobs", "N", .alias = "-j", .count = &given.jobs, .min = 1, .max = JOBS_MAX,
+     .help = "targets that run at a time, beside the two nodes; default: the number of CPUs"},
+    {CLI_JUNIT, .file = &given.junit,
+     .help = "also writes JUnit XML, with a test case for each part"},
+    CLI_HEADING("the whole protocol, a running node, or a client:"),
+    CLI_SEED_OPTION(.number = &given.seed),
+    {"--keep-going", .flag = &given.keeps_going,
+     .help = "continues after a finding, as long as the node answers"},
+    {"--replay", "FILE", .file = &given.replay, .help = "tries only the case of this finding"},
+    {"--json", .flag = &given.is_json, .help = "prints the summary as one JSON object"},
     CLI_HEADING("a running node, or a client:"),
     {"--steps", .flag = &given.is_steps,
      .help = "lists the steps that the file of a finding may contain"},
@@ -564,32 +685,30 @@ static const struct cli_option option_rows[] = {
     {"--unregistered", "PATH", .text = &given.unregistered,
      .help = "a file in the node's storage that is not in the manifest, and that "
              "the node must therefore refuse"},
-    CLI_SEED_OPTION(.number = &given.seed),
     {"--cases", "N", .number = &given.case_count_max, .min = 1,
      .help = "stops after N cases, apart from slow ones that end meanwhile; then --budget has no "
              "default"},
-    {"--keep-going", .flag = &given.keeps_going,
-     .help = "continues after a finding, as long as the node answers"},
     {"--strict", .flag = &given.is_strict,
      .help = "also fails on differences, and on messages that the node does not answer"},
     {"--baseline", "FILE", .file = &given.baseline,
      .help = "accepts the findings and skipped messages of an earlier run, by their ids. FILE is "
              "the output of that run with --keep-going --json"},
-    {"--replay", "FILE", .file = &given.replay, .help = "tries only the case of this finding"},
-    {"--json", .flag = &given.is_json, .help = "prints the summary as one JSON object"},
     {0},
 };
 
 const struct cli_command cli_fuzz_command = {
     .name = "fuzz",
     .group = "Test an implementation of the protocol",
-    .summary = "feeds random input to one part of the protocol, or to a running node",
-    .usage = "TARGET [OPTION...]\n"
+    .summary = "feeds random input to the fetch protocol, or to a running node",
+    .usage = "[TARGET] [OPTION...]\n"
              "--peer HOST:PORT --secret-file FILE [OPTION...] [-- COMMAND...]\n"
              "--client [OPTION...] -- COMMAND...\n"
              "--list",
     .prose =
-        "Feeds random input to one part of the protocol (a target), and reports crashes, failed "
+        "Without a target, tests replisim's whole fetch protocol: seven targets, and the server "
+        "and the puller of two temporary nodes on loopback. It stops at the first finding:\n\n"
+        "  replisim fuzz --budget 60\n\n"
+        "A target feeds random input to one layer, and reports crashes, failed "
         "assertions, hangs and memory errors:\n\n"
         "  replisim fuzz frame\n\n"
         "The packages include the targets, as does an installation of the CMake preset `package`. "
@@ -630,7 +749,7 @@ const struct cli_command cli_fuzz_command = {
                 "  0  no finding\n"
                 "  1  a finding, or with --strict a skipped message\n"
                 "  2  an option or the secret is wrong, or the target cannot be built\n"
-                "  3  no verdict: the target did not run, a case was not judged, or the node is "
+                "  3  no verdict: a target did not run, a case was not judged, or the node is "
                 "unreachable, overloaded, or "
                 "changed its state during the run\n"
                 "  130  interrupted before a finding\n\n"

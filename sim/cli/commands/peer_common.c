@@ -211,6 +211,7 @@ static int start_node(void)
     }
     *SIM_APPEND(cli_peer.command) = NULL;
     opened.process.command = cli_peer.command.items;
+    opened.process.guard = cli_peer.guard;
     if (cli_peer.is_client) {
         return CLI_EXIT_PASS; /* Each case starts its own process. */
     }

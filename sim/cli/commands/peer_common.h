@@ -19,7 +19,8 @@ struct cli_peer_options {
     double start_timeout_s;
     const char *fetch_timeout; /* NULL if not given */
     double fetch_timeout_s;
-    uint32_t pid; /* 0 if not given */
+    const struct folder_guard *guard; /* set if the node is replisim's own temporary one */
+    uint32_t pid;                     /* 0 if not given */
 };
 extern struct cli_peer_options cli_peer;
 

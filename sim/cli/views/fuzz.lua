@@ -1,4 +1,4 @@
--- The summary of `replisim fuzz --peer`, and the steps of its cases.
+-- The summaries of `replisim fuzz`, and the steps of its cases.
 local format = require("sim.base.lua.format")
 local rules = require("sim.tools.peer.rules")
 local terminal = require("sim.cli.views.terminal")
@@ -91,6 +91,67 @@ function fuzz.summary(out, report)
   if report.differences[1] then
     out.write("\n")
     print_differences(out, report.differences)
+  end
+end
+
+---@param out terminal.Output
+---@param finding table the result of fuzz_finding_json
+function fuzz.target_finding(out, finding)
+  out.line("%s", finding.cause)
+  print_rows(out, "stack", finding.stack)
+  print_rows(out, "input",
+    { finding.file, finding.input_base64 and "Base64: " .. finding.input_base64 })
+  if finding.replay then out.line("replay: %s", finding.replay) end
+end
+
+--- Prints the findings of one part of the protocol, and why it has no verdict.
+---@param out terminal.Output
+---@param part table
+function fuzz.part_details(out, part)
+  for _, finding in ipairs(part.findings) do
+    if finding.cause then
+      fuzz.target_finding(out, finding)
+    else
+      print_finding(out, finding, "node")
+    end
+  end
+  if part.fails_for_skipped then
+    out.line("The node does not answer: %s", table.concat(part.skipped, ", "))
+  end
+  for line in (part.error or ""):gmatch("[^\n]+") do out.line("  %s", line) end
+end
+
+---@param out terminal.Output
+---@param report table the output of `fuzz --json` without a target
+function fuzz.protocol(out, report)
+  local function parts_with(verdict)
+    return terminal.map(report.parts,
+      function(part) return part.verdict == verdict and part.name end)
+  end
+  local failed, absent = parts_with("fail"), parts_with("not installed")
+  out.raw("%s  %s; %d of %s passed, with seed %s",
+    out.paint(table.unpack(VERDICTS[report.verdict])),
+    failed[1] and "a finding in " .. table.concat(failed, ", ") or "no finding",
+    #parts_with("pass"), terminal.count(#report.parts, "part"), report.seed)
+  for _, part in ipairs(report.parts) do
+    out.raw("  %-13s %s%s", part.name, part.verdict, part.cases == 0 and ""
+      or ("  %s in %s"):format(terminal.count(part.cases, "case"), format.seconds(part.seconds)))
+  end
+  for _, part in ipairs(report.parts) do
+    for _, note in ipairs(part.notes or {}) do
+      out.line("  %-13s %s: %s", "note", part.name, note)
+    end
+    if (part.unconfirmed or 0) > 0 then
+      out.line("  %-13s %s: %s went wrong but could not be confirmed, as on an overloaded host.",
+        "note", part.name, terminal.count(part.unconfirmed, "case"))
+    end
+  end
+  for _, part in ipairs(report.parts) do
+    local has_error = part.verdict == "incomplete" and part.error
+    if part.verdict == "fail" or has_error or part.name == absent[1] then
+      out.raw("\n%s:", part.name)
+      fuzz.part_details(out, part)
+    end
   end
 end
 

@@ -182,6 +182,30 @@ function junit.conform(out, report)
   })
 end
 
+local FUZZ_ELEMENTS = { pass = "system-out", fail = "failure", stopped = "skipped" }
+
+--- Prints a run of the fuzzer, with one test case for each part. Only a finding excuses a part that was stopped.
+---@param out terminal.Output
+---@param report table the output of `fuzz --json` without a target
+function junit.fuzz(out, report)
+  local counts, seconds = { ["system-out"] = 0, failure = 0, error = 0, skipped = 0 }, 0
+  local cases = terminal.map(report.parts, function(part)
+    local element = FUZZ_ELEMENTS[part.verdict] or "error"
+    if element == "skipped" and report.verdict ~= "fail" then element = "error" end
+    counts[element], seconds = counts[element] + 1, math.max(seconds, part.seconds)
+    local details =
+      terminal.render { view = "fuzz.part_details", has_colour = false, document = part }
+    local message =
+      part.verdict ~= "pass" and tag(' message="%s"', details:match("[^\n]+") or part.verdict)
+    return tag('<testcase name="%s" classname="replisim.fuzz" time="%.3f"><%s%s>%s</%s></testcase>',
+      part.name, part.seconds, element, markup.raw(message or ""),
+      markup.raw(text(details .. table.concat(part.notes or {}, "\n"))), element)
+  end)
+  print_suite(out, { name = "replisim fuzz", failures = counts.failure, errors = counts.error,
+    skipped = counts.skipped, seconds = seconds, release = "current", warnings = {},
+    cases = cases })
+end
+
 --- Returns the content of an operation's test case. `findings` has the finding of each symptom by its id.
 local function describe_operation(check, operation, findings)
   if operation.verdict == "skipped" then return tag('<skipped message="%s"/>', operation.reason) end

@@ -175,7 +175,7 @@ static int start(lua_State *lua)
     struct peer_process *process = peer_host(lua)->spec->process;
     RP_ASSERT(process->command != NULL && process->supervisor.id == 0);
     const char *failure =
-        spawn(process, NULL, (struct process_spec){.arguments = process->command});
+        spawn(process, process->guard, (struct process_spec){.arguments = process->command});
     lua_pushstring(lua, failure);
     if (failure != NULL) {
         return 1;

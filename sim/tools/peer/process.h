@@ -15,6 +15,7 @@ struct peer_process {
     /* The caller sets at most one of these, and zeroes the rest. */
     const char *const *command; /* borrowed; NULL-terminated */
     pid_t watched_id;
+    const struct folder_guard *guard; /* borrowed; guards the folder of `command`, or NULL */
 
     struct supervisor supervisor;
     bool has_exited; /* by itself */

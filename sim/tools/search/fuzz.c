@@ -8,14 +8,18 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
+#include "sim/base/arguments.h"
 #include "sim/base/failure.h"
+#include "sim/base/json_value.h"
 #include "sim/base/process/spawn.h"
 #include "sim/base/process/atomic_file.h"
 
 #define LINE_BYTES_MAX 4096
 #define POLL_MS        200
+#define MINIMISE_S     4
 
 const struct fuzz_target fuzz_targets[] = {
     {"api", "random valid and invalid calls of the scenario API, on small clusters"},
@@ -50,16 +54,21 @@ static void parse_number_after_label(const char *line, const char *label,
     }
 }
 
-/* Counts a line such as "COVERED_FUNC: hits: 5 edges: 2/11 refuse protocol/replication/fetch_server.c:252". */
-static void count_function(struct fuzz_run *run, const char *line)
+/* Keeps a line such as "    #2 0x55d0 in refuse protocol/replication/fetch_server.c:252:5", or the title of a further
+ * stack. The frames of libFuzzer and libc say nothing. */
+static void parse_stack_line(struct fuzz_run *run, const char *line)
 {
-    for (size_t i = 0; i < run->modules.count; i++) {
-        const char *at = strstr(line, run->modules.items[i]);
-        if (at != NULL && strspn(at + strlen(run->modules.items[i]), ":/") > 0) {
-            run->functions_total += 1;
-            run->functions += line[0] == 'C';
-            return;
-        }
+    static const char *const ignored[] = {"fuzzer::",   "__sanitizer_", "libc.so",
+                                          "sysdeps/",   "libc-start",   "nptl/",
+                                          " in abort ", " in main ",    " in _start "};
+    const char *name = strstr(line, " in "), *text = line + strspn(line, " ");
+    bool is_kept = strncmp(line, "    #", strlen("    #")) == 0 || strstr(line, " here:") != NULL;
+    for (size_t i = 0; i < sizeof ignored / sizeof ignored[0]; i++) {
+        is_kept = is_kept && strstr(line, ignored[i]) == NULL;
+    }
+    if (is_kept && run->stack_count < FUZZ_STACK_LINES) {
+        (void)snprintf(run->stack[run->stack_count++], sizeof run->stack[0], "%.255s",
+                       name != NULL ? name + strlen(" in ") : text);
     }
 }
 
@@ -76,10 +85,8 @@ static void parse_libfuzzer_line(struct fuzz_run *run, const char *line)
         parse_number_after_label(line, "corp: ", &run->inputs);
         parse_number_after_label(line, "exec/s: ", &run->per_second);
     }
-    if (strstr(line, "COVERED_FUNC: ") != NULL) {
-        count_function(run, line);
-    }
-    parse_number_after_label(line, "PC tables (", &run->edges_total);
+    parse_stack_line(run, line);
+    (void)sscanf(line, "Base64: %511s", run->input);
     parse_number_after_label(line, "stat::number_of_executed_units:", &run->executions);
     parse_number_after_label(line, "stat::average_exec_per_sec:", &run->per_second);
     /* The first error is the cause, and later ones are its consequences. */
@@ -133,7 +140,7 @@ static void read_output(struct fuzz_run *run, struct child_process *child, int o
     size_t length = 0;
     for (bool is_open = true; is_open;) {
         forward_interrupt(child);
-        if (child->on_line != NULL) {
+        if (child->on_line != NULL && run->on_progress != NULL) {
             run->on_progress(run);
         }
         if (poll(&(struct pollfd){.fd = output, .events = POLLIN}, 1, POLL_MS) <= 0) {
@@ -167,6 +174,7 @@ static bool run_child_to_exit(struct fuzz_run *run, struct child_process *child)
     (void)sigaddset(&child->stop_signals, SIGINT);
     (void)sigaddset(&child->stop_signals, SIGTERM);
     (void)sigprocmask(SIG_BLOCK, &child->stop_signals, NULL);
+    child->spec.dies_with_parent = true;
     child->spec.output = child->spec.errors = ends[1];
     child->process = process_spawn(&child->spec);
     bool is_started = child->process > 0 || sim_fail(&run->error, "cannot start %s: %s",
@@ -204,7 +212,7 @@ static bool is_installed(struct fuzz_run *run, const char *program)
     }
     return sim_fail(&run->error,
                     "%s is not installed; the targets need cmake and clang with "
-                    "libFuzzer (Debian: cmake ninja-build clang libclang-rt-dev)",
+                    "libFuzzer (Debian: cmake ninja-build clang libclang-rt-dev llvm)",
                     program);
 }
 
@@ -242,7 +250,10 @@ static enum fuzz_result build_fuzz_target(struct fuzz_run *run)
         return FUZZ_NOT_BUILT;
     }
     if (!is_installed(run, "clang") || !is_installed(run, "cmake")) {
-        return FUZZ_NOT_BUILT;
+        return FUZZ_NOT_INSTALLED;
+    }
+    if (run->is_configured) {
+        return run_build_command(run, compile, "the build");
     }
     run->on_build(run);
     const enum fuzz_result result = run_build_command(run, configure, "cmake --preset fuzz");
@@ -301,21 +312,41 @@ enum fuzz_result fuzz_prepare(struct fuzz_run *run, const char *installed, const
              "  replisim fuzz %s --source CHECKOUT\n"
              "To fuzz a running node instead, use --peer HOST:PORT.",
              installed, run->target);
-    return FUZZ_NOT_BUILT;
+    return FUZZ_NOT_INSTALLED;
 }
 
-static void read_modules(struct fuzz_run *run)
+/* Runs the target once more, and returns whether it fails. `trial` gets what it prints. */
+static bool fails_with(const char *const *arguments, const char *variable, struct fuzz_run *trial)
 {
-    FILE *file = fopen(FORMAT(run, "%s/tests/fuzz/modules.txt", run->data), "re");
-    if (file == NULL) {
-        return;
+    const char *const environment[] = {variable, "UBSAN_OPTIONS=print_stacktrace=1", NULL};
+    struct child_process child = {.spec = {.arguments = arguments, .environment = environment},
+                                  .on_line = parse_libfuzzer_line};
+    *trial = (struct fuzz_run){0};
+    const bool has_run = run_child_to_exit(trial, &child) && !child.is_interrupted;
+    sim_builder_clear(&trial->error);
+    return has_run && trial->cause[0] != '\0';
+}
+
+/* Replaces the failing input by ever shorter ones, and describes the failure of the last. libFuzzer's own loop over
+ * these steps would pass our paths to a shell without quotes. */
+static void minimise(struct fuzz_run *run)
+{
+    struct fuzz_run trial;
+    const char *const step[] = {
+        run->binary,         "-minimize_crash_internal_step=1",
+        "-max_total_time=1", "-timeout=5",
+        "-runs=20000",       FORMAT(run, "-exact_artifact_path=%s", run->written),
+        run->written,        NULL};
+    const char *const replay[] = {run->binary, "-timeout=5", run->written, NULL};
+    const time_t until_s = time(NULL) + MINIMISE_S;
+    while (time(NULL) < until_s && fails_with(step, "ASAN_OPTIONS=symbolize=0", &trial)) {
+        memcpy(run->input, trial.input, sizeof run->input);
     }
-    for (char line[256], target[32], path[200]; fgets(line, sizeof line, file) != NULL;) {
-        if (sscanf(line, "%31s %199s", target, path) == 2 && strcmp(target, run->target) == 0) {
-            *SIM_APPEND(run->modules) = sim_copy_text(path);
-        }
+    if (fails_with(replay, "ASAN_OPTIONS=allow_addr2line=1:malloc_context_size=8", &trial)) {
+        memcpy(run->cause, trial.cause, sizeof run->cause);
+        memcpy(run->stack, trial.stack, sizeof run->stack);
+        run->stack_count = trial.stack_count;
     }
-    (void)fclose(file);
 }
 
 enum fuzz_result fuzz_run(struct fuzz_run *run)
@@ -336,10 +367,7 @@ enum fuzz_result fuzz_run(struct fuzz_run *run)
                                  "-malloc_limit_mb=1024",
                                  "-rss_limit_mb=2048"};
     size_t count = 7;
-    read_modules(run);
-    if (run->modules.count > 0) {
-        arguments[count++] = "-print_coverage=1";
-    }
+    arguments[count++] = FORMAT(run, "-seed=%u", (unsigned)run->seed);
     if (access(dictionary, R_OK) == 0) {
         arguments[count++] = FORMAT(run, "-dict=%s", dictionary);
     }
@@ -354,5 +382,32 @@ enum fuzz_result fuzz_run(struct fuzz_run *run)
         sim_builder_format(&run->error, "%s exited with code %d:", run->binary, child.code);
         return FUZZ_NOT_RUN;
     }
+    if (strstr(path_name(run->written), "-crash-") !=
+        NULL) { /* Timeouts and leaks would take too long. */
+        minimise(run);
+    }
     return child.is_interrupted ? FUZZ_INTERRUPTED : FUZZ_DONE;
+}
+
+json_t *fuzz_finding_json(const struct fuzz_run *run)
+{
+    if (run->cause[0] == '\0') {
+        return NULL;
+    }
+    json_t *stack = json_array();
+    for (size_t i = 0; i < run->stack_count; i++) {
+        json_array_append_new(stack, sim_json_text(run->stack[i]));
+    }
+    struct sim_builder line = {0};
+    sim_shell_quote(&line, rp_view_text(run->binary));
+    sim_builder_text(&line, " ");
+    sim_shell_quote(&line, rp_view_text(run->written));
+    const bool is_written = run->written[0] != '\0';
+    json_t *finding =
+        json_pack("{so so so so so}", "cause", sim_json_text(run->cause), "stack", stack,
+                  "input_base64", sim_json_text(run->input[0] != '\0' ? run->input : NULL), "file",
+                  sim_json_text(is_written ? run->written : NULL), "replay",
+                  sim_json_text(is_written ? line.bytes : NULL));
+    sim_builder_clear(&line);
+    return finding;
 }

@@ -5,7 +5,8 @@
 #include "sim/base/builder.h"
 #include "sim/base/process/path.h"
 
-#define FUZZ_TAIL_LINES 12
+#define FUZZ_TAIL_LINES  12
+#define FUZZ_STACK_LINES 20
 
 struct fuzz_target {
     const char *name, *about;
@@ -18,8 +19,11 @@ struct fuzz_run {
     const char *target;
     const char *out; /* the folder for a failing input; NULL for the current one */
     double seconds;
-    void (*on_build)(const struct fuzz_run *run);    /* called before the build */
-    void (*on_progress)(const struct fuzz_run *run); /* called several times a second */
+    uint32_t seed;      /* 0 selects a random one */
+    bool is_configured; /* another target of the checkout has just been built */
+    void (*on_build)(const struct fuzz_run *run); /* called before the build */
+    void (*on_progress)(
+        const struct fuzz_run *run); /* called several times a second; may be NULL */
 
     /* fuzz_prepare sets these paths. The fuzzer adds new inputs to the folder `corpus`. */
     const char *binary, *corpus;
@@ -28,13 +32,11 @@ struct fuzz_run {
 
     /* Statistics and findings, parsed from libFuzzer's output. */
     unsigned long long executions, per_second, edges, features, inputs;
-    unsigned long long edges_total;
-    /* The sources that the target is meant to cover (tests/fuzz/modules.txt), and their functions. These counts stay 0
-     * without debug information or llvm-symbolizer. */
-    struct path_list modules; /* the caller clears it */
-    unsigned long long functions, functions_total;
     char cause[512];   /* empty if nothing was found */
     char written[512]; /* the file with the failing input */
+    char input[512];   /* that input in Base64, if it is short */
+    char stack[FUZZ_STACK_LINES][256];
+    size_t stack_count;
 
     /* After a failure, `error` has a message, and the ring `tail` has the last lines of the failed process. */
     struct sim_builder error;
@@ -44,7 +46,8 @@ struct fuzz_run {
 
 enum fuzz_result {
     FUZZ_DONE,
-    FUZZ_INTERRUPTED, /* by SIGINT or SIGTERM, which stop the child instead of this process */
+    FUZZ_INTERRUPTED,   /* by SIGINT or SIGTERM, which stop the child instead of this process */
+    FUZZ_NOT_INSTALLED, /* neither the target nor the tools that build it */
     FUZZ_NOT_BUILT,
     FUZZ_NOT_RUN
 };
@@ -54,6 +57,9 @@ enum fuzz_result {
  * checkout. `corpus` may be NULL. */
 enum fuzz_result fuzz_prepare(struct fuzz_run *run, const char *installed, const char *data,
                               const char *source, const char *corpus);
+/* Searches, and minimises a failing input. */
 enum fuzz_result fuzz_run(struct fuzz_run *run);
+/* Returns `{cause, stack, input_base64, file, replay}`, which the caller releases, or NULL if nothing was found. */
+struct json_t *fuzz_finding_json(const struct fuzz_run *run);
 
 #endif

@@ -5,7 +5,7 @@
 -- accompany each repetition, which counts only if the client fetches all of them promptly.
 --
 -- The search opens with the catalogue. A lesser fault does not end the opening, since it may be the mild effect of a
--- worse mistake. Nor does --time, since a pass would then depend on the speed of the host.
+-- worse mistake. Nor does --budget, since a pass would then depend on the speed of the host.
 --
 -- A trial results in a fault of faults.lua, in "passed" or in "inconclusive".
 --
@@ -364,7 +364,7 @@ local function note_omissions()
       :format(#opening, #cases.opening())
   end
   if not has_timed then
-    notes[#notes + 1] = "Not all time limits of the node were tested: they need --time 120."
+    notes[#notes + 1] = "Not all time limits of the node were tested: they need --budget 120."
   end
 end
 
@@ -438,7 +438,7 @@ local function conclude()
   end
   if member.is_cancelled then return "interrupted" end
   if run.is_overdue() and #run.findings == 0 then
-    return run.stop("incomplete", "the time ended before all cases were judged; raise --time")
+    return run.stop("incomplete", "the time ended before all cases were judged; raise --budget")
   elseif health == "inconclusive" and member.note ~= "" then
     return run.stop("incomplete", "the node no longer accepts registrations: " .. member.note)
   elseif health == "inconclusive" or has_doubt and #run.findings == 0 then

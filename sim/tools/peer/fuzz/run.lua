@@ -8,7 +8,7 @@ local rules = require("sim.tools.peer.rules")
 
 collectgarbage("generational") -- Nearly all objects die with their case.
 
--- All work ends this long after --time. A node's timeouts and the confirmation of a leak need the longer span.
+-- All work ends this long after --budget. A node's timeouts and the confirmation of a leak need the longer span.
 local LONG_OVERTIME_S = 120
 local OVERTIME_S = native.options.listen and LONG_OVERTIME_S or 40
 local EXTRA_NS_MAX = 10 * client.SECOND
@@ -19,7 +19,7 @@ local began_ns, elapsed_ns = native.now_ns(), 0
 local run = {
   LONG_OVERTIME_S = LONG_OVERTIME_S,
   cases = 0, requests = 0,
-  extra_ns = 0, -- the time of leak checks, of which EXTRA_NS_MAX do not count towards --time
+  extra_ns = 0, -- the time of leak checks, of which EXTRA_NS_MAX do not count towards --budget
   unconfirmed = 0, -- cases that went wrong, but could not be confirmed
   findings = {}, -- those that fail the run, worst first
   known = {}, -- those that --baseline accepts
@@ -63,7 +63,7 @@ end
 ---@return boolean
 function run.is_listed(id) return listed[id] == true end
 
---- Returns true once --time and this many more seconds have passed. The default is OVERTIME_S.
+--- Returns true once --budget and this many more seconds have passed. The default is OVERTIME_S.
 ---@param overtime_s? number
 ---@return boolean
 function run.is_overdue(overtime_s)

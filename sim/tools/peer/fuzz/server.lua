@@ -387,7 +387,7 @@ local function investigate(list, outcome)
     or not (outcome.rule or options.is_strict) then
     report(suspicion, list, is_reproduced)
   elseif run.is_overdue() then
-    stop("incomplete", "the time ended before a suspicion was confirmed; raise --time")
+    stop("incomplete", "the time ended before a suspicion was confirmed; raise --budget")
   elseif not suspicion.control_failure then
     run.unconfirmed = run.unconfirmed + (native.is_interrupted() and 0 or 1)
     sightings[key] = count + (is_certain and 1 or 0)
@@ -418,7 +418,7 @@ local function await_slow_cases(count)
   while background.count() > count and not native.is_interrupted()
     and (#run.findings == 0 or options.keeps_going) do
     if run.is_overdue() then
-      return stop("incomplete", "the time ended before a slow case was judged; raise --time")
+      return stop("incomplete", "the time ended before a slow case was judged; raise --budget")
     end
     try_and_investigate({ "fetch", client.ABSENT, "age " .. cases.USUAL_AGE_S })
   end
@@ -483,7 +483,7 @@ local function search()
     await_slow_cases(opening.SLOWEST_COUNT)
   elseif #run.findings == 0 and (not has_slow_cases
     or background.count() > opening.SLOWEST_COUNT) then
-    table.insert(run.notes, "The node's time limits were not tested: they need --time 15.")
+    table.insert(run.notes, "The node's time limits were not tested: they need --budget 15.")
   end
 end
 
@@ -507,7 +507,7 @@ function server.run()
   background.cancel()
   if not is_node_lost and #run.findings == 0 then report_leak(leaks.finish()) end
   if not is_node_lost and #run.findings == 0 and run.is_overdue(run.LONG_OVERTIME_S) then
-    stop("incomplete", "the time ended before a suspected leak was judged; raise --time")
+    stop("incomplete", "the time ended before a suspected leak was judged; raise --budget")
   end
   -- The last case may have killed the node.
   local control = not is_node_lost and #run.findings == 0 and try_control_twice()

@@ -1,0 +1,24 @@
+/* `replisim fuzz` without a target: runs all parts that test the fetch protocol, each in its own process. */
+#ifndef REPLISIM_SIM_CLI_COMMANDS_FUZZ_SUITE_H
+#define REPLISIM_SIM_CLI_COMMANDS_FUZZ_SUITE_H
+
+#include "sim/base/process/supervisor.h"
+#include "sim/cli/commands/commands.h"
+#include "sim/tools/search/fuzz.h"
+
+struct cli_fuzz_suite {
+    struct fuzz_run target;      /* what all targets share; `seconds` is the whole budget */
+    const char *source, *corpus; /* NULL if not given */
+    const char *only_side;       /* the only part to run, or NULL */
+    uint32_t jobs;
+    bool keeps_going;
+    /* Tests one side of a new node. Returns the report of `fuzz --peer`, or NULL after printing an error. */
+    json_t *(*test_node)(const char *side, const struct folder_guard *guard);
+};
+
+/* Returns the exit code. Unless it has printed an error, it sets a list of parts, which the caller releases. */
+int cli_fuzz_suite_run(const struct cli_fuzz_suite *suite, json_t **parts_out);
+/* Prints the error of a target's result, if it has one, and returns its exit code. */
+int cli_fuzz_exit_code(struct fuzz_run *run, enum fuzz_result result);
+
+#endif

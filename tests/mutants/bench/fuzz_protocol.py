@@ -1,0 +1,56 @@
+"""Checks that `replisim fuzz` fails for each patch. The patch is applied to the program and to its fuzz targets.
+
+usage: fuzz_protocol.py [--budget SECONDS] PATCH...
+
+Without --budget, the command is that of the README."""
+import argparse
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+from defect import ROOT, Defect, read_defect
+from planting import PROGRAM, Build, Planted
+
+TARGETS = [f"fuzz_{name}" for name in ("fetch_server", "fetch_client", "auth", "message", "json", "frame", "path")]
+PROGRAM_BUILD = Build("check", ["replisim"])
+TARGET_BUILD = Build("fuzz", TARGETS)
+
+
+def install(defect: Defect, prefix: Path) -> Path:
+    """Arranges the patched programs as a package does, and returns replisim."""
+    for folder in ("bin", "libexec/replisim", "share"):
+        (prefix / folder).mkdir(parents=True)
+    (prefix / "share/replisim").symlink_to(ROOT)
+    targets = Planted(defect, TARGET_BUILD, prefix / "targets")
+    for name in TARGETS:
+        (prefix / "libexec/replisim" / name).symlink_to(targets.made(f"tests/fuzz/{name}"))
+    return Path(shutil.copy(Planted(defect, PROGRAM_BUILD, prefix / "program").made(PROGRAM), prefix / "bin"))
+
+
+def is_found(defect: Defect, options: list[str]) -> bool:
+    with tempfile.TemporaryDirectory() as scratch:
+        program = install(defect, Path(scratch))
+        print(f"== {defect.name}: {defect.about}", flush=True)
+        ended = subprocess.run([program, "fuzz", *options, "--corpus", "corpus"], cwd=scratch, check=False)
+        return ended.returncode == 1
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--budget")
+    parser.add_argument("patches", nargs="+")
+    given = parser.parse_args()
+    of_readme = re.findall(r"^replisim fuzz (.*)", (ROOT / "README.md").read_text(encoding="utf-8"), re.MULTILINE)[0]
+    options = ["--budget", given.budget] if given.budget else of_readme.split()
+    missed = [patch for patch in given.patches if not is_found(read_defect(patch), options)]
+    print(f"{len(given.patches) - len(missed)} of {len(given.patches)} found")
+    for patch in missed:
+        print(f"FAILED: not found: {patch}")
+    return 1 if missed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
