@@ -30,6 +30,7 @@ void *rp_grow(const struct rp_alloc *alloc, void *array, size_t *capacity, size_
 void rp_buffer_clear(struct rp_buffer *buffer)
 {
     if (buffer->alloc != NULL) {
+        RP_UNPOISON(buffer->bytes, buffer->capacity_bytes);
         rp_release(buffer->alloc, buffer->bytes);
     }
     buffer->bytes = NULL;
@@ -48,13 +49,17 @@ static int buffer_grow(struct rp_buffer *buffer, size_t needed_bytes)
     if (capacity > buffer->max_bytes) {
         capacity = buffer->max_bytes;
     }
+    RP_UNPOISON(buffer->bytes, buffer->capacity_bytes);
     uint8_t *bytes = rp_resize(buffer->alloc, buffer->bytes, capacity);
-    if (bytes == NULL) {
-        return RP_ERR_NOMEM;
+    if (bytes != NULL) {
+        buffer->bytes = bytes;
+        buffer->capacity_bytes = capacity;
     }
-    buffer->bytes = bytes;
-    buffer->capacity_bytes = capacity;
-    return RP_OK;
+    if (RP_HAS_ASAN && buffer->bytes != NULL) {
+        RP_POISON(buffer->bytes + buffer->length_bytes,
+                  buffer->capacity_bytes - buffer->length_bytes);
+    }
+    return bytes == NULL ? RP_ERR_NOMEM : RP_OK;
 }
 
 int rp_buffer_reserve(struct rp_buffer *buffer, size_t length_bytes)
@@ -87,6 +92,7 @@ static void arena_free_others(struct rp_arena *arena, const struct rp_arena_bloc
     while (block != NULL) {
         struct rp_arena_block *next = block->next;
         if (block != kept) {
+            RP_UNPOISON(block->contents, block->capacity_bytes);
             rp_release(arena->alloc, block);
         }
         block = next;
@@ -116,6 +122,7 @@ void rp_arena_reset(struct rp_arena *arena)
     }
     arena_free_others(arena, kept);
     if (kept != NULL) {
+        RP_POISON(kept->contents, kept->length_bytes);
         kept->next = NULL;
         kept->length_bytes = 0;
     }
@@ -138,6 +145,7 @@ static struct rp_arena_block *arena_add_block(struct rp_arena *arena, size_t siz
         return NULL;
     }
     *block = (struct rp_arena_block){.capacity_bytes = capacity};
+    RP_POISON(block->contents, capacity);
     if (arena->used == NULL) {
         arena->first = block;
     } else {
@@ -161,6 +169,8 @@ void *rp_arena_allocate(struct rp_arena *arena, size_t size_bytes)
         }
     }
     void *pointer = (uint8_t *)block->contents + block->length_bytes;
+    /* The padding is the only red zone. A wider one would change when blocks are allocated. */
+    RP_UNPOISON(pointer, size_bytes);
     block->length_bytes += rounded;
     arena->has_contents = true;
     return pointer;

@@ -1,8 +1,10 @@
-/* Growing bytes with an upper bound, and a bump arena whose contents die together. */
+/* Growing bytes with an upper bound, and a bump arena whose contents die together.
+ * AddressSanitizer reports any access to their unused memory (poison.h). */
 #ifndef REPLISIM_PROTOCOL_BASE_BUFFER_H
 #define REPLISIM_PROTOCOL_BASE_BUFFER_H
 
 #include "protocol/base/error.h"
+#include "protocol/base/poison.h"
 #include "protocol/base/types.h"
 
 struct rp_buffer {
@@ -15,9 +17,17 @@ struct rp_buffer {
 
 void rp_buffer_init(struct rp_buffer *buffer, const struct rp_alloc *alloc, size_t max_bytes);
 void rp_buffer_clear(struct rp_buffer *buffer); /* frees; the buffer may be used again */
+/* Shortens the contents to `length_bytes`, which must not exceed their length. Keeps the memory. */
+static inline void rp_buffer_truncate(struct rp_buffer *buffer, size_t length_bytes)
+{
+    if (RP_HAS_ASAN && length_bytes < buffer->length_bytes) {
+        RP_POISON(buffer->bytes + length_bytes, buffer->length_bytes - length_bytes);
+    }
+    buffer->length_bytes = length_bytes;
+}
 static inline void rp_buffer_reset(struct rp_buffer *buffer)
 {
-    buffer->length_bytes = 0; /* keeps the memory */
+    rp_buffer_truncate(buffer, 0);
 }
 static inline struct rp_view rp_buffer_view(const struct rp_buffer *buffer)
 {
@@ -43,6 +53,7 @@ RP_MUST_USE static inline int rp_buffer_extend(struct rp_buffer *buffer, size_t 
         }
     }
     *bytes_out = length_bytes == 0 ? NULL : buffer->bytes + buffer->length_bytes;
+    RP_UNPOISON(*bytes_out, length_bytes);
     buffer->length_bytes += length_bytes;
     return RP_OK;
 }

@@ -2,6 +2,7 @@
 
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
+#include "protocol/base/poison.h"
 #include "protocol/wire/auth.h"
 
 struct pooled_sha256 {
@@ -78,6 +79,8 @@ static void close_hash(struct rp_hash *hash)
     plain->next_idle = plain->hasher->idle;
     plain->hasher->idle = plain;
     plain->hasher->open_count -= 1;
+    /* Every call on a hash reads this member. The pool and rp_hash_ahead_submit still need the others. */
+    RP_POISON(&plain->hash, sizeof plain->hash);
 }
 
 static int make_hash(struct rp_hasher *hasher, struct pooled_sha256 **plain_out)
@@ -102,6 +105,7 @@ static int open_hash(void *state, struct rp_hash **hash_out)
     int error = 0;
     if (plain != NULL) {
         hasher->idle = plain->next_idle;
+        RP_UNPOISON(&plain->hash, sizeof plain->hash);
     } else {
         error = make_hash(hasher, &plain);
     }
@@ -130,6 +134,7 @@ void rp_hasher_free(struct rp_hasher *hasher)
     while (hasher->idle != NULL) {
         struct pooled_sha256 *plain = hasher->idle;
         hasher->idle = plain->next_idle;
+        RP_UNPOISON(&plain->hash, sizeof plain->hash);
         rp_sha256_free(plain->sha256);
         rp_release(hasher->alloc, plain);
     }

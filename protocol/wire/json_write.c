@@ -92,7 +92,7 @@ static int append_escaped(struct rp_buffer *out, struct rp_view text)
         error = rp_buffer_append_byte(out, '"');
     }
     if (error != RP_OK) {
-        out->length_bytes = length_before;
+        rp_buffer_truncate(out, length_before);
     }
     return error;
 }
@@ -255,7 +255,7 @@ int rp_json_encode_object(const struct rp_json_shape *shape, uint32_t features, 
     size_t length_before = json_out->length_bytes;
     int error = append_struct(json_out, shape, features, source);
     if (error != RP_OK) {
-        json_out->length_bytes = length_before;
+        rp_buffer_truncate(json_out, length_before);
     }
     return error;
 }

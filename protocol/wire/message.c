@@ -90,7 +90,7 @@ int rp_message_encode(const struct rp_traits *traits, const struct rp_message *m
     size_t length_before = frame_out->length_bytes;
     int error = append_frame(kind, features, message, frame_out);
     if (error != RP_OK) {
-        frame_out->length_bytes = length_before;
+        rp_buffer_truncate(frame_out, length_before);
     }
     return error;
 }

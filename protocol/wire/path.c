@@ -81,7 +81,7 @@ static bool drop_last_segment(struct rp_buffer *out, size_t start)
     if (name.length_bytes == 0 || rp_view_is(name, "..")) {
         return false;
     }
-    out->length_bytes = start + (last == 0 ? 0 : last - 1);
+    rp_buffer_truncate(out, start + (last == 0 ? 0 : last - 1));
     return true;
 }
 
@@ -127,7 +127,7 @@ int rp_path_clean(struct rp_view path, struct rp_buffer *out)
         error = rp_buffer_append_byte(out, '.');
     }
     if (error != 0) {
-        out->length_bytes = start;
+        rp_buffer_truncate(out, start);
     }
     return error;
 }

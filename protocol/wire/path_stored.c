@@ -98,7 +98,7 @@ int rp_path_local_name(const struct rp_traits *traits, struct rp_view path,
     *is_refused_out = path.length_bytes == 0;
     int error = mapped_name(path, name_out);
     if (error != 0) {
-        name_out->length_bytes = start;
+        rp_buffer_truncate(name_out, start);
         return error;
     }
     struct rp_view name = rp_view_make(name_out->bytes + start, name_out->length_bytes - start);

@@ -132,7 +132,7 @@ static void write_buffered_lines(struct real_log *log)
     }
     if (done > 0) {
         memmove(waiting->bytes, waiting->bytes + done, waiting->length_bytes - done);
-        waiting->length_bytes -= done;
+        rp_buffer_truncate(waiting, waiting->length_bytes - done);
     }
 }
 

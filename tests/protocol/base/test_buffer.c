@@ -3,6 +3,7 @@
 
 #include "protocol/base/buffer.h"
 #include "protocol/base/error.h"
+#include "tests/lib/poisoned.h"
 #include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
@@ -142,4 +143,63 @@ TEST(arena_copies_or_tells_that_it_cannot)
     ck_assert_ptr_null(rp_arena_allocate(&arena, SIZE_MAX));
     rp_arena_clear(&arena);
     ck_assert_uint_eq(test.live_count, 0);
+}
+
+/* The smallest allocation of a buffer or an arena. */
+#define CHECKED_BYTES 512
+
+static void release_unpoisoned(void *state, void *pointer)
+{
+    check_poisoned_after(pointer, CHECKED_BYTES, CHECKED_BYTES);
+    test_alloc_release(state, pointer);
+}
+
+static void *resize_unpoisoned(void *state, void *pointer, size_t size_bytes)
+{
+    if (pointer != NULL) {
+        check_poisoned_after(pointer, CHECKED_BYTES, CHECKED_BYTES);
+    }
+    return test_alloc_resize(state, pointer, size_bytes);
+}
+
+/* The poison follows the length, survives a failed resize, and never reaches the allocator. */
+TEST(unused_capacity_is_poisoned)
+{
+    struct test_alloc test;
+    struct rp_buffer buffer;
+    test_alloc_init(&test);
+    test.alloc.release = release_unpoisoned;
+    test.alloc.resize = resize_unpoisoned;
+    rp_buffer_init(&buffer, &test.alloc, 1001);
+    ck_assert_int_eq(rp_buffer_append_text(&buffer, "eleven long"), RP_OK);
+    check_poisoned_after(buffer.bytes, 11, buffer.capacity_bytes);
+    test.fail_at = test.call_count + 1;
+    ck_assert_int_eq(rp_buffer_reserve(&buffer, 900), RP_ERR_NOMEM);
+    check_poisoned_after(buffer.bytes, 11, buffer.capacity_bytes);
+    ck_assert_int_eq(rp_buffer_reserve(&buffer, 900), RP_OK);
+    check_poisoned_after(buffer.bytes, 11, buffer.capacity_bytes);
+    rp_buffer_truncate(&buffer, 3);
+    ck_assert(rp_view_is(rp_buffer_view(&buffer), "ele"));
+    check_poisoned_after(buffer.bytes, 3, buffer.capacity_bytes);
+    rp_buffer_reset(&buffer);
+    check_poisoned_after(buffer.bytes, 0, buffer.capacity_bytes);
+    rp_buffer_clear(&buffer);
+}
+
+/* Padding and free space are poisoned, and the layout is the same in every build. */
+TEST(unused_arena_memory_is_poisoned)
+{
+    struct test_alloc test;
+    struct rp_arena arena;
+    test_alloc_init(&test);
+    test.alloc.release = release_unpoisoned;
+    rp_arena_init(&arena, &test.alloc);
+    uint8_t *first = rp_arena_allocate(&arena, 10);
+    uint8_t *second = rp_arena_allocate(&arena, 32);
+    ck_assert_ptr_eq(second, first + 16);
+    check_poisoned_after(first, 10, 16);
+    check_poisoned_after(second, 32, CHECKED_BYTES);
+    rp_arena_reset(&arena);
+    check_poisoned_after(first, 0, CHECKED_BYTES);
+    rp_arena_clear(&arena);
 }

@@ -3,6 +3,7 @@
 
 #include "protocol/base/error.h"
 #include "tests/lib/hash_contract.h"
+#include "tests/lib/poisoned.h"
 #include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
@@ -136,6 +137,16 @@ TEST(hashing_ahead_reports_lack_of_memory, .first = 1, .end = 3)
     memory.call_count = 0;
     memory.fail_at = (size_t)_i;
     ck_assert_ptr_null(rp_hash_ahead_new(hash));
+    rp_hash_close(hash);
+}
+
+TEST(closed_hash_is_poisoned_until_it_is_reused)
+{
+    struct rp_hash *hash = open_hash_or_fail(&port);
+    rp_hash_close(hash);
+    check_poisoned_after(hash, 0, sizeof *hash);
+    ck_assert_ptr_eq(open_hash_or_fail(&port), hash);
+    check_poisoned_after(hash, sizeof *hash, sizeof *hash);
     rp_hash_close(hash);
 }
 
