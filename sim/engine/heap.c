@@ -8,15 +8,8 @@
 #include <sys/mman.h>
 
 #include "protocol/base/panic.h"
+#include "protocol/base/poison.h"
 #include "sim/base/memory.h"
-
-#if defined(__SANITIZE_ADDRESS__)
-#define IS_SANITIZED 1
-#elif defined(__has_feature)
-#define IS_SANITIZED __has_feature(address_sanitizer)
-#else
-#define IS_SANITIZED 0
-#endif
 
 #define STEP_BYTES ((size_t)16)
 #define CLASS_COUNT                                                                                \
@@ -242,14 +235,14 @@ static void *resize(void *state, void *block, size_t size_bytes)
 
 bool sim_heap_is_sanitized(void)
 {
-    return IS_SANITIZED;
+    return RP_HAS_ASAN;
 }
 
 struct sim_heap *sim_heap_new(void)
 {
     struct sim_heap *heap = sim_calloc(1, sizeof *heap);
     heap->alloc =
-        IS_SANITIZED ? *sim_libc_alloc() : (struct rp_alloc){heap, allocate, resize, release};
+        RP_HAS_ASAN ? *sim_libc_alloc() : (struct rp_alloc){heap, allocate, resize, release};
     heap->region_bytes = REGION_FIRST_BYTES;
     return heap;
 }

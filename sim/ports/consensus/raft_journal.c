@@ -32,7 +32,8 @@ static void sync_all(void *state)
 static void empty(void *state)
 {
     struct raft_journal *journal = state;
-    journal->synced_bytes = journal->bytes.length_bytes = 0;
+    rp_buffer_reset(&journal->bytes);
+    journal->synced_bytes = 0;
 }
 
 static struct rp_view read_all(void *state)
@@ -49,7 +50,7 @@ struct rp_journal_port sim_raft_folder_journal(struct sim_raft_folder *folder,
 
 void sim_raft_folder_cut_journal(struct sim_raft_folder *folder)
 {
-    folder->journal.bytes.length_bytes = durable_bytes(&folder->journal);
+    rp_buffer_truncate(&folder->journal.bytes, durable_bytes(&folder->journal));
     sync_all(&folder->journal);
 }
 

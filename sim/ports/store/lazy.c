@@ -1,19 +1,14 @@
 #include "sim/ports/store/lazy.h"
 
 #include <xxhash.h>
-#if __has_include(<sanitizer/asan_interface.h>)
-#include <sanitizer/asan_interface.h>
-#else
-#define ASAN_POISON_MEMORY_REGION(bytes, length_bytes)   ((void)0)
-#define ASAN_UNPOISON_MEMORY_REGION(bytes, length_bytes) ((void)0)
-#endif
 
 #include "protocol/base/panic.h"
+#include "protocol/base/poison.h"
 #include "sim/base/memory.h"
 
 static void generate_byte_range(struct sim_lazy *lazy, size_t from, size_t until)
 {
-    ASAN_UNPOISON_MEMORY_REGION(lazy->room + from, until - from);
+    RP_UNPOISON(lazy->room + from, until - from);
     lazy->fill(lazy, from, lazy->room + from, until - from);
 }
 
@@ -25,7 +20,7 @@ const uint8_t *sim_lazy_make(void *block, size_t offset_bytes, size_t length_byt
     RP_ASSERT(until <= lazy->block.length_bytes);
     if (lazy->room == NULL) {
         lazy->room = sim_must(rp_allocate(lazy->alloc, lazy->block.length_bytes));
-        ASAN_POISON_MEMORY_REGION(lazy->room, lazy->block.length_bytes);
+        RP_POISON(lazy->room, lazy->block.length_bytes);
         lazy->made_from = offset_bytes;
         lazy->made_until = offset_bytes;
     }
@@ -43,7 +38,7 @@ const uint8_t *sim_lazy_make(void *block, size_t offset_bytes, size_t length_byt
 void sim_lazy_free(struct sim_lazy *lazy)
 {
     if (lazy->room != NULL) {
-        ASAN_UNPOISON_MEMORY_REGION(lazy->room, lazy->block.length_bytes);
+        RP_UNPOISON(lazy->room, lazy->block.length_bytes);
         rp_release(lazy->alloc, lazy->room);
     }
     rp_release(lazy->alloc, lazy);
