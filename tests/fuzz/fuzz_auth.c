@@ -10,6 +10,7 @@
 #include "protocol/limits.h"
 #include "protocol/wire/nonce_cache.h"
 #include "tests/fuzz/input.h"
+#include "tests/fuzz/mac_rules.h"
 #include "tests/fuzz/whole_message.h"
 
 #define SECRET           "a secret"
@@ -165,26 +166,13 @@ static void plain_mac(const struct rp_buffer *joined, char hex_out[RP_SHA256_HEX
     }
 }
 
-/* wire.md 8.2 in numbers wide enough, but for the one value that wraps. */
-static bool is_fresh(const struct rp_traits *traits, int64_t timestamp, int64_t now)
-{
-    bool is_past = timestamp <= now;
-    uint64_t distance =
-        is_past ? (uint64_t)now - (uint64_t)timestamp : (uint64_t)timestamp - (uint64_t)now;
-    if (traits->mac_drift == RP_MAC_DRIFT_WRAPS) {
-        /* Modulo 2^64 a distance and its complement are the same to the older code. */
-        uint64_t other = 0 - distance;
-        distance = distance < other ? distance : other;
-        return distance <= RP_MAC_TOLERANCE_S || distance == UINT64_C(1) << 63;
-    }
-    return distance <= RP_MAC_TOLERANCE_S;
-}
-
 /* ---- Signing and checking -------------------------------------------------------------------- */
 
-static bool has_nul(struct rp_view view)
+/* Returns true for the kinds of fetch request that this release must be able to sign. */
+static bool is_supported_fetch(const struct rp_traits *traits, enum rp_auth_kind kind)
 {
-    return view.length_bytes > 0 && memchr(view.bytes, 0, view.length_bytes) != NULL;
+    return kind == RP_AUTH_FETCH ||
+           (kind == RP_AUTH_BOUND_FETCH && traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE);
 }
 
 static bool is_signable(const struct rp_traits *traits, const struct rp_auth_tuple *tuple)
@@ -253,23 +241,6 @@ static struct rp_view forge(struct fuzz_input *input, const char right[RP_SHA256
     return rp_view_make(forged, RP_SHA256_HEX);
 }
 
-/* Is it the same MAC to this release: the text, or the digest that it spells? */
-static bool is_same(const struct rp_traits *traits, struct rp_view mac,
-                    const char right[RP_SHA256_HEX])
-{
-    if (mac.length_bytes != RP_SHA256_HEX) {
-        return false;
-    }
-    for (size_t i = 0; i < RP_SHA256_HEX; i++) {
-        uint8_t digit = mac.bytes[i];
-        bool is_upper = digit >= 'A' && digit <= 'F' && traits->mac_compare == RP_MAC_COMPARE_BYTES;
-        if ((is_upper ? digit + 0x20 : digit) != right[i]) {
-            return false;
-        }
-    }
-    return true;
-}
-
 static void check_verdicts(struct fuzz_input *input, const struct rp_auth *auth,
                            const struct rp_traits *traits, const struct rp_auth_tuple *tuple,
                            const char mac[RP_SHA256_HEX])
@@ -280,11 +251,13 @@ static void check_verdicts(struct fuzz_input *input, const struct rp_auth *auth,
     bool is_now = is_fresh(traits, tuple->timestamp, now);
     struct rp_view right = rp_view_make(mac, RP_SHA256_HEX);
     struct rp_view wrong = forge(input, mac, forged);
-    RP_ASSERT(rp_auth_check(auth, tuple, right, now, RP_MAC_TOLERANCE_S) ==
-              (is_now ? RP_AUTH_OK : RP_AUTH_EXPIRED));
+    FUZZ_CHECK(rp_auth_check(auth, tuple, right, now, RP_MAC_TOLERANCE_S) ==
+                   (is_now ? RP_AUTH_OK : RP_AUTH_EXPIRED),
+               "the right MAC must be accepted exactly if its timestamp is fresh");
     enum rp_auth_verdict verdict = rp_auth_check(auth, tuple, wrong, now, RP_MAC_TOLERANCE_S);
-    enum rp_auth_verdict expected = is_same(traits, wrong, mac) ? RP_AUTH_OK : RP_AUTH_MISMATCH;
-    RP_ASSERT(verdict == (is_now ? expected : RP_AUTH_EXPIRED));
+    enum rp_auth_verdict expected = is_same_mac(traits, wrong, mac) ? RP_AUTH_OK : RP_AUTH_MISMATCH;
+    FUZZ_CHECK(verdict == (is_now ? expected : RP_AUTH_EXPIRED),
+               "a MAC must be accepted exactly if it is right and its timestamp is fresh");
 }
 
 static void check_auth(struct fuzz_input *input, struct fuzz_memory *memory,
@@ -305,9 +278,11 @@ static void check_auth(struct fuzz_input *input, struct fuzz_memory *memory,
         tuple.message = &message;
     }
     int error = rp_auth_sign(auth, &tuple, mac);
-    RP_ASSERT(error == 0 || error == RP_ERR_UNENCODABLE);
+    FUZZ_CHECK(error == 0 || error == RP_ERR_UNENCODABLE,
+               "signing must fail only for a message that cannot be signed");
     if (error == 0) {
-        RP_ASSERT(is_signable(traits, &tuple));
+        FUZZ_CHECK(is_signable(traits, &tuple),
+                   "a field that contains a NUL byte must not be signed");
         if (tuple.message != NULL) {
             join_whole(&joined, &tuple);
         } else if (tuple.kind == RP_AUTH_BOUND_JOIN) {
@@ -316,12 +291,16 @@ static void check_auth(struct fuzz_input *input, struct fuzz_memory *memory,
             join_fields(&joined, traits, &tuple);
         }
         plain_mac(&joined, expected);
-        RP_ASSERT(memcmp(mac, expected, sizeof mac) == 0);
+        FUZZ_CHECK(memcmp(mac, expected, sizeof mac) == 0,
+                   "a MAC must equal OpenSSL's HMAC of the specified fields");
         check_verdicts(input, auth, traits, &tuple, mac);
     } else {
+        FUZZ_CHECK(!is_supported_fetch(traits, tuple.kind) || !is_signable(traits, &tuple),
+                   "signing a valid fetch request must succeed");
         /* What this release cannot sign it never accepts. */
-        RP_ASSERT(rp_auth_check(auth, &tuple, fuzz_view(input, 80), tuple.timestamp,
-                                RP_MAC_TOLERANCE_S) == RP_AUTH_MISMATCH);
+        FUZZ_CHECK(rp_auth_check(auth, &tuple, fuzz_view(input, 80), tuple.timestamp,
+                                 RP_MAC_TOLERANCE_S) == RP_AUTH_MISMATCH,
+                   "a message that cannot be signed must be refused with any MAC");
     }
     rp_auth_free(auth);
     rp_buffer_clear(&joined);
@@ -354,17 +333,36 @@ static void check_not_again(const struct rp_traits *traits, const struct seen *a
         bool is_same_key =
             all[i].kind == now->kind && all[i].node == now->node && all[i].nonce == now->nonce;
         if (is_same_key && traits->replay_memory == RP_REPLAY_EVERY_KIND) {
-            RP_ASSERT(all[i].timestamp != now->timestamp);
+            FUZZ_CHECK(all[i].timestamp != now->timestamp, "a replayed message must be refused");
         }
         if (is_same_key && traits->replay_memory == RP_REPLAY_FORWARD_ONLY &&
             now->kind == RP_AUTH_FORWARD) {
-            RP_ASSERT(now->seen_ns - all[i].seen_ns >= RP_NONCE_LIFETIME_S * RP_NS_PER_S);
+            FUZZ_CHECK(now->seen_ns - all[i].seen_ns >= RP_NONCE_LIFETIME_S * RP_NS_PER_S,
+                       "a nonce must not be accepted again within its lifetime");
         }
         if (is_same_key && traits->replay_memory == RP_REPLAY_ALL_BUT_FETCHES &&
             now->kind == RP_AUTH_FORWARD) {
-            RP_ASSERT(now->seen_ns - all[i].seen_ns >= RP_NONCE_LIFETIME_LONG_S * RP_NS_PER_S);
+            FUZZ_CHECK(now->seen_ns - all[i].seen_ns >= RP_NONCE_LIFETIME_LONG_S * RP_NS_PER_S,
+                       "a nonce must not be accepted again within its lifetime");
         }
     }
+}
+
+/* wire.md 8.5: a refusal needs a cause among the accepted messages. */
+static void check_refusal(const struct seen *all, size_t count, const struct seen *now,
+                          enum rp_nonce_verdict verdict, int64_t wall_max)
+{
+    bool is_known = false, may_be_forgotten = false;
+    for (size_t i = 0; i < count; i++) {
+        is_known |= all[i].node == now->node && all[i].nonce == now->nonce;
+        may_be_forgotten |=
+            now->timestamp <= all[i].timestamp && all[i].timestamp < wall_max - RP_MAC_TOLERANCE_S;
+    }
+    FUZZ_CHECK(verdict != RP_NONCE_REPLAY || is_known, "a new nonce must not count as a replay");
+    FUZZ_CHECK(verdict != RP_NONCE_STALE || may_be_forgotten,
+               "a message that is newer than all expired ones must not count as stale");
+    FUZZ_CHECK(verdict != RP_NONCE_FULL || count >= NONCE_COUNT_MAX / 2,
+               "a nonce cache that is less than half full must have room");
 }
 
 static void check_nonces(struct fuzz_input *input, struct fuzz_memory *memory,
@@ -376,13 +374,14 @@ static void check_nonces(struct fuzz_input *input, struct fuzz_memory *memory,
     char nonce[200];
     size_t count = 0;
     rp_time_ns now_ns = 0;
-    int64_t wall = 1000000;
+    int64_t wall = 1000000, wall_max = 0;
     RP_ASSERT(rp_nonce_cache_new(traits, &memory->alloc, NONCE_COUNT_MAX, &cache) == 0);
     for (int step = 0; step < STEP_MAX && fuzz_left(input) > 0; step++) {
         struct seen now;
         memset(&now, 0, sizeof now);
         now_ns += fuzz_byte(input) * 4 * RP_NS_PER_S;
         wall += (int64_t)fuzz_byte(input) * 8 - 512; /* also back */
+        wall_max = wall > wall_max ? wall : wall_max;
         now.kind = fuzz_flag(input) ? RP_AUTH_FORWARD : RP_AUTH_FETCH;
         now.node = (uint8_t)fuzz_below(input, 16);
         now.nonce = (uint8_t)fuzz_below(input, 16);
@@ -398,10 +397,14 @@ static void check_nonces(struct fuzz_input *input, struct fuzz_memory *memory,
         if (verdict == RP_NONCE_FRESH) {
             check_not_again(traits, all, count, &now);
             all[count++] = now;
+        } else {
+            check_refusal(all, count, &now, verdict, wall_max);
         }
-        RP_ASSERT(rp_nonce_cache_count(cache) <= NONCE_COUNT_MAX);
-        RP_ASSERT(traits->replay_memory != RP_REPLAY_NONE ||
-                  (verdict == RP_NONCE_FRESH && rp_nonce_cache_count(cache) == 0));
+        FUZZ_CHECK(rp_nonce_cache_count(cache) <= NONCE_COUNT_MAX,
+                   "the nonce cache must stay within its limit");
+        FUZZ_CHECK(traits->replay_memory != RP_REPLAY_NONE ||
+                       (verdict == RP_NONCE_FRESH && rp_nonce_cache_count(cache) == 0),
+                   "a release without replay protection must accept all nonces and keep none");
     }
     rp_nonce_cache_free(cache);
 }

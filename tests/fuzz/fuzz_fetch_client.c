@@ -1,15 +1,19 @@
 /* A fetch asked for (behaviour.md 6): a server that sends anything in any pieces, a sink and a
  * connection that fail, timers and cancels at any time. It ends exactly once; it says OK only when
- * the sink holds bytes with the hash that was asked for; time alone brings every fetch to its end. */
+ * the sink holds bytes with the hash that was asked for; time alone brings every fetch to its end.
+ * A valid exchange that nothing disturbs must end with OK. */
 #include "protocol/replication/fetch_client.h"
 
 #include "protocol/wire/frame.h"
 #include "protocol/wire/hasher.h"
 #include "protocol/wire/message.h"
 #include "tests/fuzz/input.h"
+#include "tests/fuzz/mac_rules.h"
 #include "tests/lib/hash_view.h"
 
 #define STEP_MAX      256
+#define LAST_STEP_MAX 1024 /* enough for an ack and a body that arrive byte by byte */
+#define NOW_UNIX_S    1700000000
 #define TIMER_MAX     8
 #define BODY_MAX      ((size_t)300)
 #define OUT_BYTES_MAX ((size_t)1 << 22)
@@ -20,13 +24,16 @@ struct session {
     const struct rp_traits *traits;
     struct rp_auth *auth;
     struct rp_hasher *hasher;
-    struct rp_hash *hash, *check_hash;
+    struct rp_hash *hash;
     struct rp_fetch_client *client;
     struct rp_fetch_request request;
     char sha256[RP_SHA256_HEX];
     uint8_t content[BODY_MAX]; /* what the right file holds */
     struct rp_buffer script;   /* what the server sends */
     size_t script_at;
+    size_t body_end;   /* the position in `script` after the file's last byte */
+    bool is_ack_wrong; /* it is a refusal, or announces something that was not requested */
+    bool is_disturbed; /* by an invalid request or answer, an error, a cancellation or a timeout */
     struct rp_buffer sent, sunk;
     rp_time_ns now_ns;
     bool is_dialling, is_up, is_paused, is_ended;
@@ -39,11 +46,16 @@ struct session {
 
 /* ---- The request ----------------------------------------------------------------------------- */
 
-static void hash_of(struct rp_hash *hash, struct rp_view bytes, char hex_out[RP_SHA256_HEX])
+static void hash_of(struct rp_view bytes, char hex_out[RP_SHA256_HEX])
 {
-    rp_hash_begin(hash);
-    hash_view(hash, bytes);
-    rp_hash_finish(hash, hex_out);
+    uint8_t digest[EVP_MAX_MD_SIZE];
+    RP_ASSERT(EVP_Digest(bytes.bytes, bytes.length_bytes, digest, NULL, EVP_sha256(), NULL) == 1);
+    digest_to_hex(digest, hex_out);
+}
+
+static bool has_offsets(const struct session *session)
+{
+    return session->traits->wire_fields == RP_WIRE_ACK_CODES_AND_OFFSETS;
 }
 
 static void make_request(struct session *session)
@@ -54,7 +66,7 @@ static void make_request(struct session *session)
     for (size_t i = 0; i < BODY_MAX; i++) {
         session->content[i] = (uint8_t)(i * 31 % 251);
     }
-    hash_of(session->check_hash, rp_view_make(session->content, size_bytes), session->sha256);
+    hash_of(rp_view_make(session->content, size_bytes), session->sha256);
     request->traits = session->traits;
     request->auth = session->auth;
     request->hash = session->hash;
@@ -82,6 +94,9 @@ static void make_request(struct session *session)
     if ((flags & 16) != 0) {
         request->byte_offset = fuzz_integer(input);
     }
+    const bool can_resume = has_offsets(session) && request->byte_offset < request->size_bytes;
+    session->is_disturbed =
+        (flags & (2 | 4 | 16)) != 0 || (request->byte_offset > 0 && !can_resume);
 }
 
 /* What was asked for is hashed before a resume, and counts as sunk. */
@@ -112,6 +127,7 @@ static void script_ack(struct session *session)
     ack->sha256 = request->sha256;
     ack->size_bytes = (int64_t)((uint64_t)request->size_bytes - (uint64_t)request->byte_offset);
     ack->byte_offset = request->byte_offset;
+    const struct rp_fetch_file_ack right = *ack;
     if ((flags & 2) != 0) {
         ack->code = fuzz_view(input, 20);
         ack->error = fuzz_view(input, 40);
@@ -125,7 +141,12 @@ static void script_ack(struct session *session)
     if ((flags & 16) != 0) {
         ack->sha256 = fuzz_view(input, RP_SHA256_HEX);
     }
-    RP_ASSERT(rp_message_encode(session->traits, &message, &session->script) == 0);
+    session->is_ack_wrong = (flags & 1) != 0 || ack->size_bytes != right.size_bytes ||
+                            !rp_view_equal(ack->sha256, right.sha256) ||
+                            (has_offsets(session) && ack->byte_offset != right.byte_offset);
+    session->is_disturbed |= session->is_ack_wrong;
+    FUZZ_CHECK(rp_message_encode(session->traits, &message, &session->script) == 0,
+               "an ack must be encodable");
 }
 
 static void make_script(struct session *session)
@@ -134,6 +155,7 @@ static void make_script(struct session *session)
     uint8_t flags = fuzz_byte(input); /* 0: ack, then the body */
     if ((flags & 1) != 0) {
         RP_ASSERT(rp_buffer_append(&session->script, fuzz_view(input, 255)) == 0);
+        session->is_disturbed = true;
     } else {
         script_ack(session);
     }
@@ -145,12 +167,15 @@ static void make_script(struct session *session)
     size_t length = BODY_MAX - from; /* more than the file has: the rest is never looked at */
     struct rp_view body = rp_view_make(session->content + from, length);
     RP_ASSERT(rp_buffer_append(&session->script, body) == 0);
+    session->body_end = header_bytes + (size_t)session->request.size_bytes - from;
     if ((flags & 2) != 0) {
         size_t place = header_bytes + fuzz_byte(input) % length;
         session->script.bytes[place] ^= fuzz_byte(input);
+        session->is_disturbed |= place < session->body_end;
     }
     if ((flags & 4) != 0) {
         session->script.length_bytes -= fuzz_below(input, length);
+        session->is_disturbed |= session->script.length_bytes < session->body_end;
     }
 }
 
@@ -158,45 +183,51 @@ static void make_script(struct session *session)
 
 static void note_finish(struct session *session, const struct rp_fetch_action *action)
 {
-    RP_ASSERT(session->has_closed == session->has_connected || session->is_ended ||
-              !session->is_up);
+    FUZZ_CHECK(session->has_closed == session->has_connected || session->is_ended ||
+                   !session->is_up,
+               "the client must close its connection before it finishes");
     session->finish = *action;
     session->finish_count += 1;
 }
 
 static void note_action(struct session *session, const struct rp_fetch_action *action)
 {
-    RP_ASSERT(session->finish_count == 0);
-    RP_ASSERT(!session->has_closed || action->kind == RP_FETCH_DO_FINISH);
+    FUZZ_CHECK(session->finish_count == 0, "the client must do nothing after it has finished");
+    FUZZ_CHECK(!session->has_closed || action->kind == RP_FETCH_DO_FINISH,
+               "the client must finish directly after closing");
     switch (action->kind) {
     case RP_FETCH_DO_CONNECT:
-        RP_ASSERT(!session->has_connected);
+        FUZZ_CHECK(!session->has_connected, "the client must connect at most once");
         session->has_connected = true;
         session->is_dialling = true;
         break;
     case RP_FETCH_DO_SEND:
-        RP_ASSERT(session->is_up && !session->is_offered && action->chunk.length_bytes > 0);
+        FUZZ_CHECK(session->is_up && !session->is_offered && action->chunk.length_bytes > 0,
+                   "the client must send one non-empty chunk at a time, after connecting");
         session->is_offered = true;
         rp_block_retain(action->chunk.block);
         session->offered = action->chunk;
         break;
     case RP_FETCH_DO_REPORT_ACK:
-        RP_ASSERT(!session->has_ack && rp_fetch_client_ack(session->client) != NULL);
+        FUZZ_CHECK(!session->has_ack && rp_fetch_client_ack(session->client) != NULL,
+                   "the client must report an ack once, after reading it");
         session->has_ack = true;
         break;
     case RP_FETCH_DO_APPEND:
-        RP_ASSERT(!session->is_append && session->has_ack && action->chunk.length_bytes > 0);
+        FUZZ_CHECK(!session->is_append && session->has_ack && action->chunk.length_bytes > 0,
+                   "the client must store one non-empty chunk at a time, after the ack");
         session->is_append = true;
         session->is_paused = true;
         rp_block_retain(action->chunk.block);
         session->append = action->chunk;
         break;
     case RP_FETCH_DO_RESUME:
-        RP_ASSERT(session->is_paused && !session->is_append);
+        FUZZ_CHECK(session->is_paused && !session->is_append,
+                   "receiving must resume only after the last chunk is stored");
         session->is_paused = false;
         break;
     case RP_FETCH_DO_CLOSE:
-        RP_ASSERT(session->has_connected);
+        FUZZ_CHECK(session->has_connected, "the client must not close before it connects");
         session->has_closed = true;
         break;
     case RP_FETCH_DO_FINISH: note_finish(session, action); break;
@@ -207,6 +238,8 @@ static void step(struct session *session, struct rp_fetch_event event)
 {
     struct rp_fetch_action action;
     event.now_ns = session->now_ns;
+    session->is_disturbed |=
+        session->finish_count == 0 && (event.error != 0 || event.kind == RP_FETCH_EV_CANCEL);
     rp_fetch_client_step(session->client, &event);
     while (rp_fetch_client_next(session->client, &action)) {
         note_action(session, &action);
@@ -217,7 +250,7 @@ static void step(struct session *session, struct rp_fetch_event event)
 
 static void answer_dial(struct session *session)
 {
-    struct rp_fetch_event event = {.kind = RP_FETCH_EV_CONNECTED, .wall_unix_s = 1700000000};
+    struct rp_fetch_event event = {.kind = RP_FETCH_EV_CONNECTED, .wall_unix_s = NOW_UNIX_S};
     event.error = fuzz_byte(session->input) >= 240 ? RP_ERR_REFUSED : 0;
     session->is_dialling = false;
     session->is_up = event.error == 0;
@@ -264,6 +297,7 @@ static void answer_bytes(struct session *session)
     struct rp_chunk chunk = fuzz_chunk(
         session->memory, rp_view_make(session->script.bytes + session->script_at, length));
     session->script_at += length;
+    session->is_disturbed |= session->is_offered || session->wants_room; /* a premature answer */
     step(session, (struct rp_fetch_event){.kind = RP_FETCH_EV_RECEIVED, .chunk = chunk});
     rp_block_release(chunk.block);
 }
@@ -306,7 +340,10 @@ static void disturb(struct session *session, uint8_t choice)
     switch (choice % 8) {
     case 0: session->now_ns += RP_NS_PER_S; break;
     case 1: session->now_ns = rp_fetch_client_deadline(session->client); break;
-    case 2: end_stream(session, 0); return;
+    case 2:
+        session->is_disturbed |= session->script_at < session->body_end;
+        end_stream(session, 0);
+        return;
     case 3: end_stream(session, RP_ERR_RESET); return;
     case 4: step(session, (struct rp_fetch_event){.kind = RP_FETCH_EV_CANCEL}); return;
     case 5: step(session, (struct rp_fetch_event){.kind = RP_FETCH_EV_START}); return;
@@ -317,6 +354,7 @@ static void disturb(struct session *session, uint8_t choice)
         return;
     default: break;
     }
+    session->is_disturbed |= session->now_ns >= RP_FETCH_DIAL_TIMEOUT_NS; /* the shortest timeout */
     step(session, (struct rp_fetch_event){.kind = RP_FETCH_EV_TIMER});
 }
 
@@ -332,12 +370,17 @@ static void run(struct session *session)
         }
     }
     session->input->at = session->input->end; /* from here on, everything is taken whole */
+    for (int i = 0; i < LAST_STEP_MAX && session->finish_count == 0 && !session->is_disturbed;
+         i++) {
+        FUZZ_CHECK(answer_next(session), "the client must not stall in an undisturbed fetch");
+    }
     /* Nobody answers any more. Where a release sets the body no bound, the stream's end does. */
     for (int i = 0; i < TIMER_MAX && session->finish_count == 0; i++) {
         rp_time_ns deadline_ns = rp_fetch_client_deadline(session->client);
         bool is_unbound = deadline_ns == RP_TIME_NEVER;
-        RP_ASSERT(!is_unbound || (session->traits->body_deadline == RP_BODY_UNBOUND &&
-                                  session->has_ack && session->is_up));
+        FUZZ_CHECK(!is_unbound || (session->traits->body_deadline == RP_BODY_UNBOUND &&
+                                   session->has_ack && session->is_up),
+                   "an unfinished fetch must have a deadline");
         if (is_unbound && session->is_append) {
             answer_append(session);
         } else if (is_unbound) {
@@ -351,6 +394,27 @@ static void run(struct session *session)
 
 /* ---- What came of it ------------------------------------------------------------------------- */
 
+static void check_fields(const struct session *session, const struct rp_fetch_file *fetch)
+{
+    const struct rp_fetch_request *request = &session->request;
+    char mac[RP_SHA256_HEX];
+    FUZZ_CHECK(rp_view_equal(fetch->path, request->path) &&
+                   fetch->byte_offset == request->byte_offset,
+               "the request must name the wanted path and offset");
+    FUZZ_CHECK(rp_view_equal(fetch->node_id, request->node_id) &&
+                   rp_view_equal(fetch->nonce, request->nonce) && fetch->timestamp == NOW_UNIX_S,
+               "the request must have the client's ID, its nonce and the current time");
+    compute_fetch_mac(session->traits, fetch, false, mac);
+    FUZZ_CHECK(is_same_mac(session->traits, fetch->hmac, mac),
+               "the request must have the right MAC");
+    if (session->traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE &&
+        request->addressee.length_bytes > 0) {
+        compute_fetch_mac(session->traits, fetch, true, mac);
+        FUZZ_CHECK(is_same_mac(session->traits, fetch->bound_hmac, mac),
+                   "a request with an addressee must have the right second MAC");
+    }
+}
+
 /* What went out is a prefix of one request that the peer would accept. */
 static void check_request(const struct session *session)
 {
@@ -363,20 +427,14 @@ static void check_request(const struct session *session)
     rp_frame_reader_init(&reader, &session->memory->alloc);
     rp_arena_init(&arena, &session->memory->alloc);
     if (rp_frame_reader_take(&reader, &sent, &frame, &is_out_of_memory) == RP_FRAME_READY) {
-        RP_ASSERT(sent.length_bytes == 0);
-        RP_ASSERT(rp_message_decode(session->traits, frame.type, frame.payload, &arena, &message) ==
-                  0);
-        const struct rp_fetch_file *fetch = &message.as.fetch_file;
-        struct rp_auth_tuple tuple = {.kind = RP_AUTH_FETCH,
-                                      .nonce = fetch->nonce,
-                                      .node_id = fetch->node_id,
-                                      .cluster = rp_view_text("cluster"),
-                                      .timestamp = fetch->timestamp,
-                                      .path = fetch->path};
-        RP_ASSERT(message.type == RP_MSG_FETCH_FILE);
-        RP_ASSERT(rp_view_equal(fetch->path, session->request.path));
-        RP_ASSERT(rp_auth_check(session->auth, &tuple, fetch->hmac, fetch->timestamp, 0) ==
-                  RP_AUTH_OK);
+        FUZZ_CHECK(sent.length_bytes == 0, "the client must send only one frame");
+        FUZZ_CHECK(
+            rp_message_decode(session->traits, frame.type, frame.payload, &arena, &message) == 0,
+            "the request must be a valid message");
+        FUZZ_CHECK(message.type == RP_MSG_FETCH_FILE, "the client must send a fetch request");
+        check_fields(session, &message.as.fetch_file);
+    } else {
+        FUZZ_CHECK(session->is_disturbed, "an undisturbed client must send a complete request");
     }
     rp_arena_clear(&arena);
     rp_frame_reader_clear(&reader);
@@ -386,22 +444,33 @@ static void check_end(struct session *session)
 {
     const struct rp_fetch_action *finish = &session->finish;
     const struct rp_fetch_request *request = &session->request;
-    RP_ASSERT(session->finish_count == 1);
+    FUZZ_CHECK(session->finish_count == 1, "every fetch must end");
+    FUZZ_CHECK(session->is_disturbed || finish->outcome == RP_FETCH_OK,
+               "a valid fetch that nothing disturbs must deliver the file");
     uint64_t prefix = request->is_prefix_hashed ? (uint64_t)request->byte_offset : 0;
-    RP_ASSERT(session->sunk.length_bytes == prefix + finish->sunk_bytes);
-    RP_ASSERT(rp_fetch_class_name(finish->class) != NULL);
-    RP_ASSERT(finish->outcome <= RP_FETCH_CANCELLED);
-    RP_ASSERT(rp_fetch_client_deadline(session->client) == RP_TIME_NEVER);
-    RP_ASSERT(finish->class != RP_FETCH_CLASS_BAD_ARGUMENTS || !session->has_connected);
+    FUZZ_CHECK(session->sunk.length_bytes == prefix + finish->sunk_bytes,
+               "the client must report how many bytes it stored");
+    FUZZ_CHECK(rp_fetch_class_name(finish->class) != NULL, "the result must have a name");
+    FUZZ_CHECK(finish->outcome <= RP_FETCH_CANCELLED, "the outcome must be a known one");
+    FUZZ_CHECK(rp_fetch_client_deadline(session->client) == RP_TIME_NEVER,
+               "a finished fetch must not have a deadline");
+    FUZZ_CHECK(finish->class != RP_FETCH_CLASS_BAD_ARGUMENTS || !session->has_connected,
+               "the client must not connect with invalid arguments");
     /* Never more than was announced, which is what was asked for. */
-    RP_ASSERT(finish->sunk_bytes == 0 ||
-              finish->sunk_bytes <= (uint64_t)(request->size_bytes - request->byte_offset));
+    FUZZ_CHECK(finish->sunk_bytes == 0 ||
+                   finish->sunk_bytes <= (uint64_t)(request->size_bytes - request->byte_offset),
+               "the client must not store more bytes than it requested");
     if (finish->outcome == RP_FETCH_OK) {
+        FUZZ_CHECK(!session->is_ack_wrong,
+                   "a refusal, or an ack with another size, hash or offset, must fail the fetch");
         char hex[RP_SHA256_HEX];
-        hash_of(session->check_hash, rp_buffer_view(&session->sunk), hex);
-        RP_ASSERT(rp_view_equal(rp_view_make(hex, sizeof hex), request->sha256));
-        RP_ASSERT((int64_t)session->sunk.length_bytes == request->size_bytes);
-        RP_ASSERT(session->has_ack && rp_fetch_client_ack(session->client)->is_ok);
+        hash_of(rp_buffer_view(&session->sunk), hex);
+        FUZZ_CHECK(rp_view_equal(rp_view_make(hex, sizeof hex), request->sha256),
+                   "a delivered file must have the requested hash");
+        FUZZ_CHECK((int64_t)session->sunk.length_bytes == request->size_bytes,
+                   "a delivered file must have the requested size");
+        FUZZ_CHECK(session->has_ack && rp_fetch_client_ack(session->client)->is_ok,
+                   "a fetch must succeed only after an ack with the status ok");
     }
     /* Late events of the world change nothing. */
     step(session, (struct rp_fetch_event){.kind = RP_FETCH_EV_CANCEL});
@@ -427,7 +496,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     RP_ASSERT(rp_hasher_new(&memory.alloc, &session.hasher) == 0);
     const struct rp_hash_port port = rp_hasher_port(session.hasher);
     RP_ASSERT(port.open(port.state, &session.hash) == 0);
-    RP_ASSERT(port.open(port.state, &session.check_hash) == 0);
     make_request(&session);
     begin_prefix(&session);
     make_script(&session);
@@ -439,7 +507,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     rp_fetch_client_free(session.client);
     rp_auth_free(session.auth);
     rp_hash_close(session.hash);
-    rp_hash_close(session.check_hash);
     rp_hasher_free(session.hasher);
     rp_buffer_clear(&session.script);
     rp_buffer_clear(&session.sent);

@@ -1,11 +1,15 @@
 /* A fetch served (behaviour.md 5): one request, in any bytes or signed as it should be, then a store,
  * a connection, timers and cancels that answer as the input says. Without the right MAC nothing
  * but a refusal goes out; a refusal carries no body; what goes out is the announced tail of the
- * file that the manifest has; the session always ends, exactly once. */
+ * file that the manifest has; the session always ends, exactly once. A valid request that nothing
+ * disturbs must be served in full. */
 #include "protocol/replication/fetch_server.h"
+
+#include <strings.h>
 
 #include "protocol/wire/frame.h"
 #include "tests/fuzz/input.h"
+#include "tests/fuzz/mac_rules.h"
 
 #define STEP_MAX       256
 #define TIMER_MAX      8
@@ -22,6 +26,8 @@ static const struct {
 } FILES[FILE_COUNT] = {{"cpu/a.parquet", 700}, {"cpu/empty", 0}, {"cpu/big", 600000}, {"odd", -5}};
 static const char *const OTHER_PATHS[OWN_PATH_COUNT - FILE_COUNT] = {"cpu/unknown", "../cpu/a"};
 static const char HASH[] = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
+static const char MARKED_NONCE[] =
+    "00112233445566778899aabbccddeeff00000000000000007265706c6973696d";
 
 struct session {
     struct fuzz_memory *memory;
@@ -32,6 +38,8 @@ struct session {
     struct rp_file_entry entries[FILE_COUNT];
     struct rp_fetch_file message;
     bool is_authentic, is_replayed; /* as this side sees it */
+    bool is_node_ready;             /* it has consensus, a manifest and a store */
+    bool is_disturbed; /* by a fault of the store, a reset, a cancellation or a timeout */
     struct rp_buffer sent;
     size_t ack_bytes; /* of `sent`, before any body byte */
     uint64_t body_bytes;
@@ -55,10 +63,8 @@ static uint8_t content_at(uint64_t offset)
 
 /* ---- What the node knows --------------------------------------------------------------------- */
 
-static const struct rp_file_entry *find_entry(void *context, struct rp_view path)
+static const struct rp_file_entry *listed_entry(const struct session *session, struct rp_view path)
 {
-    struct session *session = context;
-    RP_ASSERT(session->is_authentic); /* behaviour.md 5.1: nothing is looked up before the MAC */
     for (size_t i = 0; i < FILE_COUNT; i++) {
         if (rp_view_equal(session->entries[i].path, path)) {
             return &session->entries[i];
@@ -67,14 +73,24 @@ static const struct rp_file_entry *find_entry(void *context, struct rp_view path
     return NULL;
 }
 
+static const struct rp_file_entry *find_entry(void *context, struct rp_view path)
+{
+    struct session *session = context;
+    FUZZ_CHECK(session->is_authentic,
+               "a request with a wrong MAC or an expired timestamp must not reach the manifest");
+    return listed_entry(session, path);
+}
+
 static bool remember_nonce(void *context, struct rp_view node_id, struct rp_view nonce,
                            int64_t timestamp_unix_s)
 {
     struct session *session = context;
-    (void)node_id;
-    (void)nonce;
-    (void)timestamp_unix_s;
-    RP_ASSERT(session->is_authentic); /* a forgery takes no slot */
+    FUZZ_CHECK(session->is_authentic,
+               "a request with a wrong MAC or an expired timestamp must not use up a nonce");
+    FUZZ_CHECK(rp_view_equal(node_id, session->message.node_id) &&
+                   rp_view_equal(nonce, session->message.nonce) &&
+                   timestamp_unix_s == session->message.timestamp,
+               "the server must remember the sender, nonce and timestamp of the request");
     return !session->is_replayed;
 }
 
@@ -86,34 +102,31 @@ static bool is_bound_sender(void *context, struct rp_view node_id)
 
 /* ---- The request ----------------------------------------------------------------------------- */
 
-static bool holds(const struct session *session, enum rp_auth_kind kind, struct rp_view mac)
+/* wire.md 8.3: a nonce of 32 bytes that ends in "replisim" announces a second MAC. */
+static bool is_marked(struct rp_view nonce)
 {
-    const struct rp_fetch_file *message = &session->message;
-    struct rp_auth_tuple tuple = {.kind = kind,
-                                  .nonce = message->nonce,
-                                  .node_id = message->node_id,
-                                  .cluster = rp_view_text("cluster"),
-                                  .timestamp = message->timestamp,
-                                  .path = message->path,
-                                  .addressee = rp_view_text("server"),
-                                  .byte_offset = message->byte_offset};
-    return rp_auth_check(session->auth, &tuple, mac, NOW_UNIX_S, RP_MAC_TOLERANCE_S) == RP_AUTH_OK;
+    char text[sizeof MARKED_NONCE] = "";
+    if (nonce.length_bytes == sizeof text - 1) {
+        memcpy(text, nonce.bytes, nonce.length_bytes);
+    }
+    const size_t mark_index = sizeof text - 1 - 2 * strlen("replisim");
+    return strspn(text, "0123456789abcdefABCDEF") == sizeof text - 1 &&
+           strcasecmp(text + mark_index, MARKED_NONCE + mark_index) == 0;
 }
 
-static struct rp_view sign(const struct session *session, enum rp_auth_kind kind,
-                           char mac[RP_SHA256_HEX])
+static int64_t requested_offset(const struct session *session)
 {
-    const struct rp_fetch_file *message = &session->message;
-    struct rp_auth_tuple tuple = {.kind = kind,
-                                  .nonce = message->nonce,
-                                  .node_id = message->node_id,
-                                  .cluster = rp_view_text("cluster"),
-                                  .timestamp = message->timestamp,
-                                  .path = message->path,
-                                  .addressee = rp_view_text("server"),
-                                  .byte_offset = message->byte_offset};
-    bool is_signed = rp_auth_sign(session->auth, &tuple, mac) == 0;
-    return is_signed ? rp_view_make(mac, RP_SHA256_HEX) : rp_view_make(NULL, 0);
+    return session->traits->offset_rule == RP_OFFSET_IGNORED ? 0 : session->message.byte_offset;
+}
+
+/* behaviour.md 5.1, check 9 */
+static bool is_offset_valid(const struct session *session, const struct rp_file_entry *entry)
+{
+    const int64_t offset = requested_offset(session);
+    if (offset == 0 && session->traits->offset_rule != RP_OFFSET_BELOW_SIZE) {
+        return true;
+    }
+    return offset >= 0 && offset < entry->size_bytes;
 }
 
 static struct rp_fetch_file take_message(struct fuzz_input *input)
@@ -128,11 +141,17 @@ static struct rp_fetch_file take_message(struct fuzz_input *input)
     } else {
         message.path = fuzz_view(input, 200);
     }
-    message.node_id = fuzz_flag(input) ? fuzz_view(input, 20) : rp_view_text("reader");
-    message.nonce = rp_view_text("0011");
+    const uint8_t sender = fuzz_byte(input);
+    message.node_id = sender % 2 == 1 ? fuzz_view(input, 20) : rp_view_text("reader");
+    message.nonce = rp_view_text(sender >= 192 ? MARKED_NONCE : "0011");
     message.timestamp = NOW_UNIX_S;
-    if (fuzz_flag(input)) {
+    const uint8_t skew = fuzz_byte(input);
+    if (skew % 2 == 1) {
         message.timestamp = (int64_t)((uint64_t)NOW_UNIX_S + (uint64_t)fuzz_integer(input));
+    } else if (skew >= 192) {
+        static const int64_t EDGES_S[] = {RP_MAC_TOLERANCE_S, RP_MAC_TOLERANCE_S + 1,
+                                          -RP_MAC_TOLERANCE_S, -RP_MAC_TOLERANCE_S - 1};
+        message.timestamp += EDGES_S[skew / 2 % 4];
     }
     message.byte_offset = fuzz_integer(input);
     return message;
@@ -155,42 +174,66 @@ static bool take_request(struct session *session, struct rp_arena *arena)
     return true;
 }
 
-/* The facts that this side needs to judge, made before the server sees the message. */
-static void judge(struct session *session, bool is_signed, bool is_bound,
-                  char macs[2][RP_SHA256_HEX])
+/* Gives the request its first or second MAC, stored in `text`, and returns whether that MAC is right. Flags 1 and 2
+ * leave it as it came; with flag 128, they change one digit of the right MAC instead. */
+static bool set_mac(struct session *session, bool is_bound, uint8_t flags, char text[RP_SHA256_HEX])
 {
-    if (is_signed) {
-        session->message.hmac = sign(session, RP_AUTH_FETCH, macs[0]);
+    struct rp_view *mac = is_bound ? &session->message.bound_hmac : &session->message.hmac;
+    char right[RP_SHA256_HEX];
+    compute_fetch_mac(session->traits, &session->message, is_bound, right);
+    memcpy(text, right, sizeof right);
+    if ((flags & (is_bound ? 2 : 1)) == 0) {
+        *mac = rp_view_make(text, sizeof right);
+    } else if ((flags & 128) != 0) {
+        char *digit = &text[fuzz_below(session->input, sizeof right)];
+        *digit = *digit == '0' ? '1' : '0';
+        *mac = rp_view_make(text, sizeof right);
     }
-    if (is_bound) {
-        session->message.bound_hmac = sign(session, RP_AUTH_BOUND_FETCH, macs[1]);
+    return is_same_mac(session->traits, *mac, right);
+}
+
+/* The facts that this side needs to judge, made before the server sees the message. */
+static void judge(struct session *session, uint8_t flags, char macs[2][RP_SHA256_HEX])
+{
+    const struct rp_traits *traits = session->traits;
+    const struct rp_fetch_file *message = &session->message;
+    bool is_signed = set_mac(session, false, flags, macs[0]);
+    if (traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE) {
+        const bool is_bound = set_mac(session, true, flags, macs[1]);
+        const bool needs_binding = message->bound_hmac.length_bytes > 0 ||
+                                   is_marked(message->nonce) ||
+                                   is_bound_sender(NULL, message->node_id);
+        is_signed = is_signed && (is_bound || !needs_binding);
     }
-    bool needs_binding = session->traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE &&
-                         (session->message.bound_hmac.length_bytes > 0 ||
-                          is_bound_sender(NULL, session->message.node_id));
+    const bool is_signable =
+        traits->mac_fields == RP_MAC_FIELDS_ANY ||
+        !(has_nul(message->nonce) || has_nul(message->node_id) || has_nul(message->path));
     session->is_authentic =
-        holds(session, RP_AUTH_FETCH, session->message.hmac) &&
-        (!needs_binding || holds(session, RP_AUTH_BOUND_FETCH, session->message.bound_hmac));
+        is_signed && is_signable && is_fresh(traits, message->timestamp, NOW_UNIX_S);
 }
 
 /* ---- Actions --------------------------------------------------------------------------------- */
 
 static void note_send(struct session *session, const struct rp_serve_action *action)
 {
-    RP_ASSERT(!session->is_offered && !session->has_closed);
-    RP_ASSERT(action->chunk.length_bytes > 0);
+    FUZZ_CHECK(!session->is_offered && !session->has_closed,
+               "the server must send one chunk at a time, and none after closing");
+    FUZZ_CHECK(action->chunk.length_bytes > 0, "the server must not send an empty chunk");
     session->is_offered = true;
     session->is_body = action->body_bytes > 0;
-    RP_ASSERT(!session->is_body || action->body_bytes == action->chunk.length_bytes);
-    RP_ASSERT(!session->is_body || session->has_begun);
+    FUZZ_CHECK(!session->is_body || action->body_bytes == action->chunk.length_bytes,
+               "a chunk must not mix ack and body");
+    FUZZ_CHECK(!session->is_body || session->has_begun, "only an accepted fetch may have a body");
     rp_block_retain(action->chunk.block);
     session->offered = action->chunk;
 }
 
 static void note_read(struct session *session, const struct rp_serve_action *action)
 {
-    RP_ASSERT(session->open_count > session->close_count);
-    RP_ASSERT(action->length_bytes > 0 && action->length_bytes <= RP_BODY_CHUNK_BYTES);
+    FUZZ_CHECK(session->open_count > session->close_count,
+               "the server must read only from an open file");
+    FUZZ_CHECK(action->length_bytes > 0 && action->length_bytes <= RP_BODY_CHUNK_BYTES,
+               "a read must ask for at least one byte and at most one chunk");
     session->wants_read = true;
     session->read_offset = action->offset_bytes;
     session->read_bytes = action->length_bytes;
@@ -205,36 +248,46 @@ static void note_action(struct session *session, const struct rp_serve_action *a
 {
     bool is_store_call = action->kind == RP_SERVE_DO_STAT || action->kind == RP_SERVE_DO_OPEN ||
                          action->kind == RP_SERVE_DO_READ;
-    RP_ASSERT(session->finish_count == 0);
-    RP_ASSERT(!is_store_call || !is_store_busy(session));
-    RP_ASSERT(!is_store_call || (session->is_authentic && !session->is_replayed));
-    RP_ASSERT(!session->has_closed || action->kind == RP_SERVE_DO_FINISH);
+    FUZZ_CHECK(session->finish_count == 0, "the server must do nothing after it has finished");
+    FUZZ_CHECK(!is_store_call || !is_store_busy(session),
+               "the server must make one store call at a time");
+    FUZZ_CHECK(!is_store_call || (session->is_authentic && !session->is_replayed),
+               "a forged, expired or replayed request must not reach the store");
+    FUZZ_CHECK(!is_store_call || rp_view_equal(action->path, session->message.path),
+               "the server must read only the requested file");
+    FUZZ_CHECK(!session->has_closed || action->kind == RP_SERVE_DO_FINISH,
+               "the server must finish directly after closing");
     switch (action->kind) {
     case RP_SERVE_DO_REPORT_ACCEPTED:
-        RP_ASSERT(session->is_authentic && !session->has_accepted);
+        FUZZ_CHECK(session->is_authentic,
+                   "a request with a wrong MAC or an expired timestamp must be refused");
+        FUZZ_CHECK(!session->is_replayed, "a replayed request must be refused");
+        FUZZ_CHECK(!session->has_accepted, "a request must be accepted at most once");
         session->has_accepted = true;
         break;
     case RP_SERVE_DO_REPORT_REFUSED:
-        RP_ASSERT(action->refusal != RP_SERVE_REFUSED_NOT && !session->has_refused);
-        RP_ASSERT(!session->has_begun);
+        FUZZ_CHECK(action->refusal != RP_SERVE_REFUSED_NOT && !session->has_refused,
+                   "a refusal must have a reason, and be reported once");
+        FUZZ_CHECK(!session->has_begun, "the server must not refuse after it has begun to serve");
         session->has_refused = true;
         break;
     case RP_SERVE_DO_REPORT_BEGIN:
-        RP_ASSERT(session->has_accepted && !session->has_refused && !session->has_begun);
+        FUZZ_CHECK(session->has_accepted && !session->has_refused && !session->has_begun,
+                   "serving must begin once, and only for an accepted request");
         session->has_begun = true;
         break;
     case RP_SERVE_DO_STAT: session->wants_stat = true; break;
     case RP_SERVE_DO_OPEN: session->wants_open = true; break;
     case RP_SERVE_DO_READ: note_read(session, action); break;
     case RP_SERVE_DO_CANCEL_STORE:
-        RP_ASSERT(is_store_busy(session));
+        FUZZ_CHECK(is_store_busy(session), "the server must cancel only a pending store call");
         session->wants_stat = session->wants_open = session->wants_read = false;
         break;
     case RP_SERVE_DO_READ_CLOSE: session->close_count += 1; break;
     case RP_SERVE_DO_SEND: note_send(session, action); break;
     case RP_SERVE_DO_CLOSE: session->has_closed = true; break;
     case RP_SERVE_DO_FINISH:
-        RP_ASSERT(session->has_closed);
+        FUZZ_CHECK(session->has_closed, "the server must close the connection before it finishes");
         session->finish = *action;
         session->finish_count += 1;
         break;
@@ -245,12 +298,14 @@ static void step(struct session *session, struct rp_serve_event event)
 {
     struct rp_serve_action action;
     event.now_ns = session->now_ns;
+    session->is_disturbed |= event.error != 0 || event.kind == RP_SERVE_EV_CANCEL;
     rp_fetch_server_step(session->server, &event);
     while (rp_fetch_server_next(session->server, &action)) {
         note_action(session, &action);
     }
     bool is_over = session->finish_count > 0;
-    RP_ASSERT(is_over == (rp_fetch_server_deadline(session->server) == RP_TIME_NEVER));
+    FUZZ_CHECK(is_over == (rp_fetch_server_deadline(session->server) == RP_TIME_NEVER),
+               "the server must have a deadline exactly until it finishes");
 }
 
 /* ---- Answers --------------------------------------------------------------------------------- */
@@ -263,12 +318,13 @@ static int take_error(struct fuzz_input *input)
 
 static void answer_open(struct session *session)
 {
-    const struct rp_file_entry *entry = rp_fetch_server_entry(session->server);
+    const struct rp_file_entry *entry = listed_entry(session, session->message.path);
     struct rp_serve_event event = {.kind = RP_SERVE_EV_OPENED, .error = take_error(session->input)};
-    RP_ASSERT(entry != NULL);
+    FUZZ_CHECK(entry != NULL, "a path that is not in the manifest must be refused");
     /* Mostly the size that the manifest says. */
     event.size_bytes = (uint64_t)entry->size_bytes + fuzz_below(session->input, 8) / 6;
     session->object_bytes = entry->size_bytes < 0 ? 0 : event.size_bytes;
+    session->is_disturbed |= event.size_bytes != (uint64_t)entry->size_bytes;
     session->wants_open = false;
     session->open_count += event.error == 0;
     step(session, event);
@@ -284,6 +340,7 @@ static void answer_read(struct session *session)
                         : session->object_bytes - session->read_offset;
     size_t length = left < session->read_bytes ? (size_t)left : session->read_bytes;
     size_t cut = fuzz_byte(session->input);
+    session->is_disturbed |= cut >= 200;
     length = cut < 200 ? length : length * (255 - cut) / 256;
     struct rp_block *block;
     uint8_t *bytes;
@@ -331,6 +388,7 @@ static bool answer_next(struct session *session)
         struct rp_serve_event event = {.kind = RP_SERVE_EV_STATED,
                                        .error = take_error(session->input)};
         event.is_present = fuzz_below(session->input, 4) != 3;
+        session->is_disturbed |= !event.is_present;
         session->wants_stat = false;
         step(session, event);
     } else if (session->wants_open) {
@@ -360,6 +418,7 @@ static void disturb(struct session *session, uint8_t choice)
     case 6: event.kind = RP_SERVE_EV_STATED; break;
     default: event.kind = RP_SERVE_EV_START; break;
     }
+    session->is_disturbed |= session->now_ns >= SERVE_TIMEOUT; /* the shortest timeout */
     bool is_answer_of_stat = event.kind == RP_SERVE_EV_STATED && session->wants_stat;
     bool is_early_room = event.kind == RP_SERVE_EV_WRITABLE && session->is_offered;
     if (!is_answer_of_stat && !is_early_room) {
@@ -378,12 +437,17 @@ static void run(struct session *session)
             break;
         }
     }
+    /* Let an undisturbed exchange finish, however many steps the input has used. */
+    session->input->at = session->input->end;
+    for (int i = 0; i < STEP_MAX && session->finish_count == 0 && !session->is_disturbed; i++) {
+        FUZZ_CHECK(answer_next(session), "the server must not stall in an undisturbed fetch");
+    }
     /* Nobody answers any more: time alone ends it, in a few steps. */
     for (int i = 0; i < TIMER_MAX && session->finish_count == 0; i++) {
         session->now_ns = rp_fetch_server_deadline(session->server);
         step(session, (struct rp_serve_event){.kind = RP_SERVE_EV_TIMER});
     }
-    RP_ASSERT(session->finish_count == 1);
+    FUZZ_CHECK(session->finish_count == 1, "timeouts must end every session");
 }
 
 /* ---- What came of it ------------------------------------------------------------------------- */
@@ -400,34 +464,63 @@ static bool is_known_code(struct rp_view code)
     return false;
 }
 
+/* wire.md 7: the code decides what the client tries next. */
+static bool is_right_code(const struct session *session, struct rp_view code)
+{
+    if (!session->is_authentic || session->is_replayed) {
+        return rp_view_is(code, "auth");
+    }
+    if (!session->is_node_ready || session->is_disturbed) {
+        return !rp_view_is(code, "auth");
+    }
+    if (listed_entry(session, session->message.path) == NULL) {
+        return rp_view_is(code, "manifest") || rp_view_is(code, "invalid_path");
+    }
+    return rp_view_is(code, "bad_offset");
+}
+
 static void check_ack(const struct session *session, const struct rp_fetch_file_ack *ack)
 {
     bool has_codes = session->traits->wire_fields != RP_WIRE_PLAIN;
-    RP_ASSERT(rp_view_equal(ack->status, rp_view_text(session->has_refused ? "error" : "ok")));
+    FUZZ_CHECK(rp_view_equal(ack->status, rp_view_text(session->has_refused ? "error" : "ok")),
+               "the status of the ack must match the server's decision");
     if (session->has_refused) {
-        RP_ASSERT(session->body_bytes == 0);
-        RP_ASSERT(is_known_code(ack->code) == has_codes);
-        RP_ASSERT(ack->size_bytes == 0 && ack->sha256.length_bytes == 0);
+        FUZZ_CHECK(session->body_bytes == 0,
+                   "a body may only follow a complete ack with the status ok");
+        FUZZ_CHECK(is_known_code(ack->code) == has_codes,
+                   "a refusal must have a known code exactly if the release has codes");
+        FUZZ_CHECK(!has_codes || is_right_code(session, ack->code),
+                   "the code of a refusal must name its cause");
+        FUZZ_CHECK(ack->size_bytes == 0 && ack->sha256.length_bytes == 0,
+                   "a refusal must not reveal a size or a hash");
         return;
     }
-    const struct rp_file_entry *entry = rp_fetch_server_entry(session->server);
-    int64_t offset = (int64_t)rp_fetch_server_offset(session->server);
-    RP_ASSERT(entry != NULL && rp_view_equal(entry->path, session->message.path));
-    RP_ASSERT(rp_view_equal(ack->sha256, entry->sha256));
-    RP_ASSERT(ack->size_bytes == entry->size_bytes - offset);
+    const struct rp_file_entry *entry = listed_entry(session, session->message.path);
+    int64_t offset = requested_offset(session);
+    FUZZ_CHECK(entry != NULL, "a path that is not in the manifest must be refused");
+    FUZZ_CHECK(session->is_node_ready, "a node without a manifest or a store must refuse");
+    FUZZ_CHECK(is_offset_valid(session, entry), "an offset outside the file must be refused");
+    FUZZ_CHECK(ack->byte_offset == offset, "the ack must repeat the requested offset");
+    FUZZ_CHECK(rp_view_equal(ack->sha256, entry->sha256),
+               "the ack must have the hash from the manifest");
+    FUZZ_CHECK(ack->size_bytes == entry->size_bytes - offset,
+               "the ack must announce the size from the offset to the end of the file");
     bool is_announced = session->traits->serve_length == RP_SERVE_ANNOUNCED;
     if (is_announced) {
-        RP_ASSERT(session->body_bytes <= (uint64_t)ack->size_bytes);
-        RP_ASSERT(session->finish.outcome != RP_SERVE_SERVED ||
-                  session->body_bytes == (uint64_t)ack->size_bytes);
+        FUZZ_CHECK(session->body_bytes <= (uint64_t)ack->size_bytes,
+                   "the body must not be longer than announced");
+        FUZZ_CHECK(session->finish.outcome != RP_SERVE_SERVED ||
+                       session->body_bytes == (uint64_t)ack->size_bytes,
+                   "a served body must have the announced size");
     }
 }
 
 static void check_body(const struct session *session)
 {
-    uint64_t offset = rp_fetch_server_offset(session->server);
+    uint64_t offset = (uint64_t)requested_offset(session);
     for (size_t i = 0; i < session->body_bytes; i++) {
-        RP_ASSERT(session->sent.bytes[session->ack_bytes + i] == content_at(offset + i));
+        FUZZ_CHECK(session->sent.bytes[session->ack_bytes + i] == content_at(offset + i),
+                   "the body must be the file's bytes from the requested offset");
     }
 }
 
@@ -442,28 +535,55 @@ static void check_sent(const struct session *session)
     rp_frame_reader_init(&reader, &session->memory->alloc);
     rp_arena_init(&arena, &session->memory->alloc);
     if (rp_frame_reader_take(&reader, &sent, &frame, &is_out_of_memory) == RP_FRAME_READY) {
-        RP_ASSERT(sent.length_bytes == 0);
-        RP_ASSERT(rp_message_decode(session->traits, frame.type, frame.payload, &arena, &message) ==
-                  0);
-        RP_ASSERT(message.type == RP_MSG_FETCH_FILE_ACK);
+        FUZZ_CHECK(sent.length_bytes == 0, "the server must send only one frame");
+        FUZZ_CHECK(
+            rp_message_decode(session->traits, frame.type, frame.payload, &arena, &message) == 0,
+            "the server's answer must be a valid message");
+        FUZZ_CHECK(message.type == RP_MSG_FETCH_FILE_ACK,
+                   "the server's answer must be a fetch ack");
         check_ack(session, &message.as.fetch_file_ack);
     } else {
-        RP_ASSERT(session->body_bytes == 0);
+        FUZZ_CHECK(session->is_disturbed, "an undisturbed request must get a complete ack");
+        FUZZ_CHECK(session->body_bytes == 0,
+                   "a body may only follow a complete ack with the status ok");
     }
     check_body(session);
     rp_arena_clear(&arena);
     rp_frame_reader_clear(&reader);
 }
 
+static void check_success(const struct session *session)
+{
+    const struct rp_file_entry *entry = listed_entry(session, session->message.path);
+    const bool is_allowed = session->is_authentic && !session->is_replayed;
+    const bool is_valid =
+        entry != NULL && entry->size_bytes >= 0 && is_offset_valid(session, entry);
+    FUZZ_CHECK(!is_allowed || session->has_accepted,
+               "a new request with the right MACs and timestamp must pass authentication");
+    if (is_allowed && is_valid && session->is_node_ready && !session->is_disturbed) {
+        FUZZ_CHECK(session->finish.outcome == RP_SERVE_SERVED,
+                   "a valid request that nothing disturbs must be served");
+        FUZZ_CHECK(session->body_bytes == (uint64_t)(entry->size_bytes - requested_offset(session)),
+                   "the server must send all bytes from the offset to the end of the file");
+    }
+}
+
 static void check_end(const struct session *session)
 {
-    RP_ASSERT(session->finish.body_bytes == session->body_bytes);
-    RP_ASSERT((session->finish.refusal != RP_SERVE_REFUSED_NOT) == session->has_refused);
-    RP_ASSERT(session->is_authentic || session->has_refused);
-    RP_ASSERT(session->finish.outcome != RP_SERVE_SERVED || session->has_begun);
-    RP_ASSERT(session->open_count == session->close_count);
-    RP_ASSERT(session->finish.outcome <= RP_SERVE_NO_MEMORY);
-    RP_ASSERT(session->finish.refusal < RP_SERVE_REFUSAL_COUNT);
+    check_success(session);
+    FUZZ_CHECK(session->finish.body_bytes == session->body_bytes,
+               "the server must report how many body bytes it sent");
+    FUZZ_CHECK((session->finish.refusal != RP_SERVE_REFUSED_NOT) == session->has_refused,
+               "the result must name a refusal exactly if there was one");
+    FUZZ_CHECK(session->is_authentic || session->has_refused,
+               "a request with a wrong MAC or an expired timestamp must be refused");
+    FUZZ_CHECK(session->finish.outcome != RP_SERVE_SERVED || session->has_begun,
+               "a fetch that never began must not count as served");
+    FUZZ_CHECK(session->open_count == session->close_count,
+               "the server must close each opened file once");
+    FUZZ_CHECK(session->finish.outcome <= RP_SERVE_NO_MEMORY, "the outcome must be a known one");
+    FUZZ_CHECK(session->finish.refusal < RP_SERVE_REFUSAL_COUNT,
+               "the reason of a refusal must be a known one");
     check_sent(session);
 }
 
@@ -474,7 +594,7 @@ static void open_session(struct session *session)
     struct fuzz_input *input = session->input;
     char macs[2][RP_SHA256_HEX];
     uint8_t flags = fuzz_byte(input); /* 0: all is there and signed */
-    judge(session, (flags & 1) == 0, (flags & 2) == 0, macs);
+    judge(session, flags, macs);
     session->is_replayed =
         (flags & 4) != 0 && session->traits->replay_memory == RP_REPLAY_EVERY_KIND;
     struct rp_serve_facts facts = {.auth = (flags & 8) != 0 ? NULL : session->auth,
@@ -490,9 +610,11 @@ static void open_session(struct session *session)
                                    .remember_nonce = remember_nonce,
                                    .find_entry = find_entry};
     session->is_authentic = session->is_authentic && facts.auth != NULL;
+    session->is_node_ready = facts.has_consensus && facts.has_fsm && facts.has_backend;
     step(session, (struct rp_serve_event){
                       .kind = RP_SERVE_EV_START, .message = &session->message, .facts = &facts});
-    RP_ASSERT(session->has_refused || session->is_authentic);
+    FUZZ_CHECK(session->has_refused || session->is_authentic,
+               "a request with a wrong MAC or an expired timestamp must be refused at once");
 }
 
 static void make_entries(struct session *session)
@@ -535,7 +657,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     rp_buffer_clear(&session.sent);
     rp_arena_clear(&arena);
     for (size_t i = 0; i < FILE_COUNT; i++) {
-        RP_ASSERT(session.entries[i].reference_count == REFERENCES);
+        FUZZ_CHECK(session.entries[i].reference_count == REFERENCES,
+                   "the server must release its manifest entry once");
     }
     fuzz_memory_check(&memory);
     return 0;

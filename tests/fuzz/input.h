@@ -2,7 +2,7 @@
  * entry that libFuzzer calls.
  *
  * A target is one pure file. It keeps nothing between calls, frees all that it asked for, and holds
- * what it sees against what the module promises with RP_ASSERT: a broken promise ends the process,
+ * what it sees against what the module promises with FUZZ_CHECK: a broken promise ends the process,
  * and the fuzzer keeps the input. Choices come from the front of the input, so that what lies
  * behind them stays in one piece and a dictionary finds it. At the end of the input every choice is
  * 0; targets take 0 for the ordinary case. */
@@ -17,6 +17,10 @@
 #include "protocol/base/types.h"
 #include "protocol/release.h"
 #include "tests/lib/releases.h"
+
+/* Checks a rule of the protocol. `rule` is a sentence, which a failure prints after "assertion failed: ". RP_ASSERT
+ * is for a target's own setup. */
+#define FUZZ_CHECK(condition, rule) ((condition) ? (void)0 : rp_panic(__FILE__, __LINE__, rule))
 
 /* libFuzzer's entry, or that of replay_main.c. Always 0. */
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -176,7 +180,7 @@ static inline void fuzz_memory_init(struct fuzz_memory *memory)
 
 static inline void fuzz_memory_check(const struct fuzz_memory *memory)
 {
-    RP_ASSERT(memory->live_count == 0);
+    FUZZ_CHECK(memory->live_count == 0, "all allocated memory must be released");
 }
 
 /* A block of exactly these bytes, so that reading past them is seen. The caller releases it. */
