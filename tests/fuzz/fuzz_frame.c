@@ -44,9 +44,10 @@ static void model_next(struct model *model)
 static void check_frame(struct model *model, const struct rp_frame *frame)
 {
     model_next(model);
-    RP_ASSERT(!model->is_stopped);
-    RP_ASSERT(frame->type == model->type);
-    RP_ASSERT(rp_view_equal(frame->payload, model->payload));
+    FUZZ_CHECK(!model->is_stopped, "an incomplete or invalid frame must not be delivered");
+    FUZZ_CHECK(frame->type == model->type, "a frame must have the type that was sent");
+    FUZZ_CHECK(rp_view_equal(frame->payload, model->payload),
+               "a frame must have the payload that was sent");
 }
 
 /* Gives one piece, takes all frames that it completes. False: the reader has failed. */
@@ -61,12 +62,14 @@ static bool give_piece(struct rp_frame_reader *reader, struct fuzz_memory *memor
         bool is_out_of_memory = false;
         size_t before = input.length_bytes;
         progress = rp_frame_reader_take(reader, &input, &frame, &is_out_of_memory);
-        RP_ASSERT(!is_out_of_memory);
-        RP_ASSERT(input.length_bytes <= before);
+        FUZZ_CHECK(!is_out_of_memory,
+                   "the reader must not report a lack of memory without a cause");
+        FUZZ_CHECK(input.length_bytes <= before, "the reader must not read past its input");
         if (progress == RP_FRAME_READY) {
             check_frame(model, &frame);
         } else if (progress == RP_FRAME_NEED_MORE) {
-            RP_ASSERT(input.length_bytes == 0);
+            FUZZ_CHECK(input.length_bytes == 0,
+                       "the reader must consume its input before it asks for more");
         }
     }
     rp_block_release(chunk.block);
@@ -98,13 +101,16 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         length = length < bytes.length_bytes - at ? length : bytes.length_bytes - at;
         is_alive = give_piece(&reader, &memory, rp_view_make(bytes.bytes + at, length), &model);
         at += length;
-        RP_ASSERT(reader.gathered.capacity_bytes <= 2 * at + 1024);
+        FUZZ_CHECK(reader.gathered.capacity_bytes <= 2 * at + 1024,
+                   "the reader's memory must be bounded by the bytes received");
     }
     model_next(&model);
-    RP_ASSERT(model.is_stopped);
-    RP_ASSERT(rp_frame_reader_at_end(&reader) == model.error);
-    RP_ASSERT(is_alive ==
-              (model.error != RP_FRAME_ZERO_LENGTH && model.error != RP_FRAME_TOO_LARGE));
+    FUZZ_CHECK(model.is_stopped, "every complete and valid frame must be delivered");
+    FUZZ_CHECK(rp_frame_reader_at_end(&reader) == model.error,
+               "the reader must report the right error at the end of the stream");
+    FUZZ_CHECK(is_alive ==
+                   (model.error != RP_FRAME_ZERO_LENGTH && model.error != RP_FRAME_TOO_LARGE),
+               "the reader must fail exactly if a frame's length is zero or too large");
     rp_frame_reader_clear(&reader);
     fuzz_memory_check(&memory);
     return 0;

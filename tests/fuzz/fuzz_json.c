@@ -51,9 +51,10 @@ static struct rp_view read_string(struct rp_arena *arena, struct rp_view text)
     struct rp_json_reader reader = {.at = text.bytes, .end = text.bytes + text.length_bytes};
     struct rp_json_scanned scanned;
     struct rp_view decoded;
-    RP_ASSERT(rp_json_scan_string(&reader, &scanned) == 0);
-    RP_ASSERT(reader.at == reader.end);
-    RP_ASSERT(rp_json_decode_text(arena, &scanned, &decoded) == 0);
+    FUZZ_CHECK(rp_json_scan_string(&reader, &scanned) == 0, "a valid JSON string must be accepted");
+    FUZZ_CHECK(reader.at == reader.end, "a JSON string must end at its closing quote");
+    FUZZ_CHECK(rp_json_decode_text(arena, &scanned, &decoded) == 0,
+               "a valid JSON string must be decoded");
     return decoded;
 }
 
@@ -63,17 +64,19 @@ static void compare_members(struct rp_arena *arena, struct rp_view text, const j
 {
     struct rp_json_walk walk;
     size_t count = 0;
-    RP_ASSERT(rp_json_walk_open(&walk, text) == 0);
+    FUZZ_CHECK(rp_json_walk_open(&walk, text) == 0,
+               "a valid JSON object or array must be accepted");
     for (int pass = 0; pass < 2; pass++) {
         struct rp_view key;
         struct rp_view inner;
         size_t index = 0;
-        RP_ASSERT(rp_json_walk_open(&walk, text) == 0);
+        FUZZ_CHECK(rp_json_walk_open(&walk, text) == 0,
+                   "a valid JSON object or array must be accepted");
         while (rp_json_walk_next(&walk, arena, &key, &inner) == 1) {
             json_t *member = json_is_array(value) ? json_array_get(value, index)
                                                   : json_object_getn(value, (const char *)key.bytes,
                                                                      key.length_bytes);
-            RP_ASSERT(member != NULL);
+            FUZZ_CHECK(member != NULL, "the parser must find only members that Jansson finds");
             bool is_unique = json_is_array(value) || count == json_object_size(value);
             if (pass == 1 && is_unique) {
                 compare_value(arena, inner, member, nesting + 1);
@@ -82,31 +85,46 @@ static void compare_members(struct rp_arena *arena, struct rp_view text, const j
         }
         count = index;
     }
-    RP_ASSERT(json_is_array(value) ? count == json_array_size(value)
-                                   : count >= json_object_size(value));
+    FUZZ_CHECK(json_is_array(value) ? count == json_array_size(value)
+                                    : count >= json_object_size(value),
+               "the parser must find all members that Jansson finds");
 }
 
 static void compare_value(struct rp_arena *arena, struct rp_view text, const json_t *value,
                           int nesting)
 {
-    RP_ASSERT(text.length_bytes > 0);
+    FUZZ_CHECK(text.length_bytes > 0, "a JSON value must not be empty");
     switch (json_typeof(value)) {
     case JSON_STRING: {
         struct rp_view expected = rp_view_make(json_string_value(value), json_string_length(value));
-        RP_ASSERT(rp_view_equal(read_string(arena, text), expected));
+        FUZZ_CHECK(rp_view_equal(read_string(arena, text), expected),
+                   "a string must decode to the same text as in Jansson");
         break;
     }
     case JSON_OBJECT:
     case JSON_ARRAY:
-        RP_ASSERT(text.bytes[0] == (json_is_array(value) ? '[' : '{'));
+        FUZZ_CHECK(text.bytes[0] == (json_is_array(value) ? '[' : '{'),
+                   "a value must have the same type as in Jansson");
         if (nesting < NESTING_MAX) {
             compare_members(arena, text, value, nesting);
         }
         break;
-    case JSON_TRUE: RP_ASSERT(rp_view_equal(text, rp_view_text("true"))); break;
-    case JSON_FALSE: RP_ASSERT(rp_view_equal(text, rp_view_text("false"))); break;
-    case JSON_NULL: RP_ASSERT(rp_view_equal(text, rp_view_text("null"))); break;
-    default: RP_ASSERT(text.bytes[0] == '-' || rp_is_digit(text.bytes[0])); break;
+    case JSON_TRUE:
+        FUZZ_CHECK(rp_view_equal(text, rp_view_text("true")),
+                   "a literal must be the same as in Jansson");
+        break;
+    case JSON_FALSE:
+        FUZZ_CHECK(rp_view_equal(text, rp_view_text("false")),
+                   "a literal must be the same as in Jansson");
+        break;
+    case JSON_NULL:
+        FUZZ_CHECK(rp_view_equal(text, rp_view_text("null")),
+                   "a literal must be the same as in Jansson");
+        break;
+    default:
+        FUZZ_CHECK(text.bytes[0] == '-' || rp_is_digit(text.bytes[0]),
+                   "a value must have the same type as in Jansson");
+        break;
     }
 }
 
@@ -117,16 +135,20 @@ static void compare_with_jansson(struct fuzz_memory *memory, struct rp_view text
     json_error_t error;
     int opened = rp_json_walk_open(&walk, text);
     if (text.length_bytes > 0 && memchr(text.bytes, 0, text.length_bytes) != NULL) {
-        RP_ASSERT(opened == RP_ERR_SYNTAX); /* Jansson takes it for the end of the text */
+        FUZZ_CHECK(
+            opened == RP_ERR_SYNTAX,
+            "JSON with a NUL byte must be refused"); /* Jansson takes it for the end of the text */
         return;
     }
     rp_arena_init(&arena, &memory->alloc);
     json_t *value = load(text, &error);
-    RP_ASSERT(opened == 0 || opened == RP_ERR_SYNTAX || opened == RP_ERR_TYPE);
+    FUZZ_CHECK(opened == 0 || opened == RP_ERR_SYNTAX || opened == RP_ERR_TYPE,
+               "parsing must fail only with a syntax or type error");
     if (value != NULL) {
-        RP_ASSERT(opened != RP_ERR_SYNTAX);
+        FUZZ_CHECK(opened != RP_ERR_SYNTAX, "JSON that Jansson accepts must be accepted");
         bool is_walkable = json_is_object(value) || json_is_array(value) || json_is_null(value);
-        RP_ASSERT((opened == 0) == is_walkable);
+        FUZZ_CHECK((opened == 0) == is_walkable,
+                   "exactly objects, arrays and null must be iterable");
         if (json_is_object(value) || json_is_array(value)) {
             size_t skipped = 0;
             while (strchr(" \t\r\n", text.bytes[skipped]) != NULL) {
@@ -138,7 +160,8 @@ static void compare_with_jansson(struct fuzz_memory *memory, struct rp_view text
         }
         json_decref(value);
     } else {
-        RP_ASSERT(opened == RP_ERR_SYNTAX || is_known_leniency(text, &error));
+        FUZZ_CHECK(opened == RP_ERR_SYNTAX || is_known_leniency(text, &error),
+                   "invalid JSON must be refused");
     }
     rp_arena_clear(&arena);
 }
@@ -192,7 +215,8 @@ static void check_is_json(struct rp_view text)
 {
     json_error_t error;
     json_t *value = load(text, &error);
-    RP_ASSERT(value != NULL || is_known_leniency(text, &error));
+    FUZZ_CHECK(value != NULL || is_known_leniency(text, &error),
+               "the encoder must write valid JSON");
     json_decref(value);
 }
 
@@ -204,19 +228,31 @@ static void check_written(struct fuzz_memory *memory, const struct outer *first,
     struct outer second;
     rp_arena_init(&arena, &memory->alloc);
     rp_buffer_init(&again, &memory->alloc, WHOLE_BYTES_MAX);
-    RP_ASSERT(rp_json_decode_object(&OUTER_SHAPE, features, rp_buffer_view(written), &arena,
-                                    &second) == 0);
-    RP_ASSERT(rp_view_equal(first->text, second.text));
-    RP_ASSERT(rp_view_equal(first->raw, second.raw));
-    RP_ASSERT(first->number == second.number && first->count == second.count);
-    RP_ASSERT(first->small == second.small && first->flag == second.flag);
-    RP_ASSERT(first->bytes.is_present == second.bytes.is_present);
-    RP_ASSERT(rp_view_equal(first->bytes.view, second.bytes.view));
-    RP_ASSERT(first->time.unix_s == second.time.unix_s && first->time.nsec == second.time.nsec);
-    RP_ASSERT(first->has_items == second.has_items && first->item_count == second.item_count);
-    RP_ASSERT(rp_view_equal(first->later, second.later));
-    RP_ASSERT(rp_json_encode_object(&OUTER_SHAPE, features, &second, &again) == 0);
-    RP_ASSERT(rp_view_equal(rp_buffer_view(written), rp_buffer_view(&again)));
+    FUZZ_CHECK(rp_json_decode_object(&OUTER_SHAPE, features, rp_buffer_view(written), &arena,
+                                     &second) == 0,
+               "an encoded object must be decodable");
+    FUZZ_CHECK(rp_view_equal(first->text, second.text),
+               "encoding and decoding must preserve every field");
+    FUZZ_CHECK(rp_view_equal(first->raw, second.raw),
+               "encoding and decoding must preserve every field");
+    FUZZ_CHECK(first->number == second.number && first->count == second.count,
+               "encoding and decoding must preserve every field");
+    FUZZ_CHECK(first->small == second.small && first->flag == second.flag,
+               "encoding and decoding must preserve every field");
+    FUZZ_CHECK(first->bytes.is_present == second.bytes.is_present,
+               "encoding and decoding must preserve every field");
+    FUZZ_CHECK(rp_view_equal(first->bytes.view, second.bytes.view),
+               "encoding and decoding must preserve every field");
+    FUZZ_CHECK(first->time.unix_s == second.time.unix_s && first->time.nsec == second.time.nsec,
+               "encoding and decoding must preserve every field");
+    FUZZ_CHECK(first->has_items == second.has_items && first->item_count == second.item_count,
+               "encoding and decoding must preserve every field");
+    FUZZ_CHECK(rp_view_equal(first->later, second.later),
+               "encoding and decoding must preserve every field");
+    FUZZ_CHECK(rp_json_encode_object(&OUTER_SHAPE, features, &second, &again) == 0,
+               "a decoded object must be encodable again");
+    FUZZ_CHECK(rp_view_equal(rp_buffer_view(written), rp_buffer_view(&again)),
+               "encoding an object again must give the same bytes");
     rp_buffer_clear(&again);
     rp_arena_clear(&arena);
 }
@@ -230,20 +266,24 @@ static void check_shape(struct fuzz_memory *memory, struct rp_view text, uint32_
     rp_arena_init(&arena, &memory->alloc);
     rp_buffer_init(&written, &memory->alloc, WHOLE_BYTES_MAX);
     int error = rp_json_decode_object(&OUTER_SHAPE, features, text, &arena, &outer);
-    RP_ASSERT((error == RP_ERR_SYNTAX) == (rp_json_walk_open(&walk, text) == RP_ERR_SYNTAX));
+    FUZZ_CHECK((error == RP_ERR_SYNTAX) == (rp_json_walk_open(&walk, text) == RP_ERR_SYNTAX),
+               "the decoder and the parser must agree on what is valid JSON");
     if (error == 0) {
-        RP_ASSERT(features != 0 || outer.later.length_bytes == 0);
+        FUZZ_CHECK(features != 0 || outer.later.length_bytes == 0,
+                   "a field that the release does not know must be ignored");
         error = rp_json_encode_object(&OUTER_SHAPE, features, &outer, &written);
-        RP_ASSERT(error == 0 || error == RP_ERR_UNENCODABLE);
+        FUZZ_CHECK(error == 0 || error == RP_ERR_UNENCODABLE,
+                   "encoding must fail only for a value that cannot be represented");
     } else {
-        RP_ASSERT(error == RP_ERR_SYNTAX || error == RP_ERR_TYPE || error == RP_ERR_TIME ||
-                  error == RP_ERR_BASE64);
+        FUZZ_CHECK(error == RP_ERR_SYNTAX || error == RP_ERR_TYPE || error == RP_ERR_TIME ||
+                       error == RP_ERR_BASE64,
+                   "decoding must fail only with a documented error");
     }
     if (error == 0) {
         check_is_json(rp_buffer_view(&written));
         check_written(memory, &outer, &written, features);
     }
-    RP_ASSERT(error == 0 || written.length_bytes == 0);
+    FUZZ_CHECK(error == 0 || written.length_bytes == 0, "a failed encoding must leave no output");
     rp_buffer_clear(&written);
     rp_arena_clear(&arena);
 }
@@ -260,15 +300,19 @@ static void check_text(struct fuzz_memory *memory, struct rp_view bytes)
     rp_arena_init(&arena, &memory->alloc);
     rp_buffer_init(&once, &memory->alloc, WHOLE_BYTES_MAX);
     rp_buffer_init(&twice, &memory->alloc, WHOLE_BYTES_MAX);
-    RP_ASSERT(rp_json_append_text(&once, bytes) == 0);
+    FUZZ_CHECK(rp_json_append_text(&once, bytes) == 0,
+               "any bytes must be encodable as a JSON string");
     json_t *value = load(rp_buffer_view(&once), &error);
-    RP_ASSERT(json_is_string(value));
+    FUZZ_CHECK(json_is_string(value), "Jansson must accept an encoded string");
     struct rp_view read = read_string(&arena, rp_buffer_view(&once));
-    RP_ASSERT(
-        rp_view_equal(read, rp_view_make(json_string_value(value), json_string_length(value))));
+    FUZZ_CHECK(
+        rp_view_equal(read, rp_view_make(json_string_value(value), json_string_length(value))),
+        "a string must decode to the same text as in Jansson");
     /* A bad byte is written as an escape, the U+FFFD that it reads as is not: so once more. */
-    RP_ASSERT(rp_json_append_text(&twice, read) == 0);
-    RP_ASSERT(rp_view_equal(read_string(&arena, rp_buffer_view(&twice)), read));
+    FUZZ_CHECK(rp_json_append_text(&twice, read) == 0,
+               "any bytes must be encodable as a JSON string");
+    FUZZ_CHECK(rp_view_equal(read_string(&arena, rp_buffer_view(&twice)), read),
+               "encoding and decoding must preserve valid text");
     json_decref(value);
     rp_buffer_clear(&once);
     rp_buffer_clear(&twice);
@@ -282,13 +326,16 @@ static void check_base64(struct fuzz_memory *memory, struct rp_view bytes)
     struct rp_view decoded;
     rp_arena_init(&arena, &memory->alloc);
     rp_buffer_init(&text, &memory->alloc, WHOLE_BYTES_MAX);
-    RP_ASSERT(rp_base64_append(&text, bytes) == 0);
-    RP_ASSERT(text.length_bytes == (bytes.length_bytes + 2) / 3 * 4);
-    RP_ASSERT(rp_base64_decode(rp_buffer_view(&text), &arena, &decoded) == 0);
-    RP_ASSERT(rp_view_equal(decoded, bytes));
+    FUZZ_CHECK(rp_base64_append(&text, bytes) == 0, "any bytes must be encodable as base64");
+    FUZZ_CHECK(text.length_bytes == (bytes.length_bytes + 2) / 3 * 4,
+               "base64 must have four characters for every three bytes");
+    FUZZ_CHECK(rp_base64_decode(rp_buffer_view(&text), &arena, &decoded) == 0,
+               "valid base64 must be accepted");
+    FUZZ_CHECK(rp_view_equal(decoded, bytes), "base64 must decode to the original bytes");
     int error = rp_base64_decode(bytes, &arena, &decoded);
-    RP_ASSERT(error == 0 || error == RP_ERR_BASE64);
-    RP_ASSERT(error != 0 || decoded.length_bytes <= bytes.length_bytes / 4 * 3);
+    FUZZ_CHECK(error == 0 || error == RP_ERR_BASE64, "invalid base64 must be reported as such");
+    FUZZ_CHECK(error != 0 || decoded.length_bytes <= bytes.length_bytes / 4 * 3,
+               "four characters of base64 must give at most three bytes");
     rp_buffer_clear(&text);
     rp_arena_clear(&arena);
 }
@@ -300,16 +347,21 @@ static void check_time(struct fuzz_memory *memory, struct rp_view text)
     struct rp_buffer written;
     rp_buffer_init(&written, &memory->alloc, 64);
     int error = rp_wall_time_parse(text, &first);
-    RP_ASSERT(error == 0 || error == RP_ERR_TIME);
+    FUZZ_CHECK(error == 0 || error == RP_ERR_TIME, "an invalid time must be reported as such");
     if (error == 0) {
-        RP_ASSERT(first.nsec >= 0 && first.nsec <= 999999999);
+        FUZZ_CHECK(first.nsec >= 0 && first.nsec <= 999999999,
+                   "the fraction of a time must be less than a second");
         error = rp_wall_time_append(&written, first);
-        RP_ASSERT(error == 0 || error == RP_ERR_UNENCODABLE);
+        FUZZ_CHECK(error == 0 || error == RP_ERR_UNENCODABLE,
+                   "encoding must fail only for a value that cannot be represented");
     }
     if (error == 0) {
-        RP_ASSERT(rp_wall_time_parse(rp_buffer_view(&written), &second) == 0);
-        RP_ASSERT(first.unix_s == second.unix_s && first.nsec == second.nsec);
-        RP_ASSERT(first.offset_s == second.offset_s);
+        FUZZ_CHECK(rp_wall_time_parse(rp_buffer_view(&written), &second) == 0,
+                   "a formatted time must be accepted");
+        FUZZ_CHECK(first.unix_s == second.unix_s && first.nsec == second.nsec,
+                   "formatting and parsing must preserve a time");
+        FUZZ_CHECK(first.offset_s == second.offset_s,
+                   "formatting and parsing must preserve a time zone");
     }
     rp_buffer_clear(&written);
 }

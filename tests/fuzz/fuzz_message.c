@@ -2,6 +2,8 @@
  * decodes to the same; releases agree on what is JSON at all; memory is bounded by the payload. */
 #include "protocol/wire/message.h"
 
+#include <stdio.h>
+
 #include "protocol/limits.h"
 #include "protocol/wire/frame.h"
 #include "protocol/wire/message_table.h"
@@ -25,8 +27,9 @@ static struct rp_frame frame_of(struct fuzz_memory *memory, struct rp_view bytes
     struct rp_frame frame = {.type = 0};
     bool is_out_of_memory = false;
     rp_frame_reader_init(&reader, &memory->alloc);
-    RP_ASSERT(rp_frame_reader_take(&reader, &bytes, &frame, &is_out_of_memory) == RP_FRAME_READY);
-    RP_ASSERT(bytes.length_bytes == 0);
+    FUZZ_CHECK(rp_frame_reader_take(&reader, &bytes, &frame, &is_out_of_memory) == RP_FRAME_READY,
+               "an encoded message must be a complete frame");
+    FUZZ_CHECK(bytes.length_bytes == 0, "an encoded message must be a single frame");
     rp_frame_reader_clear(&reader);
     return frame;
 }
@@ -43,16 +46,20 @@ static void check_round_trip(struct fuzz_memory *memory, const struct rp_traits 
     rp_arena_init(&arena, &memory->alloc);
     int error = rp_message_encode(traits, message, &first);
     /* A year or a zone that can be read but not written. */
-    RP_ASSERT(error == 0 || error == RP_ERR_UNENCODABLE);
+    FUZZ_CHECK(error == 0 || error == RP_ERR_UNENCODABLE,
+               "encoding must fail only for a value that cannot be represented");
     if (error == 0) {
         struct rp_frame frame = frame_of(memory, rp_buffer_view(&first));
-        RP_ASSERT(frame.type == message->type);
-        RP_ASSERT(rp_message_decode(traits, frame.type, frame.payload, &arena, &again) == 0);
-        RP_ASSERT(again.type == message->type);
-        RP_ASSERT(rp_message_encode(traits, &again, &second) == 0);
-        RP_ASSERT(rp_view_equal(rp_buffer_view(&first), rp_buffer_view(&second)));
+        FUZZ_CHECK(frame.type == message->type, "encoding and decoding must preserve the type");
+        FUZZ_CHECK(rp_message_decode(traits, frame.type, frame.payload, &arena, &again) == 0,
+                   "an encoded message must be decodable");
+        FUZZ_CHECK(again.type == message->type, "encoding and decoding must preserve the type");
+        FUZZ_CHECK(rp_message_encode(traits, &again, &second) == 0,
+                   "a decoded message must be encodable again");
+        FUZZ_CHECK(rp_view_equal(rp_buffer_view(&first), rp_buffer_view(&second)),
+                   "encoding a message again must give the same bytes");
     }
-    RP_ASSERT(error == 0 || first.length_bytes == 0);
+    FUZZ_CHECK(error == 0 || first.length_bytes == 0, "a failed encoding must leave no output");
     rp_buffer_clear(&first);
     rp_buffer_clear(&second);
     rp_arena_clear(&arena);
@@ -67,8 +74,9 @@ static int check_release(struct fuzz_memory *memory, enum rp_release release, ui
     rp_arena_init(&arena, &memory->alloc);
     size_t asked_before = memory->asked_bytes;
     int error = rp_message_decode(traits, type, payload, &arena, &message);
-    RP_ASSERT(memory->asked_bytes - asked_before <=
-              MEMORY_FACTOR * payload.length_bytes + MEMORY_FIXED_BYTES);
+    FUZZ_CHECK(memory->asked_bytes - asked_before <=
+                   MEMORY_FACTOR * payload.length_bytes + MEMORY_FIXED_BYTES,
+               "the decoder's memory must be bounded by the size of the payload");
     if (error == 0) {
         check_round_trip(memory, traits, &message);
     }
@@ -83,13 +91,44 @@ static void check_error(int error, uint8_t type, enum rp_release release, struct
     uint32_t features = rp_message_features(rp_release_traits(release));
     const struct rp_message_kind *kind = rp_message_kind_find(type);
     bool is_known = kind != NULL && (kind->needs & ~features) == 0;
-    RP_ASSERT((error == RP_ERR_UNKNOWN_TYPE) == !is_known);
+    FUZZ_CHECK((error == RP_ERR_UNKNOWN_TYPE) == !is_known,
+               "a type must be reported as unknown exactly if the release lacks it");
     if (is_known) {
         bool is_json = rp_json_walk_open(&walk, payload) != RP_ERR_SYNTAX;
-        RP_ASSERT((error == RP_ERR_SYNTAX) == !is_json);
-        RP_ASSERT(error == 0 || error == RP_ERR_SYNTAX || error == RP_ERR_TYPE ||
-                  error == RP_ERR_TIME || error == RP_ERR_BASE64);
+        FUZZ_CHECK((error == RP_ERR_SYNTAX) == !is_json,
+                   "a syntax error must be reported exactly if the payload is not JSON");
+        FUZZ_CHECK(error == 0 || error == RP_ERR_SYNTAX || error == RP_ERR_TYPE ||
+                       error == RP_ERR_TIME || error == RP_ERR_BASE64,
+                   "decoding must fail only with a documented error");
     }
+}
+
+/* A round trip cannot detect a decoder that refuses everything, or a field that is lost in both directions. */
+static void check_valid_request(struct fuzz_memory *memory, struct rp_view choices)
+{
+    struct fuzz_input input = fuzz_input_of(choices.bytes, choices.length_bytes);
+    const struct rp_traits *traits = fuzz_traits(&input);
+    const int64_t timestamp = fuzz_integer(&input);
+    const int64_t offset =
+        traits->wire_fields == RP_WIRE_ACK_CODES_AND_OFFSETS ? fuzz_integer(&input) : 0;
+    char json[160];
+    snprintf(json, sizeof json,
+             "{\"path\":\"a/b\",\"node_id\":\"c\",\"nonce\":\"d\",\"hmac\":\"e\","
+             "\"timestamp\":%lld,\"byte_offset\":%lld}",
+             (long long)timestamp, (long long)offset);
+    struct rp_arena arena;
+    struct rp_message message;
+    rp_arena_init(&arena, &memory->alloc);
+    const int error =
+        rp_message_decode(traits, RP_MSG_FETCH_FILE, rp_view_text(json), &arena, &message);
+    FUZZ_CHECK(error == 0, "a valid fetch request must be decoded");
+    const struct rp_fetch_file *fetch = &message.as.fetch_file;
+    FUZZ_CHECK(rp_view_is(fetch->path, "a/b") && rp_view_is(fetch->node_id, "c") &&
+                   rp_view_is(fetch->nonce, "d") && rp_view_is(fetch->hmac, "e"),
+               "a decoded fetch request must have the strings that were sent");
+    FUZZ_CHECK(fetch->timestamp == timestamp && fetch->byte_offset == offset,
+               "a decoded fetch request must have the numbers that were sent");
+    rp_arena_clear(&arena);
 }
 
 size_t fuzz_shorten(uint8_t *data, size_t size)
@@ -106,10 +145,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     uint8_t type = choice < 200 ? TYPES[choice % TYPE_COUNT] : choice;
     struct rp_chunk chunk = fuzz_chunk(&memory, fuzz_rest(&input));
     struct rp_view payload = rp_chunk_view(chunk);
-    RP_ASSERT(rp_message_type_name(type) != NULL);
+    FUZZ_CHECK(rp_message_type_name(type) != NULL, "every message type must have a name");
     RP_FOR_EACH_RELEASE (release) {
         int error = check_release(&memory, release, type, payload);
         check_error(error, type, release, payload);
+    }
+    if (type == RP_MSG_FETCH_FILE) {
+        check_valid_request(&memory, payload);
     }
     rp_block_release(chunk.block);
     fuzz_memory_check(&memory);

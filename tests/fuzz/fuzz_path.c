@@ -84,12 +84,15 @@ static bool has_up_segment(struct rp_view path, bool with_backslash)
 
 static void check_clean(struct rp_view path, struct rp_buffer *clean, struct rp_buffer *other)
 {
-    RP_ASSERT(rp_path_clean(path, clean) == 0);
+    FUZZ_CHECK(rp_path_clean(path, clean) == 0, "every path must have a canonical form");
     plain_clean(path, other);
-    RP_ASSERT(rp_view_equal(rp_buffer_view(clean), rp_buffer_view(other)));
+    FUZZ_CHECK(rp_view_equal(rp_buffer_view(clean), rp_buffer_view(other)),
+               "cleaning a path, once or twice, must give its canonical form");
     rp_buffer_reset(other);
-    RP_ASSERT(rp_path_clean(rp_buffer_view(clean), other) == 0);
-    RP_ASSERT(rp_view_equal(rp_buffer_view(clean), rp_buffer_view(other)));
+    FUZZ_CHECK(rp_path_clean(rp_buffer_view(clean), other) == 0,
+               "every path must have a canonical form");
+    FUZZ_CHECK(rp_view_equal(rp_buffer_view(clean), rp_buffer_view(other)),
+               "cleaning a path, once or twice, must give its canonical form");
 }
 
 /* behaviour.md 5.2, the order of the refusals included. */
@@ -107,7 +110,8 @@ static void check_sanitiser(struct rp_view path, struct rp_view clean)
     } else if (has_up_segment(path, false)) {
         expected = RP_PATH_TRAVERSAL; /* of a clean path only the front can climb */
     }
-    RP_ASSERT(rp_path_sanitise(path) == expected);
+    FUZZ_CHECK(rp_path_sanitise(path) == expected,
+               "a path must be refused for its first defect, and accepted if it has none");
 }
 
 /* The refusal's text is itself text. */
@@ -116,11 +120,13 @@ static void check_refusal_text(struct fuzz_memory *memory, struct rp_view path)
     struct rp_arena arena;
     struct rp_view text;
     rp_arena_init(&arena, &memory->alloc);
-    RP_ASSERT(rp_path_sanitise_text(path, rp_path_sanitise(path), &arena, &text) == 0);
-    RP_ASSERT(text.length_bytes > 0);
+    FUZZ_CHECK(rp_path_sanitise_text(path, rp_path_sanitise(path), &arena, &text) == 0,
+               "every verdict on a path must have a text");
+    FUZZ_CHECK(text.length_bytes > 0, "the text of a verdict must not be empty");
     for (size_t at = 0; at < text.length_bytes;) {
         size_t length = rp_utf8_length(text.bytes + at, text.bytes + text.length_bytes);
-        RP_ASSERT(length > 0 && (length > 1 || text.bytes[at] >= 0x20));
+        FUZZ_CHECK(length > 0 && (length > 1 || text.bytes[at] >= 0x20),
+                   "the text of a verdict must be UTF-8 without control characters");
         at += length;
     }
     rp_arena_clear(&arena);
@@ -129,19 +135,23 @@ static void check_refusal_text(struct fuzz_memory *memory, struct rp_view path)
 static void check_admission(const struct rp_traits *traits, struct rp_view path)
 {
     enum rp_path_verdict verdict = rp_path_admit(traits, path);
-    RP_ASSERT(rp_path_verdict_name(verdict) != NULL);
-    RP_ASSERT((path.length_bytes == 0) == (verdict == RP_PATH_EMPTY));
+    FUZZ_CHECK(rp_path_verdict_name(verdict) != NULL, "every verdict must have a name");
+    FUZZ_CHECK((path.length_bytes == 0) == (verdict == RP_PATH_EMPTY),
+               "exactly the empty path must be refused as empty");
     if (verdict != RP_PATH_OK || traits->admission == RP_ADMIT_NON_EMPTY) {
         return;
     }
-    RP_ASSERT(path.length_bytes <= RP_PATH_BYTES_MAX);
-    RP_ASSERT(!has_byte(path, 0) && !has_byte(path, ':'));
-    RP_ASSERT(path.bytes[0] != '/' && path.bytes[0] != '\\');
-    RP_ASSERT(!has_up_segment(path, true));
+    FUZZ_CHECK(path.length_bytes <= RP_PATH_BYTES_MAX,
+               "a path that is too long must not be registered");
+    FUZZ_CHECK(!has_byte(path, 0) && !has_byte(path, ':'),
+               "a path with a NUL byte or a colon must not be registered");
+    FUZZ_CHECK(path.bytes[0] != '/' && path.bytes[0] != '\\',
+               "an absolute path must not be registered");
+    FUZZ_CHECK(!has_up_segment(path, true), "a path with a .. segment must not be registered");
     if (traits->admission == RP_ADMIT_STRICT) {
         /* Whatever is registered can be fetched. */
-        RP_ASSERT(rp_path_sanitise(path) == RP_PATH_OK);
-        RP_ASSERT(has_byte(path, '/'));
+        FUZZ_CHECK(rp_path_sanitise(path) == RP_PATH_OK, "a registered path must be fetchable");
+        FUZZ_CHECK(has_byte(path, '/'), "a registered path must include a folder");
     }
 }
 
@@ -151,10 +161,12 @@ static void check_admission(const struct rp_traits *traits, struct rp_view path)
 static void check_taken_name(struct rp_view name, struct rp_buffer *clean)
 {
     rp_buffer_reset(clean);
-    RP_ASSERT(rp_path_clean(name, clean) == 0);
-    RP_ASSERT(rp_view_equal(name, rp_buffer_view(clean)));
-    RP_ASSERT(rp_path_sanitise(name) == RP_PATH_OK && !is_text(name, "."));
-    RP_ASSERT(ROOT_BYTES + 1 + name.length_bytes < RP_PATH_BYTES_MAX);
+    FUZZ_CHECK(rp_path_clean(name, clean) == 0, "every path must have a canonical form");
+    FUZZ_CHECK(rp_view_equal(name, rp_buffer_view(clean)), "a stored name must be canonical");
+    FUZZ_CHECK(rp_path_sanitise(name) == RP_PATH_OK && !is_text(name, "."),
+               "a stored name must lie inside the data folder");
+    FUZZ_CHECK(ROOT_BYTES + 1 + name.length_bytes < RP_PATH_BYTES_MAX,
+               "a stored name must fit the file system's limit");
 }
 
 /* Releases mostly give the same name, which is judged once: `judged` is the last that passed. */
@@ -163,15 +175,33 @@ static void check_name(const struct rp_traits *traits, struct rp_view path, stru
 {
     bool is_refused = false;
     rp_buffer_reset(name);
-    RP_ASSERT(rp_path_stored_name(traits, path, ROOT_BYTES, name, &is_refused) == 0);
+    FUZZ_CHECK(rp_path_stored_name(traits, path, ROOT_BYTES, name, &is_refused) == 0,
+               "mapping a path to a stored name must not fail");
     struct rp_view view = rp_buffer_view(name);
     bool is_judged = view.length_bytes > 0 && rp_view_equal(view, rp_buffer_view(judged));
     if (traits->store_names == RP_STORE_NAMES_EXACT) {
         /* Exact, hence injective: two paths never share a name. */
-        RP_ASSERT(rp_view_equal(view, path));
-        RP_ASSERT(is_refused == (path.length_bytes == 0));
+        FUZZ_CHECK(rp_view_equal(view, path), "a store with exact names must not change a path");
+        FUZZ_CHECK(is_refused == (path.length_bytes == 0),
+                   "a store with exact names must refuse exactly the empty path");
     } else if (!is_refused && !is_judged) {
         check_taken_name(view, judged);
+    }
+}
+
+/* An ordinary path must pass, and a path that leaves the data folder must not. */
+static void check_fetchable(const struct rp_traits *traits, struct rp_view path)
+{
+    const struct rp_view ordinary = rp_view_text("cpu/a.parquet");
+    FUZZ_CHECK(rp_path_admit(traits, ordinary) == RP_PATH_OK &&
+                   rp_path_fetchable(traits, ordinary) == RP_PATH_OK,
+               "an ordinary path must be accepted");
+    const enum rp_path_verdict verdict = rp_path_fetchable(traits, path);
+    FUZZ_CHECK(rp_path_verdict_name(verdict) != NULL, "every verdict must have a name");
+    if (verdict == RP_PATH_OK) {
+        FUZZ_CHECK(path.length_bytes > 0 && path.bytes[0] != '/' && !has_byte(path, 0) &&
+                       !has_up_segment(path, false),
+                   "a fetchable path must name a file inside the data folder");
     }
 }
 
@@ -181,7 +211,7 @@ static void check_releases(struct rp_view path, struct rp_buffer *name, struct r
     RP_FOR_EACH_RELEASE (release) {
         const struct rp_traits *traits = rp_release_traits(release);
         check_admission(traits, path);
-        RP_ASSERT(rp_path_verdict_name(rp_path_fetchable(traits, path)) != NULL);
+        check_fetchable(traits, path);
         check_name(traits, path, name, judged);
     }
 }
