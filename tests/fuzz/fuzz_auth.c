@@ -220,6 +220,21 @@ static struct rp_auth_tuple take_tuple(struct fuzz_input *input)
     return tuple;
 }
 
+/* The last two bytes of an input may replace a field by one of up to 4,096 bytes, which is the limit of a path. */
+static void lengthen_field(const uint8_t last[2], struct rp_auth_tuple *tuple)
+{
+    static char text[4096];
+    struct rp_view *const fields[] = {&tuple->path, &tuple->node_id, &tuple->nonce,
+                                      &tuple->cluster};
+    if (last[0] >= 192) {
+        const size_t length_bytes = 1 + last[0] % 16u * 256u + last[1];
+        for (size_t i = 0; i < length_bytes; i++) {
+            text[i] = (char)('a' + i % 23);
+        }
+        *fields[last[0] / 16 % 4] = rp_view_make(text, length_bytes);
+    }
+}
+
 /* Another MAC than the right one: one digit changed, cut, made upper case, or as the input says. */
 static struct rp_view forge(struct fuzz_input *input, const char right[RP_SHA256_HEX],
                             char forged[RP_SHA256_HEX + 1])
@@ -269,7 +284,11 @@ static void check_auth(struct fuzz_input *input, struct fuzz_memory *memory,
     char expected[RP_SHA256_HEX + 1];
     rp_buffer_init(&joined, &memory->alloc, SIGNED_BYTES_MAX);
     RP_ASSERT(rp_auth_new(traits, rp_view_text(SECRET), &memory->alloc, &auth) == 0);
+    const bool has_last_bytes = fuzz_left(input) >= 2;
     struct rp_auth_tuple tuple = take_tuple(input);
+    if (has_last_bytes) {
+        lengthen_field(input->end - 2, &tuple);
+    }
     struct rp_node_info node;
     struct rp_message message;
     memset(&node, 0, sizeof node);
@@ -313,6 +332,7 @@ struct seen {
     uint8_t node, nonce;
     int64_t timestamp;
     rp_time_ns seen_ns;
+    bool is_lost; /* it had expired before a restart */
 };
 
 /* A few names, one of them so long that its key is a digest. */
@@ -333,7 +353,8 @@ static void check_not_again(const struct rp_traits *traits, const struct seen *a
         bool is_same_key =
             all[i].kind == now->kind && all[i].node == now->node && all[i].nonce == now->nonce;
         if (is_same_key && traits->replay_memory == RP_REPLAY_EVERY_KIND) {
-            FUZZ_CHECK(all[i].timestamp != now->timestamp, "a replayed message must be refused");
+            FUZZ_CHECK(all[i].timestamp != now->timestamp || all[i].is_lost,
+                       "a replayed message must be refused");
         }
         if (is_same_key && traits->replay_memory == RP_REPLAY_FORWARD_ONLY &&
             now->kind == RP_AUTH_FORWARD) {
@@ -365,6 +386,20 @@ static void check_refusal(const struct seen *all, size_t count, const struct see
                "a nonce cache that is less than half full must have room");
 }
 
+/* Replaces the cache by one that has loaded its file, as a graceful restart does. */
+static void restart(struct rp_nonce_cache **cache, struct fuzz_memory *memory,
+                    const struct rp_traits *traits, int64_t wall)
+{
+    struct rp_buffer file;
+    rp_buffer_init(&file, &memory->alloc, SIGNED_BYTES_MAX);
+    FUZZ_CHECK(rp_nonce_cache_save(*cache, &file) == 0, "saving nonces must succeed");
+    rp_nonce_cache_free(*cache);
+    RP_ASSERT(rp_nonce_cache_new(traits, &memory->alloc, NONCE_COUNT_MAX, cache) == 0);
+    FUZZ_CHECK(rp_nonce_cache_load(*cache, rp_buffer_view(&file), wall) == 0,
+               "saved nonces must load");
+    rp_buffer_clear(&file);
+}
+
 static void check_nonces(struct fuzz_input *input, struct fuzz_memory *memory,
                          const struct rp_traits *traits)
 {
@@ -382,11 +417,22 @@ static void check_nonces(struct fuzz_input *input, struct fuzz_memory *memory,
         now_ns += fuzz_byte(input) * 4 * RP_NS_PER_S;
         wall += (int64_t)fuzz_byte(input) * 8 - 512; /* also back */
         wall_max = wall > wall_max ? wall : wall_max;
-        now.kind = fuzz_flag(input) ? RP_AUTH_FORWARD : RP_AUTH_FETCH;
+        const uint8_t choice = fuzz_byte(input);
+        if (choice >= 192 && traits->replay_memory == RP_REPLAY_EVERY_KIND) {
+            restart(&cache, memory, traits, wall);
+            for (size_t i = 0; i < count; i++) {
+                all[i].is_lost |= all[i].timestamp < wall_max - RP_MAC_TOLERANCE_S;
+            }
+        }
+        now.kind = choice % 2 == 1 ? RP_AUTH_FORWARD : RP_AUTH_FETCH;
         now.node = (uint8_t)fuzz_below(input, 16);
         now.nonce = (uint8_t)fuzz_below(input, 16);
         /* What rp_auth_check would have let through. */
         now.timestamp = wall - RP_MAC_TOLERANCE_S + fuzz_byte(input) * 600 / 255;
+        const struct seen *earlier = count > 0 && choice % 8 >= 6 ? &all[now.nonce % count] : NULL;
+        if (earlier != NULL && is_fresh(traits, earlier->timestamp, wall)) {
+            now = *earlier; /* a replay */
+        }
         now.seen_ns = now_ns;
         enum rp_auth_kind shown = now.kind == RP_AUTH_FETCH && step % 2 != 0
                                       ? RP_AUTH_BOUND_FETCH

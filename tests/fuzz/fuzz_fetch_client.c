@@ -36,6 +36,7 @@ struct session {
     bool is_disturbed; /* by an invalid request or answer, an error, a cancellation or a timeout */
     struct rp_buffer sent, sunk;
     rp_time_ns now_ns;
+    rp_time_ns phase_deadline_ns; /* for connecting, sending the request, or receiving the ack */
     bool is_dialling, is_up, is_paused, is_ended;
     struct rp_chunk offered, append; /* by DO_SEND and DO_APPEND, owned references */
     bool is_offered, is_append, wants_room;
@@ -200,6 +201,7 @@ static void note_action(struct session *session, const struct rp_fetch_action *a
         FUZZ_CHECK(!session->has_connected, "the client must connect at most once");
         session->has_connected = true;
         session->is_dialling = true;
+        session->phase_deadline_ns = session->now_ns + RP_FETCH_DIAL_TIMEOUT_NS;
         break;
     case RP_FETCH_DO_SEND:
         FUZZ_CHECK(session->is_up && !session->is_offered && action->chunk.length_bytes > 0,
@@ -244,6 +246,12 @@ static void step(struct session *session, struct rp_fetch_event event)
     while (rp_fetch_client_next(session->client, &action)) {
         note_action(session, &action);
     }
+    if (session->finish_count == 0 && session->traits == rp_release_traits(RP_RELEASE_CURRENT)) {
+        FUZZ_CHECK(
+            rp_fetch_client_deadline(session->client) ==
+                (session->has_ack ? session->request.fetch_timeout_ns : session->phase_deadline_ns),
+            "each phase must get exactly its timeout, and the body the rest of the fetch timeout");
+    }
 }
 
 /* ---- Answers --------------------------------------------------------------------------------- */
@@ -254,6 +262,7 @@ static void answer_dial(struct session *session)
     event.error = fuzz_byte(session->input) >= 240 ? RP_ERR_REFUSED : 0;
     session->is_dialling = false;
     session->is_up = event.error == 0;
+    session->phase_deadline_ns = session->now_ns + RP_FETCH_SEND_TIMEOUT_NS;
     step(session, event);
 }
 
@@ -267,6 +276,9 @@ static void answer_send(struct session *session)
                                rp_view_make(rp_chunk_view(session->offered).bytes, taken)) == 0);
     session->is_offered = false;
     session->wants_room = taken < whole;
+    if (taken == whole) {
+        session->phase_deadline_ns = rp_time_add(session->now_ns, RP_FETCH_ACK_TIMEOUT_NS);
+    }
     step(session, (struct rp_fetch_event){.kind = RP_FETCH_EV_SENT, .taken_bytes = taken});
     rp_block_release(block);
 }

@@ -44,6 +44,7 @@ struct session {
     size_t ack_bytes; /* of `sent`, before any body byte */
     uint64_t body_bytes;
     rp_time_ns now_ns;
+    rp_time_ns body_deadline_ns; /* 0 until the ack is sent */
     /* What the server asked for and has not been told. */
     bool wants_stat, wants_open, wants_read, wants_room;
     uint64_t object_bytes, read_offset;
@@ -306,6 +307,12 @@ static void step(struct session *session, struct rp_serve_event event)
     bool is_over = session->finish_count > 0;
     FUZZ_CHECK(is_over == (rp_fetch_server_deadline(session->server) == RP_TIME_NEVER),
                "the server must have a deadline exactly until it finishes");
+    if (session->body_deadline_ns == 0 && session->has_begun && is_store_busy(session)) {
+        session->body_deadline_ns = session->now_ns + SERVE_TIMEOUT;
+    }
+    FUZZ_CHECK(is_over || session->body_deadline_ns == 0 ||
+                   rp_fetch_server_deadline(session->server) == session->body_deadline_ns,
+               "the whole body must get exactly the serve timeout");
 }
 
 /* ---- Answers --------------------------------------------------------------------------------- */
@@ -322,12 +329,22 @@ static void answer_open(struct session *session)
     struct rp_serve_event event = {.kind = RP_SERVE_EV_OPENED, .error = take_error(session->input)};
     FUZZ_CHECK(entry != NULL, "a path that is not in the manifest must be refused");
     /* Mostly the size that the manifest says. */
-    event.size_bytes = (uint64_t)entry->size_bytes + fuzz_below(session->input, 8) / 6;
+    const uint8_t choice = fuzz_byte(session->input);
+    const bool is_shorter = choice % 8 == 5 && entry->size_bytes > 0;
+    event.size_bytes = (uint64_t)entry->size_bytes + (choice % 8 >= 6) - is_shorter;
+    event.is_other_version = choice % 16 == 12;
+    event.is_busy = choice % 16 == 11;
+    event.is_unregistered = choice >= 128;
+    const bool is_servable = event.error == 0 && event.size_bytes == (uint64_t)entry->size_bytes &&
+                             !event.is_other_version && !event.is_busy;
     session->object_bytes = entry->size_bytes < 0 ? 0 : event.size_bytes;
-    session->is_disturbed |= event.size_bytes != (uint64_t)entry->size_bytes;
+    session->is_disturbed |= !is_servable;
     session->wants_open = false;
     session->open_count += event.error == 0;
     step(session, event);
+    FUZZ_CHECK(is_servable || session->has_refused ||
+                   session->traits->serve_length != RP_SERVE_ANNOUNCED,
+               "the server must refuse if it is busy, or its file is not the registered version");
 }
 
 /* The object's bytes follow from their place; the store may also come short. */
