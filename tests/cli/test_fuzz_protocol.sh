@@ -53,7 +53,7 @@ run fuzz --budget 1 --jobs 1 --seed 7 --json
 expect 0 '' 'all parts'
 expect_json '.verdict == "pass" and ([.parts[] | select(.verdict == "pass" and .cases > 0)] | length) == 9' 'all parts'
 
-stand_in auth 'exit 9'
+stand_in auth 'exit 0'
 stand_in path 'echo "path.c:1: assertion failed: a <rule>"; exit 1'
 run fuzz --budget 10m --jobs 1 --json --junit found.xml
 expect 1 '' 'a finding'
@@ -83,7 +83,13 @@ expect 0 '' 'a replay'
 expect_json '[.parts[].name] == ["server"]' 'a replay'
 echo '{"replisim_fuzz": 1, "side": "server", "steps": ["dance"]}' >case.json
 run fuzz --replay case.json
-[ "$code" -ge 2 ] || fail "an unknown step: exit code $code"
+expect 2 'unknown step' 'an unknown step'
+
+code=0
+prlimit --nofile=64 "$program" fuzz >out.txt 2>err.txt || code=$?
+expect 2 'ulimit -n' 'few open files'
+run fuzz --budget 10m --junit temporary
+expect 2 'not a regular file' 'a folder as the report'
 
 run fuzz --file a.parquet
 expect 2 '--file needs --peer' 'an option of --peer'

@@ -3,15 +3,18 @@
  * With neither, fuzz_suite.c runs both. */
 #include <inttypes.h>
 #include <string.h>
+#include <sys/resource.h>
 
 #include "protocol/base/nearest.h"
 #include "sim/base/arguments.h"
 #include "sim/base/json_value.h"
+#include "sim/base/printable.h"
 #include "sim/cli/commands/fuzz_suite.h"
 #include "sim/cli/commands/peer_common.h"
 #include "sim/tools/node/test_node.h"
 
 #define DEFAULT_SECONDS 60.0
+#define OPEN_FILES_MIN  1024 /* With fewer, a node may rightly close connections. */
 #define JOBS_MAX        256
 
 static struct {
@@ -379,8 +382,9 @@ static int fuzz_node(json_t *finding, json_t *baseline, json_t **report_out)
     json_t *run = json_object_get(result, "report"), *findings = json_object_get(run, "findings");
     int code = cli_peer_exit_code(result);
     if (cli_peer.listen != NULL) {
-        json_array_append_new(json_object_get(run, "notes"),
-                              json_string("Leaks were not watched: --listen cannot do that."));
+        json_array_append_new(
+            json_object_get(run, "notes"),
+            json_string("Leaks were not watched, which is possible only in a test of the server."));
     }
     fputs(cli_has_terminal() ? "\x1b[K" : "", stderr);
     for (size_t index = 0; index < json_array_size(findings); index++) {
@@ -462,12 +466,12 @@ static json_t *fuzz_started_node(struct live_test_node *node)
         given.unregistered = LIVE_TEST_UNREGISTERED;
     }
     json_t *finding = given.replay != NULL ? read_finding(given.replay) : NULL, *report = NULL;
-    if (given.replay != NULL && finding == NULL) {
-        return NULL;
-    }
-    const int code = fuzz_node(finding, NULL, &report);
-    if (code == CLI_EXIT_WRONG && finding == NULL) {
-        return add_failure(json_object(), "The node cannot complete a valid fetch.");
+    const int code = given.replay != NULL && finding == NULL ? CLI_EXIT_WRONG
+                                                             : fuzz_node(finding, NULL, &report);
+    if (code == CLI_EXIT_WRONG) {
+        return given.replay != NULL
+                   ? json_pack("{sb}", "is_refused", true)
+                   : add_failure(json_object(), "The node cannot complete a valid fetch.");
     }
     const long used_count = code == CLI_EXIT_PASS ? live_test_node_await(node, "slots_used", 0) : 0;
     const char *cause =
@@ -521,11 +525,35 @@ static const char *replayed_side(void)
         return side;
     }
     json_decref(read_finding(given.replay));
+    fputs("--replay takes the JSON file of a node's finding. For a target's input, use the command "
+          "that was printed with it.\n",
+          stderr);
     return NULL;
+}
+
+/* Returns false after printing an error if the run could not succeed. */
+static bool check_resources(void)
+{
+    struct rlimit files;
+    struct atomic_file report;
+    if (getrlimit(RLIMIT_NOFILE, &files) == 0 && files.rlim_cur < OPEN_FILES_MIN) {
+        return cli_refuse("the limit on open files is too low; raise it with: ulimit -n %d",
+                          OPEN_FILES_MIN);
+    }
+    if (given.junit != NULL) {
+        if (!cli_file_open(&report, given.junit)) {
+            return false;
+        }
+        atomic_file_drop(&report);
+    }
+    return true;
 }
 
 static int fuzz_protocol(void)
 {
+    if (!check_resources()) {
+        return CLI_EXIT_WRONG;
+    }
     given.seconds = given.seconds > 0 ? given.seconds : DEFAULT_SECONDS;
     const struct cli_fuzz_suite suite = {.target = {.out = given.out,
                                                     .seconds = given.seconds,
@@ -546,6 +574,11 @@ static int fuzz_protocol(void)
     int code = cli_fuzz_suite_run(&suite, &parts);
     if (parts == NULL) {
         return code;
+    }
+    if (json_is_true(json_object_get(json_array_get(parts, 0), "is_refused"))) {
+        sim_lines_write("", sim_json_get_text(json_array_get(parts, 0), "error"), stderr);
+        json_decref(parts);
+        return CLI_EXIT_WRONG;
     }
     json_t *report = json_pack("{ss so so}", "verdict", verdict_name(code), "seed",
                                sim_json_seed(given.seed), "parts", parts);
@@ -665,7 +698,8 @@ static const struct cli_option option_rows[] = {
     {"--source", "DIR", .folder = &given.source, .help = "builds the target from this checkout"},
     CLI_HEADING("the whole protocol:"),
     {"--jobs", "N", .alias = "-j", .count = &given.jobs, .min = 1, .max = JOBS_MAX,
-     .help = "targets that run at a time, beside the two nodes; default: the number of CPUs"},
+     .help =
+         "targets that run at a time, in addition to the two nodes; default: the number of CPUs"},
     {CLI_JUNIT, .file = &given.junit,
      .help = "also writes JUnit XML, with a test case for each part"},
     CLI_HEADING("the whole protocol, a running node, or a client:"),

@@ -147,10 +147,10 @@ static void run_parts(struct runner *runner)
             start_part(runner, pool, part);
         }
         const double elapsed_s = cli_watch_now() - began_s;
-        if (elapsed_s >= due_s) {
+        if (elapsed_s >= due_s && runner->suite->only_side == NULL) {
             due_s += cli_has_terminal() ? 1 : elapsed_s < 60 ? 10 : 60;
-            fprintf(stderr, "%.0f s of about %.0f s; parts running: %u%s", elapsed_s, budget_s,
-                    process_pool_running(pool), cli_has_terminal() ? "\x1b[K\r" : "\n");
+            fprintf(stderr, "%.0f s, with a budget of %.0f s; parts running: %u%s", elapsed_s,
+                    budget_s, process_pool_running(pool), cli_has_terminal() ? "\x1b[K\r" : "\n");
         }
     } while (process_pool_running(pool) > 0 && process_pool_wait(pool, 0.2) &&
              !cli_watch_is_interrupted());

@@ -101,6 +101,7 @@ function fuzz.target_finding(out, finding)
   print_rows(out, "stack", finding.stack)
   print_rows(out, "input",
     { finding.file, finding.input_base64 and "Base64: " .. finding.input_base64 })
+  if finding.passes_alone then out.line("  note      This input alone has not reproduced it.") end
   if finding.replay then out.line("replay: %s", finding.replay) end
 end
 
@@ -149,7 +150,7 @@ function fuzz.protocol(out, report)
   for _, part in ipairs(report.parts) do
     local has_error = part.verdict == "incomplete" and part.error
     if part.verdict == "fail" or has_error or part.name == absent[1] then
-      out.raw("\n%s:", part.name)
+      out.raw("\n%s:", part.name == absent[1] and "not installed" or part.name)
       fuzz.part_details(out, part)
     end
   end

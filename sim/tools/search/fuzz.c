@@ -67,8 +67,12 @@ static void parse_stack_line(struct fuzz_run *run, const char *line)
         is_kept = is_kept && strstr(line, ignored[i]) == NULL;
     }
     if (is_kept && run->stack_count < FUZZ_STACK_LINES) {
-        (void)snprintf(run->stack[run->stack_count++], sizeof run->stack[0], "%.255s",
-                       name != NULL ? name + strlen(" in ") : text);
+        /* The symbolizer puts the build's folder before a source's path, as in "build/./protocol/node.c". */
+        text = name != NULL ? name + strlen(" in ") : text;
+        const char *source = strstr(text, "/./");
+        (void)snprintf(run->stack[run->stack_count++], sizeof run->stack[0], "%.*s%.120s",
+                       source != NULL ? (int)strcspn(text, " ") + 1 : 255, text,
+                       source != NULL ? source + strlen("/./") : "");
     }
 }
 
@@ -86,6 +90,7 @@ static void parse_libfuzzer_line(struct fuzz_run *run, const char *line)
         parse_number_after_label(line, "exec/s: ", &run->per_second);
     }
     parse_stack_line(run, line);
+    run->has_finished |= strstr(line, "stat::number_of_executed_units:") != NULL;
     (void)sscanf(line, "Base64: %511s", run->input);
     parse_number_after_label(line, "stat::number_of_executed_units:", &run->executions);
     parse_number_after_label(line, "stat::average_exec_per_sec:", &run->per_second);
@@ -308,10 +313,10 @@ enum fuzz_result fuzz_prepare(struct fuzz_run *run, const char *installed, const
              "They are built from a checkout, with clang. To install them, run there:\n"
              "  cmake --preset package && cmake --build build/package\n"
              "  cmake --install build/package --prefix PREFIX\n"
-             "The packages of sim/package/make.sh contain them. To fuzz without installing:\n"
-             "  replisim fuzz %s --source CHECKOUT\n"
+             "The packages of sim/package/make.sh contain them. To fuzz without installing, add "
+             "--source CHECKOUT.\n"
              "To fuzz a running node instead, use --peer HOST:PORT.",
-             installed, run->target);
+             installed);
     return FUZZ_NOT_INSTALLED;
 }
 
@@ -342,7 +347,9 @@ static void minimise(struct fuzz_run *run)
     while (time(NULL) < until_s && fails_with(step, "ASAN_OPTIONS=symbolize=0", &trial)) {
         memcpy(run->input, trial.input, sizeof run->input);
     }
-    if (fails_with(replay, "ASAN_OPTIONS=allow_addr2line=1:malloc_context_size=8", &trial)) {
+    run->passes_alone =
+        !fails_with(replay, "ASAN_OPTIONS=allow_addr2line=1:malloc_context_size=8", &trial);
+    if (!run->passes_alone) {
         memcpy(run->cause, trial.cause, sizeof run->cause);
         memcpy(run->stack, trial.stack, sizeof run->stack);
         run->stack_count = trial.stack_count;
@@ -378,12 +385,12 @@ enum fuzz_result fuzz_run(struct fuzz_run *run)
     if (!run_child_to_exit(run, &child)) {
         return FUZZ_NOT_RUN;
     }
-    if (run->cause[0] == '\0' && child.code != 0 && !child.is_interrupted) {
-        sim_builder_format(&run->error, "%s exited with code %d:", run->binary, child.code);
+    if (run->cause[0] == '\0' && (child.code != 0 || !run->has_finished) && !child.is_interrupted) {
+        sim_builder_format(&run->error, "%s exited early, with code %d:", run->binary, child.code);
         return FUZZ_NOT_RUN;
     }
-    if (strstr(path_name(run->written), "-crash-") !=
-        NULL) { /* Timeouts and leaks would take too long. */
+    /* Timeouts and leaks would take too long. */
+    if (strstr(path_name(run->written), "-crash-") != NULL) {
         minimise(run);
     }
     return child.is_interrupted ? FUZZ_INTERRUPTED : FUZZ_DONE;
@@ -403,11 +410,11 @@ json_t *fuzz_finding_json(const struct fuzz_run *run)
     sim_builder_text(&line, " ");
     sim_shell_quote(&line, rp_view_text(run->written));
     const bool is_written = run->written[0] != '\0';
-    json_t *finding =
-        json_pack("{so so so so so}", "cause", sim_json_text(run->cause), "stack", stack,
-                  "input_base64", sim_json_text(run->input[0] != '\0' ? run->input : NULL), "file",
-                  sim_json_text(is_written ? run->written : NULL), "replay",
-                  sim_json_text(is_written ? line.bytes : NULL));
+    json_t *finding = json_pack("{sb so so so so so}", "passes_alone", run->passes_alone, "cause",
+                                sim_json_text(run->cause), "stack", stack, "input_base64",
+                                sim_json_text(run->input[0] != '\0' ? run->input : NULL), "file",
+                                sim_json_text(is_written ? run->written : NULL), "replay",
+                                sim_json_text(is_written ? line.bytes : NULL));
     sim_builder_clear(&line);
     return finding;
 }

@@ -37,6 +37,8 @@ struct fuzz_run {
     char input[512];   /* that input in Base64, if it is short */
     char stack[FUZZ_STACK_LINES][256];
     size_t stack_count;
+    bool has_finished; /* libFuzzer printed its final statistics */
+    bool passes_alone; /* a replay of the failing input passed */
 
     /* After a failure, `error` has a message, and the ring `tail` has the last lines of the failed process. */
     struct sim_builder error;
@@ -59,7 +61,8 @@ enum fuzz_result fuzz_prepare(struct fuzz_run *run, const char *installed, const
                               const char *source, const char *corpus);
 /* Searches, and minimises a failing input. */
 enum fuzz_result fuzz_run(struct fuzz_run *run);
-/* Returns `{cause, stack, input_base64, file, replay}`, which the caller releases, or NULL if nothing was found. */
+/* Returns `{cause, stack, input_base64, file, replay, passes_alone}`, which the caller releases, or NULL if nothing
+ * was found. */
 struct json_t *fuzz_finding_json(const struct fuzz_run *run);
 
 #endif
