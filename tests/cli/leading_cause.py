@@ -9,6 +9,7 @@ from xml.etree import ElementTree
 
 FAILURES_MIN = 20
 REASON_SHOWN = 200  # The terminal truncates a long reason.
+LONG_WORD = re.compile(r"(\S{80})\S.*")  # It also ends at a word that exceeds its line.
 
 
 def main() -> int:
@@ -25,8 +26,9 @@ def main() -> int:
             terminal.split(" in 1 run of ")[0].split()[-1],
             page.split('<h3 class="bad">')[1].split("<")[0].split()[0],
         }
-        texts = (terminal, html.unescape(re.sub("<[^>]*>", "", page)), failure.get("message", ""))
-        has_reason = all(result["reason"][:REASON_SHOWN] in text for text in texts)
+        reason = result["reason"][:REASON_SHOWN]
+        texts = (html.unescape(re.sub("<[^>]*>", "", page)), failure.get("message", ""))
+        has_reason = LONG_WORD.sub(r"\1", reason) in terminal and all(reason in text for text in texts)
         if len(properties) > 1 or not has_reason:
             wrong += 1
             print(result["repeat"], properties, result["reason"], failure.get("message"), sep="\n  ")
