@@ -12,7 +12,7 @@
 #include "tests/lib/hash_view.h"
 
 #define STEP_MAX      256
-#define LAST_STEP_MAX 1024 /* enough for an ack and a body that arrive byte by byte */
+#define LAST_STEP_MAX 8192 /* enough for an ack and a body that arrive byte by byte */
 #define NOW_UNIX_S    1700000000
 #define TIMER_MAX     8
 #define BODY_MAX      ((size_t)300)
@@ -117,6 +117,17 @@ static void begin_prefix(struct session *session)
 
 /* ---- The server's bytes ---------------------------------------------------------------------- */
 
+/* Appends spaces to the JSON of a frame, which stays valid. */
+static void pad_frame(struct rp_buffer *frame, size_t count)
+{
+    uint8_t *spaces = NULL;
+    RP_ASSERT(rp_buffer_extend(frame, count + 1, &spaces) == 0 && spaces != NULL);
+    memset(spaces, ' ', count + 1);
+    for (size_t i = 0; i < 4; i++) {
+        frame->bytes[i] = (uint8_t)((frame->length_bytes - 4) >> (24 - 8 * i));
+    }
+}
+
 static void script_ack(struct session *session)
 {
     struct fuzz_input *input = session->input;
@@ -148,6 +159,9 @@ static void script_ack(struct session *session)
     session->is_disturbed |= session->is_ack_wrong;
     FUZZ_CHECK(rp_message_encode(session->traits, &message, &session->script) == 0,
                "an ack must be encodable");
+    if (flags >= 192) {
+        pad_frame(&session->script, 17 * (size_t)fuzz_byte(input));
+    }
 }
 
 static void make_script(struct session *session)
@@ -304,8 +318,8 @@ static void answer_append(struct session *session)
 static void answer_bytes(struct session *session)
 {
     size_t left = session->script.length_bytes - session->script_at;
-    size_t length = 1 + fuzz_byte(session->input) * 2u;
-    length = length < left ? length : left;
+    const size_t choice = fuzz_byte(session->input);
+    const size_t length = choice < 192 && 1 + 2 * choice < left ? 1 + 2 * choice : left;
     struct rp_chunk chunk = fuzz_chunk(
         session->memory, rp_view_make(session->script.bytes + session->script_at, length));
     session->script_at += length;

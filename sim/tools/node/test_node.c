@@ -11,7 +11,7 @@
 #include "sim/base/process/spawn.h"
 
 #define SECRET_VARIABLE "ARC_CLUSTER_SHARED_SECRET"
-#define FILE_LINE_COUNT 100000 /* about 590 kB, which takes several reads and sends */
+#define FILE_LINE_COUNT 200000 /* about 1.3 MB, which exceeds the buffers of a slow connection */
 #define WAIT_S          30
 #define POLL_MS         50
 

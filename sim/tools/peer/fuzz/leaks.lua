@@ -34,6 +34,7 @@ local USUAL_CASES = {
   { "fetch", "age 400" }, { "fetch", "replace 0 x" }, { "fetch", "truncate 20" },
   { "fetch", "type 127" }, { "fetch", "length 0" }, { "fetch", "truncate 20", "reset" },
   { "fetch", "pad 262144", "truncate 200000" }, { "fetch", "pad 262144", client.ABSENT },
+  { "fetch", "stall 2", "abandon" },
 }
 
 ---@class fuzz.Resource

@@ -24,8 +24,9 @@ local function begin(file)
   local function tail(bytes)
     return "fetch|set byte_offset " .. math.max(file.size_bytes - bytes, 0)
   end
-  -- The long body exceeds the buffers of a stalled connection.
-  lines, variables = {}, { short = tail(100), medium = tail(200000), long = tail(500000) }
+  -- The long body exceeds the buffers of a stalled connection, and the longest also what a slow reader takes.
+  lines, variables = {},
+    { short = tail(100), medium = tail(200000), long = tail(500000), longest = tail(1500000) }
 end
 
 local function add_authentication(size)
@@ -159,7 +160,7 @@ end
 function opening.slow_cases(file)
   begin(file)
   add("@", { "linger 0", "fetch|truncate 6|linger 20", "<short>|split 20 7500000",
-    "fetch|truncate 6|split 2 7000000|linger 0", "<long>|stall 12000" })
+    "fetch|truncate 6|split 2 7000000|linger 0", "<longest>|stall 12000" })
   add("<short>|connect|<short>|reuse-nonce|wait @", { 3, 14, 70 })
   add("<short>|age -290|connect|<short>|age -290|reuse-nonce|wait 310")
   return lines
