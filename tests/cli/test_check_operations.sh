@@ -246,6 +246,7 @@ edit deployment.yaml 's/replicas: 1/replicas: 3/; s/^  volumeClaimTemplates.*/  
 check 1 rolling-restart edited.yaml
 has check.json '"rolling-restart/incomplete/store"' '"rolling-restart/incomplete/cache"' \
     's. Across all pods, results are incomplete for '
+run run out/rolling-restart.lua --seed 1 --verbose
 tr -s ' \n' '  ' <out.txt >joined.txt # The summary wraps its lines.
 has joined.txt 'queries on store-' 'queries on cache-'
 

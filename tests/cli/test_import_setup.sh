@@ -149,7 +149,7 @@ has s.lua 'config = { replication_enabled = false }' 'no volume is mounted at st
 lacks s.lua 'volumeClaimTemplates = '
 run run s.lua
 expect 1 '' "$title"
-has out.txt 'replication is off' '  lost  '
+has out.txt 'replication is off' 'writes were lost'
 
 begin "pods without replication fail, although their volumes keep all files"
 env='' replicas=2
@@ -163,7 +163,7 @@ base='' data=/srv
 imports
 run run s.lua
 expect 1 '' "$title"
-has out.txt 'clustering is off' '  lost  '
+has out.txt 'clustering is off' 'writes were lost'
 
 begin "storage.local_path chooses the volume"
 data=/srv env="$env $(variables ARC_STORAGE_LOCAL_PATH=/srv/files)"

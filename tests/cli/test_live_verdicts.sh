@@ -36,7 +36,7 @@ scenario broken 'if not c:flush{}[1]:find("/2026/04/11/") then error("only live"
 # The hour in a file's path comes from the wall clock, which shows April 2026 only in a simulation.
 scenario differs 'c:check(c:flush{}[1]:find("/2026/04/11/"), "another date") c:settle()'
 
-"$program" run stalled.lua --live replisim >stalled.txt 2>&1 &
+"$program" run stalled.lua --live replisim --verbose >stalled.txt 2>&1 &
 stalled=$!
 "$program" run killed.lua --live replisim >killed.txt 2>&1 &
 killed=$!
