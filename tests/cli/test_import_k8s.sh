@@ -97,7 +97,7 @@ for pod in db-0 db-1 db-2; do
     event $pod old Killing 00 && event $pod new Scheduled 10 && event $pod new Started 16
 done >all.json
 run import-k8s --events all.json --volume lost --out all.lua
-run run all.lua --set after=5s
+run run all.lua --set after=5s --verbose
 expect 1 '' "an incident that loses all disks"
 has out.txt 'a leader is elected'
 sed -i '/c:wait(/d;/c:settle(/d' all.lua
