@@ -155,7 +155,7 @@ local function print_failures_and_limits(screen, report)
   end
 end
 
---- Of many tables, only the first and those with a change are printed.
+--- Prints the tables. If there are many, it prints only the first and those with a change.
 local function print_comparisons(screen, report)
   local all, omitted = comparison_view.tables(report), 0
   for index, each in ipairs(all) do

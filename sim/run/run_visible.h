@@ -1,4 +1,4 @@
-/* What run_visible.c knows about one write, for run_writes.c. Times are true virtual time, or RP_TIME_NEVER. */
+/* Declares the visibility of one write, which run_writes.c reads. Times are true virtual time, or RP_TIME_NEVER. */
 #ifndef REPLISIM_SIM_RUN_RUN_VISIBLE_H
 #define REPLISIM_SIM_RUN_RUN_VISIBLE_H
 

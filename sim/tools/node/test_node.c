@@ -2,11 +2,12 @@
 
 #include <errno.h>
 #include <netinet/in.h>
-#include <openssl/rand.h>
 #include <poll.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "protocol/uv/ports/random.h"
 #include "sim/base/failure.h"
 #include "sim/base/process/spawn.h"
 
@@ -43,7 +44,8 @@ static void replace_environment(void)
     environ[kept_count] = NULL;
     unsigned long long words[2];
     char secret[40];
-    RP_ASSERT(RAND_bytes((unsigned char *)words, sizeof words) == 1);
+    const struct rp_random_port random = real_random_port();
+    random.fill(random.state, RP_RANDOM_NONCE, (uint8_t *)words, sizeof words);
     (void)snprintf(secret, sizeof secret, "%016llx%016llx", words[0], words[1]);
     sim_must_succeed(setenv(SECRET_VARIABLE, secret, 1));
 }
