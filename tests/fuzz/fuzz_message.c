@@ -2,12 +2,11 @@
  * decodes to the same; releases agree on what is JSON at all; memory is bounded by the payload. */
 #include "protocol/wire/message.h"
 
-#include <stdio.h>
-
 #include "protocol/limits.h"
 #include "protocol/wire/frame.h"
 #include "protocol/wire/message_table.h"
 #include "tests/fuzz/input.h"
+#include "tests/fuzz/valid_json.h"
 
 /* A list of nodes makes the most of its bytes: a struct for each `{},`. */
 #define MEMORY_FACTOR      ((size_t)80)
@@ -111,16 +110,18 @@ static void check_valid_request(struct fuzz_memory *memory, struct rp_view choic
     const int64_t timestamp = fuzz_integer(&input);
     const int64_t offset =
         traits->wire_fields == RP_WIRE_ACK_CODES_AND_OFFSETS ? fuzz_integer(&input) : 0;
-    char json[160];
-    snprintf(json, sizeof json,
-             "{\"path\":\"a/b\",\"node_id\":\"c\",\"nonce\":\"d\",\"hmac\":\"e\","
-             "\"timestamp\":%lld,\"byte_offset\":%lld}",
-             (long long)timestamp, (long long)offset);
+    struct valid_json json = {.input = &input};
+    valid_json_text_member(&json, "path", "a/b");
+    valid_json_text_member(&json, "node_id", "c");
+    valid_json_text_member(&json, "nonce", "d");
+    valid_json_text_member(&json, "hmac", "e");
+    valid_json_number_member(&json, "timestamp", timestamp);
+    valid_json_number_member(&json, "byte_offset", offset);
     struct rp_arena arena;
     struct rp_message message;
     rp_arena_init(&arena, &memory->alloc);
     const int error =
-        rp_message_decode(traits, RP_MSG_FETCH_FILE, rp_view_text(json), &arena, &message);
+        rp_message_decode(traits, RP_MSG_FETCH_FILE, valid_json_end(&json), &arena, &message);
     FUZZ_CHECK(error == 0, "a valid fetch request must be decoded");
     const struct rp_fetch_file *fetch = &message.as.fetch_file;
     FUZZ_CHECK(rp_view_is(fetch->path, "a/b") && rp_view_is(fetch->node_id, "c") &&
@@ -128,6 +129,34 @@ static void check_valid_request(struct fuzz_memory *memory, struct rp_view choic
                "a decoded fetch request must have the strings that were sent");
     FUZZ_CHECK(fetch->timestamp == timestamp && fetch->byte_offset == offset,
                "a decoded fetch request must have the numbers that were sent");
+    rp_arena_clear(&arena);
+}
+
+static void check_valid_ack(struct fuzz_memory *memory, struct rp_view choices)
+{
+    struct fuzz_input input = fuzz_input_of(choices.bytes, choices.length_bytes);
+    const int64_t size_bytes = fuzz_integer(&input);
+    const int64_t offset = fuzz_integer(&input);
+    struct valid_json json = {.input = &input};
+    valid_json_text_member(&json, "status", "ok");
+    valid_json_text_member(&json, "code", "a");
+    valid_json_text_member(&json, "error", "b");
+    valid_json_text_member(&json, "sha256", "c");
+    valid_json_number_member(&json, "size_bytes", size_bytes);
+    valid_json_number_member(&json, "byte_offset", offset);
+    struct rp_arena arena;
+    struct rp_message message;
+    rp_arena_init(&arena, &memory->alloc);
+    const int error =
+        rp_message_decode(rp_release_traits(RP_RELEASE_CURRENT), RP_MSG_FETCH_FILE_ACK,
+                          valid_json_end(&json), &arena, &message);
+    FUZZ_CHECK(error == 0, "a valid ack must be decoded");
+    const struct rp_fetch_file_ack *ack = &message.as.fetch_file_ack;
+    FUZZ_CHECK(rp_view_is(ack->status, "ok") && rp_view_is(ack->code, "a") &&
+                   rp_view_is(ack->error, "b") && rp_view_is(ack->sha256, "c"),
+               "a decoded ack must have the strings that were sent");
+    FUZZ_CHECK(ack->size_bytes == size_bytes && ack->byte_offset == offset,
+               "a decoded ack must have the numbers that were sent");
     rp_arena_clear(&arena);
 }
 
@@ -150,9 +179,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         int error = check_release(&memory, release, type, payload);
         check_error(error, type, release, payload);
     }
-    if (type == RP_MSG_FETCH_FILE) {
-        check_valid_request(&memory, payload);
-    }
+    (choice % 2 == 0 ? check_valid_request : check_valid_ack)(&memory, payload);
     rp_block_release(chunk.block);
     fuzz_memory_check(&memory);
     return 0;
