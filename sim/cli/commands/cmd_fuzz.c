@@ -381,7 +381,7 @@ static int fuzz_node(json_t *finding, json_t *baseline, json_t **report_out)
                       "run", limits, print_peer_progress);
     json_t *run = json_object_get(result, "report"), *findings = json_object_get(run, "findings");
     int code = cli_peer_exit_code(result);
-    if (cli_peer.listen != NULL) {
+    if (cli_peer.guard == NULL && cli_peer.listen != NULL) {
         json_array_append_new(
             json_object_get(run, "notes"),
             json_string("Leaks were not watched, which is possible only in a test of the server."));
@@ -452,6 +452,27 @@ static json_t *add_failure(json_t *report, const char *cause)
     return report;
 }
 
+/* Returns what is wrong with a node that has passed its cases, or an empty string. */
+static const char *audit_node(const struct live_test_node *node)
+{
+    const long used_count = live_test_node_await(node, "slots_used", 0);
+    if (used_count < 0) {
+        return "The node no longer answers on its control port.";
+    }
+    if (used_count > 0) {
+        return cli_keep(sim_format(
+            "The node leaks slots: %ld are in use, although all connections were closed.",
+            used_count));
+    }
+    json_t *options = cli_peer.listen != NULL
+                          ? json_pack("{ss+}", "emptied_folder", node->folder, "/files")
+                          : json_object();
+    json_t *result = cli_peer_call("process", "audit", options, NULL);
+    const char *cause = cli_keep(sim_copy_text(sim_json_get_text(result, "cause")));
+    json_decref(result);
+    return cause;
+}
+
 /* Returns the report on a node that has started, or NULL after printing an error. */
 static json_t *fuzz_started_node(struct live_test_node *node)
 {
@@ -473,14 +494,8 @@ static json_t *fuzz_started_node(struct live_test_node *node)
                    ? json_pack("{sb}", "is_refused", true)
                    : add_failure(json_object(), "The node cannot complete a valid fetch.");
     }
-    const long used_count = code == CLI_EXIT_PASS ? live_test_node_await(node, "slots_used", 0) : 0;
-    const char *cause =
-        used_count < 0
-            ? "The node no longer answers on its control port."
-            : cli_keep(sim_format(
-                  "The node leaks slots: %ld are in use, although all connections were closed.",
-                  used_count));
-    return used_count != 0 ? add_failure(report, cause) : report;
+    const char *cause = code == CLI_EXIT_PASS ? audit_node(node) : "";
+    return cause[0] != '\0' ? add_failure(report, cause) : report;
 }
 
 /* Runs in its own process, so it can set the options as if the user had given them. */

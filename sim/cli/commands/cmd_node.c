@@ -5,6 +5,7 @@
 #include "protocol/raft/generation.h"
 #include "protocol/uv/ports/random.h"
 #include "sim/cli/commands/commands.h"
+#include "sim/tools/node/audit.h"
 #include "sim/tools/node/node.h"
 
 #define DATA_BYTES_MAX 4193
@@ -106,7 +107,15 @@ static int run_real_node(struct rp_config *config)
         return cli_error("%s", text);
     }
     struct sim_builder message = {0};
+    struct live_audit audit;
+    if (getenv(LIVE_AUDIT_VARIABLE) != NULL) {
+        live_audit_begin(&audit);
+        spec.host.alloc = &audit.alloc;
+    }
     int error = live_node_run(&spec, &message);
+    if (spec.host.alloc == &audit.alloc) {
+        live_audit_end(&audit);
+    }
     script_drill_clear(&drill);
     if (error != 0) {
         cli_refuse_with(&message);

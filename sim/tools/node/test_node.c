@@ -10,6 +10,7 @@
 #include "protocol/uv/ports/random.h"
 #include "sim/base/failure.h"
 #include "sim/base/process/spawn.h"
+#include "sim/tools/node/audit.h"
 
 #define SECRET_VARIABLE "ARC_CLUSTER_SHARED_SECRET"
 #define FILE_LINE_COUNT 200000 /* about 1.3 MB, which exceeds the buffers of a slow connection */
@@ -48,6 +49,10 @@ static void replace_environment(void)
     random.fill(random.state, RP_RANDOM_NONCE, (uint8_t *)words, sizeof words);
     (void)snprintf(secret, sizeof secret, "%016llx%016llx", words[0], words[1]);
     sim_must_succeed(setenv(SECRET_VARIABLE, secret, 1));
+    sim_must_succeed(setenv(LIVE_AUDIT_VARIABLE, "1", 1));
+    /* glibc then overwrites new and freed memory, so that reading it has visible effects. */
+    sim_must_succeed(
+        setenv("GLIBC_TUNABLES", "glibc.malloc.perturb=165:glibc.malloc.tcache_count=0", 1));
 }
 
 bool live_test_node_prepare(struct live_test_node *node_out, const char *folder, bool is_pulling,

@@ -86,6 +86,7 @@
 ---@field restart_peer fun(): boolean false without a command, or after printing an error; see process.start
 ---@field start_peer fun(): string? returns why it failed
 ---@field stop_peer fun()
+---@field terminate_peer fun(wait_ms: integer): boolean sends SIGTERM, later SIGKILL; true if the exit code is 0
 ---@field peer_exit fun(wait_ms: integer?): string? such as "exited with code 1"; by default it waits 100 ms for that
 ---@field peer_output fun(): string? at most 40 lines and 4 KiB, printable and without the secret
 ---@field redact fun(text: string): string hides the secret, and each part of it that has 8 bytes

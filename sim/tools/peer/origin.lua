@@ -124,7 +124,10 @@ end
 ---@return peer.Probe
 function Origin:offer(name, case)
   self.offered_count = self.offered_count + 1
-  local path = ("%s/%d-%s.parquet"):format(self.folder, self.offered_count, case.name or name)
+  -- A node publishes several files at a time, so it gets folders with similar names, like those of adjacent hours.
+  local suffix = native.options.listen and ("/%d"):format(8 + self.offered_count % 4) or ""
+  local path =
+    ("%s%s/%d-%s.parquet"):format(self.folder, suffix, self.offered_count, case.name or name)
   table.insert(self.probes, probe.new(self, path, self.offered_count, case))
   return self.probes[#self.probes]
 end

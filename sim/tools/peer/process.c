@@ -150,6 +150,19 @@ static int stop(lua_State *lua)
     return 0;
 }
 
+static int terminate(lua_State *lua)
+{
+    struct peer_process *process = peer_host(lua)->spec->process;
+    if (process->supervisor.id != 0) {
+        (void)kill(-process->supervisor.program, SIGTERM);
+        (void)await_end(process, (int)luaL_checkinteger(lua, 1));
+        reap(process);
+        process->has_exited = true;
+    }
+    lua_pushboolean(lua, process->exit_code == 0);
+    return 1;
+}
+
 /* Returns NULL, or why the process cannot be started. `guard` may be NULL. */
 static const char *spawn(struct peer_process *process, const struct folder_guard *guard,
                          struct process_spec spec)
@@ -368,7 +381,7 @@ static int get_client_memory(lua_State *lua)
 
 /* clang-format off */
 const luaL_Reg PEER_PROCESS_FUNCTIONS[] = {
-    {"start_peer", start}, {"stop_peer", stop}, {"restart_peer", restart}, {"peer_exit", get_exit},
+    {"start_peer", start}, {"stop_peer", stop}, {"terminate_peer", terminate}, {"restart_peer", restart}, {"peer_exit", get_exit},
     {"peer_output", get_output}, {"peer_usage", get_usage}, {"redact", redact},
     {"start_client", start_client}, {"poll_client", poll_client}, {"stop_client", stop_client},
     {"client_memory", get_client_memory}, {NULL, NULL}};

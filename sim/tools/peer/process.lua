@@ -8,6 +8,7 @@ local POLL_NS = client.SECOND // 100
 local WARM_UP_NS = 10 * client.SECOND
 -- A server without heartbeats is not a member of a cluster, so it does not wait for files from other nodes.
 local LOAD_NS = 2 * client.SECOND
+local AUDIT_S = 30
 local options = native.options
 
 local function is_listening()
@@ -96,6 +97,32 @@ end
 function process.describe()
   return setmetatable({ exit = native.peer_exit(), output = native.peer_output() },
     { "exit", "output" })
+end
+
+-- The node keeps its own state directly in the folder, whereas pulled and staged files lie deeper.
+local function find_pulled_file()
+  local folder = options.emptied_folder
+  for _, path in ipairs(folder and native.list_files(folder) or {}) do
+    local name = path:sub(#folder + 2)
+    if name:find("/") then return name end
+  end
+end
+
+--- Stops a node that `fuzz` has started for itself, and returns the `cause` of a finding if there is one.
+--- All files in `options.emptied_folder` have been deleted from the manifest.
+---@return { cause: string? }
+function process.audit()
+  await(function() return not find_pulled_file() end, AUDIT_S * client.SECOND)
+  local file, result = find_pulled_file(), setmetatable({}, { "cause" })
+  if native.is_interrupted() then return result end
+  if not native.terminate_peer(AUDIT_S * 1000) then
+    result.cause = ("The node does not stop cleanly: it %s. Its last output: %s")
+      :format(native.peer_exit(0), (native.peer_output() or ""):match("[^\n]*$"))
+  elseif file then
+    result.cause = "The node leaks disk space: after the deletion of all files, it still has "
+      .. client.printable(file)
+  end
+  return result
 end
 
 --- Restarts a command that has died or hangs, and returns its description from before. Otherwise returns nil.
