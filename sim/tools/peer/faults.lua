@@ -16,6 +16,8 @@ for name, row in pairs({
     "the client keeps wrong bytes, and publishes them" },
   truncated = { "12.1", "unverified-file", "differs", "the file of the manifest, or no file",
     "the client publishes only the beginning of the file" },
+  wrong_tail = { "5.7", "wrong-body", "bytes", "the file from the requested offset on",
+    "the node has the file, but serves wrong bytes from an offset" },
   published_early = { "12.1", "unverified-file", "bytes", "the verified file appears in one step",
     "the client writes to the file under its final name, or removes it again" },
   false_success = { "12.8", "false-success", "bytes", "exit code 0 only with the file",

@@ -36,6 +36,40 @@ local function idle_since_ns(file)
   return since_ns
 end
 
+-- Calls `done` with the node's ack, which is empty if none came, and with the body.
+local function fetch(file, offset, done)
+  local link, ack, body, size_bytes = events.dial(), {}, "", file.size_bytes - offset
+  function link.on_connected()
+    native.write_link(link.handle, (native.step_fetch(file:start_fetch(offset), "connected")))
+  end
+  function link.on_ended()
+    events.close(link)
+    done(ack, body)
+  end
+  local function on_body(bytes)
+    body = body .. bytes
+    if ack.status ~= "ok" or #body > size_bytes then return link.on_ended() end
+    if #body == size_bytes then events.arm(link, SURPLUS_NS, link.on_ended) end
+  end
+  events.read_message(link, function(message)
+    ack, link.on_received = message, on_body
+    on_body(select(2, client.split_frame(link.input)))
+  end)
+  link.probe = file
+  events.arm(link, TIMEOUT_NS, link.on_ended)
+end
+
+-- A test of the server has only one file, so offsets in files of other sizes are tested here.
+local function inspect_tail(file)
+  local offset = file.size_bytes // 3
+  if offset == 0 or native.release ~= "current" then return file:conclude() end
+  fetch(file, offset, function(ack, body)
+    local is_wrong = ack.byte_offset == offset
+      and body ~= file.content:sub(offset + 1, offset + #body)
+    file:conclude(is_wrong and "wrong_tail" or nil)
+  end)
+end
+
 -- While the file is missing, the inspection is repeated at growing intervals until the node's time is up.
 local function on_inspected(file, ack, body, began_ns)
   if file.is_judged then return end
@@ -44,7 +78,8 @@ local function on_inspected(file, ack, body, began_ns)
       return file:conclude("wrong_bytes")
     end
     if #body < file.size_bytes then return file:conclude("truncated") end
-    if not file:on_published(body) or file.open_count == 0 then return file:conclude() end
+    if not file:on_published(body) then return file:conclude() end
+    if file.open_count == 0 then return inspect_tail(file) end
   end
   if file.open_count > 0 then return end -- The end of the answer starts another inspection.
   local fault = fault_of_inaction(file)
@@ -55,25 +90,8 @@ local function on_inspected(file, ack, body, began_ns)
 end
 
 local function inspect(file)
-  local link, began_ns, ack, body = events.dial(), native.now_ns(), {}, ""
-  function link.on_connected()
-    native.write_link(link.handle, (native.step_fetch(file:start_fetch(0), "connected")))
-  end
-  function link.on_ended()
-    events.close(link)
-    on_inspected(file, ack, body, began_ns)
-  end
-  local function on_body(bytes)
-    body = body .. bytes
-    if ack.status ~= "ok" or #body > file.size_bytes then return link.on_ended() end
-    if #body == file.size_bytes then events.arm(link, SURPLUS_NS, link.on_ended) end
-  end
-  events.read_message(link, function(message)
-    ack, link.on_received = message, on_body
-    on_body(select(2, client.split_frame(link.input)))
-  end)
-  link.probe = file
-  events.arm(link, TIMEOUT_NS, link.on_ended)
+  local began_ns = native.now_ns()
+  fetch(file, 0, function(ack, body) on_inspected(file, ack, body, began_ns) end)
 end
 
 function inspect_after(file, span_ns) events.arm(file, span_ns, function() inspect(file) end) end
