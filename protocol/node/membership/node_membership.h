@@ -46,6 +46,9 @@ void node_handover_end(struct rp_node *node);
 /* node_vouch.c: verifies this node's copies of files when a stopping peer asks for that. */
 extern const struct node_part NODE_VOUCH_PART;
 bool node_vouch_is_idle(const struct rp_node *node);
+/* Notes a new entry of the manifest as a file that may be missing. After a snapshot, any file may be. */
+void node_vouch_add_candidate(struct rp_node *node, const struct rp_file_entry *entry);
+void node_vouch_forget_candidates(struct rp_node *node);
 
 /* node_folder.c: checks that the data folder belongs to this cluster (behaviour.md 17). node_folder_preview and
  * node_folder_hold are callbacks of the consensus layer. */

@@ -6,7 +6,8 @@
 /* Answers a stopping peer (node_handover.c, behaviour.md 13.4): lists the files that this node lacks, and verifies
  * the copies that may become the last ones. */
 
-#define PAGE_MAX 128
+#define PAGE_MAX       128
+#define CANDIDATES_MAX 64
 
 struct node_vouch {
     struct rp_node *node;
@@ -16,9 +17,11 @@ struct node_vouch {
     rp_time_ns queue_expiry_ns;
     const struct rp_file_entry *verifying; /* owned reference, or NULL */
     struct node_check check;
-    /* The manifest's digest and rp_presence_loss_count when a scan last found no file missing. */
-    struct rp_digest complete_digest;
-    uint64_t complete_loss_count;
+    /* If `has_candidates`, no file outside this list is missing, as long as rp_presence_loss_count is `loss_count`. */
+    const struct rp_file_entry *candidates[CANDIDATES_MAX]; /* owned references, sorted by path */
+    size_t candidate_count;
+    bool has_candidates;
+    uint64_t loss_count;
 };
 
 /* ---- The MAC of an answer (wire.md 8.8) ----------------------------------------------------------- */
@@ -217,21 +220,63 @@ static void add_missing_file_to_ack(struct rp_node *node, struct rp_heartbeat_ac
     }
 }
 
-static void scan_for_missing_files(struct rp_node *node, struct rp_heartbeat_ack *ack)
+void node_vouch_forget_candidates(struct rp_node *node)
+{
+    struct node_vouch *vouch = node->vouch;
+    while (vouch->candidate_count > 0) {
+        rp_file_entry_release(vouch->candidates[--vouch->candidate_count]);
+    }
+    vouch->has_candidates = false;
+}
+
+void node_vouch_add_candidate(struct rp_node *node, const struct rp_file_entry *entry)
+{
+    struct node_vouch *vouch = node->vouch;
+    if (!vouch->has_candidates || vouch->candidate_count == CANDIDATES_MAX) {
+        node_vouch_forget_candidates(node);
+        return;
+    }
+    size_t row = vouch->candidate_count++;
+    for (; row > 0 && rp_view_compare(vouch->candidates[row - 1]->path, entry->path) > 0;
+         row -= 1) {
+        vouch->candidates[row] = vouch->candidates[row - 1];
+    }
+    vouch->candidates[row] = rp_file_entry_retain(entry);
+}
+
+static void list_missing_candidates(struct rp_node *node, struct rp_heartbeat_ack *ack,
+                                    size_t paths_bytes)
+{
+    struct node_vouch *vouch = node->vouch;
+    const struct rp_file_entry *previous = NULL;
+    size_t kept_count = 0;
+    for (size_t row = 0; row < vouch->candidate_count; row += 1) {
+        const struct rp_file_entry *listed =
+            rp_manifest_file(node->manifest, vouch->candidates[row]->path);
+        if (listed != NULL && listed != previous && !rp_presence_holds(node->presence, listed)) {
+            add_missing_file_to_ack(node, ack, listed->path, &paths_bytes);
+            vouch->candidates[kept_count++] = vouch->candidates[row];
+        } else {
+            rp_file_entry_release(vouch->candidates[row]);
+        }
+        previous = listed;
+    }
+    vouch->candidate_count = kept_count;
+}
+
+static void scan_for_missing_files(struct rp_node *node, struct rp_heartbeat_ack *ack,
+                                   size_t paths_bytes)
 {
     const struct rp_file_entry *page[PAGE_MAX];
     const size_t page_size = rp_limits_page(&node->traits->limits, PAGE_MAX);
     struct rp_view cursor = rp_view_make(NULL, 0); /* borrowed from the manifest */
-    size_t paths_bytes = 0;
-    for (size_t row = 0; row < ack->verified_count; row += 1) {
-        paths_bytes += ack->verified[row].path.length_bytes;
-    }
     for (size_t count = page_size; count == page_size && !ack->is_lacking_more;) {
         count = rp_manifest_page(node->manifest, cursor, page, page_size);
         for (size_t row = 0; row < count; row += 1) {
             cursor = page[row]->path;
             if (!rp_presence_holds(node->presence, page[row])) {
                 add_missing_file_to_ack(node, ack, cursor, &paths_bytes);
+                node_vouch_add_candidate(node, page[row]);
             }
             rp_file_entry_release(page[row]);
         }
@@ -242,17 +287,19 @@ static void scan_for_missing_files(struct rp_node *node, struct rp_heartbeat_ack
 static void list_missing_files(struct rp_node *node, struct rp_heartbeat_ack *ack)
 {
     struct node_vouch *vouch = node->vouch;
-    const struct rp_digest digest = rp_manifest_digest(node->manifest);
-    const uint64_t loss_count = rp_presence_loss_count(node->presence);
-    if (digest.low == vouch->complete_digest.low && digest.high == vouch->complete_digest.high &&
-        loss_count == vouch->complete_loss_count) {
+    size_t paths_bytes = 0;
+    for (size_t row = 0; row < ack->verified_count; row += 1) {
+        paths_bytes += ack->verified[row].path.length_bytes;
+    }
+    if (vouch->has_candidates && vouch->loss_count == rp_presence_loss_count(node->presence)) {
+        list_missing_candidates(node, ack, paths_bytes);
         return;
     }
-    scan_for_missing_files(node, ack);
-    if (!ack->has_lacking && !ack->is_lacking_more) {
-        vouch->complete_digest = digest;
-        vouch->complete_loss_count = loss_count;
-    }
+    node_vouch_forget_candidates(node);
+    vouch->has_candidates = true;
+    vouch->loss_count = rp_presence_loss_count(node->presence);
+    scan_for_missing_files(node, ack, paths_bytes);
+    vouch->has_candidates &= !ack->is_lacking_more;
 }
 
 /* Signs the answer even if this node accepts no files, because the stopping peer ignores unsigned answers. */
@@ -317,6 +364,7 @@ static void clear_part(struct rp_node *node)
 {
     struct node_vouch *vouch = node->vouch;
     node_check_clear(&vouch->check);
+    node_vouch_forget_candidates(node);
     rp_file_entry_release(vouch->verifying);
     clear_verify_queue(vouch);
     rp_release(node->ports.alloc, (void *)vouch->queue);
