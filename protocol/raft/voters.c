@@ -365,7 +365,8 @@ void rp_members_leader_changed(struct rp_members *members)
         end_wishes(members, RP_ERR_LEADERSHIP_LOST);
     }
     members->was_leader = is_leader;
-    members->is_leave_awaited = is_leader; /* as far as we know: the first look tells */
+    /* The next run of the timer corrects this. Under the policy of Arc, no leave is ever awaited. */
+    members->is_leave_awaited = is_leader && !members->is_vote_by_join;
     if (rp_bridge_leader(members->bridge) == 0) {
         members->leaderless_since_ns = members_now(members);
     }
