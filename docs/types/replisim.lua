@@ -61,7 +61,7 @@
 ---@field tls? boolean # hides messages from attackers
 ---@field license? replisim.Scenario.cluster.license|fun(params: table, drawn: table): any
 ---@field leader? string # the first leader, which must be a voter
----@field files? replisim.Scenario.cluster.files|fun(params: table, drawn: table): any # files that all nodes have at the start, which cause no lag. Contents repeat after 256 MiB, counting at most 1 MiB a file. In `current`, `leader` must be a writer
+---@field files? replisim.Scenario.cluster.files|fun(params: table, drawn: table): any # files that all nodes have at the start, which cause no lag. Contents repeat after 1024 files. In `current`, `leader` must be a writer
 ---@field restart? replisim.Duration # time that a process takes to exit and start, added to `down` and `start_delay`
 ---@field capacities? table<string, replisim.Size>|fun(params: table, drawn: table): any # volume sizes by node id
 ---@field seeds? any[]|fun(params: table, drawn: table): any # nodes whose DNS names are the seed addresses; by default the headless Service, and in Arc's releases first the writers

@@ -1,5 +1,6 @@
 -- The headline and the tables of a comparison (comparison.lua), which all formats share.
 local grid = require "reports.lag.grid"
+local guarantees = require "reports.run.guarantees"
 local list = require "sim.base.lua.list"
 local words = require "reports.lag.words"
 
@@ -57,6 +58,9 @@ function view.headline(report, quote)
   if not facts.is_gated then return table.concat(parts, "; ") end
   local is_open = labels.suspect[1] or seeds_needed + early_count + #facts.weak_gates > 0
   local verdict = (is_open or report.undecided[1] or words.unfinished(report)) and "undecided"
+  for _, scenario in ipairs(report.scenarios) do
+    verdict = verdict or guarantees.has_measure_only(scenario.guarantees) and "measured only"
+  end
   return table.concat(parts, "; "), report.has_failed and "fail" or verdict or "pass"
 end
 

@@ -55,7 +55,7 @@ local PLANNED = [[
 local SETS = [[
   SELECT value FROM sweep, json_each(sweep.params) WHERE sweep.id = ?1
     AND value NOT LIKE '--memory %' AND value NOT LIKE '--without %' AND value <> '--no-loss'
-    AND value NOT LIKE '--at-most %']]
+    AND value NOT LIKE '--at-most %' AND value <> '--measure-only']]
 
 -- Selects the first run of each scenario in each sweep. `--by label` groups sweeps by their label, or else by version,
 -- and orders them by commit time.

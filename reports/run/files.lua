@@ -173,7 +173,8 @@ end
 function files.read(run, result, output)
   local history = files.read_history(output, output.folder)
   local window = load.choose(result.load, result.recovery ~= nil)
-  local is_healthy = result.verdict == "pass" and not (window and window.backlog == "growing")
+  local is_healthy = (result.verdict == "pass" or result.verdict == "measured")
+    and not (window and window.backlog == "growing")
     and result.lost.count + result.lag_seconds.unbounded == 0
   run.faults, run.timeline = history.faults, timeline.condense(history, result, is_healthy)
   run.lag = read_samples(run, delays.lag, output)

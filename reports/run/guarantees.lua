@@ -152,4 +152,10 @@ function guarantees.are_unjudged(items)
   return #list.filter(items, function(item) return item.status == "not-judged" end) == 4
 end
 
+---@param counts guarantees.Count[]
+---@return boolean
+function guarantees.has_measure_only(counts)
+  return list.filter(counts, function(count) return count.cause == "measure-only" end)[1] ~= nil
+end
+
 return guarantees

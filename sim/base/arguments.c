@@ -121,6 +121,11 @@ static json_t *parse_shell_word(const char **line)
     return value;
 }
 
+bool sim_arguments_is_flag(const char *name)
+{
+    return strcmp(name, "--no-loss") == 0 || strcmp(name, "--measure-only") == 0;
+}
+
 json_t *sim_arguments_parse(const char *repeat)
 {
     if (repeat == NULL || strncmp(repeat, PROGRAM, strlen(PROGRAM)) != 0) {
@@ -134,7 +139,7 @@ json_t *sim_arguments_parse(const char *repeat)
     while (is_plain && *line != '\0') {
         json_t *name = parse_shell_word(&line), *option = json_pack("[o]", name);
         is_plain = json_array_append_new(options, option) == 0;
-        if (is_plain && *line != '\0' && strcmp(json_string_value(name), "--no-loss") != 0) {
+        if (is_plain && *line != '\0' && !sim_arguments_is_flag(json_string_value(name))) {
             is_plain = json_array_append_new(option, parse_shell_word(&line)) == 0;
         }
     }

@@ -30,5 +30,7 @@ json_t *sim_arguments_of(const json_t *result);
  * No other code parses it. Returns NULL if the line is not a replisim command. Omits `path` and `options` if a shell
  * would do more with the line than remove quotes. */
 json_t *sim_arguments_parse(const char *repeat);
+/* Returns true for an option without a value that defines a simulated run. */
+bool sim_arguments_is_flag(const char *name);
 
 #endif

@@ -278,8 +278,8 @@ static void note_skipped_heartbeat(void *leader_context, void *follower_context)
 
 struct sim_raft_shortcut sim_pod_raft_shortcut(const struct sim_pod *pod)
 {
-    const struct sim_raft_shortcut shortcut = {foresee_heartbeat, note_skipped_heartbeat};
-    return pod->world->spec.has_shortcuts ? shortcut : (struct sim_raft_shortcut){NULL, NULL};
+    return (struct sim_raft_shortcut){foresee_heartbeat, note_skipped_heartbeat,
+                                      &pod->world->run->skips_idle_ticks};
 }
 
 /* ---- Skipped heartbeats of the peer channel (struct rp_neighbour_port) -------------------------- */
@@ -287,19 +287,23 @@ struct sim_raft_shortcut sim_pod_raft_shortcut(const struct sim_pod *pod)
 /* A wall clock that was set back can make a node refuse requests long afterwards. */
 static bool may_skip_peer_heartbeats(const struct sim_pod *pod)
 {
-    return is_undisturbed(pod) && !pod->is_hostile && pod->wall_changed_life != pod->life &&
+    const bool is_clock_sound =
+        pod->wall_changed_life != pod->life ||
+        (pod->world->run->awaits_guarantees && sim_clock_wall(pod->clock) >= pod->wall_before_ns);
+    return is_undisturbed(pod) && !pod->is_hostile && is_clock_sound &&
            sim_clock_off(pod->clock) == 0 &&
            sim_endpoint_conn_count(pod->endpoint) < RP_INBOUND_COUNT_MAX / 2;
 }
 
-/* The final checks require that heartbeats are accepted, so they get real ones. */
+/* The checks at quiescence require that heartbeats are accepted, so they get real ones. */
 struct rp_node *sim_pod_find_neighbour(void *context, struct rp_view address)
 {
     struct sim_pod *pod = context;
     const struct sim_world *world = pod->world;
-    if (!world->spec.has_shortcuts || world->run->phase != SIM_PHASE_STORY ||
-        world->spec.is_judged_from_outside || world->has_mixed_macs || world->has_namesakes ||
-        !may_skip_peer_heartbeats(pod)) {
+    const bool is_allowed = world->run->awaits_guarantees ||
+                            (world->spec.has_shortcuts && world->run->phase == SIM_PHASE_STORY);
+    if (!is_allowed || world->spec.is_judged_from_outside || world->has_mixed_macs ||
+        world->has_namesakes || !may_skip_peer_heartbeats(pod)) {
         return NULL;
     }
     const struct sim_pod *other = sim_endpoint_foresee_dial(pod->endpoint, address);

@@ -1,5 +1,5 @@
-/* Vouches for the files that a pod's disk holds intact (struct rp_unchanged_port), in runs with `shortcuts`. The answer
- * comes from the ground truth, which the store informs of every change. */
+/* Vouches for the files that a pod's disk holds intact (struct rp_unchanged_port), in runs with `shortcuts` and while
+ * guarantees are awaited. The answer comes from the ground truth, which the store informs of every change. */
 #include "sim/cluster/pod_memory.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
@@ -28,8 +28,9 @@ bool sim_pod_find_unchanged(void *state, struct rp_view cursor, struct rp_unchan
 {
     struct sim_pod *pod = state;
     const struct sim_truth *truth = pod->world->truth;
-    if (needs_each_check(pod) || sim_pod_is_foreign(pod) || !has_room_for_bursts(pod) ||
-        !sim_truth_covers(truth, sim_pod_manifest(pod))) {
+    const bool is_allowed = pod->world->spec.has_shortcuts || pod->world->run->awaits_guarantees;
+    if (!is_allowed || needs_each_check(pod) || sim_pod_is_foreign(pod) ||
+        !has_room_for_bursts(pod) || !sim_truth_covers(truth, sim_pod_manifest(pod))) {
         return false;
     }
     const struct sim_truth_file *missing = sim_truth_missing_after(truth, pod, cursor);

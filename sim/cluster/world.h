@@ -28,6 +28,11 @@ struct sim_reach;
 
 enum sim_consensus_kind { SIM_CONSENSUS_RAFT, SIM_CONSENSUS_IDEAL };
 enum sim_closing { SIM_CLOSING_FULL, SIM_CLOSING_SHORT };
+enum sim_purpose {
+    SIM_PURPOSE_VERDICT,
+    SIM_PURPOSE_PLOTS,      /* has no final restarts, and does not judge `violates` */
+    SIM_PURPOSE_MEASUREMENT /* likewise, and only the scenario's checks, waits and limits fail it */
+};
 
 #define SIM_ZONE_COUNT_MAX 32
 
@@ -116,8 +121,9 @@ struct sim_world_spec {
     rp_time_ns limit_ns;         /* of the story, in virtual time; default 30 min */
     rp_time_ns lag_tolerance_ns; /* how long rows may be missing before that counts (service.h) */
     bool is_judged_from_outside; /* sim/checkers/outside replaces the checkers of sim/checkers */
-    bool is_lean;                /* see script_options */
-    bool has_shortcuts;          /* the simulator may skip events that cannot change a verdict */
+    enum sim_purpose purpose;
+    bool is_lean;       /* see script_options */
+    bool has_shortcuts; /* the simulator may skip events that cannot change a verdict */
     uint64_t shared_permutation_key;     /* 0: first in, first out */
     bool is_without[SIM_PROPERTY_COUNT]; /* checkers that are off; for tests of checkers */
 };

@@ -306,8 +306,11 @@ struct sim_run {
     const char *live_obstacle; /* what this run has relied on that a real node cannot do, or NULL */
     const struct sim_pod *last_leader; /* when the scenario ended; NULL if no node led */
     rp_time_ns restart_began_ns;       /* start of the final rolling restart; 0 before it */
+    struct sim_fingerprint measured_fingerprint; /* when the measurements ended */
     const struct sim_story *story;
     bool is_story_done, is_interrupted;
+    bool skips_idle_ticks;  /* of Raft: with `shortcuts`, or late in the final checks */
+    bool awaits_guarantees; /* This wait takes the other shortcuts of an idle cluster too. */
     struct sim_run
         *rehearsal; /* borrowed: a trial set-up in progress, which an interrupt ends too */
     bool is_consensus_trusting; /* see sim_world_trust_consensus */

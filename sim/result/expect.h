@@ -10,7 +10,8 @@ struct sim_result;
 
 struct sim_expect {
     bool has_violates;
-    enum sim_property violates;     /* must be seen at least once */
+    bool may_be_unseen;         /* The run is too short or too lean to require that violation. */
+    enum sim_property violates; /* must be seen at least once */
     bool accepts[RP_RELEASE_COUNT]; /* exceptions of these releases are no failures */
     bool
         is_reporting_properties; /* `properties = "report"`: their violations do not fail the run */

@@ -34,8 +34,8 @@ static enum sim_unjudged reason_of(const struct sim_result *result, enum sim_gua
     if (result->is_judged_from_outside) {
         return SIM_UNJUDGED_OUTSIDE;
     }
-    if (result->is_without[sim_guarantee_property(guarantee)]) {
-        return SIM_UNJUDGED_DISABLED;
+    if (!sim_result_judges(result, sim_guarantee_property(guarantee))) {
+        return result->is_measure_only ? SIM_UNJUDGED_MEASURE_ONLY : SIM_UNJUDGED_DISABLED;
     }
     const struct sim_guarantee_report *report = &result->guarantees;
     if (!report->is_complete) {
@@ -73,7 +73,7 @@ json_t *sim_guarantees_json(const struct sim_result *result)
         json_array_append_new(list, make_guarantee(result, guarantee));
     }
     const uint64_t *starts = result->guarantees.start_counts;
-    if (!result->is_judged_from_outside && !result->is_without[SIM_PROP_READABLE]) {
+    if (!result->is_judged_from_outside && sim_result_judges(result, SIM_PROP_READABLE)) {
         json_object_set_new(
             json_array_get(list, SIM_READABLE), "starts",
             json_pack("{so so so}", "judged",

@@ -13,6 +13,7 @@ struct sim_result;
     X(UNFINISHED, "unfinished", "the run ended before its final checks")                           \
     X(OUTSIDE, "outside-judge", "the answers to queries are not visible from outside a node")      \
     X(DISABLED, "disabled", "the check was turned off")                                            \
+    X(MEASURE_ONLY, "measure-only", "the run had --measure-only")                                  \
     X(NO_MAJORITY, "no-majority", "the run ended without a majority of the voters running")        \
     X(NO_ROOM, "no-room", "no writer had room for another write")                                  \
     X(LOGS, "lost-logs", "half of the voters or more lost their logs")                             \

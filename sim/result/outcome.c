@@ -100,6 +100,10 @@ json_t *sim_outcome_json(const struct sim_result *result)
     }
     add_outage(outcome, "no_reader_s", result, SIM_MEASURE_NO_READER);
     add_outage(outcome, "no_writer_s", result, SIM_MEASURE_NO_WRITER);
+    add_attacks(outcome, result->effects);
+    if (result->is_measure_only) {
+        return outcome;
+    }
     if (result->guarantees.is_complete && !result->is_judged_from_outside) {
         const rp_time_ns wrong_ns = result->guarantees.wrong_rows_ns;
         const bool is_open = sim_guarantee_violation(result, SIM_NOTHING_ELSE) != NULL;
@@ -107,7 +111,6 @@ json_t *sim_outcome_json(const struct sim_result *result)
                     wrong_ns < SIM_ACCOUNT_NOTICE_NS ? 0 : (double)wrong_ns / 1e9,
                     is_open ? INFINITY : 0);
     }
-    add_attacks(outcome, result->effects);
     json_t *broken = json_array();
     for (enum sim_guarantee each = 0; each < SIM_GUARANTEE_COUNT; each += 1) {
         const struct sim_violation *violation = sim_guarantee_violation(result, each);

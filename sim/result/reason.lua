@@ -133,7 +133,7 @@ end
 function reason.text(result)
   local failures = list.map(violations.by_rank(result.violations),
     function(item) return not (item.tolerated or item.is_expected) and item end)
-  local text = result.verdict ~= "pass" and result.verdict ~= "fail"
+  local text = (result.verdict == "error" or result.verdict == "inconclusive")
       and ("the run ended without a verdict: %s."):format(excerpt(result.error or ""))
     or result.verdict == "fail" and failures[1] and explain_failure(result, failures[1])
     or explain_pass(result)

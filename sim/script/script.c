@@ -63,6 +63,9 @@ json_t *script_arguments(const struct script_options *options)
     if (options->is_no_loss) {
         sim_arguments_add(arguments, "--no-loss", NULL);
     }
+    if (options->is_measure_only) {
+        sim_arguments_add(arguments, "--measure-only", NULL);
+    }
     if (options->decisions_path != NULL) {
         sim_arguments_add(arguments, "--decisions", options->decisions_path);
     }
@@ -152,7 +155,10 @@ static int declare(struct script *script, const struct script_options *options,
     struct script_declaration declaration = {options->sets, .set_count = options->set_count};
     sim_world_spec_init(&script->spec);
     script->spec.seed = options->seed;
-    script->spec.is_lean = options->is_lean;
+    script->spec.is_lean = options->is_lean || options->is_measure_only;
+    script->spec.purpose = options->is_measure_only ? SIM_PURPOSE_MEASUREMENT
+                           : options->is_for_plots  ? SIM_PURPOSE_PLOTS
+                                                    : SIM_PURPOSE_VERDICT;
     script->spec.shared_permutation_key = options->permutation_key;
     for (size_t index = 0; index < options->without_count; index += 1) {
         script->spec.is_without[options->withouts[index]] = true;
@@ -165,6 +171,7 @@ static int declare(struct script *script, const struct script_options *options,
     free(declaration.head.about);
     free(declaration.head.source);
     outcome->expect = declaration.expect;
+    outcome->expect.may_be_unseen = script->spec.purpose != SIM_PURPOSE_VERDICT;
     if (options->is_no_loss) {
         sim_expect_limit(&outcome->expect, &(struct sim_limit){SIM_MEASURE_LOST, 0, "0"});
     }

@@ -30,6 +30,7 @@ struct script_options {
     /* Skips the observers that no verdict of `check` reads: coverage, and all checkers but that of last-copy. The
      * events of the run stay the same. */
     bool is_lean;
+    bool is_measure_only, is_for_plots; /* see enum sim_purpose */
     /* A diagnosis sets these. No command line reproduces them. */
     rp_defect_set removed_defects; /* in addition to `cluster.without` */
     bool is_no_loss;               /* as if the file said expect = { lost = 0 } */

@@ -13,7 +13,7 @@
 #define BATCH_FILES       256u
 #define PATH_BYTES        256u /* the node name is the only long part of a path */
 #define BATCH_NS          (200 * RP_NS_PER_MS)
-#define HASHED_BYTES_MAX  (UINT64_C(256) << 20)
+#define BODY_COUNT_MAX    1024
 #define COMMAND_FILES     64u
 #define COMMAND_BYTES_MAX ((size_t)1 << 18)
 #define RETRY_NS          (100 * RP_NS_PER_MS)
@@ -47,26 +47,17 @@ rp_time_ns sim_fill_length(const struct sim_cluster_spec *cluster)
 
 /* ---- Disks ------------------------------------------------------------------------------------- */
 
-/* Large files are cheap to hash, since they share a prefix. They count like the largest file that does not. */
-static uint64_t hashing_cost_bytes(uint64_t size_bytes)
-{
-    return size_bytes < SIM_BODY_UNSHARED_BYTES_MAX ? size_bytes : SIM_BODY_UNSHARED_BYTES_MAX;
-}
-
 /* Creates file contents as a flush does, but only as many as can be hashed quickly. */
 static void generate_file_bodies(struct sim_fill *fill)
 {
     struct sim_world *world = fill->world;
     struct sim_rng rng;
-    uint64_t number = ++world->run->flush_count, hashed_bytes = 0;
+    uint64_t number = ++world->run->flush_count;
     const struct sim_range size_bytes = world->spec.cluster.file_bytes;
-    uint64_t body_max =
-        HASHED_BYTES_MAX / (size_bytes.low == 0 ? 1 : hashing_cost_bytes(size_bytes.low)) + 2;
-    body_max = body_max < fill->file_count ? body_max : fill->file_count;
+    const uint64_t body_max = fill->file_count < BODY_COUNT_MAX ? fill->file_count : BODY_COUNT_MAX;
     fill->bodies = sim_world_hold(world, body_max * sizeof fill->bodies[0]);
     sim_rng_init(&rng, world->spec.seed, "workload", sim_pod_label(fill->origin), number);
-    while (fill->body_count < fill->file_count &&
-           (fill->body_count < 2 || hashed_bytes < HASHED_BYTES_MAX)) {
+    while (fill->body_count < body_max) {
         uint64_t row = fill->body_count;
         struct file_body *body = &fill->bodies[fill->body_count++];
         const sim_body_key key =
@@ -74,7 +65,6 @@ static void generate_file_bodies(struct sim_fill *fill)
         body->size_bytes = sim_rng_range(&rng, size_bytes);
         body->key = sim_body_key_share(world->bodies, key, body->size_bytes, 0);
         sim_body_sha256(world->bodies, body->key, body->size_bytes, body->sha256);
-        hashed_bytes += hashing_cost_bytes(body->size_bytes);
     }
 }
 

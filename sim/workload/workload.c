@@ -251,11 +251,7 @@ static void make_body(struct sim_flush *flush)
     if (request_id != 0 || flush->spec.is_sparse || may_be_alias(flush->spec.path)) {
         flush->key = key;
     } else if (!is_retry) {
-        const bool is_named_and_small =
-            flush->spec.path.length_bytes > 0 && size_bytes <= SIM_BODY_UNSHARED_BYTES_MAX;
-        flush->key = is_named_and_small
-                         ? key
-                         : sim_body_key_share(world->bodies, key, size_bytes, choose_prefix(flush));
+        flush->key = sim_body_key_share(world->bodies, key, size_bytes, choose_prefix(flush));
     }
 }
 

@@ -53,6 +53,7 @@ replisim_add_bench(simpy COMMAND sh ${here}/other_queues.sh $<TARGET_FILE:bench_
 
 replisim_add_bench(report COMMAND sh ${here}/report.sh ${program})
 replisim_add_bench(throughput CPUS 2 COMMAND sh ${CMAKE_SOURCE_DIR}/tests/uv/throughput.sh ${program} --reduced)
+replisim_add_bench(lag COMMAND python3 ${here}/lag_questions.py ${program})
 replisim_add_bench(production COMMAND python3 ${here}/production.py ${program} 30000)
 
 set(check python3 ${here}/check.py ${program} --row)

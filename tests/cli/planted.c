@@ -105,7 +105,9 @@ void __wrap_sim_trace_note_words(struct sim_trace *trace, const char *what, cons
 void __wrap_sim_body_sha256(struct sim_bodies *bodies, sim_body_key key, uint64_t length_bytes,
                             char hex_out[64])
 {
-    __real_sim_body_sha256(bodies, is_asked("digest") ? key ^ 1 : key, length_bytes, hex_out);
+    __real_sim_body_sha256(
+        bodies, is_asked("digest") ? sim_body_key_make(key, rp_view_text("other"), 0, false) : key,
+        length_bytes, hex_out);
 }
 
 static const struct rp_hash_calls *honest_calls;

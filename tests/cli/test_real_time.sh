@@ -24,18 +24,22 @@ LUA
 run run large.lua --timeout 0.2
 expect 3 'stopped by --timeout after 0.2 s of real time' "a time-out in set-up"
 
-# Progress appears after two seconds, and only on a terminal.
+# Progress appears after two seconds on a terminal, and otherwise after ten.
 cat >long.lua <<'LUA'
 return { name = "long", about = "x", limit = "9000d",
   run = function(c) c:every("1m", function() print("a minute") end) c:sleep("8000d") end }
 LUA
 run_on_terminal run long.lua --timeout 4
-expect 3 'running for [23] s: [0-9].* of virtual time, [0-9]+ events' "progress on a terminal"
+expect 3 'running for [23] s: [0-9].* of virtual time, [0-9].* per second' "progress on a terminal"
 grep -q 'a minute' err.txt || fail "the scenario prints nothing: $(cat err.txt)"
 run_on_terminal run long.lua --timeout 3 --quiet
 ! grep -q 'running for' err.txt || fail "quiet progress: $(cat err.txt)"
-run run long.lua --timeout 3
-! grep -q 'running for' err.txt || fail "progress without a terminal: $(cat err.txt)"
+"$program" sweep long.lua --seeds 1 --timeout 13 >sweep.txt 2>&1 &
+run run long.lua --timeout 13
+wait
+for log in err.txt sweep.txt; do
+    [ "$(grep -c 'running for 1. s: [1-9].* of virtual time' $log)" = 1 ] || fail "progress in $log: $(tail $log)"
+done
 
 # A time-out during the second run of --check-determinism is not a pass. The test sends the timer's signal itself, soon
 # after the first run has printed its last line.

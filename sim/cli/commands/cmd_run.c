@@ -31,7 +31,6 @@ static struct {
     enum sim_trace_format trace_format;
     double timeout_s; /* 0: none */
     bool is_json, is_quiet, is_verbose, is_determinism_checked, are_hashes_checked;
-    bool is_page_skipped;
     struct {
         rp_time_ns *items;
         size_t count, capacity;
@@ -261,7 +260,7 @@ static bool write_folder(const struct run *run, bool *has_page_out)
         atomic_folder_drop(&folder);
         return false;
     }
-    if (!has_result || given.is_page_skipped) {
+    if (!has_result || given.script.is_for_plots) {
         return cli_folder_commit(&folder, CLI_NAMES_RUN, given.script.decisions_path);
     }
     int error = report_run_write(folder.temporary, cli_data_path("reports/plots"), note);
@@ -398,7 +397,8 @@ static int write_and_print(struct run *run, struct atomic_file *trace, int code)
     /* The logs of real processes also explain why a run never began. */
     if (run->outcome.logs != NULL || run->outcome.is_run) {
         is_written = write_trace(run, trace);
-        if (run->outcome.end == SCRIPT_END_FAIL && !given.is_quiet) {
+        if (run->outcome.end == SCRIPT_END_FAIL && !given.is_quiet &&
+            !given.script.is_measure_only) {
             const struct script_options script = given_script();
             cli_diagnose_run(run->outcome.result, &script);
         }
@@ -460,6 +460,9 @@ static int run_command(void)
     }
     if (given.script.is_compared && given.script.driver == NULL) {
         return cli_error(CLI_COMPARE_NEEDS_LIVE);
+    }
+    if (given.script.driver != NULL && given.script.is_measure_only) {
+        return cli_error(CLI_MEASURE_ONLY_NOT_LIVE);
     }
     if (given.script.driver != NULL && given.is_determinism_checked) {
         return cli_error("--check-determinism cannot be combined with --live: real processes are "
@@ -523,6 +526,7 @@ static const struct cli_option option_rows[] = {
      .help = "replays the random faults in FILE (a result.json, or its `decisions`) instead of "
              "drawing new ones"},
     CLI_WITHOUT_OPTION(.properties = &given.withouts),
+    CLI_MEASURE_ONLY_OPTION(.flag = &given.script.is_measure_only),
     {"--no-loss", .flag = &given.script.is_no_loss,
      .help = "fails if a file is lost: no disk has it, or no query will return it"},
     {"--at-most", "WHAT=LIMIT", .limits = &given.sets,
@@ -604,6 +608,6 @@ const struct cli_command cli_run_command = {
 
 int cli_run_without_page(int argc, char **argv)
 {
-    given.is_page_skipped = true;
+    given.script.is_for_plots = true;
     return cli_execute(cli_command_find("run"), argc, argv);
 }

@@ -57,6 +57,11 @@ void cli_complete_described(void);
 /* These macros are whole rows, and take the target. */
 #define CLI_WITHOUT_OPTION(...) \
     {"--without", "PROPERTY", __VA_ARGS__, .help = "does not check this property; repeatable"}
+#define CLI_MEASURE_ONLY_OPTION(...) \
+    {"--measure-only", __VA_ARGS__, \
+     .help = "gives the outcome and lag sooner, but judges only the scenario's own checks, waits " \
+             "and limits. Prints MEASURED instead of PASS"}
+#define CLI_MEASURE_ONLY_NOT_LIVE "--measure-only cannot be combined with --live"
 #define CLI_SEED_OPTION(...) \
     {"--seed", "N", __VA_ARGS__, .help = "random seed, from 0 to 2^64-1; default 1"}
 #define CLI_SCENARIO_RELEASE_OPTION(sets) \

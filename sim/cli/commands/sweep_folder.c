@@ -15,7 +15,7 @@ static const char *path_in(const char *folder, const char *name)
 static bool note_result(void *has_result, const struct sweep_run *run)
 {
     const char *verdict = sim_json_get_text(run->result, "verdict");
-    *(bool *)has_result = strcmp(verdict, "pass") == 0 || strcmp(verdict, "fail") == 0;
+    *(bool *)has_result = strcmp(verdict, "error") != 0 && strcmp(verdict, "inconclusive") != 0;
     return !*(bool *)has_result;
 }
 

@@ -28,7 +28,8 @@ version, closing: 1; `full` or `short`
 scenario, seed, params: what ran; `params` has the keys of `--config` as `config.KEY`
 release, releases, config: the cluster's release; all that ran; the keys that were set, without
   secrets
-verdict, error: `pass`, `fail`, `error`, or in a live run `inconclusive`; the text of an error
+verdict, error: `pass`, `fail`, `error`, `measured` (with `--measure-only`), or in a live run
+  `inconclusive`; the text of an error
 reason: why the run failed, or why it passed although something went wrong; else null
 outcome: what clients got, with each write counted once; null without a verdict. A figure that was
   not measured is absent, and `lower_bounds` names those that may be higher
@@ -279,7 +280,7 @@ error_name: the name of `error`, such as `TIMEOUT`; the trace for Perfetto has i
 ]] },
   { "Database tables", [[
 run: one run, by `path` and `seed`. With --vary, `path` ends with the run's `--set` and `--config`.
-  `end` is `pass` (exit code 0), `fail` (1), `error` (2), or (3)
+  `end` is `pass` (exit code 0, even if `verdict` is `measured`), `fail` (1), `error` (2), or (3)
   `broken` (an internal error), `crash`, `timeout`, `memory`, `sanitizer`, `lost` (no result) or
   `inconclusive`. `error_kind` is the first line of `error` without numbers
 violation, lag, counter, metric, stage, transfer, slow_copy, lag_part: as in result.json

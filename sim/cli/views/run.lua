@@ -21,7 +21,11 @@ local CAUSES_SHOWN, SAMPLES_SHOWN, CUT_OFFS_SHOWN, UNRECOVERABLE_SHOWN = 5, 3, 1
 
 local PASS_LINES, FAIL_LINES = 16, 25
 
-local VERDICT_COLOURS = { pass = "green", inconclusive = "yellow" }
+local VERDICT_COLOURS = { pass = "green", measured = "bold", inconclusive = "yellow" }
+
+local function is_success(result)
+  return result.verdict == "pass" or result.verdict == "measured"
+end
 
 local function label_prefix(name) return name and name .. ": " or "" end
 
@@ -93,7 +97,7 @@ local function print_lost_files(out, result)
   if lost.count > SAMPLES_SHOWN then
     out.raw("%18sand %d more; --json lists them under `lost`", "", lost.count - SAMPLES_SHOWN)
   end
-  out.item(result.verdict == "pass" and "medium" or "verbose")
+  out.item(is_success(result) and "medium" or "verbose")
   if #map(result.violations, function(violation) return violation.is_loss end) == 0 then
     verdict.loss_command(out, result.arguments, "  ")
   end
@@ -233,7 +237,7 @@ local function print_summary(out, result)
   out.item("verbose")
   if not result.live then out.raw("  fingerprint  %s", result.fingerprint) end
   for _, causes in ipairs(violations.fold(result.violations)) do print_property(out, causes) end
-  if result.verdict ~= "pass" or result.violations[1] then out.raw("") end
+  if not is_success(result) or result.violations[1] then out.raw("") end
   verdict.late_warnings(out, result)
   out.item("essential")
   if result.is_repeated then out.raw("  determinism: a second run had the same events") end
@@ -261,7 +265,7 @@ function run.summary(out, result)
   else
     local page = screen.new(out)
     print_summary(page, result)
-    page.finish(result.verdict == "pass" and PASS_LINES or FAIL_LINES, true)
+    page.finish(is_success(result) and PASS_LINES or FAIL_LINES, true)
   end
 end
 

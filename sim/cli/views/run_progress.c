@@ -1,17 +1,16 @@
 /* This feature macro exposes fopencookie. */
 #define _GNU_SOURCE
-#include <inttypes.h>
-
 #include "sim/base/memory.h"
 #include "sim/cli/common/cli.h"
 #include "sim/cli/views/summary.h"
+#include "sim/cli/views/sweep_view.h"
 #include "sim/run/run.h"
 
 #define DELAY_S    2.0
 #define INTERVAL_S 0.2
 
 static bool is_line_open;
-static double began_s, printed_s;
+static double began_s, due_s;
 
 void cli_run_progress_hide(void)
 {
@@ -41,25 +40,23 @@ FILE *cli_run_progress_log(void)
 
 static void print_progress(void *context, const struct sim_world *world)
 {
-    char real_time[32], virtual_time[32];
-    const double now_s = cli_watch_now();
+    const double real_s = cli_watch_now() - began_s;
     (void)context;
-    if (now_s < began_s + DELAY_S || now_s < printed_s + INTERVAL_S) {
+    if (real_s < due_s) {
         return;
     }
-    printed_s = now_s;
+    struct sim_builder text = {0};
+    cli_progress_describe_run(real_s, (double)sim_world_now(world) / 1e9, &text);
     cli_run_progress_hide();
-    (void)fprintf(stderr, "running for %s: %s of virtual time, %" PRIu64 " events",
-                  cli_format_seconds((double)(uint64_t)(now_s - began_s), real_time),
-                  cli_format_seconds((double)sim_world_now(world) / 1e9, virtual_time),
-                  sim_world_progress(world));
-    is_line_open = true;
+    is_line_open = cli_has_terminal();
+    due_s = real_s + (is_line_open ? INTERVAL_S : CLI_PROGRESS_EVERY_S);
+    (void)fprintf(stderr, "running for %s%s", text.bytes, is_line_open ? "" : "\n");
+    sim_builder_clear(&text);
 }
 
 void cli_run_progress_watch(struct sim_world *world)
 {
     began_s = cli_watch_now();
-    if (cli_has_terminal()) {
-        sim_world_watch_run(world, &(struct sim_run_watch){.lives = print_progress});
-    }
+    due_s = cli_has_terminal() ? DELAY_S : CLI_PROGRESS_FIRST_S;
+    sim_world_watch_run(world, &(struct sim_run_watch){.lives = print_progress});
 }

@@ -48,7 +48,7 @@ void cli_summary_print(const struct sim_result *result, const struct cli_summary
     const struct sim_json_member members[] = {
         {"scenario", sim_json_text(result->scenario)},
         {"seed", sim_json_seed(result->seed)},
-        {"verdict", json_string(sim_verdict_name(result->verdict))},
+        {"verdict", json_string(sim_verdict_name(result))},
         {"fingerprint", json_string(fingerprint)},
         {"program", json_string(cli_version())},
         {"arguments", json_incref(result->arguments)},

@@ -57,6 +57,9 @@ local function coloured_verdict(out, sweep)
   if code == EXIT_PASS and (lacks_runs or count_unrun(sweep) > 0) then
     return out.paint("yellow", "INCOMPLETE")
   end
+  if code == EXIT_PASS and guarantees.has_measure_only(sweep.guarantees) then
+    return out.paint("bold", "MEASURED")
+  end
   local word = code == EXIT_PASS and "PASS" or code == EXIT_WRONG and "ERROR" or "FAIL"
   if sweep.runs == 0 and code == EXIT_PASS then word = "NOTHING TO RUN" end
   if sweep.runs == 0 and #sweep.not_reached > 0 then word = "NO RESULT" end
@@ -100,7 +103,8 @@ local function print_runs(out, sweep)
   end
   local ends, passed = {}, sweep.ends.pass
   for name, runs in pairs(sweep.ends) do
-    if runs > 0 then ends[#ends + 1] = runs .. " " .. ENDS[name] end
+    local is_measured = name == "pass" and guarantees.has_measure_only(sweep.guarantees)
+    if runs > 0 then ends[#ends + 1] = runs .. " " .. (is_measured and "measured" or ENDS[name]) end
   end
   out.raw("  runs         %s", table.concat(ends, ", "))
   if sweep.wrong_scenarios > 0 then

@@ -18,7 +18,7 @@ local function describe(outcome)
   if outcome.runs == 0 then return "not run" end
   if outcome.errors > 0 then return ("ERROR %d/%d"):format(outcome.errors, outcome.runs) end
   if failed > 0 then return ("FAIL %d/%d"):format(failed, outcome.runs) end
-  local remarks = { "pass" }
+  local remarks = { outcome.is_measure_only and "measured" or "pass" }
   remarks[#remarks + 1] = outcome.lost_runs > 0 and "data lost"
     or worst(outcome.figures.never_visible) > 0 and "writes never visible"
     or outcome.tolerating_runs > 0 and "with violations" or nil

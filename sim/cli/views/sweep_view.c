@@ -5,10 +5,9 @@
 
 #include "sim/cli/common/cli.h"
 
-#define FULL_BAR     "========================"
-#define BAR_CELLS    ((int)sizeof FULL_BAR - 1)
-#define BAR_EVERY_S  0.1
-#define LINE_EVERY_S 30.0
+#define FULL_BAR    "========================"
+#define BAR_CELLS   ((int)sizeof FULL_BAR - 1)
+#define BAR_EVERY_S 0.1
 
 void cli_progress_clear(struct cli_progress *progress)
 {
@@ -16,6 +15,14 @@ void cli_progress_clear(struct cli_progress *progress)
         fprintf(stderr, "\r%*s\r", (int)progress->width, "");
         progress->width = 0;
     }
+}
+
+void cli_progress_describe_run(double real_s, double virtual_s, struct sim_builder *text)
+{
+    char times[3][32];
+    sim_builder_format(
+        text, "%s: %s of virtual time, %s per second", cli_format_seconds(floor(real_s), times[0]),
+        cli_format_seconds(virtual_s, times[1]), cli_format_seconds(virtual_s / real_s, times[2]));
 }
 
 /* The time left goes by the runs so far, and is no longer than the budget lasts. */
@@ -61,12 +68,23 @@ static void show_bar(struct cli_progress *progress, const struct sweep_state *st
 void cli_progress_show(struct cli_progress *progress, const struct sweep_state *state)
 {
     struct sim_builder text = {0};
-    double every_s = cli_has_terminal() ? BAR_EVERY_S : LINE_EVERY_S;
+    const bool has_long_run = state->longest_real_s >= CLI_PROGRESS_FIRST_S;
+    const double line_s =
+        has_long_run && progress->shown_s == 0 ? CLI_PROGRESS_FIRST_S : CLI_PROGRESS_EVERY_S;
+    const double every_s = cli_has_terminal() ? BAR_EVERY_S : line_s;
     if (progress->is_quiet || state->elapsed_s - progress->shown_s < every_s) {
         return;
     }
     progress->shown_s = state->elapsed_s;
     describe(progress, state, &text);
+    if (has_long_run && !cli_has_terminal()) {
+        sim_builder_text(&text, "; one has been running for ");
+        cli_progress_describe_run(state->longest_real_s, state->longest_virtual_s, &text);
+    } else if (has_long_run &&
+               state->ran == 0) { /* The bar has room until it shows the time left. */
+        sim_builder_format(&text, ", at %s",
+                           cli_format_seconds(state->longest_virtual_s, (char[32]){0}));
+    }
     if (cli_has_terminal()) {
         show_bar(progress, state, text.bytes);
     } else {

@@ -2,7 +2,15 @@
 #ifndef REPLISIM_SIM_CLI_VIEWS_SWEEP_VIEW_H
 #define REPLISIM_SIM_CLI_VIEWS_SWEEP_VIEW_H
 
+#include "sim/base/builder.h"
 #include "sim/tools/search/sweep/runner.h"
+
+/* Without a terminal, progress is printed after the first of these times, and then at intervals of the second. */
+#define CLI_PROGRESS_FIRST_S 10.0
+#define CLI_PROGRESS_EVERY_S 30.0
+
+/* Appends both times of a run, and their ratio. */
+void cli_progress_describe_run(double real_s, double virtual_s, struct sim_builder *text);
 
 /* On standard error: a bar that moves on a terminal, else a line now and then. */
 struct cli_progress {

@@ -70,8 +70,8 @@ local function options_if_reproducible(arguments)
   if not (arguments and arguments.command == "run" and arguments.options) then return nil end
   local options = {}
   for _, option in ipairs(arguments.options) do options[option[1]] = true end
-  return not (options["--decisions"] or options["--live"]) and options
-    or nil
+  return not (options["--decisions"] or options["--live"] or options["--measure-only"])
+    and options or nil
 end
 
 --- Returns a name for the output of `shrink` that is not the name of its input.

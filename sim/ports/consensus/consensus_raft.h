@@ -132,11 +132,13 @@ enum sim_raft_fate {
 
 /* Allows a member to skip idle heartbeats and ticks (raft_idle.c). Both functions get the transport's context. */
 struct sim_raft_shortcut {
-    /* Sets `member_out` if the result is SIM_RAFT_FATE_ANSWERED. NULL disables the shortcut. */
+    /* Sets `member_out` if the result is SIM_RAFT_FATE_ANSWERED. */
     enum sim_raft_fate (*foresee)(void *context, uint64_t raft_id,
                                   struct sim_consensus_raft **member_out);
     /* Reports a skipped heartbeat and its answer. */
     void (*skipped)(void *leader_context, void *follower_context);
+    const bool
+        *is_allowed; /* borrowed; may become true, but never false again. NULL means false. */
 };
 
 /* What happened inside, as numbers for the fingerprint; never addresses. */

@@ -1,4 +1,4 @@
-/* Skips the heartbeats and ticks of idle members, in scenarios with `shortcuts`.
+/* Skips the heartbeats and ticks of idle members, in scenarios with `shortcuts` and late in the final checks.
  *
  * The leader's timer still fires at each tick. If all members answered its last heartbeats promptly, nothing has been
  * added to the log since, and no fault could touch the next ones, then the tick only sets the times that those messages
@@ -24,6 +24,11 @@ static rp_time_ns now_of(const struct sim_consensus_raft *member)
 static struct raft *raft_of(const struct sim_consensus_raft *member)
 {
     return member->io.data;
+}
+
+static bool may_skip(const struct sim_consensus_raft *member)
+{
+    return member->params.shortcut.is_allowed != NULL && *member->params.shortcut.is_allowed;
 }
 
 /* ---- The leader ------------------------------------------------------------------------------ */
@@ -80,7 +85,7 @@ bool raft_idle_repeat_tick(struct sim_consensus_raft *member)
     const struct raft *raft = raft_of(member);
     struct sim_consensus_raft *followers[MEMBER_COUNT_MAX];
     unsigned count = 0;
-    if (member->params.shortcut.foresee == NULL || raft->state != RAFT_LEADER) {
+    if (!may_skip(member) || raft->state != RAFT_LEADER) {
         return false;
     }
     if (!is_as_at_last_tick(member) || !find_idle_followers(member, followers, &count)) {
@@ -119,7 +124,7 @@ static void note_answer(struct sim_consensus_raft *leader, const struct rp_raft_
 
 void raft_idle_delay_tick(struct sim_consensus_raft *member)
 {
-    if (member->params.shortcut.foresee == NULL || member->is_io_closed) {
+    if (!may_skip(member) || member->is_io_closed) {
         return;
     }
     const uint64_t tick_count = rp_bridge_tickless_ns(member->bridge) / member->tick_interval_ns;
@@ -143,7 +148,7 @@ static void resume_ticks(struct sim_consensus_raft *member)
 
 void raft_idle_received(struct sim_consensus_raft *member, const struct sim_raft_message *message)
 {
-    if (member->params.shortcut.foresee == NULL || member->is_io_closed) {
+    if (!may_skip(member) || member->is_io_closed) {
         return;
     }
     if (message->wire.kind == RP_RAFT_APPEND_RESULT) {

@@ -59,7 +59,6 @@ struct sim_bodies {
     SIM_ARRAY(struct sharing_body) sharing;
     SIM_ARRAY(struct sim_prefix *) prefixes; /* owned; by number */
     struct rp_table path_uses;               /* by path -> struct path_use */
-    bool shares_small_files;
     size_t piece_count;
     uint64_t made_bytes, hashed_bytes;
     struct rp_hasher *hasher; /* owned */
@@ -193,8 +192,7 @@ sim_body_key sim_body_key_share(struct sim_bodies *bodies, sim_body_key key, uin
                                 size_t prefix_number)
 {
     RP_ASSERT((key & KEY_KIND_MASK) == 0);
-    if (length_bytes <=
-        (bodies->shares_small_files ? SIM_PREFIX_STEP_BYTES : SIM_BODY_UNSHARED_BYTES_MAX)) {
+    if (length_bytes <= SIM_PREFIX_STEP_BYTES) {
         return key;
     }
     while (bodies->prefixes.count <= prefix_number) {
@@ -204,11 +202,6 @@ sim_body_key sim_body_key_share(struct sim_bodies *bodies, sim_body_key key, uin
     *SIM_APPEND(bodies->sharing) =
         (struct sharing_body){key, length_bytes - SUFFIX_BYTES, prefix_number};
     return KEY_SHARING | (bodies->sharing.count - 1);
-}
-
-void sim_bodies_share_small_files(struct sim_bodies *bodies)
-{
-    bodies->shares_small_files = true;
 }
 
 size_t sim_bodies_count_path_use(struct sim_bodies *bodies, struct rp_view path)

@@ -3,7 +3,7 @@
  * asks: hashes (hasher.h) and truth go by identity.
  *
  * The top bits of a key select one of four kinds: generated (endless), sparse (one generated piece
- * repeated), literal (registered bytes, from real files), and sharing (a prefix that many large files
+ * repeated), literal (registered bytes, from real files), and sharing (a prefix that many files
  * have in common, and a suffix of its own). `content` describes what an object on a disk holds as a list of extents. */
 #ifndef REPLISIM_SIM_STORE_BODY_H
 #define REPLISIM_SIM_STORE_BODY_H
@@ -26,13 +26,10 @@ sim_body_key sim_body_key_make(uint64_t seed, struct rp_view name, uint64_t numb
 sim_body_key sim_bodies_literal(struct sim_bodies *bodies, struct rp_view bytes);
 
 /* Returns a body for a file of this length that is cheap to hash (prefix.h): the shared prefix with this number,
- * followed by a few bytes of the generated body `key`. A small file keeps `key`. Each version of a path needs its own
- * prefix, because a node may resume the download of one version with the bytes of another. */
-#define SIM_BODY_UNSHARED_BYTES_MAX (UINT64_C(1) << 20)
+ * followed by a few bytes of the generated body `key`. A file of up to 4 KiB keeps `key`. Each version of a path needs
+ * its own prefix, because a node may resume the download of one version with the bytes of another. */
 sim_body_key sim_body_key_share(struct sim_bodies *bodies, sim_body_key key, uint64_t length_bytes,
                                 size_t prefix_number);
-/* Lets all later files of more than a few KiB share a prefix. */
-void sim_bodies_share_small_files(struct sim_bodies *bodies);
 /* Returns the number of earlier calls with this path. */
 size_t sim_bodies_count_path_use(struct sim_bodies *bodies, struct rp_view path);
 /* Returns true for two different bodies with the same prefix. They belong to different paths, so a node that confuses

@@ -358,7 +358,7 @@ const struct script_call script_flush_calls[] = {
             "With `rate`, such files are stored as soon as possible, in addition to those that are "
             "due, and at most 1024 are in progress. The run warns if load achieves less than 90 % "
             "of its rate and ends at least a second late.\nGenerated "
-            "files above 1 MiB differ only in their last 32 bytes, so a run hashes their common "
+            "files above 4 KiB differ only in their last 32 bytes, so a run hashes their common "
             "beginning once. Rewrites, damaged copies, widely varying sizes, `sparse`, "
             "`request_id` and `from` need more hashing: about a second of CPU time for each GiB."),
     {0},

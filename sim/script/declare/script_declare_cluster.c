@@ -313,7 +313,7 @@ const struct script_option script_cluster_options[] = {
     {"files", SCRIPT_TABLE, .read = read_files, .options = files_options, .pass = 4,
      .variant = SCRIPT_OWN_CLUSTER, COMPUTED,
      .summary = "files that all nodes have at the start, which cause no lag. Contents repeat after "
-                "256 MiB, counting at most 1 MiB a file. In `current`, `leader` must be a writer"},
+                "1024 files. In `current`, `leader` must be a writer"},
     {"restart", SCRIPT_DURATION, .read = read_restart, .pass = 2, .variant = SCRIPT_OWN_CLUSTER,
      .by_default = "0",
      .summary = "time that a process takes to exit and start, added to `down` and `start_delay`"},

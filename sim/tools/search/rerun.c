@@ -46,7 +46,7 @@ static bool is_safe_run_command(const json_t *arguments)
     for (size_t at = 0; at < json_array_size(options) && is_safe; at++) {
         const json_t *option = json_array_get(options, at);
         const char *name = json_string_value(json_array_get(option, 0));
-        is_safe = strcmp(name, "--no-loss") == 0;
+        is_safe = sim_arguments_is_flag(name);
         for (size_t i = 0; i < sizeof known / sizeof known[0]; i++) {
             is_safe = is_safe || (strcmp(name, known[i]) == 0 && json_array_size(option) == 2);
         }
@@ -121,6 +121,12 @@ static json_t *select_events(const json_t *result)
     return events;
 }
 
+/* The second half of a fingerprint omits the final restarts, as a rerun does. */
+static const char *measured_part(const char *fingerprint)
+{
+    return fingerprint + strlen(fingerprint) / 2;
+}
+
 /* Compares the rerun's fingerprint with the original's: another build or a changed scenario may run differently. */
 static bool check_rerun_fingerprint(void *context, const struct process_ended *ended)
 {
@@ -134,9 +140,10 @@ static bool check_rerun_fingerprint(void *context, const struct process_ended *e
     } else {
         json_object_set_new(job->scenario, "rerun_folder", json_string_nocheck(job->folder));
         json_object_set_new(job->scenario, "rerun_result", select_events(run.root));
-        json_object_set_new(job->scenario, "is_rerun_exact",
-                            json_boolean(strcmp(report_text(run.root, "fingerprint", ""),
-                                                worst_run_text(job, "fingerprint")) == 0));
+        json_object_set_new(
+            job->scenario, "is_rerun_exact",
+            json_boolean(strcmp(measured_part(report_text(run.root, "fingerprint", "")),
+                                measured_part(worst_run_text(job, "fingerprint"))) == 0));
     }
     report_read_clear(&run);
     return true;

@@ -122,6 +122,8 @@ TEST(an_ordinary_run_makes_no_bytes_and_hashes_each_file_once)
                          &outcome);
     ck_assert_uint_ge(outcome.result->bytes_hashed, UINT64_C(4) * 5 * 300000);
     ck_assert_uint_eq(sim_bodies_made_bytes(outcome.world->bodies), 0);
-    ck_assert_uint_eq(sim_bodies_hashed_bytes(outcome.world->bodies), UINT64_C(5) * 300000);
+    /* The files share ten steps of their prefix after a built-in state, and each has 992 more bytes. */
+    ck_assert_uint_eq(sim_bodies_hashed_bytes(outcome.world->bodies),
+                      UINT64_C(10) * 4096 + UINT64_C(5) * 992);
     script_outcome_clear(&outcome);
 }

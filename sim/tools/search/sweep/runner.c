@@ -1,7 +1,9 @@
+#define _DEFAULT_SOURCE /* MAP_ANONYMOUS */
 #include "sim/tools/search/sweep/runner.h"
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 
 #include "sim/base/memory.h"
 
@@ -14,6 +16,7 @@ struct drive {
     struct process_pool *pool;           /* owned */
     struct sweep_task *tasks;            /* owned; one for each worker, all zero while it is free */
     const char **sets;                   /* owned; holds the list of sets of each task */
+    double *virtual_s;                   /* owned mapping; the progress of each task */
     struct sweep_seen seen;              /* states of this sitting's runs */
     struct sweep_cursor cursor;
     bool has_next; /* `next` is a run that is to be started */
@@ -77,7 +80,10 @@ static void start_next(struct drive *drive)
         .timeout_s = spec->timeout_s,
         .memory_bytes = spec->memory_bytes,
         .seen = &drive->seen,
+        .began_s = spec->clockwork->now(),
+        .virtual_s = &drive->virtual_s[task - drive->tasks],
     };
+    *task->virtual_s = 0;
     task->script.path = spec->sources[item.scenario].path;
     task->script.text = spec->sources[item.scenario].text;
     task->script.seed = item.seed;
@@ -130,6 +136,18 @@ static bool ended(void *context, const struct process_ended *ended)
 
 /* ---- The sitting ------------------------------------------------------------------------------------ */
 
+static void find_longest_run(struct drive *drive, double now_s)
+{
+    drive->state.longest_real_s = 0;
+    for (size_t index = 0; index < drive->spec->jobs; index += 1) {
+        const struct sweep_task *task = &drive->tasks[index];
+        if (task->scenario != NULL && now_s - task->began_s > drive->state.longest_real_s) {
+            drive->state.longest_real_s = now_s - task->began_s;
+            drive->state.longest_virtual_s = *task->virtual_s;
+        }
+    }
+}
+
 static void drive_on(struct drive *drive, double began_s)
 {
     const struct sweep_drive_spec *spec = drive->spec;
@@ -147,6 +165,7 @@ static void drive_on(struct drive *drive, double began_s)
         } else if (drive->has_next && process_pool_has_room(drive->pool)) {
             start_next(drive);
         } else {
+            find_longest_run(drive, began_s + state->elapsed_s);
             spec->tick(state);
             (void)process_pool_wait(drive->pool, left_s < TICK_S ? left_s : TICK_S);
         }
@@ -179,6 +198,10 @@ struct sweep_state sweep_drive(const struct sweep_drive_spec *spec, char note_ou
     drive.state.planned = spec->explore != NULL ? UINT64_MAX : sweep_plan_count(spec->plan);
     drive.tasks = sim_calloc(spec->jobs, sizeof *drive.tasks);
     drive.sets = sim_calloc(spec->jobs * sets_per_task(spec), sizeof *drive.sets);
+    const size_t shared_bytes = spec->jobs * sizeof *drive.virtual_s;
+    void *shared =
+        mmap(NULL, shared_bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    drive.virtual_s = sim_must(shared != MAP_FAILED ? shared : NULL);
     drive.pool = process_pool_new(&pool);
     if (spec->explore != NULL && spec->is_resumed &&
         sweep_db_each(spec->db, remember, &drive, note_out) != SWEEP_OK) {
@@ -187,6 +210,7 @@ struct sweep_state sweep_drive(const struct sweep_drive_spec *spec, char note_ou
     drive_on(&drive, began_s);
     drive.state.elapsed_s = spec->clockwork->now() - began_s;
     process_pool_free(drive.pool);
+    (void)munmap(shared, shared_bytes);
     free(drive.tasks);
     free(drive.sets);
     sweep_seen_clear(&drive.seen);

@@ -23,6 +23,7 @@ struct sweep_state {
     uint64_t ran;     /* done in this one */
     uint64_t bad;     /* of `ran`: did not pass */
     double elapsed_s;
+    double longest_real_s, longest_virtual_s; /* the progress of the oldest unfinished run */
     enum sweep_stop stop;
 };
 

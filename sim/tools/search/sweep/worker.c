@@ -53,12 +53,21 @@ struct hooks {
     struct sim_novelty *novelty;             /* owned; NULL: no world */
 };
 
+static void report_progress(void *context, const struct sim_world *world)
+{
+    const struct hooks *hooks = context;
+    *hooks->task->virtual_s = (double)sim_world_now(world) / 1e9;
+}
+
 static void world_begins(void *context, struct sim_world *world)
 {
     struct hooks *hooks = context;
     if (!hooks->task->is_reduced) {
         hooks->novelty = sim_novelty_new(sim_libc_alloc());
         sim_novelty_listen(hooks->novelty, sim_world_trace(world));
+    }
+    if (hooks->task->virtual_s != NULL) {
+        sim_world_watch_run(world, &(struct sim_run_watch){hooks, .lives = report_progress});
     }
     hooks->clockwork->watch(world);
 }

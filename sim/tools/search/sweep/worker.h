@@ -16,6 +16,9 @@ struct sweep_task {
     uint64_t memory_bytes;         /* 0: no limit; for what the parent tells of a run that met it */
     bool is_reduced;               /* no second line */
     const struct sweep_seen *seen; /* states that need not be told; NULL: all are */
+    double began_s;
+    volatile double
+        *virtual_s; /* shared memory in which the worker reports its progress, or NULL */
 };
 
 /* Real time, which belongs to the program: its signal handlers can reach one world. */

@@ -220,7 +220,7 @@ static void count_mixed(void *context)
 /* The hash begins with another file. `_i` is that file's prefix, and only prefix 0 gives equal bytes. */
 TEST(files_with_one_prefix_are_reported_when_mixed, .end = 2)
 {
-    const uint64_t length_bytes = SIM_BODY_UNSHARED_BYTES_MAX + 1;
+    const uint64_t length_bytes = (UINT64_C(1) << 20) + 1;
     const sim_body_key wanted = sim_body_key_share(bodies, keys[GENERATED], length_bytes, 0);
     const sim_body_key other = sim_body_key_share(bodies, keys[OTHER], length_bytes, (size_t)_i);
     int mixed_count = 0;

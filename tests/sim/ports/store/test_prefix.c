@@ -79,7 +79,8 @@ int test_prepare(int argument_count, char **arguments)
 /* The lengths lie around a step and around the suffix, in no order. `_i` is the number of the prefix. */
 TEST(digests_are_those_of_the_bytes, .end = 2)
 {
-    static const uint64_t lengths[] = {2 * MIB, MIB + 1, MIB + 31, MIB + 32, MIB + 33, 3 * MIB - 1};
+    static const uint64_t lengths[] = {2 * MIB,     MIB + 1, MIB + 31, MIB + 32, MIB + 33,
+                                       3 * MIB - 1, 4097,    4128,     4129};
     for (int row = 0; row < ROWS(lengths); row += 1) {
         const sim_body_key key = new_file((uint64_t)row, lengths[row], (size_t)_i);
         expect_true_digest(key, lengths[row]);
@@ -153,9 +154,9 @@ TEST(files_of_1_gib_are_cheap_and_have_different_digests)
     ck_assert_uint_lt(sim_bodies_hashed_bytes(bodies), MIB);
 }
 
-TEST(files_up_to_1_mib_share_nothing)
+TEST(files_up_to_4_kib_share_nothing)
 {
-    ck_assert_uint_eq(new_file(1, MIB, 0), sim_body_key_make(1, rp_view_text("test"), 1, false));
+    ck_assert_uint_eq(new_file(1, 4096, 0), sim_body_key_make(1, rp_view_text("test"), 1, false));
 }
 
 /* ---- Telling files apart ------------------------------------------------------------------------ */

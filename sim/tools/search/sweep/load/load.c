@@ -281,7 +281,9 @@ static int load_folder(const char *folder, struct sweep_db **db_out,
                             .result = result,
                             .line = text};
     int status = SWEEP_ERR_READ;
-    if (path != NULL && sweep_end_parse(report_text(result, "verdict", ""), &run.end)) {
+    const char *verdict = report_text(result, "verdict", "");
+    if (path != NULL &&
+        sweep_end_parse(strcmp(verdict, "measured") == 0 ? "pass" : verdict, &run.end)) {
         status = store_run_in_temporary_db(&run, json_object_get(arguments, "options"), db_out,
                                            note_out);
     } else {

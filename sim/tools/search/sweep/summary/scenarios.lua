@@ -159,6 +159,7 @@ end
 ---@field values string those of --vary, separated by spaces
 ---@field runs integer
 ---@field passed integer
+---@field is_measure_only boolean?
 ---@field errors integer runs without a verdict
 ---@field lost_runs integer
 ---@field figures outcome.Figures?
@@ -177,7 +178,7 @@ function scenarios.outcome(scenario, is_partial)
     values = table.concat(values, " "), runs = case.runs, passed = case.passed,
     errors = case.errors, lost_runs = case.lost_runs, figures = case.figures,
     tolerating_runs = scenario.tolerating_runs, is_partial = is_partial,
-    is_unjudged = scenario.is_unjudged,
+    is_unjudged = scenario.is_unjudged, is_measure_only = scenario.is_measure_only,
   }
 end
 

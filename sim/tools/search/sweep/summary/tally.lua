@@ -118,7 +118,9 @@ function tally.add(sum, index, run)
   local judged = result.guarantees(run.guarantees)
   guarantees.add(document.guarantees, judged, run)
   guarantees.add(scenario.case.guarantees, judged, run)
-  if guarantees.are_unjudged(judged) then
+  if guarantees.has_measure_only(judged) then
+    scenario.is_measure_only = true
+  elseif guarantees.are_unjudged(judged) then
     document.unjudged_runs, scenario.is_unjudged = document.unjudged_runs + 1, true
   end
   runs.keep_worst_reason(document, run)

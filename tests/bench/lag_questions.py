@@ -1,0 +1,35 @@
+"""Measures what questions about lag cost: a sweep over a setting, and steady load.
+
+usage: lag_questions.py PROGRAM
+"""
+
+import json
+import sys
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+from cost import Cost, measure, print_metric, print_seconds
+
+SCENARIO = str(Path(__file__).with_name("steady_load.lua"))
+
+
+def run(name: str, *arguments: str) -> Cost:
+    cost = measure([sys.argv[1], *arguments, "--json"], (0, 1))
+    print(f"{name}: {cost}")
+    print_metric(f"{name}_events", json.loads(cost.output.splitlines()[-1])["events"])
+    return cost
+
+
+def main() -> None:
+    run("sweep", "sweep", "model-rollout", "--release", "arc-26.09",
+        "--vary", "replication_reconciliation_interval_seconds=300,30")
+    run("arc", "run", SCENARIO, "--release", "arc-26.09")
+    short = run("short", "run", SCENARIO, "--measure-only")
+    hour = run("hour", "run", SCENARIO, "--measure-only", "--set", "seconds=3600")
+    print_metric("tenfold_cpu", hour.cpu_s / short.cpu_s)
+    print_seconds("hour_cpu", hour.cpu_s)
+    print_metric("hour_memory", hour.memory_mib)
+
+
+if __name__ == "__main__":
+    main()
