@@ -4,7 +4,9 @@
 -- is worse or better if Wilcoxon's test finds that in the pairs that differ. Unlike a median, this also finds harm that
 -- only a minority of the seeds has.
 local figures = require "reports.lag.figures"
+local guarantees = require "reports.run.guarantees"
 local list = require "sim.base.lua.list"
+local native = require "reports.lag.native"
 local settings = require "reports.lag.settings"
 local statistics = require "reports.lag.statistics"
 
@@ -171,12 +173,14 @@ local function select_sides(match, is_unpaired)
   if is_unpaired then old, new = match.old.runs, match.new.runs end
   local function has_outcome(run) return run.outcome and run.outcome.timed end
   local function has_ended_early(run) return run.has_ended_early end
+  local function is_measure_only(run) return guarantees.has_measure_only(run.guarantees or {}) end
   local function is_identical(run)
     return not is_unpaired and run.fingerprint == match.old.by_seed[run.seed].fingerprint
   end
   local early_count = count_runs(new, has_ended_early)
   return { old = old, new = new, is_unpaired = is_unpaired, is_partial = early_count > 0,
     early_count = math.min(count_runs(old, has_ended_early), early_count),
+    is_measure_only = count_runs(old, is_measure_only) + count_runs(new, is_measure_only) > 0,
     is_identical = count_runs(new, is_identical) == #new,
     has_outcomes = count_runs(old, has_outcome) + count_runs(new, has_outcome) == #old + #new }
 end
@@ -227,6 +231,11 @@ function comparison.tables(matches, gates, is_unpaired)
   local all_sides = list.map(matches, function(match)
     local sides = select_sides(match, is_unpaired)
     sides.tests = list.map(used, function(figure)
+      if figure.needs_full_run and sides.is_measure_only then
+        if not figure.is_gated then return {} end
+        native.refuse(("--gate: %s ran with --measure-only, which does not measure %s; run the \z
+          sweep without that option"):format(match.new.scenario, figure.label))
+      end
       local tests =
         list.map(figure.parts or { "" }, function(part) return new_test(figure, part, sides) end)
       list.extend(all_tests, tests)

@@ -18,6 +18,7 @@ local figures = {}
 ---@field legacy lag.Reader? replaces `read` on both sides if some run has no outcome
 ---@field legacy_label string? replaces `label` then
 ---@field parts string[]? are tested separately, so that a gain in one cannot hide a loss in another
+---@field needs_full_run boolean? --measure-only omits it
 ---@field is_optional boolean? the row is omitted if all values are 0
 ---@field is_internal boolean? clients cannot see it, so `--gate all` ignores it
 
@@ -98,11 +99,13 @@ figures.ALL = {
   seconds("behind", "ready but behind", 2, "behind_s"),
   seconds("no_reader", "no reader", 1),
   seconds("no_writer", "no writer", 1),
-  list.copy(seconds("wrong_rows", "wrong rows", 10, "wrong_rows_s"), { is_optional = true }),
+  list.copy(seconds("wrong_rows", "wrong rows", 10, "wrong_rows_s"),
+    { is_optional = true, needs_full_run = true }),
   { name = "attacks", label = "accepted attacks", unit = "share", amount = 0,
     read = share("attacks_accepted", "attacks") },
   { name = "guarantees", label = "broken guarantees", unit = "failures", amount = 0,
-    parts = { "kept", "readable", "nothing-else", "available" }, read = is_broken },
+    parts = { "kept", "readable", "nothing-else", "available" }, read = is_broken,
+    needs_full_run = true },
   { name = "checks", label = "failed checks", unit = "failures", amount = 0,
     parts = { "checks", "waits", "limits" },
     read = function(run, part) return run.own_failures and (run.own_failures[part] or 0) end },

@@ -53,7 +53,7 @@ local function put_explain_command(page, arguments)
   if not arguments or arguments.command ~= "run" then return end
   local has = {}
   for _, option in ipairs(arguments.options or {}) do has[option[1]] = true end
-  if has["--live"] then return end
+  if has["--live"] or has["--measure-only"] then return end
   page:put("<pre>replisim explain %s%s</pre>\n", arguments.text,
     has["--no-loss"] and "" or " --no-loss")
 end

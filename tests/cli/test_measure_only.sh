@@ -49,13 +49,37 @@ done
 run run s.lua --measure-only --live replisim
 expect 2 'cannot be combined with --live' "a live run"
 
-run_without_plots sweep s.lua --seeds 1..2 --measure-only --out measured
+run_without_plots sweep s.lua --seeds 1..6 --measure-only --out measured --junit junit.xml
 is_measured "a sweep"
-run_without_plots sweep s.lua --seeds 1..2 --out full
+run_without_plots sweep s.lua --seeds 1..6 --out full
 ! grep 'verdict pass' measured/index.html || fail "the page claims a pass"
 ! grep -E 'No timeline|a different run' measured/*.html full/*.html || fail "a rerun differs from its run"
-run sweep s.lua --seeds 1..2 --resume --db measured/results.db
+for gate in all guarantees=0% wrong_rows=0%; do
+    run report full/results.db --against measured/results.db --gate $gate
+    expect 2 'ran with --measure-only' "the gate $gate"
+done
+run report measured/results.db --against full/results.db --gate lost=0
+grep -q '^MEASURED ONLY' out.txt || fail "a gate on measured runs: $(cat out.txt err.txt)"
+grep -q '6 runs, 6 measured' junit.xml || fail "JUnit: $(cat junit.xml)"
+run sweep s.lua --seeds 1..6 --resume --db measured/results.db
 expect 2 'its parameters are .*--measure-only' "a full sweep that resumes a measurement"
+
+# A guarantee that is already broken is not waited for, which ends the measurement of this outage.
+cat >wal.lua <<'LUA'
+return { name = "wal", cluster = { writers = 1, readers = 2 },
+  run = function(c)
+    c:clients{}
+    c:sleep("5s")
+    c:node("reader-1"):restart()
+    c:flush{ files = 10, bytes = "1MiB", every = "1s" }
+    c:sleep("5s")
+  end }
+LUA
+set -- wal.lua --release arc-26.09 --config wal.enabled=true --json
+"$program" run "$@" >a.json
+run run "$@" --measure-only
+holds 'a["outcome"]["broken"] and b["verdict"] == "measured" and not b["violations"]' "a broken guarantee"
+holds 'a["outcome"]["incomplete_s"] == b["outcome"]["incomplete_s"] > 0' "an outage that never ends"
 
 set -- model-rollout --release arc-26.09 --seed 7 --json
 "$program" run "$@" --without kept --without readable >a.json

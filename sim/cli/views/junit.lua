@@ -96,8 +96,9 @@ local function failure_or_error_element(case)
 end
 
 local function system_out(case)
-  local lines = ("%s%d runs, %d passed%s"):format(join_warnings(case, true, "warning %s\n"),
-    case.runs, case.passed, case.unreached ~= 0 and (", %s not run"):format(case.unreached) or "")
+  local lines = ("%s%d runs, %d %s%s"):format(join_warnings(case, true, "warning %s\n"),
+    case.runs, case.passed, guarantees.has_measure_only(case.guarantees) and "measured" or "passed",
+    case.unreached ~= 0 and (", %s not run"):format(case.unreached) or "")
   if case.runs > 0 then
     lines = lines .. join_warnings(case, false, "\nwarning %s")
       .. "\nrelease " .. remarks.release(case.remarks) .. describe_outcome(case)

@@ -32,13 +32,13 @@ local function label_prefix(name) return name and name .. ": " or "" end
 local function print_run_header(out, result)
   local figures = outcome.read(result.outcome)
   local cause = violations.by_rank(result.violations)[1] --[[@as table?]]
-  local reservation =
-    outcome.reservation({ figures }, guarantees.are_unjudged(result.guarantees) and "")
+  local is_unjudged = result.verdict == "pass" and guarantees.are_unjudged(result.guarantees)
+  local reservation = outcome.reservation({ figures }, is_unjudged and "")
   out.item("essential")
   out.raw("%s  %s  seed %s%s",
     out.paint(VERDICT_COLOURS[result.verdict] or "red", result.verdict:upper()),
     out.paint("bold", result.scenario or ""), result.seed,
-    result.verdict == "pass" and reservation or "")
+    is_success(result) and reservation or "")
   local rows = outcome.rows(figures)
   if result.verdict == "fail" and cause and cause.line then
     table.insert(rows, 1, { "failed check", { ("%s:%d"):format(cause.file, cause.line) } })
