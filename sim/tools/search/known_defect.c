@@ -278,6 +278,15 @@ static json_t *names_of(rp_defect_set defects)
     return names;
 }
 
+static bool is_judged_by_lean_run(const char *property)
+{
+    bool is_judged = is_property(property, SIM_PROP_LAST_COPY);
+    for (enum sim_guarantee each = 0; each < SIM_GUARANTEE_COUNT; each += 1) {
+        is_judged |= is_property(property, sim_guarantee_property(each));
+    }
+    return is_judged;
+}
+
 json_t *search_known_defects(const struct script_options *script, const json_t *run,
                              const json_t *violation, struct search_budget *budget)
 {
@@ -296,6 +305,7 @@ json_t *search_known_defects(const struct script_options *script, const json_t *
         sim_is_unseen(search.place)) {
         return NULL;
     }
+    search.script.is_lean |= is_judged_by_lean_run(search.property);
     if (is_gone_without(&search, present)) {
         causes =
             find_causes(&search, fixed != 0 && is_gone_without(&search, fixed) ? fixed : present);
