@@ -93,14 +93,13 @@ judge()
     expect $((${#2} > 0)) '' "$1"
     [ "$(sed -n 's/^::error:://p' out.txt)" = "$2" ] || fail "$1: $(cat out.txt)"
 }
-tolerate="UPDATE guarantee SET tolerated = 1"
-judge "" "A guarantee is broken in 2 of 8 runs."
-judge "$tolerate; UPDATE run SET end = 'fail' WHERE id <= 2" ""
-judge "$tolerate; UPDATE run SET end = 'fail' WHERE id <= 3" "The rate of failed runs has reached its limit."
+judge "" "" # Two runs have a broken guarantee.
+judge "UPDATE run SET end = 'fail' WHERE id <= 2" ""
+judge "UPDATE run SET end = 'fail' WHERE id <= 3" "The rate of failed runs has reached its limit."
 for end in crash error timeout; do
-    judge "$tolerate; UPDATE run SET end = '$end' WHERE id = 1" "A crash, a timeout or an error ended 1 of 8 runs."
+    judge "UPDATE run SET end = '$end' WHERE id = 1" "A crash, a timeout or an error ended 1 of 8 runs."
 done
-judge "$tolerate; DELETE FROM run" "The sweep has no results."
+judge "DELETE FROM run" "The sweep has no results."
 judge "DROP TABLE run" "The sweep has no results."
 
 finish

@@ -40,6 +40,9 @@ endforeach()
 # seeds.sh also compares each summary with its own measurements.
 seeds_test(scenarios.summaries scenarios/nemesis/everything.lua 1001 1040 slow)
 seeds_test(scenarios.summaries.five_hundred_seeds scenarios/nemesis/everything.lua 1041 1540 long)
+add_test(NAME scenarios.ordinary_use
+    COMMAND replisim sweep ${PROJECT_SOURCE_DIR}/scenarios/nemesis/everything.lua --set ordinary=1 --seeds 1..40 --jobs 1)
+set_tests_properties(scenarios.ordinary_use PROPERTIES LABELS "sim;slow")
 
 # Some planted defects are visible only to the sanitizers. Every submission runs the scenarios that find them there.
 file(GLOB patches ${CMAKE_SOURCE_DIR}/tests/mutants/*.patch)
