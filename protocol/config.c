@@ -119,7 +119,8 @@ static const struct row ROWS[] = {
     ROW_BOOL("replication_enabled", is_replication_enabled, "false",
              "whether the node fetches files from peers, and hands over its own when it stops"),
     ROW_COUNT("replication_pull_workers", replication_pull_workers, "4", 4096,
-              "how many files are fetched at a time; much smaller ones may get spare workers"),
+              "how many files are fetched at a time; up to four spare workers take files that "
+              "large or slow ones hold up"),
     ROW_COUNT("replication_queue_size", replication_queue_size, "1024", 16777216,
               "how many files may wait to be fetched"),
     ROW_MS("replication_fetch_timeout_ms", replication_fetch_timeout_ns, "60000",

@@ -69,6 +69,8 @@
 /* behaviour.md 7.1 and 7.3 */
 #define RP_BACKOFF_FIRST_NS (500 * RP_NS_PER_MS)
 #define RP_BACKOFF_MAX_NS   (30 * RP_NS_PER_S)
+/* If no pull worker has become free for this long, the files of other origins get spare ones. */
+#define RP_WORKERS_STUCK_NS (5 * RP_NS_PER_S)
 /* For so long a peer at which a pull ran into a time-out is asked after all others. */
 #define RP_STALLED_NS (300 * RP_NS_PER_S)
 /* behaviour.md 9.1: for so long only its origin is expected to have a file. */

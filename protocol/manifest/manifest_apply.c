@@ -112,6 +112,39 @@ static bool may_register_merge_output(const struct manifest_change *change,
            (here == NULL || rp_merge_is_waiting(change->next, entry->path));
 }
 
+/* Returns true if the operation replaces the rows of `before` by others, instead of rewriting them. */
+static bool is_overwrite(const struct rp_command_operation *operation,
+                         const struct rp_file_entry *before)
+{
+    if (before == NULL || rp_view_equal(before->sha256, operation->entry->sha256)) {
+        return false;
+    }
+    return operation->lineage.hashes.length_bytes == 0
+               ? operation->type == RP_CMD_REGISTER_FILE
+               : rp_lineage_since(operation->lineage.hashes, before).length_bytes == 0;
+}
+
+/* behaviour.md 12.1: the sources of an overwritten merged file become plain deletions, so they stand in for nothing. */
+static int unlink_sources(struct manifest_change *change, struct rp_view output)
+{
+    const struct rp_tree_node *deleted = rp_tree_retain(change->next->deleted);
+    /* Merges before the last deletion of the path made another file. */
+    const struct rp_file_entry *former = rp_tree_find(deleted, output);
+    const uint64_t since_index = former == NULL ? 0 : former->lsn;
+    struct rp_tree_walk walk;
+    int error = 0;
+    rp_tree_walk_first(&walk, deleted);
+    for (const struct rp_file_entry *each;
+         error == 0 && (each = rp_tree_walk_next(&walk)) != NULL;) {
+        if (rp_view_equal(each->origin_node_id, output) && each->lsn > since_index) {
+            const struct rp_file_record source = {.path = each->path};
+            error = rp_state_remember(change->next, change->traits, &source, each->lsn);
+        }
+    }
+    rp_tree_release(change->next->alloc, deleted);
+    return error;
+}
+
 static int apply_register(struct manifest_change *change,
                           const struct rp_command_operation *operation)
 {
@@ -133,6 +166,9 @@ static int apply_register(struct manifest_change *change,
     }
     if (error == 0 && !is_again) {
         error = begin_merge(change, operation);
+    }
+    if (error == 0 && is_overwrite(operation, before)) {
+        error = unlink_sources(change, entry->path);
     }
     bool is_waiting = rp_merge_is_waiting(change->next, entry->path);
     struct rp_effect *effect =

@@ -205,6 +205,8 @@ struct rp_view rp_node_name(const struct rp_node *node);
 bool rp_node_is_ready(const struct rp_node *node);
 /* Returns why a node that has caught up is not ready, a constant text; NULL in any other state. */
 const char *rp_node_staleness(const struct rp_node *node);
+/* Returns true during a round of catch-up, also of a repeated one (behaviour.md 10.3). */
+bool rp_node_is_in_round(const struct rp_node *node);
 
 /* Is a query refused now, because catch-up goes on? */
 bool rp_node_is_query_gated(const struct rp_node *node);

@@ -29,7 +29,7 @@ struct rp_registrar;
 
 enum rp_registrar_event_kind {
     RP_REGISTRAR_EV_FLUSHED,        /* command_type, file */
-    RP_REGISTRAR_EV_ANSWERED,       /* ticket, error, is_proven, is_unknown_command, is_behind */
+    RP_REGISTRAR_EV_ANSWERED,       /* ticket, error, is_proven, is_unknown_command */
     RP_REGISTRAR_EV_SEEN,           /* entry: registered in the own manifest, by apply or restore */
     RP_REGISTRAR_EV_LEADER_CHANGED, /* what rests is proposed at once */
     RP_REGISTRAR_EV_TIMER,          /* the deadline passed */
@@ -66,8 +66,6 @@ struct rp_registrar_event {
     /* The leader does not take this command type (forward code invalid_command): an update is
      * proposed as a register from now on, which has the same effect. */
     bool is_unknown_command;
-    /* The node's manifest may lack committed entries, so a missing registration proves nothing. */
-    bool is_behind;
     const struct rp_file_entry *entry;
 };
 
@@ -88,6 +86,8 @@ enum rp_register_outcome {
 struct rp_registrar_action {
     enum rp_registrar_action_kind kind;
     uint64_t ticket;
+    /* The leader has confirmed an earlier proposal. Report another success only after a barrier. */
+    bool was_confirmed;
     struct rp_view command;              /* borrowed until the next call of the registrar */
     const struct rp_file_record *record; /* likewise; of a batch, its first */
     uint64_t known_index; /* with RP_ERR_FORGOTTEN: the log index at the time of the flush */

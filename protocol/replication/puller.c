@@ -38,6 +38,9 @@ static void list_insert(struct job_list *list, struct job *before, struct job *j
     RP_QUEUE_INSERT(list->first, list->last, before, job);
     job->list = list;
     list->count += 1;
+    if (list->total_count != NULL) {
+        *list->total_count += 1;
+    }
 }
 
 void rp_puller_list_append(struct job_list *list, struct job *job)
@@ -45,20 +48,13 @@ void rp_puller_list_append(struct job_list *list, struct job *job)
     list_insert(list, list->last, job);
 }
 
-/* From the end: the later a pause begins, the later it ends, but for the few that are longer. */
-void rp_puller_list_insert(struct job_list *list, struct job *job)
-{
-    struct job *before = list->last;
-    while (before != NULL && before->due_ns > job->due_ns) {
-        before = before->previous;
-    }
-    list_insert(list, before, job);
-}
-
 void rp_puller_list_remove(struct job *job)
 {
     RP_QUEUE_REMOVE(job->list->first, job->list->last, job);
     job->list->count -= 1;
+    if (job->list->total_count != NULL) {
+        *job->list->total_count -= 1;
+    }
     job->list = NULL;
 }
 
@@ -74,14 +70,43 @@ static uint32_t size_class_of(const struct rp_puller *puller, int64_t size_bytes
     return size_class;
 }
 
+/* Returns the lane of the file's origin, or NULL if memory is short. */
+static struct lane *open_lane(struct rp_puller *puller, const struct rp_file_entry *entry)
+{
+    const uint64_t origin = puller->traits->pull_queues == RP_PULL_QUEUES_BY_SIZE
+                                ? rp_table_hash(entry->origin_node_id)
+                                : 0;
+    struct lane *unused = NULL;
+    for (struct lane *lane = &puller->lane; lane != NULL; lane = lane->next) {
+        if (lane->origin == origin) {
+            return lane;
+        }
+        unused = lane->job_count == 0 ? lane : unused;
+    }
+    if (unused == NULL) {
+        unused = rp_allocate_zeroed(puller->alloc, sizeof *unused);
+        if (unused == NULL) {
+            return NULL;
+        }
+        unused->next = puller->lane.next;
+        puller->lane.next = unused;
+    }
+    unused->origin = origin;
+    return unused;
+}
+
 static struct job *job_new(struct rp_puller *puller, const struct rp_file_entry *entry,
                            enum rp_announce_source source, bool is_suspect)
 {
-    struct job *job = rp_allocate_zeroed(puller->alloc, sizeof *job);
+    struct lane *lane = open_lane(puller, entry);
+    struct job *job = lane == NULL ? NULL : rp_allocate_zeroed(puller->alloc, sizeof *job);
     if (job != NULL) {
         job->entry = rp_file_entry_retain(entry);
         job->worker = RP_PULL_NO_WORKER;
         job->size_class = size_class_of(puller, entry->size_bytes);
+        job->lane = lane;
+        lane->job_count += 1;
+        lane->queues[job->size_class].total_count = &puller->queued_count;
         job->source = source;
         job->is_suspect = is_suspect;
     }
@@ -92,6 +117,7 @@ void rp_puller_job_free(struct rp_puller *puller, struct job *job)
 {
     if (job != NULL) {
         rp_puller_job_free(puller, job->successor); /* a successor has none of its own */
+        job->lane->job_count -= 1;
         rp_file_entry_release(job->entry);
         rp_release(puller->alloc, job);
     }
@@ -295,6 +321,9 @@ int rp_puller_new(const struct rp_puller_settings *settings, const struct rp_all
     puller->rescan_deadline_ns = puller->peer_started_ns = RP_TIME_NEVER;
     puller->rescan_interval_ns = puller->traits->limits.rescan_s * RP_NS_PER_S;
     puller->ready_first = puller->ready_last = RP_PULL_NO_WORKER;
+    for (uint32_t i = 0; i < BACKOFF_STEP_COUNT; i += 1) {
+        puller->paused[i].total_count = &puller->paused_count;
+    }
     rp_table_init(&puller->in_flight, alloc);
     rp_demotions_init(&puller->demotions, alloc);
     if (make_workers(puller) != 0) {
@@ -305,7 +334,22 @@ int rp_puller_new(const struct rp_puller_settings *settings, const struct rp_all
     return 0;
 }
 
-static void free_list(struct rp_puller *puller, struct job_list *list)
+/* Iterates over the lists of jobs without a worker. Returns NULL past the last index. */
+static const struct job_list *waiting_list(const struct rp_puller *puller, size_t index)
+{
+    for (const struct lane *lane = &puller->lane; lane != NULL; lane = lane->next) {
+        if (index < SIZE_CLASS_COUNT) {
+            return &lane->queues[index];
+        }
+        index -= SIZE_CLASS_COUNT;
+    }
+    if (index > BACKOFF_STEP_COUNT) {
+        return NULL;
+    }
+    return index == 0 ? &puller->pausing : &puller->paused[index - 1];
+}
+
+static void free_list(struct rp_puller *puller, const struct job_list *list)
 {
     while (list->first != NULL) {
         struct job *job = list->first;
@@ -323,12 +367,15 @@ void rp_puller_free(struct rp_puller *puller)
         rp_puller_job_free(puller, puller->workers[i].job);
         rp_arena_clear(&puller->workers[i].arena);
     }
-    for (uint32_t i = 0; i < SIZE_CLASS_COUNT; i += 1) {
-        free_list(puller, &puller->queues[i]);
+    for (size_t i = 0; waiting_list(puller, i) != NULL; i += 1) {
+        free_list(puller, waiting_list(puller, i));
     }
-    free_list(puller, &puller->pausing);
-    free_list(puller, &puller->paused);
     free_list(puller, &puller->ended);
+    for (struct lane *lane = puller->lane.next, *next; lane != NULL; lane = next) {
+        RP_ASSERT(lane->job_count == 0);
+        next = lane->next;
+        rp_release(puller->alloc, lane);
+    }
     rp_file_entry_release(puller->lent);
     rp_table_clear(&puller->in_flight);
     rp_demotions_clear(&puller->demotions);
@@ -354,7 +401,7 @@ static void end_successor(struct rp_puller *puller, struct job *job, enum rp_pul
     }
 }
 
-static void cancel_list(struct rp_puller *puller, struct job_list *list, rp_time_ns now_ns)
+static void cancel_list(struct rp_puller *puller, const struct job_list *list, rp_time_ns now_ns)
 {
     while (list->first != NULL) {
         struct job *job = list->first;
@@ -372,11 +419,9 @@ void rp_puller_stop(struct rp_puller *puller, rp_time_ns now_ns)
     puller->is_stopped = true;
     puller->rescan_deadline_ns = RP_TIME_NEVER;
     puller->has_rescan = false;
-    for (uint32_t i = 0; i < SIZE_CLASS_COUNT; i += 1) {
-        cancel_list(puller, &puller->queues[i], now_ns);
+    for (size_t i = 0; waiting_list(puller, i) != NULL; i += 1) {
+        cancel_list(puller, waiting_list(puller, i), now_ns);
     }
-    cancel_list(puller, &puller->pausing, now_ns);
-    cancel_list(puller, &puller->paused, now_ns);
     for (uint32_t i = 0; i < puller->worker_count; i += 1) {
         struct worker *worker = &puller->workers[i];
         if (worker->state != WORKER_IDLE) {
@@ -431,9 +476,9 @@ static bool is_successor(const struct job *job, const struct rp_file_entry *entr
 }
 
 /* The new version takes the place of the older one if that is in the same queue, and otherwise goes to the end. */
-static void take_place(struct rp_puller *puller, struct job *old, struct job *fresh)
+static void take_place(struct job *old, struct job *fresh)
 {
-    struct job_list *queue = &puller->queues[fresh->size_class];
+    struct job_list *queue = &fresh->lane->queues[fresh->size_class];
     list_insert(queue, old->list == queue ? old : queue->last, fresh);
     rp_puller_list_remove(old);
 }
@@ -444,7 +489,12 @@ static enum rp_announce_result replace(struct rp_puller *puller, struct job *job
                                        rp_time_ns now_ns)
 {
     const struct job *latest = job->successor != NULL ? job->successor : job;
-    struct job *fresh = job_new(puller, entry, source, is_suspect || latest->is_suspect);
+    /* A pull between two attempts has no place in the queue that it could pass on. */
+    const bool is_refused =
+        job->is_retry && job->list != NULL && puller->queued_count >= puller->queue_max;
+    puller->has_refused |= is_refused;
+    struct job *fresh =
+        is_refused ? NULL : job_new(puller, entry, source, is_suspect || latest->is_suspect);
     if (fresh == NULL) {
         rp_puller_deleted(puller, entry->path,
                           now_ns); /* The older version is obsolete all the same. */
@@ -455,7 +505,7 @@ static enum rp_announce_result replace(struct rp_puller *puller, struct job *job
     if (worker == NULL) {
         int error = rp_table_put(&puller->in_flight, entry->path, fresh, NULL);
         RP_ASSERT(error == 0); /* replaces an equal key: needs no memory */
-        take_place(puller, job, fresh);
+        take_place(job, fresh);
         rp_puller_end_job(puller, job, RP_PULL_OBSOLETE, now_ns);
         rp_puller_employ(puller, now_ns);
     } else {
@@ -469,25 +519,50 @@ static enum rp_announce_result replace(struct rp_puller *puller, struct job *job
     return RP_ANNOUNCE_REPLACED;
 }
 
-/* A new file displaces one that failed before, or else the last one of a longer queue. A rescan finds that again. */
-static bool make_room(struct rp_puller *puller, uint32_t size_class, rp_time_ns now_ns)
+/* A rescan finds the file again. */
+static void displace(struct rp_puller *puller, struct job *job, rp_time_ns now_ns)
 {
-    struct job *job = puller->paused.last;
-    size_t longest_count = puller->queues[size_class].count + 1;
-    for (uint32_t i = 0; i < SIZE_CLASS_COUNT && puller->paused.count == 0; i += 1) {
-        if (puller->queues[i].count > longest_count) {
-            longest_count = puller->queues[i].count;
-            job = puller->queues[i].last;
-            puller->has_refused = true;
-        }
-    }
-    if (job == NULL) {
-        return false;
-    }
     rp_puller_list_remove(job);
     rp_puller_forget_in_flight(puller, job);
     rp_puller_end_job(puller, job, RP_PULL_DROPPED, now_ns);
-    return true;
+}
+
+void rp_puller_limit_retries(struct rp_puller *puller, rp_time_ns now_ns)
+{
+    if (puller->paused_count < puller->queue_max) {
+        return;
+    }
+    uint32_t step = BACKOFF_STEP_COUNT - 1;
+    while (puller->paused[step].first == NULL) {
+        RP_ASSERT(step > 0);
+        step -= 1;
+    }
+    displace(puller, puller->paused[step].first, now_ns);
+}
+
+/* A new file displaces the last one of a longer queue. */
+static bool make_room(struct rp_puller *puller, const struct rp_file_entry *entry,
+                      rp_time_ns now_ns)
+{
+    const struct lane *own = open_lane(puller, entry);
+    if (own == NULL) {
+        return false;
+    }
+    struct job *job = NULL;
+    size_t longest_count = own->queues[size_class_of(puller, entry->size_bytes)].count + 1;
+    for (const struct lane *lane = &puller->lane; lane != NULL; lane = lane->next) {
+        for (uint32_t i = 0; i < SIZE_CLASS_COUNT; i += 1) {
+            if (lane->queues[i].count > longest_count) {
+                longest_count = lane->queues[i].count;
+                job = lane->queues[i].last;
+                puller->has_refused = true;
+            }
+        }
+    }
+    if (job != NULL) {
+        displace(puller, job, now_ns);
+    }
+    return job != NULL;
 }
 
 static enum rp_announce_result enqueue(struct rp_puller *puller, const struct rp_file_entry *entry,
@@ -495,10 +570,8 @@ static enum rp_announce_result enqueue(struct rp_puller *puller, const struct rp
                                        rp_time_ns now_ns)
 {
     const bool has_backlog = now_ns < puller->backlog.end_ns;
-    const size_t depth =
-        rp_puller_waiting_count(puller) + (has_backlog ? puller->backlog.depth : 0);
-    if (depth >= puller->queue_max &&
-        !make_room(puller, size_class_of(puller, entry->size_bytes), now_ns)) {
+    const size_t depth = puller->queued_count + (has_backlog ? puller->backlog.depth : 0);
+    if (depth >= puller->queue_max && !make_room(puller, entry, now_ns)) {
         puller->has_refused = true;
         return drop(puller, now_ns);
     }
@@ -515,7 +588,7 @@ static enum rp_announce_result enqueue(struct rp_puller *puller, const struct rp
         const rp_time_ns due_ns = now_ns + puller->backlog.wait_ns;
         job->due_ns = due_ns < puller->backlog.end_ns ? due_ns : puller->backlog.end_ns;
     }
-    rp_puller_list_append(&puller->queues[job->size_class], job);
+    rp_puller_list_append(&job->lane->queues[job->size_class], job);
     puller->counters.enqueued += 1;
     rp_puller_employ(puller, now_ns);
     return RP_ANNOUNCE_QUEUED;
@@ -640,16 +713,7 @@ const struct rp_pull_counters *rp_puller_counters(struct rp_puller *puller)
 
 size_t rp_puller_queue_depth(const struct rp_puller *puller)
 {
-    size_t count = 0;
-    for (uint32_t i = 0; i < SIZE_CLASS_COUNT; i += 1) {
-        count += puller->queues[i].count;
-    }
-    return count;
-}
-
-bool rp_puller_is_full(const struct rp_puller *puller)
-{
-    return rp_puller_waiting_count(puller) >= puller->queue_max;
+    return puller->queued_count;
 }
 
 uint32_t rp_puller_worker_count(const struct rp_puller *puller)
@@ -694,10 +758,8 @@ struct rp_pull_progress rp_puller_progress(const struct rp_puller *puller, struc
             return progress;
         }
     }
-    const struct job_list *const others[] = {&puller->pausing, &puller->paused};
-    for (size_t row = 0; row < SIZE_CLASS_COUNT + 2; row += 1) {
-        const struct job_list *list =
-            row < SIZE_CLASS_COUNT ? &puller->queues[row] : others[row - SIZE_CLASS_COUNT];
+    const struct job_list *list;
+    for (size_t row = 0; (list = waiting_list(puller, row)) != NULL; row += 1) {
         for (const struct job *job = list->first; job != NULL; job = job->next) {
             if (rp_view_equal(job->entry->path, path)) {
                 return (struct rp_pull_progress){.step = job->attempt == 0 ? "queued" : "backoff",

@@ -15,8 +15,8 @@
  * gone on with. When its time has come it takes turns with the queue, and such jobs never have more
  * than half of the workers: files that cannot be had do not hold up those that can.
  *
- * Under RP_PULL_QUEUES_BY_SIZE each size class has a queue, and the classes share the workers evenly. If all workers are
- * busy with much larger files, a spare worker takes the small one (behaviour.md 7.2).
+ * Under RP_PULL_QUEUES_BY_SIZE the size classes share the workers evenly, and so do the origins within a class. A spare
+ * worker takes a file if all workers are busy with much larger ones, or are stuck on other origins (behaviour.md 7.2).
  *
  * What the node does, and when: after every call of a function that changes the puller it takes all
  * actions out (rp_puller_next), carries them out and answers by the function named with each. One
@@ -181,6 +181,10 @@ void rp_puller_resolved(struct rp_puller *puller, uint32_t worker,
                         const struct rp_pull_candidate *candidates, size_t count,
                         rp_time_ns now_ns);
 
+/* Suspends the deadline of a DO_FETCH that waits for its turn at the peer, or starts it anew. */
+void rp_puller_set_waiting(struct rp_puller *puller, uint32_t worker, bool is_waiting,
+                           rp_time_ns now_ns);
+
 /* How one try at one peer ended. */
 enum rp_pull_try {
     RP_TRY_OK, /* published */
@@ -272,10 +276,8 @@ const struct rp_pull_counters *rp_puller_counters(struct rp_puller *puller);
 const char *rp_pull_counter_name(size_t index);
 uint64_t rp_pull_counter_value(const struct rp_pull_counters *counters, size_t index);
 
-/* Without those in backoff, which make room where there is none. */
+/* Does not count the pulls that wait for their next attempt. */
 size_t rp_puller_queue_depth(const struct rp_puller *puller);
-/* Returns true if another file would be dropped, or would displace one that is between two attempts. */
-bool rp_puller_is_full(const struct rp_puller *puller);
 uint32_t rp_puller_worker_count(const struct rp_puller *puller); /* including the spare ones */
 uint32_t rp_puller_idle_count(const struct rp_puller *puller);   /* workers without a job */
 /* Queued or with a worker. */

@@ -14,11 +14,17 @@
 /* Each spare worker has a file at least two classes below those of all earlier workers, so this many suffice. */
 #define SPARE_WORKER_COUNT ((SIZE_CLASS_COUNT - 1) / 2)
 
+/* The pause between attempts has this many different lengths. */
+#define BACKOFF_STEP_COUNT 7u
+_Static_assert(RP_BACKOFF_FIRST_NS << (BACKOFF_STEP_COUNT - 1) >= RP_BACKOFF_MAX_NS,
+               "the last step is the longest pause");
+
 /* One accepted announcement, until its DO_END was taken out. */
 struct job {
     struct job *next, *previous;       /* in `list` */
     struct job_list *list;             /* NULL: with a worker, or a successor */
     const struct rp_file_entry *entry; /* owned reference */
+    struct lane *lane;                 /* borrowed from the puller */
     struct job *successor;             /* owned: a newer version that waits for this one to end */
     uint32_t worker;                   /* RP_PULL_NO_WORKER while queued */
     uint32_t left_worker;              /* whose it was before its last pause */
@@ -36,6 +42,17 @@ struct job {
 struct job_list {
     struct job *first, *last;
     size_t count;
+    size_t *total_count; /* of this list and its siblings; may be NULL */
+};
+
+/* The queues for the files of one origin. A file usually has no other source while that peer is slow. */
+struct lane {
+    struct lane *next; /* owned */
+    uint64_t origin;   /* a hash of its node id */
+    uint64_t turn;     /* when the lane last got a worker */
+    size_t job_count;  /* in any state; a lane without jobs is free for another origin */
+    uint32_t busy_count;
+    struct job_list queues[SIZE_CLASS_COUNT];
 };
 
 enum worker_state {
@@ -75,10 +92,13 @@ struct rp_puller {
     size_t queue_max;
     rp_time_ns fetch_timeout_ns;
     bool is_started, is_stopped;
-    struct job_list queues[SIZE_CLASS_COUNT];
+    struct lane lane; /* the first one; Arc's releases use no other */
+    size_t queued_count, paused_count;
+    rp_time_ns taken_ns; /* when a worker other than a spare one last took a job */
     uint64_t turns[SIZE_CLASS_COUNT], turn_count; /* when each class last got a worker */
     struct job_list pausing;                      /* the node has not been told yet */
-    struct job_list paused;                       /* by due_ns */
+    struct job_list
+        paused[BACKOFF_STEP_COUNT]; /* by the length of the pause, so each is sorted by due_ns */
     struct job_list ended;
     struct rp_pull_backlog backlog;
     bool was_retry;            /* the last job that a worker took */
@@ -103,8 +123,6 @@ struct rp_puller {
 /* ---- puller.c ---- */
 
 void rp_puller_list_append(struct job_list *list, struct job *job);
-/* By due_ns; equals in the order that they came. */
-void rp_puller_list_insert(struct job_list *list, struct job *job);
 void rp_puller_list_remove(struct job *job);
 void rp_puller_job_free(struct rp_puller *puller, struct job *job);
 void rp_puller_end_job(struct rp_puller *puller, struct job *job, enum rp_pull_outcome outcome,
@@ -113,6 +131,8 @@ void rp_puller_forget_in_flight(struct rp_puller *puller, struct job *job);
 void rp_puller_begin_rescan(struct rp_puller *puller);
 #define rp_puller_begin_rescan(puller)                                                             \
     (RP_DECIDE((puller)->observer, .text = "begins a rescan"), rp_puller_begin_rescan(puller))
+/* Drops the paused job that has failed most often, if as many are paused as the queue could hold. */
+void rp_puller_limit_retries(struct rp_puller *puller, rp_time_ns now_ns);
 /* After jobs left the queue: files that it refused may have room now. */
 void rp_puller_note_room(struct rp_puller *puller, rp_time_ns now_ns);
 

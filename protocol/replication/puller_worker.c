@@ -99,7 +99,7 @@ static void begin_attempt(struct rp_puller *puller, struct worker *worker, rp_ti
 
 size_t rp_puller_waiting_count(const struct rp_puller *puller)
 {
-    return rp_puller_queue_depth(puller) + puller->pausing.count + puller->paused.count;
+    return rp_puller_queue_depth(puller) + puller->pausing.count + puller->paused_count;
 }
 
 /* The load counts the jobs of the busy workers. */
@@ -108,9 +108,14 @@ struct load {
     uint32_t class_end; /* only the size classes below this one may get a worker */
 };
 
+static bool are_all_busy(const struct rp_puller *puller)
+{
+    return puller->busy_count >= puller->worker_count - puller->spare_count;
+}
+
 static struct load load_of(const struct rp_puller *puller)
 {
-    const bool is_full = puller->busy_count >= puller->worker_count - puller->spare_count;
+    const bool is_full = are_all_busy(puller);
     struct load load = {.class_end = SIZE_CLASS_COUNT};
     for (uint32_t i = 0; i < puller->busy_end && load.class_end > 0; i += 1) {
         const struct job *job = puller->workers[i].job;
@@ -125,11 +130,56 @@ static struct load load_of(const struct rp_puller *puller)
     return load;
 }
 
+static struct job *first_retry(const struct rp_puller *puller)
+{
+    struct job *first = NULL;
+    for (uint32_t i = 0; puller->paused_count > 0 && i < BACKOFF_STEP_COUNT; i += 1) {
+        struct job *head = puller->paused[i].first;
+        if (head != NULL && (first == NULL || head->due_ns < first->due_ns)) {
+            first = head;
+        }
+    }
+    return first;
+}
+
+/* Returns the first job in this size class of the origin with the fewest workers, and among equals of the one that has
+ * waited longest. Returns NULL if the class has none. */
+static struct job *first_of_class(const struct rp_puller *puller, uint32_t size_class)
+{
+    const struct lane *best = &puller->lane;
+    for (const struct lane *lane = best->next; lane != NULL; lane = lane->next) {
+        const bool is_before = lane->busy_count == best->busy_count
+                                   ? lane->turn < best->turn
+                                   : lane->busy_count < best->busy_count;
+        if (lane->queues[size_class].count > 0 &&
+            (best->queues[size_class].count == 0 || is_before)) {
+            best = lane;
+        }
+    }
+    return best->queues[size_class].first;
+}
+
+/* Returns the smallest queued job whose origin has no worker, if a spare worker is free. */
+static struct job *first_unserved(const struct rp_puller *puller)
+{
+    if (puller->queued_count == 0 || puller->lane.next == NULL || !are_all_busy(puller) ||
+        puller->busy_count == puller->worker_count) {
+        return NULL;
+    }
+    for (uint32_t i = 0; i < SIZE_CLASS_COUNT; i += 1) {
+        struct job *head = first_of_class(puller, i);
+        if (head != NULL && head->lane->busy_count == 0) {
+            return head;
+        }
+    }
+    return NULL;
+}
+
 /* Jobs that failed before never have more than half of the workers: most of them will fail again, and
  * take their time. */
 static bool has_place_for_retry(const struct rp_puller *puller, struct load load)
 {
-    return puller->paused.first->size_class < load.class_end &&
+    return first_retry(puller)->size_class < load.class_end &&
            load.retry_count < (puller->worker_count - puller->spare_count + 1) / 2;
 }
 
@@ -139,15 +189,18 @@ static struct job *next_job(const struct rp_puller *puller, rp_time_ns now_ns)
 {
     const struct load load = load_of(puller);
     const uint32_t *counts = load.first_attempt_counts;
-    struct job *retry = puller->paused.first, *first = NULL;
-    for (uint32_t i = 0, best = 0; i < load.class_end; i += 1) {
-        struct job *head = puller->queues[i].first;
+    struct job *retry = first_retry(puller), *first = NULL;
+    for (uint32_t i = 0, best = 0; puller->queued_count > 0 && i < load.class_end; i += 1) {
+        struct job *head = first_of_class(puller, i);
         if (head != NULL && head->due_ns <= now_ns &&
             (first == NULL || counts[i] < counts[best] ||
              (counts[i] == counts[best] && puller->turns[i] < puller->turns[best]))) {
             first = head;
             best = i;
         }
+    }
+    if (first == NULL && now_ns >= puller->taken_ns + RP_WORKERS_STUCK_NS) {
+        first = first_unserved(puller);
     }
     if (retry == NULL || retry->due_ns > now_ns || !has_place_for_retry(puller, load)) {
         return first;
@@ -159,12 +212,16 @@ static void take_job(struct rp_puller *puller, uint32_t index, struct job *job, 
 {
     struct worker *worker = &puller->workers[index];
     rp_puller_list_remove(job);
-    RP_DECIDE_IF(puller->observer, puller->busy_count >= puller->worker_count - puller->spare_count,
-                 .text =
-                     "gives $file a spare worker, because only much larger files are being pulled",
-                 .path = job->entry->path);
+    RP_DECIDE_IF(
+        puller->observer, are_all_busy(puller),
+        .text =
+            "gives $file a spare worker, because only much larger or slow files are being pulled",
+        .path = job->entry->path);
+    puller->taken_ns = are_all_busy(puller) ? puller->taken_ns : now_ns;
+    job->lane->busy_count += 1;
     if (!job->is_retry) {
         puller->turns[job->size_class] = ++puller->turn_count;
+        job->lane->turn = puller->turn_count;
     }
     puller->was_retry = job->is_retry;
     job->worker = index;
@@ -202,7 +259,7 @@ static void promote_successor(struct rp_puller *puller, struct job *successor, u
 {
     int error = rp_table_put(&puller->in_flight, successor->entry->path, successor, NULL);
     RP_ASSERT(error == 0); /* replaces an equal key: needs no memory */
-    rp_puller_list_append(&puller->queues[successor->size_class], successor);
+    rp_puller_list_append(&successor->lane->queues[successor->size_class], successor);
     if (puller->traits->dedup == RP_DEDUP_SUCCESSOR) {
         take_job(puller, index, successor, now_ns);
     }
@@ -210,6 +267,7 @@ static void promote_successor(struct rp_puller *puller, struct job *successor, u
 
 static void dismiss(struct rp_puller *puller, struct worker *worker)
 {
+    worker->job->lane->busy_count -= 1;
     worker->job = NULL;
     worker->state = WORKER_IDLE;
     worker->deadline_ns = RP_TIME_NEVER;
@@ -256,6 +314,10 @@ static void pause_job(struct rp_puller *puller, struct worker *worker, rp_time_n
 {
     struct job *job = worker->job;
     dismiss(puller, worker);
+    /* Writes must not pile up retries without a limit. A rescan would displace the same files each time. */
+    if (job->source == RP_ANNOUNCE_APPLIED && !job->is_retry) {
+        rp_puller_limit_retries(puller, now_ns);
+    }
     job->left_worker = job->worker;
     job->worker = RP_PULL_NO_WORKER;
     job->is_retry = true;
@@ -338,7 +400,8 @@ static void give_pause(struct rp_puller *puller, struct rp_pull_action *action)
 {
     struct job *job = puller->pausing.first;
     rp_puller_list_remove(job);
-    rp_puller_list_insert(&puller->paused, job);
+    const uint32_t step = job->attempt < BACKOFF_STEP_COUNT ? job->attempt : BACKOFF_STEP_COUNT;
+    rp_puller_list_append(&puller->paused[step - 1], job);
     action->kind = RP_PULL_DO_PAUSE;
     action->worker = job->left_worker;
     action->entry = puller->lent = rp_file_entry_retain(job->entry);
@@ -479,6 +542,14 @@ static void try_candidate(struct rp_puller *puller, struct worker *worker, rp_ti
 #define try_candidate(puller, worker, ...)                                                         \
     (RP_DECIDE((puller)->observer, .explains = RP_SEE_DIAL, .path = (worker)->job->entry->path),   \
      try_candidate(puller, worker, __VA_ARGS__))
+
+void rp_puller_set_waiting(struct rp_puller *puller, uint32_t index, bool is_waiting,
+                           rp_time_ns now_ns)
+{
+    RP_ASSERT(index < puller->worker_count && puller->workers[index].state == WORKER_FETCHING);
+    puller->workers[index].deadline_ns =
+        is_waiting ? RP_TIME_NEVER : rp_time_add(now_ns, try_timeout(puller));
+}
 
 static void found_no_peers(struct rp_puller *puller, struct worker *worker, rp_time_ns now_ns)
 {
@@ -646,11 +717,15 @@ rp_time_ns rp_puller_deadline(const struct rp_puller *puller)
             earliest = puller->workers[i].deadline_ns;
         }
     }
-    const struct job *retry = puller->paused.first;
+    const struct job *retry = first_retry(puller);
     if (retry != NULL && retry->due_ns < earliest && has_place_for_retry(puller, load_of(puller))) {
         earliest = retry->due_ns;
     }
-    const struct job *first = puller->queues[0].first; /* Only Arc's releases have a backlog. */
+    if (puller->taken_ns + RP_WORKERS_STUCK_NS < earliest && first_unserved(puller) != NULL) {
+        earliest = puller->taken_ns + RP_WORKERS_STUCK_NS;
+    }
+    const struct job *first =
+        puller->lane.queues[0].first; /* Only Arc's releases have a backlog. */
     if (first != NULL && first->due_ns != 0 && first->due_ns < earliest &&
         puller->busy_count < puller->worker_count) {
         earliest = first->due_ns;

@@ -91,7 +91,8 @@ bool rp_readiness_asks_for_vote(const struct rp_readiness *readiness);
 void rp_readiness_vote_settled(struct rp_readiness *readiness);
 /* Returns true if barrier, vote and walk are done, and each required file is present or given up. */
 bool rp_readiness_is_round_over(const struct rp_readiness *readiness);
-/* While the node is behind, the end of a round does not end catch-up (RP_READY_BARRIER_SETTLED only). */
+/* While the node is behind, the end of a round does not end catch-up, and a node that has caught up before is
+ * stale (RP_READY_BARRIER_SETTLED only). */
 void rp_readiness_set_behind(struct rp_readiness *readiness, bool is_behind);
 
 /* ---- Staleness (RP_READY_BARRIER_SETTLED only) ---- */

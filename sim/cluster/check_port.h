@@ -109,6 +109,7 @@ struct sim_check_port {
 
     /* ---- Network and memory (port_watch.c) ---- */
     void (*conn_opened)(struct check_pod *pod, uint64_t conn, bool is_inbound);
+    void (*conn_established)(struct check_pod *pod, uint64_t conn); /* a dial has succeeded */
     /* The node receives bytes, and processes them until call_ends. */
     void (*call_begins)(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes);
     void (*call_ends)(struct check_pod *pod);

@@ -190,6 +190,8 @@ static void on_connected(void *context, rp_conn conn, int error)
     struct sim_port_watch *watch = context;
     if (error != 0) {
         watch->check->conn_closed(watch->pod, conn, false);
+    } else {
+        watch->check->conn_established(watch->pod, conn);
     }
     watch->node_events.connected(watch->node_events.context, conn, error);
 }

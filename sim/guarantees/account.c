@@ -111,6 +111,7 @@ bool sim_account_is_owed(const struct sim_account_write *write)
      * lost to another change is not repeated when that change is undone. */
     const struct sim_account_file *base = base_of(write->origin);
     return write->is_acknowledged && sim_account_is_pending(write->origin) &&
+           (!base->is_blind_rewrite || base->listed_ns != 0) &&
            base->sent_ns <= write->origin->sent_ns &&
            (base == write->origin || base->relisted_ns <= write->origin->sent_ns);
 }

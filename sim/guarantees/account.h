@@ -61,6 +61,8 @@ struct sim_account_file {
     rp_time_ns listed_ns;   /* when it was last registered; 0 if it never was */
     rp_time_ns relisted_ns; /* when it last returned to the list; 0 if it never did */
     bool is_outdated;       /* a client has rewritten it, or has used its path for another file */
+    bool
+        is_blind_rewrite; /* it has read a damaged copy, so it counts as a flush that may be refused */
     uint32_t copy_count, word_count;
     uint64_t *volume_bits;
     struct sim_account_removal removal; /* the latest one */
@@ -114,7 +116,7 @@ struct sim_account_path *sim_account_path(struct sim_account *account, size_t nu
 /* ---- Clients ---------------------------------------------------------------------------------- */
 
 /* Records a new file that a node was asked to store. Without sources it is a flush, and with one source of its own path
- * it is a rewrite. The function reads `path`, `handle`, `size_bytes`, `sent_ns` and the sources. */
+ * it is a rewrite. The function reads `path`, `handle`, `size_bytes`, `sent_ns`, `is_blind_rewrite` and the sources. */
 struct sim_account_file *sim_account_send(struct sim_account *account,
                                           const struct sim_account_file *request);
 /* Records that the same bytes were sent for the same path again. A signed request may take effect only once. */

@@ -314,21 +314,36 @@ static bool has_reachable_copy(const struct sim_probed_cluster *cluster,
     return holder != NULL;
 }
 
-/* Returns true if the node has stored a client's change of the write's path, which is not registered. If it overlapped
+/* Returns true if the node has stored a client's change of the file's path, which is not registered. If it overlapped
  * the registered change, either may still win, so the node must not overwrite it. */
-static bool is_contested(const struct sim_probed_node *node, const struct sim_account_write *write)
+static bool is_overwritten(const struct sim_probed_node *node, const struct sim_account_file *held)
 {
-    const struct sim_account_file *listed = sim_account_listed_holder(write);
-    const struct sim_account_file *file = listed == NULL ? NULL : listed->path->files;
+    const struct sim_account_file *file = held->path->files;
     while (file != NULL && !sim_account_is_stored(file, node->volume)) {
         file = file->next;
     }
-    if (file == NULL || file == listed) {
+    if (file == NULL || file == held) {
         return false;
     }
     return file->kind == SIM_ACCOUNT_FLUSH
                ? file->pending_count > 0
                : file->kind == SIM_ACCOUNT_REWRITE && file->listed_ns == 0;
+}
+
+/* Judges the file that was listed at `due_ns`, and the later ones, of which the node need not know yet. */
+static bool is_contested(const struct sim_probed_node *node, const struct sim_account_write *write,
+                         rp_time_ns due_ns)
+{
+    for (const struct sim_account_holder *each = write->holders; each != NULL; each = each->older) {
+        const rp_time_ns listed_ns = each->file->listed_ns;
+        if (listed_ns != 0 && is_overwritten(node, each->file)) {
+            return true;
+        }
+        if (listed_ns != 0 && listed_ns <= due_ns) {
+            break;
+        }
+    }
+    return false;
 }
 
 enum sim_start sim_guarantees_judge_start(const struct sim_probed_cluster *cluster,
@@ -348,7 +363,8 @@ enum sim_start sim_guarantees_judge_start(const struct sim_probed_cluster *clust
     const struct sim_account_write *write;
     (void)query_node(cluster, node);
     for (size_t index = 0; (write = write_at(cluster, index)) != NULL; index += 1) {
-        if (write->answer_count == 1 || !is_settled(write, due_ns) || is_contested(node, write)) {
+        if (write->answer_count == 1 || !is_settled(write, due_ns) ||
+            is_contested(node, write, due_ns)) {
             continue;
         }
         if (write->answer_count == 0 &&

@@ -135,7 +135,8 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "callbacks nor memory.",
     [SIM_PROP_NO_STARVATION] =
         "A queued file may wait for the downloads that were already queued or running, and be "
-        "overtaken by one more for each worker. For `current` this holds within each size class "
+        "overtaken by one more for each worker. For `current` this holds within each origin and "
+        "size class "
         "(7.2). In addition, the classes must get workers in turn, a file must not wait while all "
         "running downloads are at least two classes larger, and a long, full queue must make room "
         "for a file of another class.",
@@ -153,7 +154,9 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
     [SIM_PROP_STAYS_READY] =
         "A ready node may become unready if it has no room for a file that replaces others, or if "
         "its disk was ever full and such a file is missing. It also may while a leader contradicts "
-        "its log, if a volume was restored or the cluster has Arc nodes.\nWith `max_staleness`, a "
+        "its log, if a volume was restored or the cluster has Arc nodes. And it may if its "
+        "manifest has forgotten deletions that it never applied, or any while a merged or replaced "
+        "file is missing (1.7).\nWith `max_staleness`, a "
         "node may become unready if for that long it has lacked a file, or a fault has kept it "
         "from the leader, the log or its disk. Verifying files can justify that too, in a scrub or "
         "after a start without catch-up. If `max_staleness` is at most 10 s or the disk is full, "

@@ -36,6 +36,7 @@ struct node_deletes {
     struct rp_table outdated;   /* path -> owned entry with that path: rp_node_has_outdated */
     bool is_any_outdated;       /* `outdated` lacks a path because memory was short */
     size_t count, standing_count;
+    uint64_t merge_index; /* at most that of the oldest remembered merge among these deletions */
     struct delete_worker workers[RP_DELETE_WORKERS];
     struct queued_delete *queue, **queue_end;
     size_t queue_count;
@@ -86,7 +87,9 @@ static bool may_hold_other_rows(const struct rp_node *node, struct rp_view path,
                            node_is_manifest_current(node) &&
                            node->file_facts[NODE_FILE_IS_OUTPUT](node, path);
     return rp_manifest_is_waiting(node->manifest, path) ||
-           (is_output && (replaced == NULL || !node_file_is_here(node, replaced))) ||
+           (is_output &&
+            (replaced == NULL || (!node_file_is_here(node, replaced) &&
+                                  !rp_manifest_has_replaced_any(node->manifest, path)))) ||
            (replaced == NULL && node->file_facts[NODE_FILE_IS_NEWER](node, path) &&
             rp_manifest_has_replaced_any(node->manifest, path));
 }
@@ -105,6 +108,8 @@ static bool may_be_reused(const struct rp_node *node, const struct rp_file_entry
            rp_manifest_forgotten_index(node->manifest) != 0 && node_is_manifest_current(node);
 }
 
+static void release_group(struct rp_node *node, struct rp_view path, rp_time_ns delay_ns);
+
 /* A snapshot may show an output that never waited. */
 void node_delete_registered(struct rp_node *node, const struct rp_file_entry *entry,
                             const struct rp_file_entry *replaced)
@@ -115,6 +120,9 @@ void node_delete_registered(struct rp_node *node, const struct rp_file_entry *en
     node_delete_cancel(node, entry->path); /* the copy may have the same bytes */
     if (node_file_is_here(node, entry)) {
         node_delete_arrived(node, entry->path);
+    } else if (replaced != NULL) {
+        release_group(node, entry->path,
+                      RP_DELETE_GRACE_NS); /* They cannot stand in for a flush. */
     }
 }
 
@@ -128,6 +136,7 @@ struct node_delete {
     const struct rp_file_entry
         *record;             /* owned reference to the manifest's record of the deletion, or NULL */
     bool is_replaced;        /* a newer version took the place of the copy */
+    bool is_forgotten;       /* node_delete_poll_forgotten_merge has judged it */
     uint64_t replayed_index; /* of a deletion that was taken while the node started, or 0 */
     struct node_delete *previous, *next;
     struct rp_multimap_link by_path;
@@ -337,6 +346,34 @@ static struct rp_view missing_output_of(const struct node_delete *deletion)
     return rp_readiness_is_evicting(node->readiness, merged) ? rp_view_make(NULL, 0) : merged;
 }
 
+static void note_merge(struct node_deletes *deletes, const struct rp_file_entry *record)
+{
+    if (record != NULL && record->origin_node_id.length_bytes > 0 &&
+        record->lsn < deletes->merge_index) {
+        deletes->merge_index = record->lsn;
+    }
+}
+
+bool node_delete_poll_forgotten_merge(struct rp_node *node)
+{
+    struct node_deletes *deletes = node->deletes;
+    const uint64_t forgotten_index = rp_manifest_forgotten_index(node->manifest);
+    if (forgotten_index < deletes->merge_index) {
+        return false;
+    }
+    bool is_found = false;
+    deletes->merge_index = UINT64_MAX;
+    for (struct node_delete *each = deletes->first; each != NULL; each = each->next) {
+        if (each->record != NULL && each->record->lsn > forgotten_index) {
+            note_merge(deletes, each->record);
+        } else if (each->record != NULL && !each->is_forgotten) {
+            each->is_forgotten = true;
+            is_found |= missing_output_of(each).length_bytes > 0;
+        }
+    }
+    return is_found;
+}
+
 static void on_grace(void *context)
 {
     struct node_delete *deletion = context;
@@ -386,6 +423,7 @@ static void take_with_grace(struct rp_node *node, const struct rp_file_entry *en
     if (!node->deletes->has_replayed && !rp_readiness_has_barrier(node->readiness)) {
         deletion->replayed_index = rp_manifest_deletion(node->manifest, entry->path);
     }
+    note_merge(node->deletes, deletion->record);
     node_call_init(&deletion->call, node, deletion);
     node_timer_init(&deletion->timer, on_grace, deletion);
     RP_LIST_ADD(node->deletes->first, deletion);

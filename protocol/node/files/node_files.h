@@ -91,6 +91,8 @@ void node_delete_registered(struct rp_node *node, const struct rp_file_entry *en
                             const struct rp_file_entry *replaced);
 /* Keeps queries from reading other bytes under the name of this entry, until the file is here. */
 void node_delete_doubt(struct rp_node *node, const struct rp_file_entry *entry);
+/* Returns true once if the manifest has forgotten a merge whose output is missing, so that queries skip its sources. */
+bool node_delete_poll_forgotten_merge(struct rp_node *node);
 void node_delete_stop(struct rp_node *node);
 bool node_delete_is_idle(const struct rp_node *node);
 /* Reports that this file is on disk and verified, or no longer needed. Merge sources kept for it may be removed. */

@@ -178,6 +178,7 @@ static void list_verified_files(struct rp_node *node, const struct rp_heartbeat 
     rp_time_ns since_ns = now_ns > question->stopping_ns ? now_ns - question->stopping_ns : 0;
     if (question->verify_count > 0) {
         clear_verify_queue(vouch);
+        node_pull_restart_buffered(node, question->node_id, since_ns);
     }
     if (vouch->queue == NULL) {
         vouch->queue = rp_allocate(node->ports.alloc, RP_LACKING_MAX * sizeof(void *));

@@ -258,11 +258,10 @@ static bool may_hold_second_copy(void *owner, const struct rp_peer *peer)
             (pulls->room_step == 1 || rp_view_compare(peer->id, node_id(node)) > 0));
 }
 
-/* Step 0 verifies a copy of the file, step 1 looks for a second one, and each further step for a stand-in. */
+/* Step 0 verifies a copy of the file, step 1 a second one, and each further step a stand-in. */
 static void ask_step(struct rp_node *node, size_t step, const struct rp_file_entry *entry)
 {
     node->pulls->room_step = step;
-    node->pulls->room_ask.is_verifying = step == 0;
     node_ask_begin(&node->pulls->room_ask, entry);
 }
 
@@ -334,6 +333,7 @@ void node_room_init(struct rp_node *node)
 {
     node_call_init(&node->pulls->room_call, node, node);
     node_ask_init(&node->pulls->room_ask, node, on_answered, node);
+    node->pulls->room_ask.is_verifying = true;
     node->pulls->room_ask.may_ask = may_hold_second_copy;
 }
 

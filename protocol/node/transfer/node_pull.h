@@ -11,6 +11,9 @@ extern const struct node_part NODE_PULL_PART;
 void node_pull_run(struct rp_node *node); /* carries out the puller's actions */
 void node_pull_stop(struct rp_node *node);
 bool node_pull_is_idle(const struct rp_node *node);
+/* Breaks off slow fetches that began before the peer's stop and may lie whole in its send buffers, where it can no longer
+ * choose among them (behaviour.md 13.4). Their pulls resume. */
+void node_pull_restart_buffered(struct rp_node *node, struct rp_view peer_id, rp_time_ns stop_ns);
 /* Returns the puller. A caller that changes it must call node_settle or node_kick afterwards. */
 struct rp_puller *node_puller(const struct rp_node *node);
 

@@ -20,6 +20,7 @@ enum node_worker_state {
     NODE_WORKER_IDLE,
     NODE_WORKER_CHECKING,
     NODE_WORKER_RESOLVING, /* waits for answers to greetings */
+    NODE_WORKER_WAITING,   /* the peer has reached its limit of fetches */
     NODE_WORKER_PREPARING, /* a stored prefix is hashed, the staging opens */
     NODE_WORKER_FETCHING,  /* the transfer runs */
     NODE_WORKER_ENDING,    /* the verdict is in; what was staged goes first */
@@ -69,9 +70,10 @@ struct node_worker {
     enum rp_pull_try verdict;
     bool is_body_begun;
     bool is_cancelled;
-    bool has_io_error; /* the last write failed, and not for lack of space */
-    bool is_yielding;  /* see node_try_yield */
-    bool has_run_out;  /* set by the transfer: its time was over */
+    bool has_io_error;  /* the last write failed, and not for lack of space */
+    bool is_yielding;   /* see node_try_yield */
+    bool is_restarting; /* see node_pull_restart_buffered */
+    bool has_run_out;   /* set by the transfer: its time was over */
 
     struct rp_timer watch_timer; /* the peer has left or joined again: does it go on sending? */
     uint64_t watched_bytes;      /* that had come by then */
@@ -110,10 +112,10 @@ struct node_pulls {
     uint32_t worker_count;
     const struct node_transfer_ops *transfer; /* constant memory, or a test's */
     struct rp_timer timer;
-    struct rp_timer resolve_timer; /* armed while workers wait for greetings or a crowded peer */
+    struct rp_timer resolve_timer; /* armed while workers wait for greetings */
     size_t greeting_count;
-    size_t fetch_limit;  /* no attempt begins at a peer with this many fetches; 0: no limit */
-    rp_time_ns probe_ns; /* until then, no peer is asked on the chance that it has the file */
+    uint32_t waiting_count; /* workers in NODE_WORKER_WAITING */
+    rp_time_ns probe_ns;    /* until then, no peer is asked on the chance that it has the file */
     const struct rp_peer **peers;         /* scratch, RP_PEER_COUNT_MAX */
     struct rp_pull_candidate *candidates; /* scratch, as many */
 
@@ -145,6 +147,11 @@ bool node_source_is_responsive(const struct rp_peer *peer, rp_time_ns now_ns);
 void node_source_rank(const struct node_worker *worker, size_t count);
 /* Counts the beginning or the end of the worker's try. */
 void node_source_count(const struct node_worker *worker, bool is_beginning);
+/* Adjusts the peer's limit of fetches to the bytes that the worker's fetch has delivered. */
+void node_source_adjust_limit(const struct node_worker *worker, struct rp_peer_source *source,
+                              bool has_timed_out);
+/* Returns the waiting worker that may fetch next, or NULL. */
+struct node_worker *node_source_next_turn(const struct rp_node *node);
 /* Records the end of the worker's fetch. */
 void node_source_measure(const struct node_worker *worker, struct rp_peer_source *source,
                          enum rp_fetch_outcome outcome);
@@ -165,6 +172,7 @@ struct rp_hash *node_worker_swap_hash(struct node_worker *worker, struct rp_hash
 bool node_try_is_unlisted(const struct rp_node *node, const struct rp_file_entry *entry);
 /* The puller's answer comes from here, soon or later. */
 void node_try_begin(struct node_worker *worker, const struct rp_pull_action *action);
+void node_try_start(struct node_worker *worker);     /* ends its wait for the peer */
 void node_worker_cancel(struct node_worker *worker); /* cancels its check or its try */
 /* Breaks the try off and discards what it has staged, because a flush needs the space. */
 void node_try_yield(struct node_worker *worker);

@@ -99,6 +99,51 @@ void node_source_count(const struct node_worker *worker, bool is_beginning)
     }
 }
 
+/* ---- The limit of concurrent fetches (behaviour.md 7.3) ---- */
+
+#define FETCH_LIMIT_MIN 2u
+/* After this wait a fetch ignores the limit, because a later candidate may have the file. */
+#define TURN_WAIT_MAX_NS (60 * RP_NS_PER_S)
+
+void node_source_adjust_limit(const struct node_worker *worker, struct rp_peer_source *source,
+                              bool has_timed_out)
+{
+    if (worker->node->traits->source_choice != RP_SOURCE_FASTEST_FIRST) {
+        return;
+    }
+    if (!has_timed_out || worker->sunk_bytes >= SAMPLE_BYTES_MIN) {
+        const bool is_limited =
+            source->fetch_limit != 0 && source->fetch_limit < worker->node->pulls->worker_count;
+        source->fetch_limit = is_limited ? source->fetch_limit + 1 : 0;
+    } else if (worker->began_ns >= source->halved_ns) { /* Fetches that fail together count once. */
+        const uint32_t half = source->fetch_count / 2;
+        source->fetch_limit = half < FETCH_LIMIT_MIN ? FETCH_LIMIT_MIN : half;
+        source->halved_ns = node_now(worker->node);
+    }
+}
+
+struct node_worker *node_source_next_turn(const struct rp_node *node)
+{
+    const struct node_pulls *pulls = node->pulls;
+    struct node_worker *next = NULL;
+    for (uint32_t row = 0; pulls->waiting_count > 0 && row < pulls->worker_count; row += 1) {
+        struct node_worker *worker = &pulls->workers[row];
+        if (worker->state != NODE_WORKER_WAITING ||
+            (next != NULL && next->began_ns <= worker->began_ns)) {
+            continue;
+        }
+        const struct rp_peer_source *source = rp_peers_source(node->peers, node_try_peer(worker));
+        if (source == NULL || source->fetch_limit == 0 ||
+            source->fetch_count < source->fetch_limit ||
+            node_now(node) - worker->began_ns >= TURN_WAIT_MAX_NS) {
+            next = worker;
+        }
+    }
+    return next;
+}
+
+/* ---- Speed ---- */
+
 void node_source_measure(const struct node_worker *worker, struct rp_peer_source *source,
                          enum rp_fetch_outcome outcome)
 {

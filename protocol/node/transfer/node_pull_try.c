@@ -334,7 +334,8 @@ static void on_watch_timer(void *context)
     if (worker->state != NODE_WORKER_FETCHING) {
         return;
     }
-    if (worker->progress.faster_peer != 0 || worker->sunk_bytes == worker->watched_bytes) {
+    if (worker->progress.faster_peer != 0 || worker->is_restarting ||
+        worker->sunk_bytes == worker->watched_bytes) {
         node_fetch_break(&worker->fetch);
         node_work(worker->node);
     } else {
@@ -413,7 +414,7 @@ static void on_prefix(void *owner, enum node_prefix_verdict verdict)
 
 void node_try_begin(struct node_worker *worker, const struct rp_pull_action *action)
 {
-    worker->state = NODE_WORKER_PREPARING;
+    worker->state = NODE_WORKER_WAITING;
     worker->entry = rp_file_entry_retain(action->entry);
     worker->attempt = action->attempt;
     worker->candidate = action->candidate;
@@ -423,13 +424,35 @@ void node_try_begin(struct node_worker *worker, const struct rp_pull_action *act
     worker->class = RP_FETCH_CLASS_CANCELLED;
     worker->is_body_begun = false;
     worker->is_cancelled = false;
-    worker->has_run_out = false;
+    worker->has_run_out = worker->is_restarting = false;
     worker->progress.faster_peer = 0;
     struct rp_view peer_id = action->candidate.node_id;
     worker->peer_id_bytes = peer_id.length_bytes < sizeof worker->peer_id ? peer_id.length_bytes
                                                                           : sizeof worker->peer_id;
     rp_view_copy(worker->peer_id, rp_view_make(peer_id.bytes, worker->peer_id_bytes));
+    struct rp_node *node = worker->node;
+    const struct rp_peer_source *source = rp_peers_source(node->peers, node_try_peer(worker));
+    worker->began_ns = node_now(node);
+    node->pulls->waiting_count += 1;
+    if (source == NULL || source->fetch_limit == 0) {
+        node_try_start(worker);
+    } else {
+        rp_puller_set_waiting(node->pulls->puller, worker->index, true, worker->began_ns);
+    }
+}
+
+static void end_wait(struct node_worker *worker)
+{
+    RP_ASSERT(worker->state == NODE_WORKER_WAITING);
+    worker->state = NODE_WORKER_PREPARING;
+    worker->node->pulls->waiting_count -= 1;
     node_source_count(worker, true);
+}
+
+void node_try_start(struct node_worker *worker)
+{
+    const struct rp_view peer_id = worker->candidate.node_id;
+    end_wait(worker);
     if (worker->resume != RP_RESUME_NEVER && worker->resume != RP_RESUME_SAME_PEER) {
         node_prefix_begin(&worker->prefix, worker->entry, worker->resume == RP_RESUME_PART);
         return;
@@ -446,6 +469,11 @@ void node_worker_cancel(struct node_worker *worker)
 {
     switch (worker->state) {
     case NODE_WORKER_CHECKING: node_check_cancel(&worker->check); break;
+    case NODE_WORKER_WAITING:
+        end_wait(worker);
+        worker->is_cancelled = true;
+        fail(worker, RP_TRY_CANCELLED);
+        break;
     case NODE_WORKER_PREPARING:
         worker->is_cancelled = true;
         node_prefix_cancel(&worker->prefix);
@@ -491,8 +519,6 @@ static bool is_out_of_time(const struct node_worker *worker, const struct rp_fet
                 worker->node->config.replication_fetch_timeout_ns);
 }
 
-#define FETCH_LIMIT_MIN 16u
-
 /* The registry remembers how the peer did; the next choice of candidates looks at that. A slow peer is
  * asked last like one that stalls, but goes on with what it has begun (behaviour.md 7.6). Only a whole body
  * within one try shows that it is neither. */
@@ -509,14 +535,11 @@ static void judge_peer(struct node_worker *worker, const struct rp_fetch_action 
     node_source_measure(worker, source, action->outcome);
     if (action->outcome == RP_FETCH_OK && worker->byte_offset == 0) {
         source->stalled_ns = 0;
-        worker->node->pulls->fetch_limit += worker->node->pulls->fetch_limit > 0;
+        node_source_adjust_limit(worker, source, false);
     } else if (is_out_of_time(worker, action)) {
         source->stalled_ns = node_now(worker->node);
         source->is_slow = worker->sunk_bytes > 0 || node_sink_is_busy(&worker->sink);
-        /* Many fetches may congest the link so that none gets a byte. Each whole file raises the limit again. */
-        if (source->fetch_count > FETCH_LIMIT_MIN && !source->is_slow) {
-            worker->node->pulls->fetch_limit = FETCH_LIMIT_MIN;
-        }
+        node_source_adjust_limit(worker, source, true);
     }
 }
 

@@ -114,6 +114,7 @@ struct check_idle {
       const struct rp_observation *seen)                                                           \
     X(staged, (pod, path, sha256, content, from_bytes), CHECK_POD, struct rp_view path,            \
       struct rp_view sha256, const struct sim_content *content, uint64_t from_bytes)               \
+    X(conn_established, (pod, conn), CHECK_POD, uint64_t conn)                                     \
     X(conn_opened, (pod, conn, is_inbound), CHECK_POD, uint64_t conn, bool is_inbound)             \
     X(call_begins, (pod, conn, bytes), CHECK_POD, uint64_t conn, struct rp_chunk bytes)            \
     X(call_ends, (pod), CHECK_POD)                                                                 \
@@ -258,10 +259,11 @@ struct check_pull {
 /* A file that was announced to the node's puller, which accepted it for download. The record exists while an
  * announcement has no outcome yet or a pull is running. */
 struct check_path {
-    struct rp_view path; /* borrowed from sim_checks.paths */
-    uint64_t owed_count; /* accepted announcements of this file that have no outcome yet */
-    uint32_t size_class; /* of the version that waits, or waited last */
-    /* The pulls begun in its size class, and the process's waiting_count, when this path was queued. */
+    struct rp_view path;   /* borrowed from sim_checks.paths */
+    uint64_t owed_count;   /* accepted announcements of this file that have no outcome yet */
+    uint32_t size_class;   /* of the version that waits, or waited last */
+    uint64_t *begun_count; /* borrowed: the pulls begun for its origin and size class */
+    /* That count, and the process's waiting_count, when this path was queued. */
     uint64_t begun_before, waiting_before;
     /* The path counts as starved if more pulls than this have begun in its size class before its own. */
     uint64_t begun_max;

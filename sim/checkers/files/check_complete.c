@@ -79,8 +79,11 @@ static void check_missing_file_duration(struct missing_file_watch *watch)
     rp_time_ns now_ns = check_now(pod->checks);
     uint64_t rate = 0;
     check_reached(pod, SIM_PROP_STAYS_COMPLETE);
-    bool can_know = pod->process.applied_index >= file->lsn ||
-                    sim_recover_leader(world) == SIM_RECOVER_LEADER_POSSIBLE;
+    bool can_know =
+        pod->process.applied_index >= file->lsn ||
+        (sim_world_leader(world) != NULL && sim_recover_reaches_leader(world, pod->pod)) ||
+        (sim_recover_leader(world) == SIM_RECOVER_LEADER_POSSIBLE &&
+         !sim_recover_has_fault(world, SIM_NET_DISTANCE_IS_FAULT));
     if (!can_know || !sim_recover_is_within_reach(world, pod->pod, file, &rate) ||
         sim_converge_is_unbounded(world, file)) {
         watch->since_ns = RP_TIME_NEVER;

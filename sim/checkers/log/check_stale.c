@@ -29,6 +29,8 @@ struct removal_while_stale {
  * simulator's time. */
 struct staleness_check_state {
     bool has_leader, was_full;
+    bool has_skipped_history; /* since the node last became ready */
+    uint64_t applied_index;
     rp_time_ns sampled_ns, stepped_ns, leader_clock_ns;
     uint64_t leader_index;  /* what the leader had applied at `sampled_ns` */
     uint64_t awaited_index; /* the last committed index at `awaited_clock_ns` */
@@ -269,12 +271,38 @@ static bool is_excused_by_contradiction(const struct check_pod *pod)
            sim_pod_consensus_status(pod->pod).is_contradicted;
 }
 
+/* behaviour.md 1.7: returns true if the manifest has forgotten deletions that the node never applied, or that may
+ * be those of a missing file's sources. */
+static bool is_beyond_history(struct check_pod *pod)
+{
+    const struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    const uint64_t forgotten_index = rp_manifest_forgotten_index(check_manifest_of(pod));
+    bool is_beyond = staleness->has_skipped_history;
+    struct check_files files = {.manifest = check_manifest_of(pod)};
+    for (const struct rp_file_entry *entry;
+         forgotten_index != 0 && (entry = check_files_next(&files)) != NULL;) {
+        const struct sim_version *version = CHECK_VERSION(pod, entry->path, entry->sha256);
+        is_beyond |= !rp_node_holds(sim_pod_node(pod->pod), entry) && version != NULL &&
+                     (version->source_count > 0 || version->has_others);
+    }
+    return is_beyond;
+}
+
+static void on_applied_or_restored(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    staleness->has_skipped_history |=
+        seen->kind == RP_SEE_RESTORED && check_manifest_of(pod) != NULL &&
+        rp_manifest_forgotten_index(check_manifest_of(pod)) > staleness->applied_index;
+    staleness->applied_index = seen->value;
+}
+
 void check_stale_unready(struct check_pod *pod)
 {
     record_lag_of_log(pod);
     if (!was_delayed_by_fault(pod) && !is_excused_by_missing_file(pod) &&
         !is_excused_by_deleted_file(pod) && !is_excused_by_verification(pod) &&
-        !is_excused_by_contradiction(pod)) {
+        !is_excused_by_contradiction(pod) && !is_beyond_history(pod)) {
         check_violate(pod, SIM_PROP_STAYS_READY, "ready-lost",
                       "the node became unready without cause");
     }
@@ -299,6 +327,7 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
 static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    staleness->has_skipped_history &= seen->value != 1;
     while (seen->value == 1 && staleness->removals != NULL) {
         struct removal_while_stale *removal = staleness->removals;
         if (find_missing_rows(pod, removal->version) != NULL) {
@@ -413,6 +442,8 @@ const struct checker checker_stale = {
     .process_bytes = sizeof(struct staleness_check_state),
     .cluster_bytes = sizeof(bool),
     .on[RP_SEE_READY] = on_ready,
+    .on[RP_SEE_APPLIED] = on_applied_or_restored,
+    .on[RP_SEE_RESTORED] = on_applied_or_restored,
     .on[RP_SEE_LEADER] = on_leader,
     .on[RP_SEE_ANNOUNCED] = on_file_announced,
     .on[RP_SEE_FILE_REGISTERED] = on_registered,

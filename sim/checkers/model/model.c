@@ -177,6 +177,7 @@ static void delete_file(struct model *model, const struct sim_path *path,
     unregister_file(model, path);
     struct model_file *file = save_file_for_rollback(model, path);
     file->deleted_index = model->rules.remembers_deletions ? model->command.index : 0;
+    file->vacated_index = file->deleted_index;
     file->successor = successor;
     add_callback(model, RP_SEE_FILE_DELETED, path, file->lsn);
 }
@@ -271,7 +272,19 @@ static void record_request_and_flag_replay(struct model *model, uint64_t request
         request_id;
 }
 
-static bool apply_registration(struct model *model, struct rp_view bytes)
+/* behaviour.md 12.1: a flush over a merged file ends the link from its sources. */
+static void unlink_merged_sources(struct model *model, const struct sim_path *output)
+{
+    const uint64_t since_index = model_file(model, output)->vacated_index;
+    for (uint32_t number = 0; number < model->files_max; number += 1) {
+        const struct model_file *file = &model->files[number];
+        if (file->successor == output && file->deleted_index > since_index) {
+            save_file_for_rollback(model, sim_paths_at(model->paths, number))->successor = NULL;
+        }
+    }
+}
+
+static bool apply_registration(struct model *model, uint8_t type, struct rp_view bytes)
 {
     struct rp_file_payload payload;
     if (!model_decode_payload(model, &RP_FILE_PAYLOAD_SHAPE, bytes, &payload) ||
@@ -299,6 +312,13 @@ static bool apply_registration(struct model *model, struct rp_view bytes)
     }
     record_request_and_flag_replay(model, payload.file.record.request_id,
                                    !held->is_registered || held->version.sha256 != version.sha256);
+    const struct rp_view read = payload.file.record.lineage.hashes;
+    const bool is_rewrite = read.length_bytes == 0
+                                ? type == RP_CMD_UPDATE_FILE
+                                : list_contains_hash(read, RP_SHA256_HEX, held->version.sha256);
+    if (held->is_registered && held->version.sha256 != version.sha256 && !is_rewrite) {
+        unlink_merged_sources(model, path);
+    }
     if (!is_repeated) {
         register_new_version(model, path, payload.replaces);
     }
@@ -413,7 +433,7 @@ static bool apply_operations(struct model *model, const struct rp_command_envelo
         const struct rp_view payload = operations[row].payload.view;
         bool is_registration = type == RP_CMD_REGISTER_FILE || type == RP_CMD_UPDATE_FILE;
         if (is_registration
-                ? !apply_registration(model, payload)
+                ? !apply_registration(model, type, payload)
                 : type != RP_CMD_DELETE_FILE || !apply_deletion(model, payload, &outputs[row])) {
             return false;
         }

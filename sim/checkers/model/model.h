@@ -38,6 +38,7 @@ struct model_file {
     uint64_t changed_index; /* log index of the last change */
     /* Log index of the file's deletion if the manifest still records it, else 0. */
     uint64_t deleted_index;
+    uint64_t vacated_index; /* likewise, but it stays when the path is registered again */
     /* A merge output takes effect once `awaited_count` source deletions refer to it; `named_count` have done so.
      * Both are 0 for other files. */
     uint64_t awaited_count, named_count;

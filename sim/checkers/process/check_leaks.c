@@ -76,13 +76,11 @@ static void check_connections(struct check_pod *pod, size_t serve_count)
 {
     const struct connection_samples *connections = pod->process_state[CHECK_LEAKS];
     sample_connections(pod, NULL);
-    /* A node has one forwarding connection of its own, and perhaps one to a former leader until its idle timeout. A
-     * current or former leader may also have one from each other member. All other connections are transient. */
-    size_t bound = 2 + max_heartbeats_in_flight(pod) + check_message_census(pod).awaiting_count;
+    /* A node has one forwarding connection of its own, and perhaps one to a former leader until its idle timeout. Those of
+     * peers are leaked only if they outlast that timeout, which check_message_idle judges. All others are transient. */
+    const struct check_census census = check_message_census(pod);
+    size_t bound = 2 + max_heartbeats_in_flight(pod) + census.awaiting_count + census.forward_count;
     bound += serve_count; /* Peers that never get an intact copy may fetch without a pause. */
-    for (const struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
-        bound += pod->process.was_leader && other != pod && sim_pod_is_up(other->pod);
-    }
     size_t count =
         connections->low < connections->low_before ? connections->low : connections->low_before;
     if (count > bound) {

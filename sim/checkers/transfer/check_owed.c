@@ -60,10 +60,12 @@ static bool is_judged(struct check_pod *pod)
            check_has_catchup(pod) && check_traits(pod)->ready_rule == RP_READY_BARRIER_SETTLED;
 }
 
-static bool is_awaited_from(const struct check_process *life, uint64_t source)
+static bool is_awaited_from(struct check_pod *pod, uint64_t source)
 {
+    const struct check_process *life = &pod->process;
+    const bool is_catching_up = !life->has_caught_up || rp_node_is_in_round(sim_pod_node(pod->pod));
     bool is_lost = source == RP_ANNOUNCE_SCRUB || source == RP_ANNOUNCE_IN_FORCE;
-    return source == RP_ANNOUNCE_WALK || (is_lost ? !life->has_caught_up : !life->has_barrier);
+    return source == RP_ANNOUNCE_WALK || (is_lost ? is_catching_up : !life->has_barrier);
 }
 
 static void on_announced(struct check_pod *pod, const struct rp_observation *seen)
@@ -71,7 +73,7 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
     if (!is_judged(pod)) {
         return;
     }
-    bool is_awaited = is_awaited_from(&pod->process, seen->value2);
+    bool is_awaited = is_awaited_from(pod, seen->value2);
     if (!is_awaited && !has_any(pod, seen->path)) {
         return;
     }

@@ -11,7 +11,6 @@
 struct history {
     uint64_t announced[RP_ANNOUNCE_STOPPED + 1];
     uint64_t ended[RP_PULL_OUTCOME_COUNT];
-    rp_time_ns crowded_ns; /* when attempts last may have waited for other fetches, or 0 */
 };
 
 /* ---- Paths and pulls -------------------------------------------------------------------------- */
@@ -315,16 +314,6 @@ static void on_absent(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
-/* behaviour.md 7.3: once one of more than 16 fetches has timed out, an attempt may wait while 16 others run. */
-static void note_crowding(struct check_pod *pod, bool has_timed_out)
-{
-    struct history *history = pod->process_state[CHECK_PULL];
-    if ((has_timed_out || history->crowded_ns != 0) && pod->process.active_count > 16 &&
-        check_traits(pod)->dedup == RP_DEDUP_VERSION) {
-        history->crowded_ns = check_clock(pod);
-    }
-}
-
 /* And no longer: the delay doubles, so a wrong power of two shows. Answers of new peers may be waited
  * for, and the disk; and a worker, by a pull that gave its own back. */
 #define LATE_NS (RP_GREETING_TIMEOUT_NS + 200 * RP_NS_PER_MS)
@@ -334,8 +323,6 @@ static bool is_too_late(struct check_pod *pod, const struct check_pull *pull)
     rp_time_ns now_ns = check_clock(pod);
     bool is_held_up = sim_store_held_up_until(sim_pod_store(pod->pod)) >= pull->try_ended_ns;
     rp_time_ns due_ns = pull->try_ended_clock_ns + backoff_after(pull->attempt);
-    const struct history *history = pod->process_state[CHECK_PULL];
-    due_ns = history->crowded_ns > due_ns ? history->crowded_ns : due_ns;
     /* The backoff begins after the last write has ended and the staged file is closed or removed. In `current`, that
      * write may still have to replace an earlier staged file. */
     due_ns += (check_traits(pod)->dedup == RP_DEDUP_VERSION ? 4 : 2) *
@@ -358,7 +345,6 @@ static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
     if (pull == NULL) {
         return;
     }
-    note_crowding(pod, false);
     if (seen->value <= pull->attempt || seen->value > attempt_max(pod)) {
         check_violate(pod, SIM_PROP_RETRY_BUDGET, "attempt/number",
                       "attempt %llu of %.*s follows attempt %llu; the limit is %u",
@@ -481,7 +467,6 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
     if (pull == NULL) {
         return;
     }
-    note_crowding(pod, seen->error == RP_ERR_TIMEOUT || seen->error == RP_ERR_CANCELLED);
     pull->try_ended_ns = check_now(pod->checks);
     pull->try_ended_clock_ns = check_clock(pod);
     pull->is_verified = seen->value == RP_FETCH_OK;

@@ -5,15 +5,23 @@
 
 /* behaviour.md 7.2. Arc's releases have only class 0. */
 #define CLASS_COUNT 10u
+#define SPARE_COUNT 4u
 
 struct size_class {
-    uint64_t waiting_count, active_count, begun_count;
+    uint64_t waiting_count, active_count;
     uint64_t passed_count; /* pulls of other classes that began while this one had no worker */
+};
+
+/* Files of one origin and size class are pulled in order. */
+struct origin {
+    struct rp_view id;
+    uint64_t begun_counts[CLASS_COUNT];
 };
 
 /* State for a life of a pod. */
 struct queue {
     struct size_class classes[CLASS_COUNT];
+    struct rp_table origins; /* by node id -> struct origin */
     uint32_t
         class_max; /* the largest class so far; each spare worker is two classes below the others */
     rp_time_ns blocked_ns;     /* since when a small file has waited behind large ones, or 0 */
@@ -45,7 +53,8 @@ static bool has_size_classes(const struct check_pod *pod)
 uint64_t check_pull_count_max(const struct check_pod *pod)
 {
     const struct queue *queue = pod->process_state[CHECK_QUEUE];
-    return worker_count(pod) + queue->class_max / 2;
+    return worker_count(pod) +
+           (rp_table_count(&queue->origins) > 1 ? SPARE_COUNT : queue->class_max / 2);
 }
 
 static uint32_t size_class_of(const struct check_pod *pod, uint64_t size_bytes)
@@ -70,13 +79,11 @@ void check_queue_changes(struct check_pod *pod, const struct check_pull *pull, i
     queue->classes[size_class_of(pod, pull->size_bytes)].active_count += (uint64_t)change;
 }
 
-/* behaviour.md 7.2: no more pulls of its size class begin before it than are open now. Workers that take files in one
- * moment may report them in any order. */
+/* behaviour.md 7.2: no more pulls of its origin and size class begin before it than are open now. Workers that take
+ * files in one moment may report them in any order. */
 static void take_turn(struct check_pod *pod, struct check_path *record)
 {
-    const struct queue *queue = pod->process_state[CHECK_QUEUE];
-    record->begun_max = queue->classes[record->size_class].begun_count + pod->process.owed_count +
-                        worker_count(pod);
+    record->begun_max = *record->begun_count + pod->process.owed_count + worker_count(pod);
 }
 
 void check_queue_recount(struct check_pod *pod, struct check_path *record, uint64_t waited,
@@ -87,7 +94,7 @@ void check_queue_recount(struct check_pod *pod, struct check_path *record, uint6
     class->waiting_count += waiting - waited;
     class->passed_count = waiting < waited ? 0 : class->passed_count;
     if (waited == 0 && waiting != 0) {
-        record->begun_before = class->begun_count;
+        record->begun_before = *record->begun_count;
         record->waiting_before = pod->process.waiting_count;
         take_turn(pod, record);
     }
@@ -99,7 +106,15 @@ void check_queue_resized(struct check_pod *pod, struct check_path *record, int64
     const uint32_t size_class = size_class_of(pod, size_bytes < 0 ? 0 : (uint64_t)size_bytes);
     struct queue *queue = pod->process_state[CHECK_QUEUE];
     queue->class_max = size_class > queue->class_max ? size_class : queue->class_max;
-    if (size_class != record->size_class) {
+    const struct rp_file_entry *entry =
+        has_size_classes(pod) ? check_entry(pod, record->path) : NULL;
+    /* A stand-in has no entry, and counts as an origin of its own. */
+    const struct rp_view unlisted = has_size_classes(pod) ? record->path : rp_view_text("any");
+    struct origin *origin =
+        check_record(&queue->origins, &pod->memory.alloc,
+                     entry != NULL ? entry->origin_node_id : unlisted, sizeof *origin);
+    if (&origin->begun_counts[size_class] != record->begun_count) {
+        record->begun_count = &origin->begun_counts[size_class];
         check_queue_recount(pod, record, waiting, 0);
         record->size_class = size_class;
         check_queue_recount(pod, record, 0, waiting);
@@ -130,18 +145,19 @@ static void check_other_classes(struct check_pod *pod, const struct check_path *
  * the queue, but not again and again. */
 void check_queue_begins(struct check_pod *pod, struct check_path *record, bool has_waited)
 {
-    struct queue *queue = pod->process_state[CHECK_QUEUE];
-    struct size_class *class = &queue->classes[record->size_class];
-    uint64_t begun = class->begun_count - record->begun_before;
+    if (record->begun_count == NULL) {
+        return; /* outcome-accounting reports a pull without an announcement. */
+    }
+    uint64_t begun = *record->begun_count - record->begun_before;
     uint64_t bound = record->waiting_before + queue_max(pod) + worker_count(pod);
     if (has_waited) {
         check_require(pod, SIM_PROP_NO_STARVATION,
-                      begun <= bound && class->begun_count <= record->begun_max, "pull-begin",
+                      begun <= bound && *record->begun_count <= record->begun_max, "pull-begin",
                       "%llu downloads began while %.*s was queued behind only %llu",
                       (unsigned long long)begun, CHECK_TEXT(record->path),
                       (unsigned long long)record->waiting_before);
     }
-    class->begun_count += 1;
+    *record->begun_count += 1;
     check_other_classes(pod, record);
 }
 
@@ -162,7 +178,7 @@ static void check_small_files(struct check_pod *pod)
     struct queue *queue = pod->process_state[CHECK_QUEUE];
     const struct check_process *life = &pod->process;
     if (life->waiting_count == 0 || life->active_count == 0 || life->is_stopping ||
-        !is_small_file_blocked(queue)) {
+        life->active_count >= worker_count(pod) + SPARE_COUNT || !is_small_file_blocked(queue)) {
         queue->blocked_ns = 0;
     } else if (queue->blocked_ns == 0) {
         queue->blocked_ns = check_clock(pod);
@@ -282,9 +298,10 @@ static void on_pull_begin(struct check_pod *pod, const struct rp_observation *se
         return;
     }
     uint64_t bound = queue_max(pod) + 2 * check_pull_count_max(pod);
-    check_require(pod, SIM_PROP_BOUNDED_STATE, pod->process.owed_count <= bound, "queue",
-                  "%llu announcements are pending; the limit is %llu",
-                  (unsigned long long)pod->process.owed_count, (unsigned long long)bound);
+    const uint64_t count = pod->process.waiting_count + pod->process.active_count;
+    check_require(pod, SIM_PROP_BOUNDED_STATE, count <= bound, "queue",
+                  "%llu announcements are pending; the limit is %llu", (unsigned long long)count,
+                  (unsigned long long)bound);
 }
 
 static void rest(struct check_pod *pod, struct check_idle *rest)

@@ -23,7 +23,7 @@ struct conn {
     struct check_link link;
     uint64_t received_bytes;
     rp_time_ns opened_clock_ns, active_clock_ns; /* by check_clock */
-    bool is_inbound, has_accepted, has_request;
+    bool is_inbound, is_established, has_accepted, has_request;
     uint8_t head_count, head[5]; /* of its first frame, of whoever opened it */
     uint64_t said;               /* a hash of what that one said, while it may be a heartbeat */
     struct check_stream sent;
@@ -116,7 +116,8 @@ static rp_time_ns limit_of(const struct conn *conn)
         return conn->has_request ? RP_TIME_NEVER : RP_FIRST_FRAME_TIMEOUT_NS;
     }
     switch (first_type(conn)) {
-    case -1: return RP_FETCH_DIAL_TIMEOUT_NS; /* the longest dial of all */
+    case -1:
+        return conn->is_established ? RP_TIME_NEVER : RP_FETCH_DIAL_TIMEOUT_NS; /* the longest */
     case RP_MSG_HEARTBEAT: return 2 * RP_HEARTBEAT_TIMEOUT_NS;
     case RP_MSG_LEAVE_NOTIFY: return RP_LEAVE_TIMEOUT_NS;
     case RP_MSG_JOIN_REQUEST: return RP_JOIN_DIAL_TIMEOUT_NS + RP_JOIN_REPLY_TIMEOUT_NS;
@@ -133,6 +134,15 @@ static void check_age(struct check_pod *pod, const struct conn *conn, const char
                       what, "%s lasted %llu ms; the limit is %llu",
                       conn->is_inbound ? "a connection without a request" : "an outbound request",
                       CHECK_MS(age_ns), CHECK_MS(limit_ns));
+    }
+}
+
+static void on_conn_established(struct check_pod *pod, uint64_t number)
+{
+    struct conn *conn = conn_find(pod, number);
+    if (conn != NULL) {
+        check_age(pod, conn, "dial");
+        conn->is_established = true;
     }
 }
 
@@ -171,7 +181,7 @@ void check_message_idle(struct check_pod *pod)
     size_t session_count = 0;
     for (const struct check_link *link = messages->conns.first; link != NULL; link = link->next) {
         const struct conn *conn = (const struct conn *)link;
-        if (is_own_session(conn)) {
+        if (is_own_session(conn) || (conn->is_established && first_type(conn) < 0)) {
             session_count += 1;
         } else {
             check_idle_one(pod, conn);
@@ -193,6 +203,7 @@ struct check_census check_message_census(const struct check_pod *pod)
         if (conn->is_inbound) {
             census.inbound_count += 1;
             census.awaiting_count += !conn->has_request;
+            census.forward_count += conn->has_request && conn->head[4] == RP_MSG_FORWARD_APPLY;
             census.fetch_count += conn->has_request && conn->head[4] == RP_MSG_FETCH_FILE;
         } else if (conn->head_count < sizeof conn->head) {
             census.silent_count += 1;
@@ -553,6 +564,7 @@ const struct checker checker_message = {
     .on[RP_SEE_PROPOSED] = on_proposed,
     .idle = rest,
     .called = on_called,
+    .conn_established = on_conn_established,
     .conn_opened = on_conn_opened,
     .call_begins = on_call_begins,
     .call_ends = on_call_ends,

@@ -19,6 +19,7 @@ rp_time_ns check_message_opened_ns(struct check_pod *pod);
 struct check_census {
     size_t open_count, inbound_count;
     size_t fetch_count;    /* inbound connections whose fetch request was accepted or refused */
+    size_t forward_count;  /* inbound connections that have brought a forwarded command */
     size_t awaiting_count; /* inbound connections that have not brought a request yet */
     size_t exchange_count; /* outbound connections that carry a join, heartbeat or leave notice */
     size_t silent_count;   /* outbound connections on which no frame has been sent yet */

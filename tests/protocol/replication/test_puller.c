@@ -745,20 +745,20 @@ TEST(paused_file_is_replaced_or_deleted)
     teardown();
 }
 
-/* A full queue refuses no new file for one that failed before. */
-TEST(failed_file_makes_room_for_a_new_one)
+/* A retry takes no place in the queue. Only the retry of another new file displaces it. */
+TEST(retries_have_places_of_their_own, .end = 2)
 {
     setup(RP_RELEASE_CURRENT, (struct rp_puller_settings){.worker_count = 1, .queue_max = 1});
     struct rp_file_entry lost = make_entry("db/a", "h", 1), fresh = make_entry("db/b", "h", 2);
     rp_puller_start(bench.puller, 0);
-    bench.results = "fo";
+    bench.results = _i == 0 ? "fo" : "ff";
     announce(&lost);
     drain();
     ck_assert_int_eq(announce(&fresh), RP_ANNOUNCE_QUEUED);
     drain();
-    ck_assert_str_eq(bench.log, ".a=dropped .a=pulled ");
-    ck_assert_uint_eq(counters()->dropped, 1);
-    ck_assert(rp_puller_is_missing_any(bench.puller));
+    ck_assert_str_eq(bench.log, _i == 0 ? ".a.a=pulled " : ".a.a=dropped ");
+    ck_assert(rp_puller_is_in_flight(bench.puller, lost.path) == (_i == 0));
+    ck_assert(rp_puller_is_missing_any(bench.puller) == (_i == 1));
     teardown();
 }
 

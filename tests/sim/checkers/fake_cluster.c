@@ -85,6 +85,18 @@ struct sim_recover_log sim_recover_log(struct sim_world *world)
     return world->voters;
 }
 
+bool sim_recover_has_fault(const struct sim_world *world, enum sim_net_distance distance)
+{
+    (void)world, (void)distance;
+    return false;
+}
+
+bool rp_node_is_in_round(const struct rp_node *node)
+{
+    (void)node;
+    return false;
+}
+
 size_t sim_truth_version_count(const struct sim_truth *truth)
 {
     return truth->version_count;

@@ -1,8 +1,8 @@
--- A writer's disk hangs while it finishes a merge, and a peer rewrites the merged file twice. The
--- writer takes its copy for the output of an abandoned merge, but is already removing the source.
+-- A writer's disk hangs while it finishes a merge and removes the source. A peer rewrites the
+-- merged file twice.
 return {
-  name = "limit-rewrites-of-a-new-merge",
-  about = "A node hides its own merged file after missing a rewrite, and lacks its rows for a while.",
+  name = "regression-rewrites-of-a-new-merge",
+  about = "A node keeps reading its own merged file after missing a rewrite.",
   cluster = { writers = 2, readers = 1, leader = "reader-1" },
   closing = "short",
   run = function(c)

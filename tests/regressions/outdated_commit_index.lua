@@ -1,8 +1,8 @@
 -- A new reader passes its barrier, and downloads a large file from a follower. The leader's
--- messages are late from then on, so the next round of catch-up does not include a newer file.
+-- messages are late from then on.
 return {
-  name = "limit-outdated-commit-index",
-  about = "A starting node becomes ready without a file whose entry is still on its way.",
+  name = "regression-outdated-commit-index",
+  about = "A starting node waits for a file whose entry is still on its way.",
   cluster = { writers = 3, readers = 0, voters = 3, leader = "writer-1" },
   network = { bandwidth = "100KiB/s" },
   closing = "short",

@@ -1,8 +1,8 @@
 -- A starting reader waits for the absent writer, which has the only copy of a file. That volume
 -- returns under a new node id, which cannot join while there is no leader.
 return {
-  name = "limit-holder-cannot-join",
-  about = "A node becomes ready without a file whose only holder runs, but is not a member yet.",
+  name = "regression-holder-cannot-join",
+  about = "A starting node gives up no file while there is no leader.",
   cluster = { writers = 1, readers = 3, leader = "reader-1" },
   closing = "short",
   run = function(c)

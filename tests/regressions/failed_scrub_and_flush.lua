@@ -1,9 +1,8 @@
--- A scrub cannot read a file, so the writer no longer counts it as present. It does not check
--- again, because a flush is about to replace the file. That flush fails, and leaves the intact file
--- in place.
+-- A scrub cannot read a file, so the writer no longer counts it as present. A flush is about to
+-- replace the file, but fails and leaves it intact.
 return {
-  name = "limit-failed-scrub-and-flush",
-  about = "A node reports an intact file as missing after a scrub and a flush of it both fail.",
+  name = "regression-failed-scrub-and-flush",
+  about = "A node checks a file again after a scrub and a flush of it both fail.",
   cluster = { writers = 1, readers = 2, leader = "reader-1" },
   closing = "short",
   run = function(c)

@@ -1,8 +1,8 @@
--- A pull keeps its place in the queue between attempts, and a rescan waits for a free place. With
--- eight attempts, each pair of lost files delays the rescan by a minute.
+-- Each pull of a lost file takes a minute for its eight attempts, and a rescan waits for a free
+-- place in a small queue.
 return {
-  name = "limit-queue-of-lost-files",
-  about = "Lost files fill a small pull queue, and delay a file that a peer has.",
+  name = "regression-queue-of-lost-files",
+  about = "Pulls between two attempts do not delay a file that a peer has.",
   cluster = { writers = 2, readers = 1, leader = "writer-2",
     config = { replication_queue_size = 2, replication_retry_max_attempts = 8,
       replication_fetch_timeout_ms = 2000 } },

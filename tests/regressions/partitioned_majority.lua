@@ -1,8 +1,8 @@
 -- A reader misses a file. One of the three voters then stops, and the other two cannot reach each
 -- other. The reader can reach a copy of the file, but no leader can send it the entry.
 return {
-  name = "limit-partitioned-majority",
-  about = "The checker expects a node to learn of a file although a partition prevents elections.",
+  name = "regression-partitioned-majority",
+  about = "A node need not learn of a file while a partition prevents elections.",
   cluster = { writers = 3, readers = 1, voters = 3, leader = "writer-1",
     limits = { names_s = 10, rescan_s = 10 } },
   closing = "short",

@@ -1,8 +1,8 @@
 -- A starting node asks its peers whether files are lost only after all of its pulls have failed.
--- With eight attempts and a small queue, a few lost files delay that by a minute.
+-- Each pull has eight attempts, and the queue has one place.
 return {
-  name = "limit-lost-files-at-a-start",
-  about = "Many lost files and a small pull queue keep a new node unready.",
+  name = "regression-lost-files-at-a-start",
+  about = "Many lost files and a small pull queue do not keep a new node unready.",
   cluster = { writers = 2, readers = 1, leader = "writer-2",
     config = { replication_queue_size = 1, replication_pull_workers = 1,
       replication_retry_max_attempts = 8, replication_fetch_timeout_ms = 2000 } },

@@ -1,8 +1,8 @@
 -- A reader keeps the source of merged file A, which it never receives. A flush overwrites A, and is
--- merged into B. The manifest links merges by path, so the source now seems to stand in for B.
+-- merged into B, which is lost.
 return {
-  name = "limit-overwritten-merge",
-  about = "A node keeps overwritten rows in place of a lost merged file.",
+  name = "regression-overwritten-merge",
+  about = "Overwritten rows do not stand in for a later merged file.",
   cluster = { writers = 1, readers = 2, leader = "writer-1" },
   closing = "short",
   run = function(c)

@@ -1,8 +1,8 @@
 -- A writer is killed before it sees its registration. A pod with a new node id recovers the flush
--- from the volume, and rewrites it before it has caught up. Meanwhile a client deletes the file.
+-- from the volume, and rewrites it before it has caught up. Meanwhile a flush replaces the file.
 return {
-  name = "limit-rewrite-under-a-new-id",
-  about = "A rewrite of a flush that was recovered under a new node id undoes a deletion.",
+  name = "regression-outdated-rewrite",
+  about = "A rewrite of a flush that was recovered under a new node id keeps a newer flush.",
   cluster = { writers = 3, readers = 0, leader = "writer-1" },
   network = { latency = "50ms" },
   closing = "short",
@@ -14,8 +14,9 @@ return {
     local writer = former:replace{ identity = "new", volume = "keep" }
     c.net:isolate(writer)
     c:sleep("2s")
-    writer:rewrite(path)
-    leader:propose{ type = "DeleteFile", path = path }
+    c:go(function() pcall(writer.rewrite, writer, path) end) -- The node may refuse it.
+    c:sleep("1s")
+    leader:flush{ path = path, bytes = 200 }
     c.net:heal()
     c:sleep("30s")
   end,

@@ -2,8 +2,8 @@
 -- leader resends its log repeatedly. Newer entries wait behind those copies, while the leader
 -- confirms the writer's registration on another connection.
 return {
-  name = "limit-late-log-of-a-writer",
-  about = "A writer whose Raft messages are late registers a deleted file as a new one.",
+  name = "regression-late-log-of-a-writer",
+  about = "A writer whose Raft messages are late does not register a deleted file again.",
   cluster = { writers = 1, readers = 2, voters = 3, leader = "writer-1",
     config = { raft_election_timeout = 5000, raft_heartbeat_timeout = 5000 } },
   closing = "short",

@@ -1,8 +1,8 @@
 -- A scrub has read a file when the process is paused. The file is then damaged, and a query reports
--- that. The scrub's older result arrives afterwards, and the node trusts it until the next check.
+-- that before the scrub's result arrives.
 return {
-  name = "limit-damage-during-a-scrub",
-  about = "The result of a running scrub overrides a later report of damage.",
+  name = "regression-damage-during-a-scrub",
+  about = "A report of damage overrides the result of a running scrub.",
   cluster = { writers = 1, readers = 2, leader = "writer-1" },
   closing = "short",
   run = function(c)

@@ -1,8 +1,8 @@
 -- A paused writer misses the deletion of a file, and then rewrites its damaged copy twice. The
--- deletion rightly wins over both rewrites, but the checker takes the first for a later flush.
+-- deletion wins over both rewrites.
 return {
-  name = "limit-rewrites-of-a-damaged-copy",
-  about = "The checker reports the refused rewrite of a deleted file as a lost write.",
+  name = "regression-rewrites-of-a-damaged-copy",
+  about = "The refused rewrite of a deleted file is not a lost write.",
   cluster = { writers = 3, readers = 0, leader = "writer-1" },
   closing = "short",
   run = function(c)

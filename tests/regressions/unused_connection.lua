@@ -1,8 +1,8 @@
 -- The writer connects to the leader, but has no memory to send its command. It keeps the connection
--- for later commands. The checker has seen no request on it, and applies the limit for connecting.
+-- for later commands.
 return {
-  name = "limit-unused-connection",
-  about = "The checker takes an unused forwarding connection for an unfinished request.",
+  name = "regression-unused-connection",
+  about = "An unused forwarding connection is not an unfinished request.",
   cluster = { writers = 1, readers = 2, leader = "reader-1" },
   network = { latency = "20ms" },
   closing = "short",

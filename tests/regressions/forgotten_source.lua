@@ -1,8 +1,8 @@
 -- A reader misses a merge, and so many deletions that the snapshot which it then receives has no
--- record of that merge. It takes the source for a deleted file, and removes it.
+-- record of that merge.
 return {
-  name = "limit-forgotten-source",
-  about = "A ready node removes the source of a forgotten merge before it has the merged file.",
+  name = "regression-forgotten-source",
+  about = "A node is unready until it has the output of a forgotten merge.",
   cluster = { writers = 1, readers = 2, leader = "writer-1", limits = { deletion_memory = 8 } },
   closing = "short",
   run = function(c)

@@ -1,8 +1,8 @@
 -- A power failure does not close the writer's forwarding connection, so the leader keeps each one
--- until its idle timeout of 30 s. The checker allows only one connection for each running peer.
+-- until its idle timeout of 30 s.
 return {
-  name = "limit-half-open-connections",
-  about = "The checker takes connections that await their idle timeout for a leak.",
+  name = "regression-half-open-connections",
+  about = "Connections that await their idle timeout are not a leak.",
   cluster = { writers = 1, readers = 2, leader = "reader-1",
     config = { health_check_interval = 1 } },
   closing = "short",

@@ -1,8 +1,8 @@
 -- A reader keeps the source of a merged file that it never receives. A flush overwrites the merged
--- file, and is lost. The manifest links merges by path, so the source seems to stand in for the flush.
+-- file, and is lost.
 return {
-  name = "limit-lost-flush-over-a-merge",
-  about = "Nodes return overwritten rows in place of a lost flush to the path of a merged file.",
+  name = "regression-lost-flush-over-a-merge",
+  about = "The sources of a merged file do not stand in for a flush to its path.",
   cluster = { writers = 1, readers = 2, leader = "writer-1" },
   closing = "short",
   run = function(c)

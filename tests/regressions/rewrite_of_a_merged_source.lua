@@ -1,8 +1,8 @@
 -- A starting writer rewrites a file, but a merge of that file reaches the leader first. The writer
 -- becomes ready before it learns of the merge, while its queries still skip the rewritten file.
 return {
-  name = "limit-rewrite-of-a-merged-source",
-  about = "The checker overlooks a starting node's unregistered rewrite once the file is merged.",
+  name = "regression-rewrite-of-a-merged-source",
+  about = "A starting node's unregistered rewrite may hide rows that were just merged.",
   cluster = { writers = 3, readers = 0, compactors = 1, leader = "writer-1" },
   closing = "short",
   run = function(c)
