@@ -183,7 +183,7 @@ bool rp_folder_check_apply_verdict(struct rp_folder_check *check, enum rp_folder
     if (check->refusal_ns == 0) {
         check->refusal_ns = now_ns + patience_ns;
     } else if (verdict == RP_FOLDER_IN_USE && !check->has_met_original &&
-               now_ns - check->verdict_ns > patience_ns) {
+               now_ns - check->verdict_ns > patience_ns / 3) {
         /* A peer that was frozen has only just read the last messages of a process that is gone, so a long
          * gap counts only as a part of the patience. */
         check->refusal_ns += now_ns - check->verdict_ns - patience_ns / 3;

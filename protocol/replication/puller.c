@@ -716,6 +716,11 @@ size_t rp_puller_queue_depth(const struct rp_puller *puller)
     return puller->queued_count;
 }
 
+bool rp_puller_has_room(const struct rp_puller *puller)
+{
+    return puller->queued_count < puller->queue_max;
+}
+
 uint32_t rp_puller_worker_count(const struct rp_puller *puller)
 {
     return puller->worker_count;

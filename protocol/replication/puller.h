@@ -278,6 +278,7 @@ uint64_t rp_pull_counter_value(const struct rp_pull_counters *counters, size_t i
 
 /* Does not count the pulls that wait for their next attempt. */
 size_t rp_puller_queue_depth(const struct rp_puller *puller);
+bool rp_puller_has_room(const struct rp_puller *puller);
 uint32_t rp_puller_worker_count(const struct rp_puller *puller); /* including the spare ones */
 uint32_t rp_puller_idle_count(const struct rp_puller *puller);   /* workers without a job */
 /* Queued or with a worker. */

@@ -4,6 +4,7 @@ return {
   name = "catchup-peer-arrives-during-a-rescan",
   about = "If a peer arrives while a node rescans, the node rescans again at once for the files that have failed meanwhile.",
   cluster = { writers = 1, readers = 2, config = { replication_queue_size = 2, replication_pull_workers = 1 } },
+  network = { latency = "50ms" },
   closing = "short",
 
   run = function(c)

@@ -5,7 +5,7 @@ return {
   name = "compaction-no-room-and-a-stopping-holder",
   about = "A node has no room for both a merged file and its sources, and the only holder of that file is stopping. The node keeps the sources.",
   cluster = { writers = 1, compactors = 1, readers = 0, voters = 1, capacities = { ["writer-1"] = "1MiB" } },
-  network = { bandwidth = "110KiB/s" },
+  network = { bandwidth = "70KiB/s" },
 
   run = function(c)
     local writer = c:node("writer-1")

@@ -6,7 +6,7 @@ return {
   about = "Pulls from an unreachable writer keep failing. They do not occupy all workers, so files from "
     .. "other writers arrive within seconds.",
   phase = 3,
-  params = { lost = 100, files = 12, seconds = 3 },
+  params = { lost = 100, files = 12, seconds = 0.5 },
   cluster = { writers = 3, readers = 1 },
   closing = "short",
   limit = "1h",

@@ -118,6 +118,7 @@ struct node_pulls {
     rp_time_ns probe_ns;    /* until then, no peer is asked on the chance that it has the file */
     const struct rp_peer **peers;         /* scratch, RP_PEER_COUNT_MAX */
     struct rp_pull_candidate *candidates; /* scratch, as many */
+    struct rp_table wanted_sources; /* path -> owned reference; they wait for room in the queue */
 
     /* node_partial.c */
     struct node_partial *partials; /* owned list */

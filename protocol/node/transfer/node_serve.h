@@ -7,6 +7,7 @@
 struct node_copy_state {
     rp_time_ns copied_until_ns; /* a peer is taken to have the file until then; 0 if none had it */
     uint64_t delegate;          /* hash of another stopping node that sends the file first, or 0 */
+    bool was_sent;              /* Some of it was sent since the handover last cleared this. */
 };
 
 extern const struct node_part NODE_SERVE_PART;

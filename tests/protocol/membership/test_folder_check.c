@@ -91,7 +91,9 @@ static bool verdict_refuses_folder(struct rp_folder_check *check, int row, rp_ti
 TEST(only_a_lasting_final_verdict_refuses, .end = ROWS(VERDICTS))
 {
     struct rp_folder_check check = {0};
-    ck_assert(!verdict_refuses_folder(&check, _i, 0));
+    for (rp_time_ns now_ns = 0; now_ns < PATIENCE_NS; now_ns += PATIENCE_NS / 4) {
+        ck_assert(!verdict_refuses_folder(&check, _i, now_ns));
+    }
     ck_assert(!verdict_refuses_folder(&check, _i, PATIENCE_NS - 1));
     ck_assert(verdict_refuses_folder(&check, _i, PATIENCE_NS) == VERDICTS[_i].is_final);
     rp_folder_check_clear(&check);
@@ -107,6 +109,15 @@ TEST(gap_between_reports_of_a_duplicate_does_not_refuse)
     ck_assert(!verdict_refuses_folder(&check, in_use, 3 * PATIENCE_NS));
     ck_assert(!verdict_refuses_folder(&check, in_use, 3 * PATIENCE_NS + PATIENCE_NS / 3));
     ck_assert(verdict_refuses_folder(&check, in_use, 6 * PATIENCE_NS));
+}
+
+TEST(gap_shorter_than_the_patience_does_not_refuse)
+{
+    struct rp_folder_check check = {0};
+    const int in_use = 3;
+    ck_assert(!verdict_refuses_folder(&check, in_use, 0));
+    ck_assert(!verdict_refuses_folder(&check, in_use, PATIENCE_NS - 1));
+    ck_assert(!verdict_refuses_folder(&check, in_use, PATIENCE_NS + PATIENCE_NS / 4));
 }
 
 TEST(admitted_node_without_a_log_names_members)
