@@ -8,9 +8,11 @@
 #define ROUNDS_AFTER_VERDICT 4u
 /* A node that may be a duplicate stays out of consensus for this round and the next. */
 #define ROUNDS_AFTER_DUPLICATE 2u
-#define ID_RANDOM_BITS         20u
-#define UPGRADED_ID_MAX        (UINT64_MAX >> 8U)
-#define NUMBER_DIGITS          16u
+/* On a congested link, a peer may receive the last messages of a former process for this long. */
+#define LATE_MESSAGES_NS (20 * RP_NS_PER_S)
+#define ID_RANDOM_BITS   20u
+#define UPGRADED_ID_MAX  (UINT64_MAX >> 8U)
+#define NUMBER_DIGITS    16u
 
 #define CHECK_SIDES                                                                                \
     "check which side has the right files, since a node with --bootstrap that has lost its "       \
@@ -180,16 +182,16 @@ bool rp_folder_check_apply_verdict(struct rp_folder_check *check, enum rp_folder
         (verdict == RP_FOLDER_FOREIGN && is_active)) {
         return false;
     }
+    const bool is_indirect = verdict == RP_FOLDER_IN_USE && !check->has_met_original;
     if (check->refusal_ns == 0) {
         check->refusal_ns = now_ns + patience_ns;
-    } else if (verdict == RP_FOLDER_IN_USE && !check->has_met_original &&
-               now_ns - check->verdict_ns > patience_ns / 3) {
+    } else if (is_indirect && now_ns - check->verdict_ns > patience_ns / 3) {
         /* A peer that was frozen has only just read the last messages of a process that is gone, so a long
          * gap counts only as a part of the patience. */
         check->refusal_ns += now_ns - check->verdict_ns - patience_ns / 3;
     }
     check->verdict_ns = now_ns;
-    return now_ns >= check->refusal_ns;
+    return now_ns >= check->refusal_ns + (is_indirect ? LATE_MESSAGES_NS : 0);
 }
 
 void rp_folder_check_round_ended(struct rp_folder_check *check)

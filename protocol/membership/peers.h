@@ -59,10 +59,13 @@ struct rp_peer_record {
 
 /* What this node's pulls have learned about a peer (node_pull_source.c). */
 struct rp_peer_source {
-    uint32_t fetch_count; /* fetches that are running */
-    uint32_t fetch_limit; /* further fetches wait; 0 if there is no limit */
-    rp_time_ns halved_ns; /* when that limit was last lowered */
-    uint64_t sample_kib;  /* size of the measured fetch; 0 if there is none, or the last failed */
+    uint32_t fetch_count;     /* fetches that are running */
+    uint32_t fetch_limit;     /* further fetches wait; 0 if there is no limit */
+    rp_time_ns halved_ns;     /* when that limit was last lowered */
+    rp_time_ns delivered_ns;  /* when a whole file last arrived */
+    uint64_t delivered_bytes; /* its size */
+    rp_time_ns busy_ns;       /* Fetches have been running without a result since then. */
+    uint64_t sample_kib; /* size of the measured fetch; 0 if there is none, or the last failed */
     rp_time_ns wait_ns, body_ns; /* its time until the ack, and after it */
     rp_time_ns expiry_ns;        /* from then on, the peer is worth another try */
     rp_time_ns next_sample_ns;   /* until then, it is not compared with running downloads */

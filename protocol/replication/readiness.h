@@ -64,6 +64,8 @@ bool rp_readiness_next_failed(const struct rp_readiness *readiness, size_t *curs
                               struct rp_view *path_out);
 /* Nobody has them: they are missed, and not waited for. Only where nothing else is in the way. */
 void rp_readiness_give_up(struct rp_readiness *readiness);
+/* Makes catch-up wait for the files that it has given up. */
+void rp_readiness_await_given_up(struct rp_readiness *readiness);
 /* Call this before rp_readiness_pull_ended if the pull of a live file has failed. While the node is behind, a file that
  * no round requires yet then joins the search for lost files, but not `catchup_failed`. Without memory, the next round
  * pulls it again. */

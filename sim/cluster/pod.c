@@ -156,6 +156,11 @@ rp_time_ns sim_pod_frozen_ns(const struct sim_pod *pod)
     return pod->frozen_ns + present_ns;
 }
 
+rp_time_ns sim_pod_frozen_until(const struct sim_pod *pod)
+{
+    return pod->is_frozen ? sim_world_true_now(pod->world) : pod->thaw_at_ns;
+}
+
 rp_time_ns sim_pod_grace_ns(const struct sim_pod *pod)
 {
     return pod->grace_ns;

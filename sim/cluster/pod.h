@@ -50,6 +50,8 @@ struct rp_node *sim_pod_node(struct sim_pod *pod); /* NULL when down */
 /* The node's monotonic clock now, and for how much of this life it was frozen or hashed, by that clock. */
 rp_time_ns sim_pod_clock_ns(const struct sim_pod *pod);
 rp_time_ns sim_pod_frozen_ns(const struct sim_pod *pod);
+/* Returns the true time at which the latest pause ended, or the present during one. Returns 0 if there was none. */
+rp_time_ns sim_pod_frozen_until(const struct sim_pod *pod);
 /* The node's wall clock now, in whole seconds since 1970, rounded down. */
 int64_t sim_pod_wall_s(const struct sim_pod *pod);
 /* Of the present or last life; of the next one before the first. */

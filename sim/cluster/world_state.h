@@ -163,7 +163,7 @@ struct sim_pod {
     sim_event hash_event;
     uint64_t stop_at_event; /* 0 means never */
     sim_event boot_event, grace_event, stopped_event, thaw_event, chosen_event, crash_event;
-    rp_time_ns thaw_at_ns; /* the true time of `thaw_event` */
+    rp_time_ns thaw_at_ns; /* the true time of `thaw_event`, or of the last thaw */
     rp_time_ns grace_ns;   /* the grace period of the current stop */
     /* When this stop begins to differ from one with the default shutdown_timeout; 0 if it does not. */
     rp_time_ns misfit_ns;

@@ -231,8 +231,11 @@ bool node_folder_take_verdict(struct rp_node *node, struct rp_view nonce,
             rp_folder_verdict_advice(verdict == RP_FOLDER_FOREIGN ? RP_FOLDER_UNRELATED : verdict));
         node_log(node, RP_LOG_WARN, text);
     }
+    /* The original runs at the recorded address. A node at that address has no predecessor elsewhere either. */
     folder->has_met_original |=
-        verdict == RP_FOLDER_IN_USE && rp_view_is(peer, folder->members[0].address);
+        verdict == RP_FOLDER_IN_USE &&
+        (rp_view_is(peer, folder->members[0].address) ||
+         strcmp(node->config.advertise_addr, folder->members[0].address) == 0);
     rp_time_ns patience_ns = VERDICT_PATIENCE_COUNT * node->config.raft_election_timeout_ns;
     if (verdict == RP_FOLDER_IN_USE && patience_ns < IN_USE_PATIENCE_MIN_NS) {
         patience_ns = IN_USE_PATIENCE_MIN_NS;

@@ -44,6 +44,11 @@ static rp_time_ns cost(const struct rp_peer *peer, uint64_t kib, bool may_probe,
     if (is_probe && source->fetch_count == 0) {
         return zone_cost(peer, kib);
     }
+    /* A peer that is too slow to be measured needs at least as long as its fetches have run. */
+    const rp_time_ns busy_ns = now_ns - source->busy_ns;
+    if (is_probe && busy_ns > RP_WORKERS_STUCK_NS) {
+        return zone_cost(peer, kib) + busy_ns * (source->fetch_count + 1);
+    }
     return source->sample_kib == 0 && !is_probe
                ? RP_TIME_NEVER
                : zone_cost(peer, kib) + duration(source, kib) * (source->fetch_count + 1);
@@ -95,6 +100,7 @@ void node_source_count(const struct node_worker *worker, bool is_beginning)
 {
     struct rp_peer_source *source = rp_peers_source(worker->node->peers, node_try_peer(worker));
     if (source != NULL && (is_beginning || source->fetch_count > 0)) {
+        source->busy_ns = source->fetch_count == 0 ? node_now(worker->node) : source->busy_ns;
         source->fetch_count = is_beginning ? source->fetch_count + 1 : source->fetch_count - 1;
     }
 }
@@ -110,6 +116,13 @@ void node_source_adjust_limit(const struct node_worker *worker, struct rp_peer_s
 {
     if (worker->node->traits->source_choice != RP_SOURCE_FASTEST_FIRST) {
         return;
+    }
+    if (!has_timed_out) {
+        source->delivered_ns = node_now(worker->node);
+        source->delivered_bytes = worker->sunk_bytes;
+    } else if (source->delivered_ns > worker->began_ns &&
+               source->delivered_bytes > worker->sunk_bytes) {
+        return; /* Another fetch got more meanwhile, so only this one has stalled. */
     }
     if (!has_timed_out || worker->sunk_bytes >= SAMPLE_BYTES_MIN) {
         const bool is_limited =
@@ -152,6 +165,7 @@ void node_source_measure(const struct node_worker *worker, struct rp_peer_source
     const rp_time_ns memory_ns =
         clamp(MEMORY_FACTOR * (now_ns - worker->began_ns), 0, RP_STALLED_NS);
     const uint64_t kib = kib_of(worker->sunk_bytes);
+    source->busy_ns = now_ns;
     /* Vain probes must not slow a backlog that only the origin has. */
     if (outcome == RP_FETCH_NOT_ON_PEER) {
         pulls->probe_ns = clamp(pulls->probe_ns, now_ns, now_ns + PROBE_PAUSE_NS) + memory_ns;
@@ -198,7 +212,8 @@ bool node_source_sampled(void *owner, const struct rp_peer *peer, const struct r
     struct node_worker *worker = owner;
     struct rp_node *node = worker->node;
     const uint64_t kib = kib_of((uint64_t)worker->entry->size_bytes);
-    if (end->sunk_bytes < SAMPLE_BYTES_MIN || end->outcome == RP_FETCH_CHECKSUM_MISMATCH ||
+    if ((end->sunk_bytes < SAMPLE_BYTES_MIN && end->outcome != RP_FETCH_OK) ||
+        end->outcome == RP_FETCH_CHECKSUM_MISMATCH ||
         !is_sooner(worker, peer, RP_SOURCE_SAMPLE_NS / kib_of(end->sunk_bytes) * kib)) {
         rp_peers_source(node->peers, peer->id)->next_sample_ns =
             node_now(node) + MEMORY_FACTOR * RP_SOURCE_SAMPLE_NS * rp_peers_count(node->peers);
@@ -222,8 +237,9 @@ void node_source_review(struct node_worker *worker)
     struct rp_peer_source *source;
     if (body_ns >= worker->review_ns + REVIEW_NS && !node_ask_is_open(&worker->ask) &&
         node->traits->source_choice == RP_SOURCE_FASTEST_FIRST && !node->is_dead &&
-        worker->sunk_bytes >= SAMPLE_BYTES_MIN && node->pulls->refused_bytes == 0 &&
-        worker->progress.outrun_count < PROBE_COUNT_MAX &&
+        (worker->sunk_bytes >= SAMPLE_BYTES_MIN ||
+         (worker->byte_offset > 0 && body_ns >= PROBE_PAUSE_NS)) &&
+        node->pulls->refused_bytes == 0 && worker->progress.outrun_count < PROBE_COUNT_MAX &&
         (source = rp_peers_source(node->peers, node_try_peer(worker))) != NULL) {
         worker->review_ns = body_ns + body_ns / 2;
         node_source_measure(worker, source, RP_FETCH_OK);

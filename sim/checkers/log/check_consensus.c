@@ -314,6 +314,8 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
     for (const struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
         bool is_settled =
             other->ended_ns == 0 || other->ended_ns + RP_STOP_TOTAL_NS < duties->leave_asked_ns;
+        /* One that is frozen, or has just thawed, may have been removed from the cluster. */
+        is_settled &= sim_pod_frozen_until(other->pod) + RP_NS_PER_S < duties->leave_asked_ns;
         bool stays = is_settled && other->process.has_caught_up && other->process.has_barrier &&
                      !other->process.is_stop_asked;
         node_count += stays;

@@ -175,11 +175,31 @@ static size_t max_joins_in_flight(const struct check_pod *pod)
     return count < peer_count ? count : peer_count;
 }
 
+/* Counts the missing files, the sources that may stand in for them, and the waiting outputs, up to `count_max`. */
+static uint64_t count_wanted_files(struct check_pod *pod, uint64_t count_max)
+{
+    struct sim_truth *truth = sim_world_truth(pod->checks->world);
+    const struct sim_truth_file *file;
+    uint64_t count = 0;
+    size_t place = 0;
+    while (count < count_max && (file = sim_truth_next_missing(truth, pod->pod, &place)) != NULL) {
+        const size_t part_count = file->version == NULL ? 0 : file->version->part_count;
+        count += 1 + (part_count > 1 ? part_count : 0);
+    }
+    const struct rp_manifest *manifest = rp_node_manifest(sim_pod_node(pod->pod));
+    const struct rp_file_entry *output;
+    struct rp_view cursor = rp_view_make(NULL, 0);
+    while (count < count_max && (output = rp_manifest_next_waiting(manifest, cursor)) != NULL) {
+        cursor = output->path;
+        count += check_stored(pod, cursor) == NULL;
+    }
+    return count < count_max ? count : count_max;
+}
+
 /* A partial download is not a leak as long as its file is missing. */
 static void on_idle(struct check_pod *pod, struct check_idle *idle)
 {
     const struct rp_node_inspection *inspection = &idle->inspection;
-    uint64_t kept_count = inspection->kept_count;
     if (!inspection->is_idle) {
         return;
     }
@@ -189,7 +209,7 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
         check_message_idle(pod);
     }
     check_leaked_staging_files(pod, "rest/staging",
-                               kept_count < idle->missing_count ? kept_count : idle->missing_count);
+                               count_wanted_files(pod, inspection->kept_count));
     check_staging_hidden(pod);
     /* An idle node may be serving its peers, with one call for each fetch, forwarded command or join. */
     if (inspection->request_count >

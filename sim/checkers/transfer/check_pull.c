@@ -336,6 +336,9 @@ static bool is_too_late(struct check_pod *pod, const struct check_pull *pull)
         now_ns - pull->look_began_ns >= pod->config->replication_fetch_timeout_ns) {
         look_ns = now_ns - pull->look_began_ns;
     }
+    /* behaviour.md 7.3: a try can wait for its turn and then end without a dial, so the backoff began unobserved. */
+    is_held_up |= check_traits(pod)->source_choice == RP_SOURCE_FASTEST_FIRST &&
+                  pull->dial_count < pull->candidate_count;
     return !is_held_up && !pod->process.is_stopping && now_ns > due_ns + look_ns + LATE_NS;
 }
 

@@ -90,7 +90,7 @@ static bool verdict_refuses_folder(struct rp_folder_check *check, int row, rp_ti
 
 TEST(only_a_lasting_final_verdict_refuses, .end = ROWS(VERDICTS))
 {
-    struct rp_folder_check check = {0};
+    struct rp_folder_check check = {.has_met_original = true};
     for (rp_time_ns now_ns = 0; now_ns < PATIENCE_NS; now_ns += PATIENCE_NS / 4) {
         ck_assert(!verdict_refuses_folder(&check, _i, now_ns));
     }
@@ -108,16 +108,17 @@ TEST(gap_between_reports_of_a_duplicate_does_not_refuse)
     ck_assert(!verdict_refuses_folder(&check, in_use, 0));
     ck_assert(!verdict_refuses_folder(&check, in_use, 3 * PATIENCE_NS));
     ck_assert(!verdict_refuses_folder(&check, in_use, 3 * PATIENCE_NS + PATIENCE_NS / 3));
-    ck_assert(verdict_refuses_folder(&check, in_use, 6 * PATIENCE_NS));
+    ck_assert(!verdict_refuses_folder(&check, in_use, 3 * PATIENCE_NS + 60 * RP_NS_PER_S));
 }
 
-TEST(gap_shorter_than_the_patience_does_not_refuse)
+TEST(reports_of_other_peers_must_outlast_late_messages)
 {
     struct rp_folder_check check = {0};
-    const int in_use = 3;
-    ck_assert(!verdict_refuses_folder(&check, in_use, 0));
-    ck_assert(!verdict_refuses_folder(&check, in_use, PATIENCE_NS - 1));
-    ck_assert(!verdict_refuses_folder(&check, in_use, PATIENCE_NS + PATIENCE_NS / 4));
+    const rp_time_ns second_ns = RP_NS_PER_S;
+    for (unsigned second = 0; second <= 23; second += 1) {
+        ck_assert(rp_folder_check_apply_verdict(&check, RP_FOLDER_IN_USE, true, second * second_ns,
+                                                3 * second_ns) == (second == 23));
+    }
 }
 
 TEST(admitted_node_without_a_log_names_members)

@@ -378,6 +378,12 @@ rp_time_ns sim_pod_frozen_ns(const struct sim_pod *pod)
     return pod->frozen_ns;
 }
 
+rp_time_ns sim_pod_frozen_until(const struct sim_pod *pod)
+{
+    (void)pod;
+    return 0;
+}
+
 int64_t sim_pod_wall_s(const struct sim_pod *pod)
 {
     return pod->wall_s;

@@ -1,8 +1,8 @@
 -- A pod takes over a follower's volume at a new address. The last messages of the former process
 -- reach the peers seconds later, so they keep answering its joins with the verdict `in_use`.
 return {
-  name = "limit-late-messages-of-a-former-pod",
-  about = "A node exits as a copy because delayed messages make its predecessor look alive.",
+  name = "late-messages-of-a-former-pod",
+  about = "A node does not exit as a copy when delayed messages make its predecessor look alive.",
   cluster = { writers = 1, readers = 2, leader = "reader-1" },
   closing = "short",
   run = function(c)
