@@ -8,12 +8,13 @@ return {
   network = { bandwidth = 227287 },
   closing = "short",
   run = function(c)
-    c:at(11, function() c:flush{ bytes = "520kB" } end)
-    c:at(11.08, function() c:node("reader-1"):kill() end)
-    c:at(12.8, function() c:node("writer-1"):flush{ bytes = "650kB", files = 3 } end)
-    c:deployment{ name = "query", readinessProbe = { periodSeconds = 1 } }
-    c:statefulset{ name = "db",
+    c:at(11, function() c:flush{ bytes = "100KiB..700KiB" } end)
+    c:at(11.081, function() c:node("reader-1"):kill() end)
+    c:at(12.8, function() c:node("writer-1"):flush{ bytes = "100KiB..700KiB", files = 3 } end)
+    c:deployment{ name = "query", start_delay = "100ms..2s",
+      readinessProbe = { periodSeconds = 1 } }
+    c:statefulset{ name = "db", start_delay = "100ms..2s",
       readinessProbe = { path = "/ready/write", initialDelaySeconds = 3, periodSeconds = 3 } }
-    c:sleep("671s")
+    c:sleep("671081ms")
   end,
 }

@@ -336,9 +336,10 @@ static bool is_too_late(struct check_pod *pod, const struct check_pull *pull)
         now_ns - pull->look_began_ns >= pod->config->replication_fetch_timeout_ns) {
         look_ns = now_ns - pull->look_began_ns;
     }
-    /* behaviour.md 7.3: a try can wait for its turn and then end without a dial, so the backoff began unobserved. */
+    /* behaviour.md 7.3: a try can wait for its turn, and then yield to partial downloads without a dial (7.6). */
     is_held_up |= check_traits(pod)->source_choice == RP_SOURCE_FASTEST_FIRST &&
-                  pull->dial_count < pull->candidate_count;
+                  pull->dial_count < pull->candidate_count &&
+                  sim_store_staged_count(sim_pod_store(pod->pod)) > 0;
     return !is_held_up && !pod->process.is_stopping && now_ns > due_ns + look_ns + LATE_NS;
 }
 
