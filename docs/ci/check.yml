@@ -9,6 +9,9 @@ on:
   # The action builds replisim and caches it. Pull requests share only a cache that the default branch has saved.
   push:
     branches: [main]
+  # Pull requests get a light check, which can miss harm. The whole check runs each night.
+  schedule:
+    - cron: "17 3 * * *"
 
 permissions:
   contents: read
@@ -16,11 +19,16 @@ permissions:
 
 # Cancel the check of an older commit, so that it cannot overwrite the comment.
 concurrency:
-  group: replisim-check-${{ github.ref }}
+  group: replisim-check-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
+
+env:
+  # Set this to the load of your cluster.
+  LOAD: --data 100GiB --ingest 12/min
 
 jobs:
   check:
+    if: github.event_name != 'schedule'
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
@@ -42,8 +50,20 @@ jobs:
         with:
           manifests: rendered.yaml
           from: base.yaml
-          # Set --data and --ingest to the load of your cluster.
-          options: --data 500GiB --ingest 12/min --fail-on manifests --strict
+          options: ${{ env.LOAD }} --fail-on manifests --strict --light
           # To skip the build, name the tarball of a release, and remove the trigger `push`:
           # tarball: https://github.com/OWNER/replisim/releases/download/v0.2.0/replisim-0.2.0-linux-x86_64.tar.gz
           # sha256: CHECKSUM
+
+  nightly:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v7
+      - run: helm template arc chart --values prod.yaml >rendered.yaml
+      - uses: OWNER/replisim/.github/actions/check@COMMIT
+        with:
+          manifests: rendered.yaml
+          options: ${{ env.LOAD }} --fail-on manifests
+          budget: 100m

@@ -143,12 +143,15 @@ function answer.item_text(item)
     .. (item.advice and " " .. item.advice or "")
 end
 
---- Returns the row with the option that accepts these items or findings.
+--- Returns the row with the option that accepts these items or findings, or the line that the GitHub action reads.
+---@param check table
 ---@param items table[]
 ---@return html.Row
-function answer.accept(items)
+function answer.accept(check, items)
   local names = table.concat(list.map(items, function(item) return item.name or item.id end), ",")
-  return { "accept", { items[1] and "--accept " .. format.shell_word(names) }, is_command = true }
+  local text = check.is_action and "replisim-accept: " .. names
+    or "--accept " .. format.shell_word(names)
+  return { "accept", { items[1] and text }, is_command = true }
 end
 
 local function advise_baseline(check)
@@ -176,6 +179,8 @@ end
 --- Returns a sentence that says what to do next, and perhaps its command.
 local function advise(check)
   local fails = failing_parts(check)
+  local accept = check.is_action and "add the line above to the description of the pull request."
+    or "add the option --accept as shown above."
   if check.stopped_by == "fail_fast" then
     return "For the whole answer, check again without --fail-fast."
   elseif check.stopped_by then
@@ -194,7 +199,7 @@ local function advise(check)
       or "To judge the manifests as a whole, check them without --from."
   elseif check.change and (fails.manifests or fails.undecided and not check.no_fixes) then
     return "Undo the edits that cause the findings, or follow their advice. To merge a reviewed \z
-      change, add the option --accept as shown above."
+      change, " .. accept
   end
   if check.verdict == "pass" then return advise_after_pass(check) end
   if fails.manifests then return "Change the manifests as the findings say, and check again." end
@@ -206,7 +211,7 @@ local function advise(check)
     return "To fail only on what you can change, add this option:", "--fail-on manifests"
   end
   if answer.open_items(check)[1] then
-    return "Review what was not judged. Remove it, or add the option --accept as shown above."
+    return "Review what was not judged. Remove it, or " .. accept
   end
   return advise_baseline(check)
 end

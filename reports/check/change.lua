@@ -6,6 +6,8 @@ local change = {}
 
 local EDITS_MAX, UNDONE_MAX = 8, 3
 local UNAFFECTED = "The change affects nothing that is simulated."
+local LIGHT = "Only the rollout had the whole load. The other operations had less data and fewer \z
+  new files, which can hide harm, so also check regularly without --light."
 local WAYS_BACK = { one_way = "There is no way back.",
   locked_out = "The cluster refuses the older release.",
   reversible = "Nothing known prevents a roll-back; --only rollback simulates one." }
@@ -38,12 +40,15 @@ function change.rows(check)
   texts[#texts + 1] = count > 0 and words.counted(count, "edit") .. " without effect on the verdict"
     or nil
   local way_back = WAYS_BACK[check.upgrade.release_change]
-  local restart = summary.restarted[1] and (" It restarts the pods of %s, which costs what any \z
-    rolling restart does."):format(table.concat(summary.restarted, ", "))
+  local restart = not summary.is_simulated and summary.restarted[1] and ("The change restarts the \z
+    pods of %s. A restart can lose or delay rows, so pause writes for it, or measure it with \z
+    --only rolling-restart and without --from."):format(table.concat(summary.restarted, ", "))
   return { { "changed", texts },
-    { "not run", { not summary.is_simulated
-      and (check.verdict == "pass" and UNAFFECTED .. (restart or "")
-        or "The verdict follows from the manifests alone.") or nil } },
+    { "not run", { not summary.is_simulated and (check.verdict == "pass" and UNAFFECTED
+      or "The verdict follows from the manifests alone.") or nil } },
+    { "restart", { restart or nil } },
+    { "sidecar", { summary.alters_sidecar and "A changed sidecar is assumed to start." or nil } },
+    { "light", { check.is_light and summary.is_simulated and LIGHT or nil } },
     { "version", { way_back and ("%s replaces %s. %s%s%s"):format(check.release_title,
       summary.release_title, way_back, list_defects("it fixes", summary.defects_gone),
       list_defects("it adds", summary.defects_added)) } } }

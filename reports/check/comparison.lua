@@ -1,6 +1,7 @@
 -- The table that compares each operation before and after a change: that of --from, or the fixes.
 local grid = require "reports.lag.grid"
 local list = require "sim.base.lua.list"
+local upgrade = require "reports.check.upgrade"
 local wording = require "reports.check.wording"
 
 local comparison = {}
@@ -14,16 +15,15 @@ local MEASURES = {
   { "no writer", "no_writer", "no_writer_s", 1 }, { "no leader", "no_leader", "no_leader_s", 1 },
 }
 
-local SIGNS = { smaller = " -> ", larger = " -> ", unsure = " ? " }
-
---- Returns the cell "OLD -> NEW" for an effect, "OLD ? NEW" if that may be luck, or else that of the checked manifests.
+--- Returns the cell "OLD -> NEW" for an effect, with "maybe" if that may be luck, or else that of the checked manifests.
 local function compare(operation, contrast, cell_of)
   local old = cell_of(operation.before or operation)
   local new = cell_of(operation.with_fixes or operation)
   if contrast == "same" or not old.text or old.text:gsub("%*$", "") == new.text:gsub("%*$", "") then
     return cell_of(operation)
   end
-  return { text = old.text .. (SIGNS[contrast] or " -> ") .. new.text, tone = new.tone }
+  local sign = contrast == "unsure" and ", maybe " or " -> "
+  return { text = old.text .. sign .. new.text, tone = new.tone }
 end
 
 local function contrast_of(operation, metric) return (operation.contrast or {})[metric] end
@@ -52,7 +52,8 @@ local function stuck_cell(operation)
 end
 
 local function amount_cell(check, side, kind, amount)
-  if side.verdict == "error" or side.runs and not wording.is_judged(side) then
+  if side.verdict == "error" or side.runs and not wording.is_judged(side)
+    or amount == 0 and upgrade.is_partial(side) then
     return { text = "-" }
   end
   local text = not amount and "rows never arrive" or amount > 0 and amount < 0.95
@@ -109,7 +110,7 @@ function comparison.table(check)
   local title = check.change and "Old -> new manifests" or "Now -> with the fixes"
   return grid.new(title, rows, columns),
     ("%s, in seconds%s. * unavoidable or allowed\n\z
-      One number: no difference was found. A ? B: too few seeds to tell."):format(title,
+      One number: no difference was found. Maybe: too few seeds to tell."):format(title,
       has_sizes and " (destroyed, unregistered: MiB of rows)" or "")
 end
 

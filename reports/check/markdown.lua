@@ -67,6 +67,7 @@ end
 --- Returns the folded sections. None contains another.
 local function list_sections(check)
   local sections = { (folded(upgrade.TITLE, add_rows({}, upgrade.details(check)))) }
+  sections[#sections + 1] = folded("Cautions", add_rows({}, summary.build(check, 0).cautions))
   for _, part in ipairs((answer.parts(check))) do
     sections[#sections + 1] = folded(markup.escape(part.title), list.map(part.numbers,
       function(number) return render_finding(check, check.findings[number], number) end))
@@ -76,7 +77,7 @@ local function list_sections(check)
     return ("- %s: %s"):format(grid.code(item.name), prose(answer.item_text(item)))
   end)
   sections[#sections + 1] =
-    folded(answer.NOT_JUDGED, add_rows(items, { answer.accept(answer.open_items(check)) }))
+    folded(answer.NOT_JUDGED, add_rows(items, { answer.accept(check, answer.open_items(check)) }))
   local blocks = { comparison.table(check) and render_table((wording.table(check))) }
   add_rows(blocks, wording.conditions(check))
   add_rows(blocks, wording.footnotes(check))
@@ -97,7 +98,8 @@ local function render_summary(check, short)
       prose(entry.remedy))
   end), "\n")
   add_rows(blocks, short.cautions)
-  blocks[#blocks + 1] = render_table(operations or wording.table(check))
+  blocks[#blocks + 1] =
+    wording.has_runs(check) and render_table(operations or wording.table(check)) or nil
   blocks[#blocks + 1] = legend and legend:gsub("\n", ". ")
   add_rows(blocks, short.notes)
   local advice, command = table.unpack(answer.next(check))

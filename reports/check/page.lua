@@ -75,10 +75,12 @@ local function put_summary(page, check, short)
   if legend then
     page:put("<h2>What the %s</h2>\n", check.change and "change does" or "fixes do")
     page:paragraph("soft", (legend:gsub("\n", ". ")))
-  else
+  elseif wording.has_runs(check) then
     page:put("<h2>The worst run of each operation</h2>\n")
   end
-  put_table(page, "operations", operations or wording.table(check))
+  if wording.has_runs(check) then
+    put_table(page, "operations", operations or wording.table(check))
+  end
   page:rows(answer.next(check))
 end
 
@@ -141,7 +143,7 @@ function check_page.write(check, output)
   put_list(page, "not-judged", answer.NOT_JUDGED, list.map(check.not_judged, function(item)
     return html.fragment("<code>%s</code><br>%s", item.name, answer.item_text(item))
   end))
-  page:rows { answer.accept(answer.open_items(check)) }
+  page:rows { answer.accept(check, answer.open_items(check)) }
   local internal, violations = wording.internal(check)
   page:put("<h2>What was simulated</h2>\n")
   local abouts = {}

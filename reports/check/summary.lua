@@ -18,8 +18,6 @@ local summary = {}
 ---@field harm string
 ---@field label string says whose it is
 ---@field remedy string
----@field count integer the number of findings that it stands for
----@field defects table[] those of all these findings
 
 ---@class summary.Summary
 ---@field head html.Row[]
@@ -31,9 +29,8 @@ local summary = {}
 --- The labels of findings that have neither a fix nor a defect, by their part.
 local LABELS = { manifests = "advice", undecided = "undecided", release = "unexplained" }
 local NAMES_MAX = 6
---- A summary that is too long gives up these things in turn. Each further step omits the least harmful finding,
---- beginning with the defects of the release.
-local ITEM_TEXTS, ADVICE, CONDITIONS, LINE_BREAKS, LIKE_DEFECTS, WARNINGS = 1, 2, 3, 4, 5, 6
+--- A summary that is too long leaves these things to the details, in turn. It keeps every finding and fix.
+local ITEM_TEXTS, ADVICE, CONDITIONS, CAUTIONS = 1, 2, 3, 4
 
 local function capitalize(text) return (text:gsub("^%l", string.upper)) end
 
@@ -159,47 +156,8 @@ local function list_entries(check, level)
     local worst = harm.worst(wording.symptoms(check, finding))
     local label, remedy = describe_remedy(finding, number, level)
     return { number = number, finding = finding, worst = worst, label = label, remedy = remedy,
-      harm = describe_harm(check, finding, worst, level), count = 1,
-      defects = finding.defects or {} }
+      harm = describe_harm(check, finding, worst, level) }
   end), function(entry) return entry.finding.is_failing and 0 or 1, harm.rank(entry.worst) end)
-end
-
-local function list_defects(entries)
-  local all = {}
-  for _, entry in ipairs(entries) do list.extend(all, entry.defects) end
-  return list.map(list.group(all, function(defect) return defect.name end),
-    function(group) return group[1] end)
-end
-
---- Makes one entry of the defects that do the same kind of harm, unless they destroy rows. It has the largest amount.
-local function join_like_defects(entries)
-  local function shown(entry) return (entry.finding.with_fixes or {}).symptom or entry.worst end
-  return list.map(list.group(entries, function(entry)
-    local kind = shown(entry).kind
-    return entry.label == "defect" and kind ~= "lost" and kind or entry
-  end), function(group)
-    list.sort_by(group, function(entry) return harm.rank(shown(entry)) end)
-    local defects = list_defects(group)
-    if group[2] then
-      group[1].remedy = ("%s (%d findings)"):format(describe_defects(defects), #group)
-    end
-    group[1].count, group[1].defects = #group, defects
-    return group[1]
-  end)
-end
-
---- Returns the entries without up to this many, and the row that says so. The worst always stays.
-local function omit_lesser(entries, count)
-  local omitted = list.head(list.sort_by({ table.unpack(entries, 2) }, function(entry)
-    local rank, size = harm.rank(entry.worst)
-    return entry.label == "defect" and 0 or 1, -rank, -size
-  end), count)
-  local is_omitted, total = {}, 0
-  for _, entry in ipairs(omitted) do is_omitted[entry], total = true, total + entry.count end
-  local names = list.map(list_defects(omitted), function(defect) return defect.name end)
-  return filter(entries, function(entry) return not is_omitted[entry] end),
-    { "omitted", { omitted[1] and counted(total, "lesser finding")
-      .. (names[1] and ": " .. table.concat(names, ", ") or "") } }
 end
 
 -- ---- The first lines ----------------------------------------------------------------------------
@@ -303,9 +261,10 @@ local function list_cautions(check, level)
     local text = (finding.fix or {}).short_caution
     return text and ("Fix %d: %s"):format(number, text)
   end)
-  for _, group in ipairs { effects, conditions, upgrade.cautions(check) } do
-    list.extend(texts, level >= LINE_BREAKS and group[1] and { table.concat(group, " ") } or group)
-  end
+  local others = list.extend(list.extend(effects, conditions), upgrade.cautions(check))
+  list.extend(texts, level >= CAUTIONS and others[2]
+    and { ("Read the %d cautions in the details before you apply anything."):format(#others) }
+    or others)
   return { "caution", texts }
 end
 
@@ -330,22 +289,24 @@ local function describe_items(check, level)
 end
 
 local function list_notes(check, level)
-  local conditions, warnings = wording.conditions(check, true), wording.notes(check, "warnings")
+  local conditions = wording.conditions(check, true)
   local rows = level < CONDITIONS and list.extend(conditions, wording.footnotes(check, true))
     or list.extend({ conditions[1] }, wording.errors(check))
   rows[#rows + 1] = describe_items(check, level)
   rows[#rows + 1] = { "accepted", list.map(check.findings, function(finding)
     return finding.is_reviewed and ("%s: %s"):format(finding.id, first_sentence(finding.sentence))
   end) }
-  local is_gate = check.change or check.baseline or check.is_strict
+  rows[#rows + 1] = { "accepted", list.map(check.not_judged, function(item)
+    return item.is_reviewed and ("%s: %s"):format(item.name, first_sentence(item.text))
+  end) }
+  local is_gate = check.change or check.baseline or check.is_strict or check.is_action
   local failing =
     filter(is_gate and check.findings or {}, function(each) return each.is_failing end)
   rows[#rows + 1] = { "recreate", list.map(check.change and check.findings or {},
     function(finding) return (finding.advice or {}).command end), is_command = true }
   rows[#rows + 1] =
-    answer.accept(list.extend(failing, check.is_strict and answer.open_items(check) or {}))
-  rows[#rows + 1] = { "warning", level >= WARNINGS and warnings[2]
-    and { ("%s (%d more in the details)"):format(warnings[1], #warnings - 1) } or warnings }
+    answer.accept(check, list.extend(failing, check.is_strict and answer.open_items(check) or {}))
+  rows[#rows + 1] = { "warning", wording.notes(check, "warnings") }
   local helm = check.post_renderer
   rows[#rows + 1] = helm and { "helm", { ("%s applies all fixes%s."):format(
     table.concat(helm.files, ", "), helm.values[1] and ("; %s has their variables")
@@ -354,17 +315,15 @@ local function list_notes(check, level)
   return rows
 end
 
---- Returns the summary. It is complete at level 0, and each further level shortens it, but never its cautions.
+--- Returns the summary. It is complete at level 0, and each further level shortens it.
 ---@param check table the result of report.document
 ---@param level integer
 ---@return summary.Summary
 function summary.build(check, level)
   local entries = list_entries(check, level)
-  local shown, omitted = omit_lesser(
-    level >= LIKE_DEFECTS and join_like_defects(entries) or entries, math.max(level - WARNINGS, 0))
-  return { head = list_head(check, entries), entries = shown, notes = list_notes(check, level),
-    cautions = { omitted, list_trade_offs(check), list_cautions(check, level) },
-    is_dense = level >= LIKE_DEFECTS }
+  return { head = list_head(check, entries), entries = entries, notes = list_notes(check, level),
+    cautions = { list_trade_offs(check), list_cautions(check, level) },
+    is_dense = level >= CAUTIONS }
 end
 
 --- Returns the text of the fullest summary that fits, or else of the shortest one.
@@ -372,13 +331,11 @@ end
 ---@param render fun(summary: summary.Summary): string, boolean returns the text, and whether it fits
 ---@return string
 function summary.fit(check, render)
-  local low, high = 0, WARNINGS + #check.findings
-  while low < high do
-    local level = low <= WARNINGS and low or (low + high) // 2
-    local _, fits = render(summary.build(check, level))
-    if fits then high = level else low = level + 1 end
+  for level = 0, CAUTIONS - 1 do
+    local text, fits = render(summary.build(check, level))
+    if fits then return text end
   end
-  return (render(summary.build(check, low)))
+  return (render(summary.build(check, CAUTIONS)))
 end
 
 return summary

@@ -47,7 +47,9 @@ local function describe_effects(operation)
     local outage_s = operation[row[1]]
     texts[#texts + 1] = outage_s > 0 and ("%s for %s"):format(row[2], seconds(outage_s)) or nil
   end
-  return texts[1] and "at worst " .. table.concat(texts, ", ") or "no loss and no outage"
+  if texts[1] then return "at worst " .. table.concat(texts, ", ") end
+  return list.filter(operation.symptoms, function(each) return each.is_small_only end)[1]
+    and "harm only in the runs with less data" or "no loss and no outage"
 end
 
 local function describe_duration(summary, plain)
@@ -130,15 +132,28 @@ local function describe_pause(check)
       or ("that locked it out in none of %s, but it depends on which pod leads."):format(runs))
 end
 
+--- Returns true for a rollout with a failure that no run shows, such as a change that Kubernetes refuses.
+---@param operation table
+---@return boolean
+function upgrade.is_partial(operation)
+  return operation.name == "upgrade"
+    and list.filter(operation.symptoms, function(each) return not each.mean end)[1] ~= nil
+end
+
 --- Returns how long the upgrade takes and what users notice, or nil if its runs did not show that.
 ---@param check table
 ---@return string?
 function upgrade.summary(check)
   local plain = find_operation(check, "upgrade")
   if not plain or plain.verdict == "error" or plain.locked_out_runs > 0 then return nil end
+  if upgrade.is_partial(plain) then
+    return "The runs omit a part of this rollout, so its duration and its harm are unknown."
+  end
   local summary = check.upgrade
   local texts = { describe_duration(summary, plain),
     ("Users notice %s."):format(describe_effects(plain)) }
+  texts[#texts + 1] = plain.lost_buffers + plain.unregistered_files > 0
+    and "Pause writes for the rollout." or nil
   texts[#texts + 1] = summary.hashing_s and ("Each new pod first hashes all its files, which \z
     takes %s with this --data and --disk."):format(seconds(summary.hashing_s))
   texts[#texts + 1] = summary.held_back[1] and ("The simulation also replaces the pods that a \z

@@ -14,6 +14,7 @@ struct sim_service_pod {
     const struct sim_pod *node;    /* the latest */
     enum pod_state state;          /* this and the two counts are those of the current sample */
     uint64_t missing_count, doubled_count;
+    uint64_t wrong_bytes_max;
     bool is_queried; /* queries are meant for its latest node */
     struct sim_outage incomplete, missing, doubled;
     struct sim_lane lane;
@@ -66,10 +67,13 @@ static bool is_scanned(const struct sim_pod *pod)
 static void tally(struct sim_pod_answers *counts, const struct sim_rows *rows, int sign)
 {
     const uint8_t answer = rows->slot < counts->slot_max ? counts->by_slot[rows->slot] : 0;
-    counts->missing_count +=
-        (uint64_t)(sign * (rows->demand == SIM_ROWS_DUE && answer == SIM_ANSWER_MISSING));
-    counts->doubled_count +=
-        (uint64_t)(sign * (rows->demand != SIM_ROWS_EXEMPT && answer == SIM_ANSWER_DOUBLED));
+    const bool is_missing = rows->demand == SIM_ROWS_DUE && answer == SIM_ANSWER_MISSING;
+    const bool is_doubled = rows->demand != SIM_ROWS_EXEMPT && answer == SIM_ANSWER_DOUBLED;
+    counts->missing_count += (uint64_t)(sign * is_missing);
+    counts->doubled_count += (uint64_t)(sign * is_doubled);
+    if (is_missing || is_doubled) {
+        counts->wrong_bytes += (uint64_t)(sign * (int64_t)rows->holders[0]->length_bytes);
+    }
 }
 
 static void count_reads(struct sim_service *service, struct sim_pod *pod, struct sim_rows *rows)
@@ -165,7 +169,7 @@ static const struct sim_pod_answers *answers_of(struct sim_service *service, str
         const struct rp_manifest *manifest = sim_pod_manifest(pod);
         pod->answers.follows_manifest = manifest != NULL && rp_manifest_knows_merges(manifest);
         pod->answers.life = pod->life;
-        pod->answers.missing_count = pod->answers.doubled_count = 0;
+        pod->answers.missing_count = pod->answers.doubled_count = pod->answers.wrong_bytes = 0;
         for (size_t row = 0; row < service->slot_count; row += 1) {
             count_reads(service, pod, service->slots[row]);
         }
@@ -231,6 +235,9 @@ static void sample_node(struct sim_service *service, struct sim_pod *node)
         const struct sim_pod_answers *counts = answers_of(service, node);
         pod->missing_count += counts->missing_count;
         pod->doubled_count += counts->doubled_count;
+        if (counts->wrong_bytes > pod->wrong_bytes_max) {
+            pod->wrong_bytes_max = counts->wrong_bytes;
+        }
         state = counts->missing_count != 0 ? MISSING : counts->doubled_count != 0 ? DOUBLED : state;
     }
     pod->state = state > pod->state ? state : pod->state;
@@ -451,11 +458,12 @@ static json_t *files_json(struct sim_outage outage, rp_time_ns end_ns)
 
 static json_t *pod_json(const struct sim_service_pod *pod, rp_time_ns end_ns)
 {
-    return json_pack("{so so so so sf so so so}", "name", sim_json_text(pod->name), "controller",
+    return json_pack("{so so so so sf so so so so}", "name", sim_json_text(pod->name), "controller",
                      sim_json_text(pod->controller), "role", sim_json_text(pod->node->role), "node",
                      sim_json_text(pod->node->label), "incomplete_s",
                      seconds(pod->incomplete.total_ns), "missing", files_json(pod->missing, end_ns),
-                     "doubled", files_json(pod->doubled, end_ns), "lane",
+                     "doubled", files_json(pod->doubled, end_ns), "wrong_bytes_max",
+                     sim_json_count(pod->wrong_bytes_max), "lane",
                      sim_lane_json(&pod->lane, "state", end_ns));
 }
 

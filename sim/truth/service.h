@@ -17,7 +17,8 @@ struct sim_pod_answers {
     uint64_t life;         /* the process that was scanned; 0 if a scan is needed */
     bool follows_manifest; /* the node's manifest decides which files a query reads (reads.h) */
     uint64_t missing_count, doubled_count;
-    uint8_t *by_slot; /* an enum sim_answer (ledger.h) for each `sim_rows.slot` */
+    uint64_t wrong_bytes; /* the size of both kinds of file */
+    uint8_t *by_slot;     /* an enum sim_answer (ledger.h) for each `sim_rows.slot` */
     size_t slot_max;
 };
 

@@ -107,6 +107,7 @@ def main() -> None:
     codes = run_action(manifests=odd + "\n", options=options, baseline="known.json")
     assert codes == {"prepare": 0, "check": 1, "comment": 0}, codes
     assert len(comments) == 4 and "replisim check: FAIL" in comments[3]["body"], comments
+    assert "\nreplisim-accept: delete-all/" in comments[3]["body"], comments
     assert sorted(os.listdir("replisim-check")) == [".replisim-files", "check.json", "delete-all.lua", "index.html", "junit.xml"]
 
     shutil.copy("replisim-check/check.json", "known.json")
@@ -115,6 +116,9 @@ def main() -> None:
     assert "delete-all/stuck/db" in comments[3]["body"], comments
     for body in (f"> {accepting}", f"{accepting} $(touch hacked)", "replisim-accept: x --help"):
         assert run_action(manifests=odd, options=options, body=body)["check"] == 1, body
+    for opening in ("<!-- a -->\n<!--\n\n", "<details>\n\n", "[//]: # (\n", '<a title="\n', "- "):
+        assert run_action(manifests=odd, options=options, body=opening + accepting)["check"] == 1, opening
+        assert "of the description accepts nothing" in comments[3]["body"], opening
 
     assert run_action(manifests=odd, options="--seeds 1000", budget="1ms")["check"] == 3
     assert len(comments) == 4 and "replisim check: INCOMPLETE" in comments[3]["body"], comments

@@ -68,7 +68,7 @@ try()
 }
 
 try --from old.yaml --strict --only node-drain,delete-all <<'END'
-0@affects nothing that is simulated\. operation@:
+0@affects nothing that is simulated\. == What@:
 0@1 edit without effect.*restarts the pods of main@variable LOG_LEVEL debug
 0@affects nothing@variable CLUSTER_RAFT_DATA_DIR /app/data/raft; variable SERVER_PORT 8000
 0@affects nothing@edit 's/peers:9200/peers.default.svc.cluster.local:9200/'
@@ -84,7 +84,7 @@ try --from old.yaml --strict --only node-drain,delete-all <<'END'
 1@lack a safeguard.*undo PodDisruptionBudget one removed@edit '/PodDisruptionBudget/d'
 1@accept object/Backup/b @edit 's/mode: copy/mode: move/'
 1@accept change/Service/api @edit 's/port: 80,/port: 81,/'
-1@accept change/Secret/db/secret @edit 1d
+1@Secret db is removed, but StatefulSet main still needs it.*undo Secret db removed@edit 1d
 1@accept change/main/ARC_CLUSTER_NODE_ID @variable CLUSTER_NODE_ID 'new-$(POD)'
 1@accept change/main/wal.directory @variable WAL_DIRECTORY /app/data/new
 1@make delete-all get stuck@edit 's/(POD).peers:9200/(IP):9200/'
@@ -103,7 +103,7 @@ try --from old.yaml --strict --only node-drain,delete-all <<'END'
 1@\(hidden\)@edit '1s/hunter2/&, "a=hunter2": b/'
 0@affects nothing@entry 'ARC_LOG_LEVEL, value: a'; edit '1iPulled: example.com/arc:1\nDigest: sha256:0'
 1@accept change/Secret/db @edit '1s/hunter2/"ENC[AES256_GCM,data:a]"/'
-1@accept change/Backup/b @edit /Backup/d
+1@accept change/Backup/b/removed @edit /Backup/d
 1@accept change/main @edit 's|basekick/|mirror.example.com/&|'
 1@accept change/Service/api @edit '3s/selector/clusterIP: 10.0.0.9, &/'
 0@affects nothing@edit 's/^  selector: {/&matchExpressions: [], /'
@@ -126,7 +126,7 @@ try --from base.yaml --strict --only pod-crash <<'END'
 0@affects nothing@base forced
 1@accept field/main/metadata.annotations@base forced; variable LOG_LEVEL debug
 1@accept change/Kustomization/k @base "object kustomize.toolkit.fluxcd.io/v1 Kustomization k 'path: a'"; edit 's/path: a/path: b/'
-1@accept change/CustomResourceDefinition/d @base "object apiextensions.k8s.io/v1 CustomResourceDefinition d 'names: {kind: Backup}'"; edit '$d'
+1@accept change/CustomResourceDefinition/d/removed @base "object apiextensions.k8s.io/v1 CustomResourceDefinition d 'names: {kind: Backup}'"; edit '$d'
 1@accept change/Namespace/n @base "object v1 Namespace '\"n\", labels: {team: a}' ''"; edit 's/team: a/team: b/'
 1@accept change/ExternalSecret/db @base :; object external-secrets.io/v1 ExternalSecret db 'data: [{secretKey: secret}]'
 1@accept change/NetworkPolicy/p @base :; object networking.k8s.io/v1 NetworkPolicy p 'podSelector: {}, ingress: [{from: [{podSelector: {}}]}]'
@@ -140,8 +140,47 @@ try --from base.yaml --strict --only pod-crash <<'END'
 2@base.yaml@rm base.yaml
 1@refuse each other, so stop all pods@base "edit s/26.09.4/26.05.1/"; edit s/26.05.1/26.06.1/
 END
+sidecar()
+{
+    echo "      - {name: log, image: 'example.com/${2:-shipper}:1.0', args: [a], resources: {limits: {memory: 64Mi}}, volumeMounts: [{name: $1, mountPath: /m}]}" >>new.yaml
+    mounted
+}
+try --from base.yaml --strict --only pod-crash <<'END'
+0@pause writes.*sidecar is assumed to start@base 'sidecar mail'; edit 's/:1.0/:1.1/; s/64Mi/1Gi/; s/\[a\]/[b]/'
+0@sidecar is assumed to start@base 'sidecar mail'; edit '$s/hunter2/hunter3/'
+1@accept sidecar/main/log @base 'sidecar mail'; edit 's/:1.0/:1.1/; s/64Mi/8Mi/'
+1@accept sidecar/main/log @base 'sidecar mail'; edit 's/shipper:1.0/other:1.1/'
+1@accept sidecar/main/log @base 'sidecar data'; edit 's/:1.0/:1.1/'
+1@accept sidecar/main/log @base 'sidecar mail envoy'; edit 's/:1.0/:1.1/'
+1@accept sidecar/main/log @base :; sidecar mail
+END
+try --from base.yaml --strict --only pod-crash --fail-fast <<'END'
+1@accept change/main @base 'edit s/26.09.4/26.09.3/'; edit 's|basekick/arc:26.09.3|basekik/arc:26.09.4|'
+1@accept change/main @base 'edit s/26.09.4/26.09.3/'; edit 's|26.09.3|26.09.4-arm64|'
+END
+try --from base.yaml --only pod-crash <<'END'
+1@ConfigMap mail is removed@base mounted; edit '$s/name: mail/name: post/'
+0@affects nothing@base mounted; edit 's/name: mail/name: post/g'
+0@^PASS@base "mounted; edit 's/configMap: {/&optional: true, /'"; edit '$d'
+1@ServiceAccount s is removed@base "pod 'serviceAccountName: s'; object v1 ServiceAccount s ''"; edit '$d'
+1@Service api is removed, but Ingress i@base "object networking.k8s.io/v1 Ingress i 'defaultBackend: {service: {name: api}}'"; edit 3d
+END
+try --from old.yaml --strict --only pod-crash --accept change/Backup/b <<'END'
+1@To accept the removal, name change/Backup/b/removed@edit /Backup/d
+END
+try --from old.yaml --only pod-crash --light <<'END'
+0@Only the rollout had the whole load@pod 'terminationGracePeriodSeconds: 50'
+END
+mv out/check.json light.json
+try --baseline light.json <<'END'
+2@its check had --light@:
+END
+try --light <<'END'
+2@needs --from@:
+END
 try --from old.yaml --strict --only upgrade --accept upgrade/refused/main --fail-fast <<'END'
 0@1 accepted.*What --accept accepts.*--cascade=orphan@edit 's/1Gi/2Gi/'
+0@its harm are unknown@edit 's/1Gi/2Gi/'; pod 'terminationGracePeriodSeconds: 50'
 1@Service api has no endpoint@edit 's/1Gi/2Gi/; s/chart: v1/chart: v2/'
 END
 
@@ -179,8 +218,18 @@ try --from old.yaml --only upgrade --at-most no_writer=1h --at-most incomplete=1
 0@one-way.*no way back\. Defects that it fixes: @edit 's/26.09.4/27.01.1/'
 END
 try --from old.yaml --only pod-crash <<'END'
-1@in your manifests.*with the old manifests.*undo [^(]*ELECTION@variable CLUSTER_RAFT_ELECTION_TIMEOUT 30000; variable CLUSTER_RAFT_HEARTBEAT_TIMEOUT 30000
+1@in your manifests.*ELECTION.*Undo that change.*with the old manifests@variable CLUSTER_RAFT_ELECTION_TIMEOUT 30000; variable CLUSTER_RAFT_HEARTBEAT_TIMEOUT 30000
 END
+
+# Adding a pod fails if a setting would prevent the harm of its rollout.
+cp "$sources/tests/data/check/arc-no-query-gate.yaml" base.yaml
+sed 's/replicas: 2/replicas: 3/' base.yaml >new.yaml
+run check new.yaml --from base.yaml --data 20GiB --file-size 200MiB --writes 1/s --seeds 1 --only upgrade --fail-on manifests --jobs 1 --out out
+expect 1 '' "a new reader without the query gate"
+grep -q QUERY_GATE out.txt || fail "the setting is not named: $(cat out.txt)"
+sed 's/"5000"/"1000"/' old.yaml >new.yaml
+run check new.yaml --from old.yaml --data 300MiB --writes 5/s --seeds 1 --only partition --no-fixes --jobs 1 --out out
+expect 0 '' "the same rows in more files"
 
 try --only zone-loss --at-most lost=9 --at-most unregistered=9 --at-most incomplete=1h <<'END'
 0@zone loss ok@edit /Backup/d; spread 1 db

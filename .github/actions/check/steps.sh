@@ -63,9 +63,35 @@ build()
     "${as_root[@]}" rm -rf --one-file-system "$work"
 }
 
+# Succeeds if GitHub may hide or fold what follows this text: it ends in a comment, a tag, a link or a <details>.
+hides_next_line()
+{
+    local text=${1,,} pair paragraph=${1##*$'\n\n'} link='\]:|\[[^]]*$|\]\([^)]*$' tag='<[a-z!?][^>]*$'
+    for pair in '<!-- -->' '<details </details'; do
+        [[ $text != *"${pair% *}"* || ${text##*"${pair% *}"} == *"${pair#* }"* ]] || return 0
+    done
+    [[ ${paragraph,,} =~ $link|$tag ]]
+}
+
+# Adds the acceptances of the pull request's description to `arguments`, and the numbers of invalid lines to `ignored`.
+# Anybody who can edit the description writes this text, so only visible lines that consist of names count.
+read_description()
+{
+    local accepting='^replisim-accept: *[A-Za-z0-9/._, -]+$' similar='replisim[-_]a|rep[a-z]*m[-_: ]*ac' before='' number=0 line
+    while IFS= read -r line; do
+        line=${line%$'\r'} number=$((number + 1))
+        if [[ $line =~ $accepting ]] && ! hides_next_line "$before"; then
+            arguments+=("--accept=${line#*:}")
+        elif [[ ${line,,} =~ $similar ]]; then
+            ignored+=("$number")
+        fi
+        before+=$line$'\n'
+    done <<<"${PULL_BODY:-}"
+}
+
 check()
 {
-    local arguments=() options=() line code=0
+    local arguments=() options=() ignored=() line code=0
     # A directory of the repository would be uploaded with the results.
     if [ -e "$name" ] || [ -L "$name" ]; then
         echo "$name already exists; give the action another name" | tee "$errors" >&2
@@ -83,20 +109,24 @@ check()
     elif [ -n "$INPUT_BASELINE" ]; then
         echo "::warning::The baseline does not exist, so every finding is new. Commit check.json of the artifact $name."
     fi
-    # Anybody who can edit the description writes this text, so only lines that consist of names count.
-    local accepting='^replisim-accept: *([A-Za-z0-9/._, -]+)$'
-    while IFS= read -r line; do
-        ! [[ ${line%$'\r'} =~ $accepting ]] || arguments+=("--accept=${BASH_REMATCH[1]}")
-    done <<<"${PULL_BODY:-}"
+    read_description
     read -r -d '' -a options <<<"$INPUT_OPTIONS" || true
     if [ -n "${INPUT_BUDGET:-}" ] && [[ " ${options[*]}" != *" --budget"* ]]; then
         options+=("--budget=$INPUT_BUDGET")
     fi
     mkdir "$name"
+    # This makes the answer give the line for the description instead of the option --accept.
+    [[ ${GITHUB_EVENT_NAME:-pull_request} != pull_request* ]] || export REPLISIM_ACTION=true
     "$program/bin/replisim" check "${arguments[@]}" --out "$name" --junit "$name/junit.xml" --markdown "${options[@]}" \
         </dev/null 2>&1 >"$result" | tee "$errors" >&2 || code=$?
     # replisim adds only a result to the summary, and a pull request from a fork gets no comment.
     [ -s "$result" ] || describe >>"$summary"
+    if [ -s "$result" ] && [ ${#ignored[@]} -gt 0 ]; then
+        line="Line ${ignored[0]} of the description accepts nothing. Write \`replisim-accept: ID\` on a line of its own,"
+        line+=" without markup or remarks, and outside comments and folded sections."
+        echo "::warning::$line"
+        printf '\n**Warning:** %s\n' "$line" | tee -a "$summary" >>"$result"
+    fi
     printf 'exit-code=%s\ndirectory=%s\n' "$code" "$name" >>"$GITHUB_OUTPUT"
     return "$code"
 }

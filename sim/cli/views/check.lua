@@ -139,12 +139,14 @@ local function print_not_judged(out, check)
     out.line("%s", item.name)
     print_paragraph(out, "   ", answer.item_text(item))
   end
-  print_rows(out, "", { answer.accept(open) })
+  print_rows(out, "", { answer.accept(check, open) })
 end
 
 local function print_summary(out, check, short)
   print_answer(out, check, short)
-  print_table(out, (comparison.table(check) and comparison.table or fit_table)(check))
+  if wording.has_runs(check) then
+    print_table(out, (comparison.table(check) and comparison.table or fit_table)(check))
+  end
   if not short.is_dense then out.raw("") end
   print_rows(out, "", short.notes)
   local page = check.has_page and check.folder .. "/index.html, or " or ""
@@ -156,7 +158,7 @@ end
 local function print_all(out, check)
   print_answer(out, check, summary.build(check, 0))
   if comparison.table(check) then print_table(out, comparison.table(check)) end
-  print_table(out, fit_table(check))
+  if wording.has_runs(check) then print_table(out, fit_table(check)) end
   out.raw("")
   print_rows(out, "", wording.conditions(check))
   print_rows(out, "", wording.footnotes(check))

@@ -106,7 +106,7 @@ function github.check(out, check)
   end
   for _, item in ipairs((head(answer.open_items(check), ANNOTATIONS_MAX))) do
     annotate_place(out, check.is_strict and "error" or "warning", "not judged: " .. item.name,
-      answer.item_text(item) .. wording.plain { answer.accept { item } }, item)
+      answer.item_text(item) .. wording.plain { answer.accept(check, { item }) }, item)
   end
   for _, operation in ipairs(check.operations) do
     if operation.verdict == "error" then

@@ -244,7 +244,7 @@ local function describe_item(check, item)
     fail = '<failure message="%s" type="not_judged">%s</failure>',
   })[verdict]
   return tag('<testcase name="%s" classname="replisim.check.not_judged">', item.name)
-    .. tag(content, message, answer.accept({ item })[2][1]) .. "</testcase>", verdict
+    .. tag(content, message, answer.accept(check, { item })[2][1]) .. "</testcase>", verdict
 end
 
 --- Prints a check of manifests, with one test case for each operation, and for each item that was not judged.

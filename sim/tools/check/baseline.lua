@@ -126,7 +126,7 @@ local function classify(context, known, outcome, symptom)
     return is_listed and "listed" or fails_stored_seeds(symptom, old) and "new" or "shared"
   end
   local small, is_small = outcome.exploration, symptom.is_small_only
-  if is_listed and not (size and compare.is_suspect(symptom, size.mean)) then
+  if is_listed and not (size and compare.is_suspect(context, symptom, size.mean)) then
     is_small = size ~= nil and small ~= nil and small.file_count == old.small_file_count
       and #symptom.small_failed_seeds / #small.seeds > SMALL_SUSPECT_FACTOR * size.small_share
     if not is_small then return "listed" end

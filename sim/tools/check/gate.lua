@@ -30,6 +30,8 @@ local gate = {}
 ---@field other_edit_count integer
 ---@field harmless table<string, integer> how many of the other edits each row of harmless.lua covers
 ---@field unknown import.Unjudged[]
+---@field broken preflight.Symptom[] the references to removed objects
+---@field alters_sidecar boolean
 ---@field touched table<string, true> the workloads whose objects change
 ---@field is_simulated boolean some scenario differs between the old and the new manifests
 ---@field restarted string[] the workloads whose pod template changes
@@ -45,12 +47,14 @@ local gate = {}
 ---@field is_reported? boolean it adds or removes a finding, or adds or alters an item that is not judged
 ---@field harmless? string see harmless.find
 ---@field is_unknown? boolean
+---@field is_needed? boolean it removes an object that another one still needs
 
 ---@class preflight.Outcome
 ---@field before? preflight.Outcome that of the manifests of --from
 
 ---@class preflight.Symptom
 ---@field undo? preflight.Edit[] the edits that cause it; no remedy is then searched for
+---@field is_usual? boolean the old manifests do such harm too, so it fails only if a remedy prevents it
 
 local UNDONE_MAX = 100 -- Each edit that is undone costs an import.
 local UNCHANGED = "the change does not affect it"
@@ -184,6 +188,8 @@ local function describe_change(context, old)
     list_differences(list_facts(old, before, before), list_facts(context, before, after))
   changed = (all[1] or changed.release) and changed or {}
   trace_edits(context, before, all, changed)
+  local broken = transition.list_broken_references(before, after, all)
+  items.excuse_sidecars(context.known, after, all)
   local unknown, chosen, counts, touched = transition.list_unknown(between, all), {}, {}, {}
   for _, edit in ipairs(all) do
     local row = edit.harmless or "checked"
@@ -196,7 +202,8 @@ local function describe_change(context, old)
       or edit.kind == (find_named(after.workloads, edit.name) or {}).kind or nil
   end
   return { rollout = between, edits = chosen, other_edit_count = #all - #chosen, harmless = counts,
-    unknown = unknown, touched = touched,
+    unknown = unknown, touched = touched, broken = broken,
+    alters_sidecar = patch.find(all, "harmless", "sidecar") ~= nil,
     is_simulated = list.filter(operations.NAMES, function(name) return changed[name] end)[1] ~= nil,
     restarted = list.map(after.workloads, function(new)
       local was = find_named(before.workloads, new.name)
@@ -241,12 +248,20 @@ local function run_old(old, outcomes, is_simulated)
 end
 
 --- Returns true if a symptom is of the same kind as a usual one, and at most twice as large.
----@param symptom {kind: string, seconds: number?, files: integer?}
----@param usual {kind: string, seconds: number?, files: integer?}
+---@param symptom {kind: string, seconds: number?, bytes: integer?, wrong_bytes: integer?}
+---@param usual {kind: string, seconds: number?, bytes: integer?, wrong_bytes: integer?}
 ---@return boolean
 function gate.is_like(symptom, usual)
   return usual.kind == symptom.kind and (symptom.seconds or 0) <= 2 * (usual.seconds or 0)
-    and (symptom.files or 0) <= 2 * (usual.files or 0)
+    and (symptom.bytes or symptom.wrong_bytes or 0) <= 2 * (usual.bytes or usual.wrong_bytes or 0)
+end
+
+--- Returns true if `model` has pods that `other` lacks.
+local function has_more_pods(model, other)
+  return list.filter(model.workloads, function(workload)
+    local peer = find_named(other.workloads, workload.name)
+    return workload.replicas > (peer and peer.replicas or 0)
+  end)[1] ~= nil
 end
 
 --- Accepts the failures of the rollout that are at most twice as large as those of the old manifests in a restart or,
@@ -257,24 +272,31 @@ local function accept_rollout(between, old, rolled, old_outcomes)
   local names =
     { "rolling-restart", between.target.pod_count > old.model.pod_count and "scale" or nil }
   local usual = list.map(names, function(name)
-    local only = list.copy(old, { only = { name } })
-    return find_named(old_outcomes, name)
+    local only = list.copy(old, { only = { name }, is_light = false })
+    return not old.is_light and find_named(old_outcomes, name)
       or find_named(explore.run(only, assert(operations.plan(only)), "old manifests"), name)
   end)
-  open = list.filter(open, function(symptom)
+  local unlike = list.filter(open, function(symptom)
     symptom.is_accepted = list.filter(list_failures(usual),
       function(other) return gate.is_like(symptom, other) end)[1] ~= nil
     symptom.is_unconfirmed = between.runner.is_cut_short
     return not symptom.is_accepted
   end)
   if release_change.classify(between) == "none" then
-    baseline.compare_with(between, usual[1], rolled[1], open)
+    baseline.compare_with(between, usual[1], rolled[1], unlike)
+  end
+  if has_more_pods(between.target, old.model) or has_more_pods(old.model, between.target) then
+    for _, symptom in ipairs(list.filter(open, function(each) return each.is_accepted end)) do
+      symptom.is_accepted, symptom.is_usual, symptom.baseline = false, true, nil
+    end
   end
 end
 
 local function compare_manifests(context, old, plan, is_simulated)
   local between = context.change.rollout
-  local rolled = run(between, plan_rollout(between), is_simulated)
+  local steps = plan_rollout(between)
+  list.extend(steps[1].symptoms, context.change.broken)
+  local rolled = run(between, steps, is_simulated)
   local outcomes = run(context, plan, is_simulated)
   local old_outcomes =
     run_old(context.model.placement.zones and with_zones(old) or old, outcomes, is_simulated)
@@ -305,10 +327,12 @@ end
 
 -- ---- The findings -------------------------------------------------------------------------------
 
+--- Returns the edit that causes a symptom, in each object that has it, or none if there are several candidates.
 local function find_causes(change, symptom)
-  return list.filter(change.edits, function(edit)
+  local candidates = list.group(list.filter(change.edits, function(edit)
     return (edit.affects or {})[symptom.seed and symptom.operation or symptom.id]
-  end)
+  end), function(edit) return edit.kind .. " " .. edit.path end)
+  return #candidates == 1 and candidates[1] or {}
 end
 
 --- Returns the findings. The advice for a mistake of the change is to undo it. Any other fix is only advice too,
@@ -331,7 +355,12 @@ function gate.list_findings(context, outcomes)
   for _, finding in ipairs(findings) do
     local first, fix = finding.symptoms[1], finding.fix
     if fix then first.advice, finding.fix = fix.text .. " " .. fix.evidence, nil end
-    if finding.part == "manifests" and not first.is_accepted then
+    for _, symptom in ipairs(finding.symptoms) do
+      if symptom.is_usual and symptom.experiment and finding.part ~= "manifests" then
+        symptom.is_accepted = true
+      end
+    end
+    if finding.part == "manifests" and not (first.is_accepted or first.is_usual) then
       first.undo = find_causes(change, first)
     end
   end

@@ -18,6 +18,7 @@ local progress = require "sim.tools.check.runs.progress"
 local report = require "sim.tools.check.report"
 local safeguards = require "sim.tools.check.safeguards"
 local stored = require "sim.tools.check.model.stored"
+local transition = require "sim.tools.check.runs.transition"
 local upgrade = require "sim.tools.check.upgrade"
 local verdict = require "sim.tools.check.runs.verdict"
 
@@ -39,6 +40,7 @@ local verdict = require "sim.tools.check.runs.verdict"
 ---@field out? string the directory of --out without a trailing slash; during the search, a temporary one by default
 ---@field no_fixes boolean --no-fixes was given
 ---@field is_exact boolean --exact was given
+---@field is_light boolean --light was given
 ---@field fail_on "all"|"manifests"
 ---@field is_strict boolean --strict was given
 ---@field accepted table<string, true> the names of --accept
@@ -68,6 +70,7 @@ local verdict = require "sim.tools.check.runs.verdict"
 ---@field arguments string
 ---@field no_fixes boolean
 ---@field is_exact boolean
+---@field is_light boolean
 ---@field fail_on? string
 ---@field is_strict boolean
 ---@field accept string[] each may list several names, separated by commas
@@ -128,6 +131,7 @@ local function make_context(request, runner, known)
     is_reference = request.is_change and not known,
     limits = request.limits, seeds = {}, only = only, no_fixes = request.no_fixes,
     is_exact = request.is_exact, fail_on = request.fail_on or "all",
+    is_light = request.is_light and request.is_change,
     is_strict = request.is_strict, accepted = {}, unjudged = {}, warnings = {},
     out = request.out and request.out:match("^(.+[^/])/*$") or request.out,
   }
@@ -160,7 +164,11 @@ local function warn_of_unused_names(context, request, findings)
   end
   for _, item in ipairs(verdict.list_unjudged(context)) do is_seen[item.name] = true end
   for name in each_accepted(request) do
-    if not is_seen[name] then
+    local removal = name .. transition.REMOVED
+    if is_seen[removal] and not context.accepted[removal] then
+      table.insert(context.warnings,
+        ("%s accepts only edits. To accept the removal, name %s."):format(name, removal))
+    elseif not is_seen[name] then
       is_seen[name] = true
       table.insert(context.warnings,
         ("--accept %s matches nothing that was found or not judged. Correct or remove it.")

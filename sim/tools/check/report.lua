@@ -90,7 +90,8 @@ local function describe_edits(edits)
 end
 
 local function describe_change(change)
-  return pick(change, "other_edit_count harmless is_simulated restarted defects_gone defects_added",
+  return pick(change, "other_edit_count harmless is_simulated restarted alters_sidecar \z
+    defects_gone defects_added",
     pick(change.rollout.model, "release release_title counts",
       { edits = describe_edits(change.edits) }))
 end
@@ -287,6 +288,7 @@ local function describe(source)
     volumes = context.volumes, has_network_claims = #filter(context.model.workloads,
       function(each) return each.volume.kind:find("Claim") and not each.volume.is_pinned end) > 0,
     seeds = context.seeds, is_exact = context.is_exact, fail_on = context.fail_on,
+    is_light = context.change and context.is_light,
     is_strict = context.is_strict, baseline = context.baseline, at_most = list_limits(context),
     limits_s = operations.base_limits(context), placement = describe_placement(context.model),
     operations = map(source.outcomes, function(outcome)
@@ -305,7 +307,7 @@ local function describe(source)
     end),
     not_judged = map(verdict.list_unjudged(context), function(item)
       return pick(item, "name text advice file line is_accepted losses",
-        { digest = items.digest(item) })
+        { digest = items.digest(item), is_reviewed = context.accepted[item.name] })
     end),
     try_fixes = try_command(source),
     rollout = (context.delivery or {}).rollout,

@@ -43,6 +43,7 @@
 ---@field parse_flag fun(text: string): boolean?
 --- Returns the name of a configuration key or alias, whether it is a boolean, and whether it concerns only one node.
 ---@field config_key_at fun(index: integer): string?, boolean, boolean
+---@field parse_duration fun(key: string, text: string): integer? rounds up to the key's unit, seconds or milliseconds
 ---@field config_variable fun(key: string): string
 ---@field is_config_value fun(key: string, text: string): boolean
 --- Passes each assignment to `take`. Returns the last line that was read, and the cause if the text is not TOML.

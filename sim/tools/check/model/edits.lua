@@ -182,7 +182,8 @@ function edits.align(old, new)
   if patch.are_equal(known, list.sort_by(list.copy(known), position_of)) then return new end
   local aligned = native.import(list.sort_by(list.copy(new.objects), position_of), true)
   return aligned and list.copy(aligned, { files = new.files, provided = new.provided,
-    referenced = new.referenced, unjudged = new.unjudged, notes = new.notes }) or new
+    referenced = new.referenced, needed = new.needed, unjudged = new.unjudged,
+    notes = new.notes }) or new
 end
 
 local function restore(holder, edit, depth)

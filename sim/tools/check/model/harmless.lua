@@ -23,6 +23,7 @@ end
 
 local function is_readable_setting(edit)
   if value.is_ciphertext(edit.old) or value.is_ciphertext(edit.new) then return false end
+  if edit.use == "sidecar" then return false end
   return edit.use ~= "other" or edit.path:find("%.toml$") or is_added(edit)
 end
 
@@ -41,9 +42,40 @@ local function has_grown(edit)
     >= (value.parse_quantity(value.scalar(edit.old)) or math.huge)
 end
 
+local function repository_of(image)
+  return (value.scalar(image):gsub("@.*", ""):gsub(":[^/]*$", ""))
+end
+
+local function keeps_repository(edit) return repository_of(edit.old) == repository_of(edit.new) end
+
+--- Returns true if only the version number of an image changes, and any digest with it.
+local function is_version_bump(edit)
+  local function split(image)
+    local tag = value.scalar(image):sub(#repository_of(image) + 1)
+    return tag:gsub("@.*", ""):gsub("[%d.]+", "", 1), tag:match("@.*")
+  end
+  local old_variant, old_digest = split(edit.old)
+  local variant, digest = split(edit.new)
+  return keeps_repository(edit) and variant == old_variant and not (digest and digest == old_digest)
+end
+
+--- A large request could leave no Node for the pod.
+local function is_modest_growth(edit)
+  local most = edit.path:find("cpu$") and 1 or 1 << 30
+  return has_grown(edit) and (value.parse_quantity(value.scalar(edit.new)) or 0) <= most
+end
+
+local function is_sidecar_file(edit) return edit.use == "sidecar" and is_kept(edit) end
+
 --- A row covers the fields of its paths and all below them, in its `kinds` or in any. POD stands for the spec of a pod
---- template, CONTAINER for one of its containers, and [] for any element. With `exact`, nothing below is covered.
+--- template, CONTAINER for one of its containers, SIDECAR for one that cannot touch the node, and [] for any element.
+--- With `exact`, nothing below is covered.
 local ROWS = {
+  { name = "sidecar", "SIDECAR.args SIDECAR.command SIDECAR.env SIDECAR.envFrom" },
+  { name = "sidecar", when = keeps_repository, "SIDECAR.image" },
+  { name = "sidecar", when = has_grown, "SIDECAR.resources.limits" },
+  { name = "sidecar", when = is_modest_growth, "SIDECAR.resources.requests" },
+  { name = "sidecar", kinds = "ConfigMap Secret", when = is_sidecar_file, "data stringData" },
   { name = "description", when = is_description,
     "metadata.labels metadata.annotations spec.template.metadata.labels \z
     spec.template.metadata.annotations spec.target.template.metadata" },
@@ -125,6 +157,13 @@ local function can_displace(edit, old)
   return value.contains(edit.kind, "Policy", "Authentication")
 end
 
+local function is_in_sidecar(edit, model)
+  local _, workload = patch.find(model.workloads, "name", edit.name)
+  local name = edit.path:match("ontainers%[(.-)%]")
+  return workload and workload.kind == edit.kind
+    and list.set_of(table.concat(workload.sidecars, " "))[name]
+end
+
 --- Returns the name of the row that covers an edit, if any does.
 ---@param edit preflight.Edit
 ---@param old preflight.Model
@@ -140,17 +179,25 @@ function harmless.find(edit, old, new)
   end
   if edit.is_frozen and not edit.path:find("^metadata") then return nil end
   local path = edit.path:gsub("%b[]", "[]"):gsub("^spec%.template%.spec", "POD")
-    :gsub("^POD%.containers%[%]", "CONTAINER")
-  return (list.filter(ROWS, function(row) return covers(row, edit, path, old) end)[1] or {}).name
+  local function find_row(field)
+    return (list.filter(ROWS, function(row) return covers(row, edit, field, old) end)[1] or {}).name
+  end
+  local is_sidecar = is_in_sidecar(edit, old) and is_in_sidecar(edit, new)
+  return is_sidecar and find_row((path:gsub("^POD%.%a+%[%]", "SIDECAR")))
+    or find_row((path:gsub("^POD%.containers%[%]", "CONTAINER")))
 end
 
 --- Returns true if the scenarios and findings that an edit changes show all of its effect. They do not show what
 --- clients outside the input depend on, or what is deleted with an object.
 ---@param edit preflight.Edit
+---@param old preflight.Model
 ---@return boolean
-function harmless.is_simulated(edit)
+function harmless.is_simulated(edit, old)
   if edit.path == "" then return is_added(edit) and edit.is_reported or false end
   if edit.is_frozen then return false end
+  if patch.find(old.workloads, "image", edit.old) and not is_version_bump(edit) then
+    return false
+  end
   local is_workload = list.set_of(WORKLOADS)[edit.kind]
   return edit.is_reported or is_workload and edit.is_read or false
 end

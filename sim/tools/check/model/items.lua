@@ -75,6 +75,21 @@ function items.forget_rollout_items(known, change)
   end
 end
 
+--- Lets the items of sidecars stay known if all their edits are routine.
+---@param known preflight.Baseline
+---@param model preflight.Model
+---@param all preflight.Edit[]
+function items.excuse_sidecars(known, model, all)
+  local is_routine = {}
+  for _, edit in ipairs(all) do
+    local name = ("sidecar/%s/%s"):format(edit.name, edit.path:match("ontainers%[(.-)%]"))
+    is_routine[name] = is_routine[name] ~= false and edit.harmless == "sidecar"
+  end
+  for _, item in ipairs(model.unjudged) do
+    if is_routine[item.name] then known.unjudged[item.name] = {} end
+  end
+end
+
 --- Returns true if the older manifests had the item, with the same content and no fewer losses.
 ---@param known? preflight.Baseline
 ---@param item import.Unjudged

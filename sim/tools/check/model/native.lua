@@ -93,6 +93,8 @@ local releases = require "sim.base.lua.releases"
 ---@field partition integer a rollout leaves the pods below this ordinal as they are
 ---@field is_replicating boolean
 ---@field replacement_s integer how long replacing one pod may take, according to its fields
+---@field pre_stop_s integer
+---@field sidecars string[] those that cannot touch the node
 ---@field volume preflight.Volume
 ---@field autoscaler? integer an index in `Model.objects`; `replicas` is then its minimum
 ---@field placement preflight.WorkloadPlacement
@@ -105,6 +107,7 @@ local releases = require "sim.base.lua.releases"
 ---@field objects preflight.Object[] those of the input that can affect the verdict
 ---@field provided table<string, true> "KIND/NAME" of all objects, and of the Secrets that operators create
 ---@field referenced? table<string, true> the names and keys to which the objects with a `use` refer
+---@field needed? table<string, table> see dependencies.mark
 ---@field files string[] all files of the input; empty in a model of native.import
 ---@field application string such as "arc" for the workloads arc-writer and arc-reader
 ---@field release string such as "arc-26.09"

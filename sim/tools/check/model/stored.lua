@@ -122,6 +122,7 @@ local function read_operation(operation)
         / math.max(get(operation, "screened_runs", "count") or get(small, "runs", "count") or 0, 1),
       mean = { seconds = mean.seconds and get(mean, "seconds", "number") or 0,
         files = get(mean, "files", "number") or 0,
+        bytes = symptom.mean and get(mean, "bytes", "number"),
         failures = get(mean, "failures", "number")
           or #get_list(symptom, "failed_seeds", "count") / math.max(runs, 1) },
     }
@@ -165,6 +166,7 @@ local function read(document)
   end
   if document.version ~= stored.VERSION then refuse("`version` is not %d", stored.VERSION) end
   if document.stopped_by ~= nil then refuse("its check was stopped, and is incomplete") end
+  if document.is_light then refuse("its check had --light") end
   local seeds = get_list(document, "seeds", "count")
   local placement = get(document, "placement", "object") or {}
   local baseline = {

@@ -3,7 +3,6 @@ local edit = require "sim.tools.check.remedies.edit"
 local patch = require "sim.tools.check.model.patch"
 local releases = require "sim.base.lua.releases"
 local setting = require "sim.tools.import.manifest.setting"
-local steps = require "sim.tools.import.manifest.steps"
 
 local pods = {}
 
@@ -67,8 +66,7 @@ end
 function pods.grace(wanted_s)
   return function(site)
     local seconds = wanted_s or edit.refill_s(site) + 60
-    local timeout_s =
-      tonumber((edit.setting(site, "SHUTDOWN_TIMEOUT").text or ""):match("^(%d+)s?$")) or 25
+    local timeout_s = math.ceil(edit.setting(site, "SHUTDOWN_TIMEOUT").number or 25)
     local timeout = not site.model.is_arc and timeout_s < seconds - 2 * STOP_S
       and edit.set(site, "SHUTDOWN_TIMEOUT", seconds - STOP_S,
         ("Pods of @ wait only %d s for peers to copy their last files."):format(timeout_s))
@@ -84,8 +82,7 @@ end
 
 --- Gives the node the default grace period after its preStop hook, which uses up a part of it.
 function pods.enough_grace(site)
-  local hook_s = tonumber((steps.fields(site.workload).preStop or ""):match("%d+")) or 0
-  local timeout_s = tonumber((edit.setting(site, "SHUTDOWN_TIMEOUT").text or ""):match("^(%d+)s?$"))
+  local hook_s, timeout_s = site.workload.pre_stop_s, edit.setting(site, "SHUTDOWN_TIMEOUT").number
   if grace_s(site) >= hook_s + GRACE_S and (timeout_s or GRACE_S) >= STOP_S then return end
   local proposal = pods.grace(hook_s + GRACE_S + 15)(site)
   if proposal then proposal.is_minor = grace_s(site) - hook_s > STOP_S + 5 end

@@ -226,7 +226,7 @@ function settings.shorter_max_staleness(site)
 end
 
 function settings.max_staleness(site)
-  return not (edit.setting(site, "MAX_STALENESS").text or ""):find("[1-9]")
+  return (edit.setting(site, "MAX_STALENESS").number or 0) <= 0
     and settings.shorter_max_staleness(site) or nil
 end
 

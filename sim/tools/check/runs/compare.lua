@@ -14,6 +14,7 @@ local compare = {}
 ---@field failures number 1 for a run that fails by it
 ---@field seconds number
 ---@field files number
+---@field bytes? number absent in an older baseline
 
 ---@class preflight.Comparison
 ---@field symptom preflight.Symptom
@@ -25,39 +26,45 @@ local compare = {}
 ---@field seeds? integer compare.run sets this number and the following fields
 ---@field before? preflight.Amounts the number of failures, and the largest sizes
 ---@field after? preflight.Amounts
----@field grown_by? "failures"|"seconds"|"files" absent unless the symptom is clearly worse
+---@field grown_by? "failures"|"seconds"|"bytes"|"files" absent unless the symptom is clearly worse
 ---@field is_open? boolean more seeds might have shown that it is worse
 ---@field has_error? boolean a run from before the change could not be judged, so nothing was decided
 
 local ROUNDS = { 12, 24, 48, 96, 192 } -- The seeds so far. They hit 2, 3, 4 or 6 pods equally often.
 local SEEDS_PER_LEAD = 24 -- A further round needs one more worse seed than better ones in this many.
-local MEASURES = { "seconds", "files", "failures" }
 local SUSPECT_FACTOR, CLEAR_FACTOR = 1.5, 2
-local MISSING_FILES_MIN = 20 -- The number of files that queries miss varies by this many with the timing alone.
-local NONE = { failures = 0, seconds = 0, files = 0 }
+local MISSING_FILES_MIN = 10 -- What queries miss varies by this many stored files with the timing alone.
+local NONE = { failures = 0, seconds = 0, files = 0, bytes = 0 }
 
 --- Returns the id of a simulated symptom without its workload, since the timing often decides which pod shows it.
 ---@param id string
 ---@return string
 function compare.harm_of(id) return id:match("^[^/]*/?[^/]*") end
 
+--- A setting can put the same rows into more files, so files count only against a baseline that has no sizes.
+local function list_measures(old)
+  return { "seconds", old.bytes and "bytes" or "files", "failures" }
+end
+
 --- Returns true if the symptom is larger in `new` by enough to matter.
-local function exceeds(symptom, measure, new, old)
-  local margin = measure == "seconds" and (symptom.limit_s or 0) / 2
-    or measure == "files" and symptom.kind == "incomplete" and MISSING_FILES_MIN / 2 or 0
-  return new > SUSPECT_FACTOR * old and new > old + margin
+local function exceeds(context, symptom, measure, new, old)
+  local files = symptom.kind == "incomplete" and MISSING_FILES_MIN or 0
+  local margins = { seconds = (symptom.limit_s or 0) / 2, failures = 0, files = files,
+    bytes = files * context.load.file_bytes }
+  return new > SUSPECT_FACTOR * old and new > old + margins[measure]
 end
 
 --- Returns true if the means of two checks differ by enough to be worth a comparison.
+---@param context preflight.Context
 ---@param symptom preflight.Symptom
 ---@param old_mean preflight.Amounts
 ---@return boolean
-function compare.is_suspect(symptom, old_mean)
+function compare.is_suspect(context, symptom, old_mean)
   local mean = assert(symptom.mean)
-  return #list.filter(MEASURES, function(measure)
+  return #list.filter(list_measures(old_mean), function(measure)
     return mean[measure] > SUSPECT_FACTOR * old_mean[measure]
       and (measure == "failures"
-        or exceeds(symptom, measure, symptom.largest[measure], old_mean[measure]))
+        or exceeds(context, symptom, measure, symptom.largest[measure], old_mean[measure]))
   end) > 0
 end
 
@@ -66,7 +73,10 @@ end
 local function measure_run(context, operation, result)
   local is_judged, outcome = pcall(judge.judge, context, operation, { result })
   if not is_judged or outcome.verdict == "error" then return false end
-  local amounts = {}
+  -- The table shows the total of all pods, also where the symptom "stuck" stands for it.
+  local is_long = outcome.incomplete_s > (operation.limits.incomplete or math.huge)
+  local amounts = { [operation.name .. "/incomplete"] =
+    list.copy(NONE, { seconds = outcome.incomplete_s, failures = is_long and 1 or 0 }) }
   for _, symptom in ipairs(outcome.symptoms) do
     local harm = compare.harm_of(symptom.id)
     amounts[harm] = amounts[harm] or list.copy(NONE)
@@ -98,20 +108,21 @@ local function run_round(context, comparisons, count, runs)
 end
 
 local function summarize(series)
-  local summary = { failures = 0, seconds = 0, files = 0 }
+  local summary = list.copy(NONE)
   for _, amounts in ipairs(series) do
     summary.failures = summary.failures + amounts.failures
     summary.seconds = math.max(summary.seconds, amounts.seconds)
     summary.files = math.max(summary.files, amounts.files)
+    summary.bytes = amounts.bytes and math.max(summary.bytes, amounts.bytes)
   end
   return summary
 end
 
 --- Returns whether the measure has clearly grown, and whether more seeds could show that.
-local function test(symptom, measure, before, after)
+local function test(context, symptom, measure, before, after)
   local function amount_of(amounts) return amounts[measure] end
   local found = effect.test(list.map(after, amount_of), list.map(before, amount_of), CLEAR_FACTOR,
-    function(new, old) return exceeds(symptom, measure, new, old) end)
+    function(new, old) return exceeds(context, symptom, measure, new, old) end)
   local lead = found.wins - found.losses
   local factor = #before < ROUNDS[3] and SUSPECT_FACTOR or CLEAR_FACTOR
   -- The first round is too short to clear a symptom, unless more seeds got better than worse.
@@ -120,7 +131,7 @@ local function test(symptom, measure, before, after)
 end
 
 --- Sets the results of a comparison. Returns true if it needs another round.
-local function evaluate(comparison, count, runs)
+local function evaluate(context, comparison, count, runs)
   local symptom, before, after, is_open = comparison.symptom, {}, {}, false
   local harm = compare.harm_of(symptom.id)
   for index = 1, count do
@@ -132,8 +143,8 @@ local function evaluate(comparison, count, runs)
     after[index] = not new and symptom.largest or new[harm] or NONE
   end
   comparison.seeds, comparison.before, comparison.after = count, summarize(before), summarize(after)
-  for _, measure in ipairs(MEASURES) do
-    local is_clear, is_possible = test(symptom, measure, before, after)
+  for _, measure in ipairs(list_measures(comparison.old_amounts or NONE)) do
+    local is_clear, is_possible = test(context, symptom, measure, before, after)
     -- Sizes within the limit may grow, as long as failures remain the exception.
     is_clear = is_clear and comparison.after.failures * SEEDS_PER_LEAD > count
     comparison.grown_by = comparison.grown_by or is_clear and measure or nil
@@ -159,7 +170,7 @@ function compare.run(context, comparisons)
       for _, each in ipairs(open) do each.symptom.is_unconfirmed = true end
       break
     end
-    open = list.filter(open, function(each) return evaluate(each, count, runs) end)
+    open = list.filter(open, function(each) return evaluate(context, each, count, runs) end)
   end
 end
 

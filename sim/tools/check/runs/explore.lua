@@ -15,7 +15,6 @@ local list = require "sim.base.lua.list"
 local progress = require "sim.tools.check.runs.progress"
 local scenario = require "sim.tools.check.runs.scenario"
 local selection = require "sim.tools.check.runs.selection"
-local setting = require "sim.tools.import.manifest.setting"
 local verdict = require "sim.tools.check.runs.verdict"
 
 local explore = {}
@@ -43,9 +42,6 @@ local explore = {}
 local TRIAL_SEEDS = 3 -- An operation that `is_trial` provokes what it looks for, so few runs suffice.
 local SCREENED_SEEDS_MIN = 3 -- At least this many run at the true rate after a screen.
 local RUN_MAX_S = 30 * 24 * 3600 -- the `limit` of the scenarios
-local FILES_MIN = 64 -- enough for the merges of all steps
--- A small refill still outlasts the limits and the restart of a pod, and still overflows the pull queue.
-local REFILL_MIN_S, QUEUE_FACTOR, QUEUE_SIZE_DEFAULT = 180, 1.25, 1024
 -- A run without old files costs as much as this many files that stay in place, or that are copied.
 local BASE_FILES, BASE_COPIED_FILES = 1000, 300
 local BASE_FILES_PER_S = 4 -- This rate of new files doubles that cost.
@@ -53,38 +49,23 @@ local EXTRA_SEEDS = 1 -- About this many seeds run at full size, besides one for
 -- An operation is explored only if that saves a fifth of its cost, and if the data has enough files for that to matter.
 local COST_SHARE_MAX, FULL_FILES_MIN = 0.8, 2000
 
-local function count_small_files(context, operation)
-  local load, count = context.load, FILES_MIN
-  if not operation.reads_all_data then return count end
-  local bytes_per_s = load.copy_bytes_per_s
-  count = math.max(count, REFILL_MIN_S * bytes_per_s / load.file_bytes)
-  for _, model in ipairs { context.model, context.target } do
-    for _, workload in ipairs(model.workloads) do
-      local size = setting.of(workload, "ARC_CLUSTER_REPLICATION_QUEUE_SIZE").number or 0
-      size = size > 0 and size or QUEUE_SIZE_DEFAULT
-      -- A queue that the full size cannot fill either need not overflow.
-      count = math.max(count, size < 2 * load.file_count and size * QUEUE_FACTOR or 0)
-    end
-  end
-  return math.ceil(count)
-end
-
 --- Returns the number of old files for runs that need not have the full size.
 ---@param context preflight.Context
 ---@param operation preflight.Operation
 ---@return integer
 function explore.count_cheap_files(context, operation)
   local count = context.load.file_count
-  return count < FULL_FILES_MIN and count or math.min(count, count_small_files(context, operation))
+  return count < FULL_FILES_MIN and count
+    or math.min(count, scenario.count_small_files(context, operation))
 end
 
 --- Returns nil if all seeds are to run at full size.
 local function plan_exploration(context, operation)
-  if context.is_exact or not operation.text or operation.is_trial
+  if context.is_exact or not operation.text or operation.is_trial or operation.is_light
     or context.load.file_count < FULL_FILES_MIN then
     return nil
   end
-  local count, seed_count = count_small_files(context, operation), #context.seeds
+  local count, seed_count = scenario.count_small_files(context, operation), #context.seeds
   local base = operation.reads_all_data and BASE_COPIED_FILES or BASE_FILES
   base = base * (1 + flushes.during(context, operation.is_upgrade).files_per_s // BASE_FILES_PER_S)
   local small_cost, full_cost = base + count, base + context.load.file_count

@@ -34,6 +34,7 @@ local judge = {}
 ---@field seconds? number the duration in the worst run
 ---@field files? integer the number of files in the worst run
 ---@field bytes? integer their size, if they are lost or unregistered
+---@field wrong_bytes? integer their size, if queries miss them or read them twice
 ---@field defect_name? string the defect that the worst run shows to be the cause, without any experiment
 ---@field scaled? string the workload that the operation "scale" changed in the worst run
 ---@field has_doubled_rows? boolean the pod of an "incomplete" symptom mostly doubles rows, instead of missing them
@@ -307,7 +308,8 @@ local function find_incomplete(run, add, limit_s)
       .. format.rough_seconds(outage.seconds)
     if not (is_lasting and not is_doubled and is_stuck_on_last_flush(run, files)) then
       add("incomplete", is_failure,
-        { pod = pod.name, files = files, seconds = seconds, has_doubled_rows = is_doubled },
+        { pod = pod.name, files = files, seconds = seconds, has_doubled_rows = is_doubled,
+          wrong_bytes = pod.wrong_bytes_max },
         ("%s for %s%s"):format(clause, duration_text(pod.incomplete_s, is_lasting), others))
     end
   end
@@ -374,7 +376,7 @@ end
 --- Gives a symptom the `mean` and `largest` of the earlier runs, and adds its own. The mean is still a total.
 local function add_amounts(symptom, known)
   local amounts = { failures = symptom.is_failure and 1 or 0, seconds = symptom.seconds or 0,
-    files = symptom.files or 0 }
+    files = symptom.files or 0, bytes = symptom.bytes or symptom.wrong_bytes or 0 }
   symptom.mean, symptom.largest = known and known.mean or {}, known and known.largest or {}
   for measure, amount in pairs(amounts) do
     symptom.mean[measure] = (symptom.mean[measure] or 0) + amount

@@ -27,6 +27,7 @@ local operations = {}
 ---@field draft? preflight.Draft what `text` was written from
 ---@field reads_all_data? boolean a pod may copy or verify all files, so the operation takes longer with more data
 ---@field is_upgrade? boolean it applies the manifests of --to
+---@field is_light? boolean it has less data and fewer new files than the load
 ---@field is_trial? boolean see preflight.Draft
 ---@field skipped? string why the operation does not apply to these manifests
 
@@ -470,9 +471,10 @@ function operations.plan(context)
         operation.limits = limit_outages(context, row)
         operation.file_limits = limit_files(context, row)
       end
+      operation.reads_all_data = draft and may_read_all_data(context, row, draft)
+      operation.is_light = context.is_light and not row.is_upgrade
       operation.text, operation.skipped = draft and scenario.write(context, operation, draft), why
       operation.draft = draft
-      operation.reads_all_data = draft and may_read_all_data(context, row, draft)
       operation.variants = draft and draft.variants or 1
       planned[#planned + 1] = (draft or context.only or not row.is_optional) and operation or nil
     end

@@ -1,6 +1,7 @@
 -- Writes the scenario of an operation: the user's cluster, its load, and the steps.
 local flushes = require "sim.tools.check.model.flushes"
 local releases = require "sim.base.lua.releases"
+local setting = require "sim.tools.import.manifest.setting"
 local steps = require "sim.tools.import.manifest.steps"
 
 local scenario = {}
@@ -8,6 +9,9 @@ local scenario = {}
 local LAG_TOLERANCE_S = 10
 local WALK_PATIENCE_S = 120 -- A pod that waits for a much longer walk counts as stuck.
 local KEYS_COLUMNS = 96
+local FILES_MIN = 64 -- enough for the merges of all steps
+-- A small refill still outlasts the limits and the restart of a pod, and still overflows the pull queue.
+local REFILL_MIN_S, QUEUE_FACTOR, QUEUE_SIZE_DEFAULT = 180, 1.25, 1024
 scenario.MERGE_INPUTS = 4
 
 local TEMPLATE = [[
@@ -151,6 +155,26 @@ local function writes_text(context, plan, writes, omitted_count)
     context.load.measurements and decimal(plan.files_per_s) or 0)
 end
 
+--- Returns the fewest old files with which an operation takes the same course.
+---@param context preflight.Context
+---@param operation preflight.Operation
+---@return integer
+function scenario.count_small_files(context, operation)
+  local load, count = context.load, FILES_MIN
+  if not operation.reads_all_data then return count end
+  local bytes_per_s = load.copy_bytes_per_s
+  count = math.max(count, REFILL_MIN_S * bytes_per_s / load.file_bytes)
+  for _, model in ipairs { context.model, context.target } do
+    for _, workload in ipairs(model.workloads) do
+      local size = setting.of(workload, "ARC_CLUSTER_REPLICATION_QUEUE_SIZE").number or 0
+      size = size > 0 and size or QUEUE_SIZE_DEFAULT
+      -- A queue that the full size cannot fill either need not overflow.
+      count = math.max(count, size < 2 * load.file_count and size * QUEUE_FACTOR or 0)
+    end
+  end
+  return math.ceil(count)
+end
+
 --- The parts that an operation adds to the common scenario.
 ---@class preflight.Draft
 ---@field steps string Lua statements
@@ -177,6 +201,11 @@ end
 function scenario.write(context, operation, draft, file_count, is_sparse)
   local model, load, counts = context.model, context.load, context.model.counts
   local plan = flushes.during(context, operation.is_upgrade)
+  if operation.is_light then
+    is_sparse = true
+    file_count =
+      math.min(file_count or load.file_count, scenario.count_small_files(context, operation))
+  end
   local writes = is_sparse and plan.sparse or plan.affordable or plan
   -- A file is late only after twice the time in which one pod can send it to all others.
   local copy_s = model.pod_count * math.max(load.file_bytes, load.ingest_bytes, plan.file_bytes)

@@ -10,6 +10,8 @@ local value = require "sim.tools.import.value"
 
 local transition = {}
 
+transition.REMOVED = "/removed" -- ends the name of the item for a removed object
+
 local SELECTING_KINDS = value.set_of "Service NetworkPolicy"
 local SOURCE_KINDS = value.set_of "ConfigMap Secret"
 local MIXTURES_MAX, PATHS_MAX = 4, 3
@@ -158,6 +160,44 @@ function transition.list_obstacles(context)
   end)
 end
 
+--- Returns the "kind/name" by which other objects refer to one.
+local function reference_to(object)
+  local kind = object.value.kind:gsub("^Cluster", "")
+  local is_secret = kind:find("Secret$") or kind == "Certificate"
+  return ("%s/%s"):format(is_secret and "secret" or kind:lower(), object.provides)
+end
+
+--- Returns a symptom for each removed object that the new manifests still need. Marks its edit as the cause.
+---@param old preflight.Model
+---@param new preflight.Model
+---@param all preflight.Edit[]
+---@return preflight.Symptom[]
+function transition.list_broken_references(old, new, all)
+  local exists, is_edited = {}, {}
+  for _, edit in ipairs(all) do
+    if not edit.path:find("^metadata") then is_edited[edit.kind .. " " .. edit.name] = true end
+  end
+  for _, object in ipairs(new.objects) do
+    if object.use then exists[reference_to(object)] = true end
+  end
+  return list.map(all, function(edit)
+    local reference = edit.use and edit.path == "" and edit.old and reference_to(edit.old)
+    local user, former = new.needed[reference], old.needed[reference]
+    -- Without its Service, a route no longer counts as a part of the cluster.
+    if former and edit.kind == "Service" and not is_edited[former.title] then
+      user = user or former
+    end
+    if exists[reference] or not user then return nil end
+    local symptom = new_symptom("cannot_start", edit.kind, edit.name:gsub("[^%w._-]", "_"), {
+      sentence = ("%s %s is removed, but %s still needs it.")
+        :format(edit.kind, edit.name, user.title), file = user.file, line = user.line,
+      cause = "Nothing in the new manifests provides it.",
+      advice = "Keep it, or change the reference. Accept this only if something else creates it." })
+    symptom.workload, edit.is_needed, edit.affects = nil, true, { [symptom.id] = true }
+    return symptom
+  end)
+end
+
 -- ---- Changes that are not judged ----------------------------------------------------------------
 
 --- Adds the required references to objects that the input lacks, as "KIND/NAME" or "KIND/NAME/KEY".
@@ -288,14 +328,15 @@ function transition.list_unknown(context, all)
   local is_listed = {}
   for name in pairs(list_absent(context.target)) do is_listed[name:match("^[^/]*/[^/]*")] = true end
   local unknown = list.filter(all, function(edit)
-    local is_named = edit.path == "" and is_listed[edits.key(edit.object)]
-    edit.is_unknown = not (edit.harmless or is_named or harmless.is_simulated(edit))
+    local is_named = edit.is_needed or edit.path == "" and is_listed[edits.key(edit.object)]
+    edit.is_unknown = not (edit.harmless or is_named or harmless.is_simulated(edit, context.model))
     return edit.is_unknown
   end)
   return list.map(list.group(unknown, function(edit) return edit.object end), function(group)
     local first = group[1]
     local is_workload = first.kind == (find_workload(context.model, first.name) or {}).kind
-    return { name = item_name(is_workload and first.name or edits.key(first.object)),
+    local suffix = first.path == "" and first.old and transition.REMOVED or ""
+    return { name = item_name(is_workload and first.name or edits.key(first.object)) .. suffix,
       text = describe_unknown(group), file = first.file, line = first.line }
   end)
 end

@@ -18,7 +18,8 @@ end
 local function fails_for_certain(context, outcome)
   for _, symptom in ipairs(context.accepts_findings and {} or outcome.symptoms) do
     local is_own = not symptom.seed or symptom.is_regression or symptom.part == "manifests"
-    local counts = not symptom.is_unconfirmed and (is_own or context.fail_on == "all")
+    local needs_no_cause = context.fail_on == "all" and not symptom.is_usual
+    local counts = not symptom.is_unconfirmed and (is_own or needs_no_cause)
     if counts and verdict.is_failing(context, symptom) then return true end
   end
   return false

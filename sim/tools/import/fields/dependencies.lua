@@ -1,12 +1,14 @@
 -- Finds the objects on which the cluster or its clients may depend. All others belong to other applications.
 local list = require "sim.base.lua.list"
 local objects = require "sim.tools.import.fields.objects"
+local sidecars = require "sim.tools.import.fields.sidecars"
 local value = require "sim.tools.import.value"
 
 local dependencies = {}
 
---- How the cluster uses an object: single variables come from it, any variable may, or it is used in another way.
----@alias import.Use "variables"|"environment"|"other"
+--- How the cluster uses an object: only a sidecar mounts it, single variables come from it, any variable may, or it is
+--- used in another way.
+---@alias import.Use "sidecar"|"variables"|"environment"|"other"
 
 --- Other objects refer to these kinds by name, as they do to any kind that ends in "Secret".
 local SUPPLIERS = value.set_of [[
@@ -19,16 +21,18 @@ local DECLARATIONS =
   value.set_of "containers initContainers env ports volumes volumeMounts metadata"
 local USES = { secretKeyRef = "variables", configMapKeyRef = "variables",
   secretRef = "environment", configMapRef = "environment" }
-local RANKS = { variables = 1, environment = 2, other = 3 }
+local RANKS = { sidecar = 1, variables = 2, environment = 3, other = 4 }
+--- Any other reference has the name of its kind, as in `secretKeyRef` or `serviceAccountName`.
+local KINDS = { claim = "persistentvolumeclaim", imagePullSecrets = "secret", backend = "service" }
 
 local function value_of(document) return document.value or document.unread_value end
 
---- Calls `visit` for each name to which a part of an object refers, with the keys that lead to it.
+--- Calls `visit` for each name to which a part of an object refers, with the keys that lead to it and its mapping.
 local function each_reference(member, holder, visit)
   for key, child in next, type(member) == "table" and member or {} do
     local is_name = key == "name" and not DECLARATIONS[holder] or tostring(key):find("Name$")
       or key == "secretProviderClass" or key == "key" and USES[holder]
-    if is_name and type(child) == "string" then visit(child, holder, key) end
+    if is_name and type(child) == "string" then visit(child, holder, key, member) end
     each_reference(child, type(key) == "string" and key or holder, visit)
   end
 end
@@ -92,13 +96,30 @@ local function mark_tied(found, documents)
   end
 end
 
---- Sets the `use` of each document that the cluster may depend on. Returns the set of all names that those refer to.
+--- Returns the set of the references in the volumes that only detached sidecars mount.
+local function find_sidecar_references(controllers)
+  local found = {}
+  for _, controller in ipairs(controllers) do
+    each_reference(select(2, sidecars.list_detached(controller)), "volumes",
+      function(_, _, _, reference) found[reference] = true end)
+  end
+  return found
+end
+
+local function referred_kind(holder, key)
+  local word = (key == "name" and holder or key):gsub("Name$", ""):gsub("Refs?$", "")
+  return KINDS[word] or word:gsub("Key$", ""):lower()
+end
+
+--- Sets the `use` of each document that the cluster may depend on. Returns the set of all names that those refer to,
+--- and for each required "kind/name" an object that needs it.
 ---@param controllers table[]
 ---@param documents table[]
----@return table<string, true>
+---@return table<string, true>, table<string, {title: string, file: string, line: integer}>
 function dependencies.mark(controllers, documents)
   local cluster, names = objects.describe_cluster(controllers), {}
-  local suppliers = index_suppliers(documents, cluster)
+  local suppliers, needed = index_suppliers(documents, cluster), {}
+  local is_of_sidecar = find_sidecar_references(controllers)
   local found = list.filter(documents, function(document)
     document.use = nil
     return value_of(document)
@@ -107,10 +128,14 @@ function dependencies.mark(controllers, documents)
   for _, document in ipairs(found) do document.use = "other" end
   for _, document in ipairs(found) do -- The list grows in this loop.
     local has_pods = value.has(value_of(document), "spec.template.spec")
-    each_reference(value.at(value_of(document), "spec"), "spec", function(name, holder, key)
+    each_reference(value.at(value_of(document), "spec"), "spec", function(name, holder, key, parent)
       names[name] = true
+      if parent.optional ~= true then
+        needed[referred_kind(holder, key) .. "/" .. name] = { file = document.file,
+          line = document.line, title = document.kind .. " " .. document.name }
+      end
       for _, supplier in ipairs(suppliers[name] or {}) do
-        local use = has_pods and USES[holder] or "other"
+        local use = has_pods and USES[holder] or is_of_sidecar[parent] and "sidecar" or "other"
         if holder ~= "target" and key ~= "key" and may_mean(holder .. key, supplier.kind) then
           found[#found + 1] = not supplier.use and supplier or nil
           supplier.use = RANKS[use] > (RANKS[supplier.use] or 0) and use or supplier.use
@@ -119,7 +144,7 @@ function dependencies.mark(controllers, documents)
     end)
   end
   mark_tied(found, documents)
-  return names
+  return names, needed
 end
 
 return dependencies

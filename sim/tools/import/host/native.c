@@ -100,6 +100,17 @@ static int parse_flag(lua_State *lua)
     return error == 0;
 }
 
+static int parse_duration(lua_State *lua)
+{
+    const struct rp_config_key *key = rp_config_key_find(check_view(lua, 1));
+    const bool is_in_ms = key != NULL && strcmp(key->unit, "ms") == 0;
+    const rp_time_ns unit_ns = is_in_ms ? RP_NS_PER_MS : RP_NS_PER_S;
+    int64_t duration_ns = 0;
+    const int error = rp_quantity_duration(check_view(lua, 2), unit_ns, &duration_ns);
+    lua_pushinteger(lua, duration_ns > 0 ? (duration_ns - 1) / (int64_t)unit_ns + 1 : 0);
+    return error == 0;
+}
+
 static int config_key_at(lua_State *lua)
 {
     const size_t index = (size_t)luaL_checkinteger(lua, 1), count = rp_config_key_count();
@@ -186,6 +197,7 @@ const luaL_Reg import_native_functions[] = {
     {"config_key_at", config_key_at},
     {"config_variable", config_variable},
     {"is_config_value", is_config_value},
+    {"parse_duration", parse_duration},
     {"read_toml", read_toml},
     {"read_like_arc", read_like_arc},
     {NULL, NULL},

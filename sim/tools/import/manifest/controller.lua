@@ -137,6 +137,7 @@ local function read_termination(controller)
     controller.pod_spec:at("terminationGracePeriodSeconds"), 1, GRACE_S, controller.arguments)
   local command_s = probe.pre_stop_sleep_s(controller.container.value)
   local sleep_s = hook:at("sleep.seconds"):number(command_s)
+  controller.pre_stop_s = sleep_s or 0
   if sleep_s then
     hook:use()
     add(controller.arguments, "preStop", ('"%ds"'):format(sleep_s))

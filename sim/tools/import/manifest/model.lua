@@ -10,6 +10,7 @@ local native = require "sim.tools.import.native"
 local problems = require "sim.tools.import.problems"
 local read = require "sim.tools.import.manifest.read"
 local roles = require "sim.tools.import.workload.roles"
+local sidecars = require "sim.tools.import.fields.sidecars"
 local value = require "sim.tools.import.value"
 
 local model = {}
@@ -73,7 +74,8 @@ local function describe_settings(setup)
     local lua = cluster.setting_as_lua(setting)
     local is_public = not setting.is_secret and (lua or PUBLIC_SETTINGS[variable])
     local text = setup:value(variable)
-    value.put(settings, variable, { text = text, number = tonumber(text or ""),
+    local number = text and (tonumber(text) or native.parse_duration(setting.key or "", text))
+    value.put(settings, variable, { text = text, number = number,
       flag = text and is_true(setup, text, setting.key), identity = setting.text,
       source = name_source(setting), is_secret = not is_public, pair = lua })
   end
@@ -136,7 +138,8 @@ function model.describe_workload(controller)
     pairs = controller.arguments, config = setup.lua_config, settings = describe_settings(setup),
     is_on_delete = controller.is_on_delete, replacement_s = controller.replacement_s,
     partition = controller.partition or 0, volume = controller.volume,
-    placement = controller.placement,
+    placement = controller.placement, pre_stop_s = controller.pre_stop_s,
+    sidecars = list.map(sidecars.list_detached(controller), function(each) return each.name end),
     is_replicating = not setup:is_off("ARC_CLUSTER_REPLICATION_ENABLED"),
     autoscaler = controller.autoscaler and controller.autoscaler.number,
     headless_service = controller.headless_service and controller.headless_service.number,
@@ -172,7 +175,7 @@ function model.of_files()
   dependencies.mark(controllers, documents)
   local described = describe(controllers, list_objects(documents))
   -- Only now are the budgets, policies and routes of the cluster marked as used.
-  described.referenced = dependencies.mark(controllers, documents)
+  described.referenced, described.needed = dependencies.mark(controllers, documents)
   for _, document in ipairs(documents) do
     local object = described.objects[document.number] or {}
     object.use, object.provides = document.use, dependencies.provided_name(document)

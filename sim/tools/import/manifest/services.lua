@@ -140,7 +140,7 @@ function services.route(controllers)
   local for_writes = services_of_role(backends, "writer")
   local for_queries = services_of_role(backends, "reader")
   for name in pairs(for_writes) do
-    local is_named_for_queries = next(for_queries) and (name:find("quer") or name:find("read"))
+    local is_named_for_queries = next(for_queries) and value.contains("-" .. name, "-quer", "-read")
     if is_named_for_queries or not has_readers then for_queries[name] = true end
   end
   route(backends, "query_routes", for_queries, "queries", "pods")

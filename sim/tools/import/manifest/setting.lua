@@ -4,7 +4,7 @@ local setting = {}
 --- A setting that is absent is unset. One without `text` has a value that the input does not show.
 ---@class preflight.Setting
 ---@field text? string may be a credential, so only setting.shown may print it
----@field number? number
+---@field number? number a duration has the unit of its key
 ---@field flag? boolean
 ---@field identity string `text` with marks for its unknown parts, for comparisons
 ---@field source "image"|"file"|"variable"|"command" each overrides those before it; `--config KEY=VALUE` is the last

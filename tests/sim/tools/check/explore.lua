@@ -136,11 +136,11 @@ for _, case in ipairs(CASES) do check_case(case) end
 -- A rollout may do what a restart does, but no more than twice as much by either measure.
 do
   local is_like = require("sim.tools.check.gate").is_like
-  local usual = { kind = "incomplete", seconds = 20, files = 2 }
-  assert(is_like({ kind = "incomplete", seconds = 40, files = 4 }, usual))
-  assert(not is_like({ kind = "incomplete", seconds = 41, files = 2 }, usual))
-  assert(not is_like({ kind = "incomplete", seconds = 20, files = 5 }, usual))
-  assert(not is_like({ kind = "lost", files = 1 }, usual))
+  local usual = { kind = "incomplete", seconds = 20, wrong_bytes = 2 }
+  assert(is_like({ kind = "incomplete", seconds = 40, wrong_bytes = 4 }, usual))
+  assert(not is_like({ kind = "incomplete", seconds = 41, wrong_bytes = 2 }, usual))
+  assert(not is_like({ kind = "incomplete", seconds = 20, wrong_bytes = 5 }, usual))
+  assert(not is_like({ kind = "lost", bytes = 1 }, usual))
 end
 
 -- Each row has the contrast, and the outages by seed before and after a change.
