@@ -15,7 +15,7 @@ local MEASURES = {
   { "no writer", "no_writer", "no_writer_s", 1 }, { "no leader", "no_leader", "no_leader_s", 1 },
 }
 
---- Returns the cell "OLD -> NEW" for an effect, with "maybe" if that may be luck, or else that of the checked manifests.
+--- Returns the cell "OLD -> NEW" for an effect, with "maybe" if that may be luck, or else the checked manifests' cell.
 local function compare(operation, contrast, cell_of)
   local old = cell_of(operation.before or operation)
   local new = cell_of(operation.with_fixes or operation)

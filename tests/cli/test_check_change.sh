@@ -224,7 +224,7 @@ END
 # Adding a pod fails if a setting would prevent the harm of its rollout.
 cp "$sources/tests/data/check/arc-no-query-gate.yaml" base.yaml
 sed 's/replicas: 2/replicas: 3/' base.yaml >new.yaml
-run check new.yaml --from base.yaml --data 20GiB --file-size 200MiB --writes 1/s --seeds 1 --only upgrade --fail-on manifests --jobs 1 --out out
+run check new.yaml --from base.yaml --data 20GiB --file-size 200MiB --ingest 4MiB/s --writes 1/s --seeds 1 --only upgrade --fail-on manifests --jobs 1 --out out
 expect 1 '' "a new reader without the query gate"
 grep -q QUERY_GATE out.txt || fail "the setting is not named: $(cat out.txt)"
 sed 's/"5000"/"1000"/' old.yaml >new.yaml

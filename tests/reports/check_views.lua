@@ -169,7 +169,7 @@ function tests.the_worst_harm_and_the_best_step_come_first()
     "do first Apply fix 1", "then Upgrade")
 end
 
-function tests.a_long_answer_omits_the_least_harm_but_no_caution()
+function tests.a_long_answer_keeps_every_finding_and_moves_the_cautions()
   for count = 1, 40, 3 do
     local findings, warnings = {}, {}
     for index = 1, count do
@@ -180,12 +180,16 @@ function tests.a_long_answer_omits_the_least_harm_but_no_caution()
     local check = new_check(findings, { is_verbose = false, warnings = warnings })
     local text = render(check_view.text, check)
     local comment = render(check_view.markdown, check):gsub("<details>.-</details>", "folded")
-    assert(select(2, text:gsub("\n", "")) <= 60, text)
-    assert(select(2, comment:gsub("[^\n]+", "")) <= 40, comment)
     for _, shown in ipairs { text, comment } do
       has(shown, "- 1.00 KiB of acknowledged rows are destroyed")
-      for index = 4, count, 4 do has(shown, "Mind " .. index .. ".") end
-      assert(select(2, shown:gsub("%- No reader", "")) + (shown:match("(%d+) lesser") or 0) == count)
+      assert(select(2, shown:gsub("%- No reader", "")) == count)
+      local moved = shown:match("(%d+) cautions") or 0
+      assert(select(2, shown:gsub("Mind %d", "")) + moved == count // 4)
+    end
+    local views = render_all(check)
+    for index = 4, count, 4 do
+      has(views.page, "Mind " .. index .. ".")
+      has(views.markdown, "Mind " .. index .. ".")
     end
   end
 end

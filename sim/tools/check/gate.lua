@@ -54,7 +54,7 @@ local gate = {}
 
 ---@class preflight.Symptom
 ---@field undo? preflight.Edit[] the edits that cause it; no remedy is then searched for
----@field is_usual? boolean the old manifests do such harm too, so it fails only if a remedy prevents it
+---@field is_usual? boolean the old manifests do such harm too, so it passes if a defect explains it
 
 local UNDONE_MAX = 100 -- Each edit that is undone costs an import.
 local UNCHANGED = "the change does not affect it"
@@ -356,9 +356,7 @@ function gate.list_findings(context, outcomes)
     local first, fix = finding.symptoms[1], finding.fix
     if fix then first.advice, finding.fix = fix.text .. " " .. fix.evidence, nil end
     for _, symptom in ipairs(finding.symptoms) do
-      if symptom.is_usual and symptom.experiment and finding.part ~= "manifests" then
-        symptom.is_accepted = true
-      end
+      if symptom.is_usual and finding.part == "release" then symptom.is_accepted = true end
     end
     if finding.part == "manifests" and not (first.is_accepted or first.is_usual) then
       first.undo = find_causes(change, first)

@@ -273,7 +273,8 @@ local function run_experiments(work, context, open, outcomes, remedies_of)
   for _, experiment in ipairs(experiments) do
     local is_lasting = experiment.kind == "lost" or experiment.operation.name == "upgrade"
       and (experiment.kind == "stuck" or experiment.kind == "unregistered")
-    if experiment.is_unexplained and (mistake_count > 0 or is_lasting) then
+    if experiment.is_unexplained
+      and (mistake_count > 0 or is_lasting or experiment.symptoms[1].is_usual) then
       experiment.answer, experiment.is_unexplained, experiment.is_open = "maybe", false, true
     end
     context.unjudged[#context.unjudged + 1] = evidence.describe_unexplained(experiment)

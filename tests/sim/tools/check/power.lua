@@ -21,14 +21,15 @@ local function fails(text)
   return (state >> 33) % 100 < tonumber(text:match("%d+"))
 end
 
-local function amounts(failures) return { failures = failures, seconds = 0, files = 0 } end
+local function amounts(failures) return { failures = failures, seconds = 0, files = 0, bytes = 0 } end
 
 rawset(judge, "judge", function(_, _, results) return results[1] end)
 rawset(native, "show_progress", function() end)
 rawset(native, "run", function(take, finish)
   for task in take do
     run_count = run_count + 1
-    finish(task, { symptoms = { fails(task.text) and { id = ID, mean = amounts(1) } or nil } })
+    finish(task, { incomplete_s = 0,
+      symptoms = { fails(task.text) and { id = ID, mean = amounts(1) } or nil } })
   end
 end)
 
@@ -47,8 +48,8 @@ local function is_caught(old_text, new_text, seeds)
   ---@type any, any
   local context, outcome =
     { seeds = seeds, known = known, baseline = {}, model = { pod_count = 1 },
-      runner = Runner.new(false) },
-    { name = "one", symptoms = { new }, operation = { text = new_text } }
+      runner = Runner.new(false), load = { file_bytes = 1 } },
+    { name = "one", symptoms = { new }, operation = { name = "one", text = new_text, limits = {} } }
   baseline.accept(context, known, { outcome })
   return new and not new.is_accepted
 end
