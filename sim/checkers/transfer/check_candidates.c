@@ -56,12 +56,10 @@ static bool is_fetch_deferred(const struct check_pod *pod, struct rp_view path,
         return true;
     }
     /* behaviour.md 7.6: the node could not keep the bytes of another slow download. */
-    if (state->has_timed_out && check_traits(pod)->resume == RP_RESUME_SAME_PEER) {
-        struct rp_node_inspection inspection;
-        rp_node_inspect(sim_pod_node(pod->pod), &inspection);
-        if (inspection.kept_count >= check_traits(pod)->limits.partial_files) {
-            return true;
-        }
+    if (state->has_timed_out && check_traits(pod)->resume == RP_RESUME_SAME_PEER &&
+        sim_store_staged_count(sim_pod_store(pod->pod)) >=
+            check_traits(pod)->limits.partial_files) {
+        return true;
     }
     if (check_traits(pod)->staging == RP_STAGING_PART_FILE &&
         check_disk_faults(pod).has_no_append) {
