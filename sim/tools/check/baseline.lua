@@ -82,6 +82,13 @@ local function find_id(known, symptom)
   return symptom.id
 end
 
+--- Returns the number of workloads that an operation scales, if it scales the same ones in the manifests of --from.
+local function count_scaled(outcome)
+  local new = (outcome.operation.draft or {}).scaled
+  local old = outcome.before and (outcome.before.operation.draft or {}).scaled
+  return new and old and table.concat(new, " ") == table.concat(old, " ") and #new or nil
+end
+
 --- Returns the status of a failing symptom, or else nil and the comparison that decides it. Returns neither if the
 --- conditions of the check rule out a comparison.
 ---@param context preflight.Context
@@ -142,7 +149,7 @@ local function classify(context, known, outcome, symptom)
   -- An older baseline shows only that an outage stayed within its limit, in a simulation that has changed since.
   local within_limit = { failures = 0, seconds = symptom.limit_s or 0, files = 0 }
   return nil, { symptom = symptom, operation = outcome.operation, is_listed = is_listed,
-    new_text = new_text, old_text = old_text,
+    new_text = new_text, old_text = old_text, variants = count_scaled(outcome),
     old_amounts = not old_text and (is_listed and size.mean or within_limit) or nil }
 end
 

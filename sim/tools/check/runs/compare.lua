@@ -23,6 +23,7 @@ local compare = {}
 ---@field old_text? string
 ---@field old_amounts? preflight.Amounts stands for every run from before the change, if there is no `old_text`
 ---@field is_listed boolean the symptom is known to have failed before the change
+---@field variants? integer both scenarios scale this many workloads, one for each seed in turn
 ---@field seeds? integer compare.run sets this number and the following fields
 ---@field before? preflight.Amounts the number of failures, and the largest sizes
 ---@field after? preflight.Amounts
@@ -145,6 +146,13 @@ local function evaluate(context, comparison, count, runs)
   comparison.seeds, comparison.before, comparison.after = count, summarize(before), summarize(after)
   for _, measure in ipairs(list_measures(comparison.old_amounts or NONE)) do
     local is_clear, is_possible = test(context, symptom, measure, before, after)
+    -- One workload that always fails must not hide that another one has begun to.
+    for variant = 1, comparison.variants or 0 do
+      local function own(run, index) return index % comparison.variants == variant - 1 and run end
+      local is_worse, may_be_worse =
+        test(context, symptom, measure, list.map(before, own), list.map(after, own))
+      is_clear, is_possible = is_clear or is_worse, is_possible or may_be_worse
+    end
     -- Sizes within the limit may grow, as long as failures remain the exception.
     is_clear = is_clear and comparison.after.failures * SEEDS_PER_LEAD > count
     comparison.grown_by = comparison.grown_by or is_clear and measure or nil

@@ -15,8 +15,9 @@ local ROWS = {
 
 local state, run_count = 1, 0
 
---- A scenario is its name, and the percentage of the seeds that fail.
-local function fails(text)
+--- A scenario is its name, and the percentage of the seeds that fail. With "even", all even seeds fail too.
+local function fails(text, seed)
+  if text:find("even") and seed % 2 == 0 then return true end
   state = state * 6364136223846793005 + 1442695040888963407
   return (state >> 33) % 100 < tonumber(text:match("%d+"))
 end
@@ -29,17 +30,17 @@ rawset(native, "run", function(take, finish)
   for task in take do
     run_count = run_count + 1
     finish(task, { incomplete_s = 0,
-      symptoms = { fails(task.text) and { id = ID, mean = amounts(1) } or nil } })
+      symptoms = { fails(task.text, task.seed) and { id = ID, mean = amounts(1) } or nil } })
   end
 end)
 
 local function draw_symptom(text, seeds)
-  local failed = list.filter(seeds, function() return fails(text) end)
+  local failed = list.filter(seeds, function(seed) return fails(text, seed) end)
   return failed[1] and { id = ID, kind = "stuck", is_failure = true, seed = failed[1],
     failed_seeds = failed, mean = amounts(#failed / #seeds), largest = amounts(1) }
 end
 
-local function is_caught(old_text, new_text, seeds)
+local function is_caught(old_text, new_text, seeds, draft)
   local old, new = draw_symptom(old_text, seeds), draw_symptom(new_text, seeds)
   ---@type any
   local known = { is_complete = true, listed = { [ID] = old and { full_ids = { [ID] = true } } },
@@ -50,6 +51,7 @@ local function is_caught(old_text, new_text, seeds)
     { seeds = seeds, known = known, baseline = {}, model = { pod_count = 1 },
       runner = Runner.new(false), load = { file_bytes = 1 } },
     { name = "one", symptoms = { new }, operation = { name = "one", text = new_text, limits = {} } }
+  outcome.operation.draft, outcome.before = draft, { operation = { draft = draft } }
   baseline.accept(context, known, { outcome })
   return new and not new.is_accepted
 end
@@ -68,4 +70,10 @@ local lines = list.map(ROWS, function(row)
   assert(least <= percent and percent <= most, line)
   return line
 end)
+
+-- Scaling one workload always failed, and now the other mostly does. The total has not doubled.
+local seeds, draft = {}, { scaled = { "reader", "writer" } }
+for seed = 1, 60 do seeds[seed] = seed end
+assert(is_caught("old even 0", "new even 70", seeds, draft))
+assert(not is_caught("old even 0", "new even 0", seeds, draft))
 return table.concat(lines)
