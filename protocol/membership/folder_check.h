@@ -61,7 +61,7 @@ struct rp_folder_check {
     bool has_asked_all; /* the node has joined, or a pass over the seed addresses has ended */
     /* The passes that must still end without a report of another process with this raft id. */
     uint32_t duplicate_rounds_due;
-    bool has_met_original; /* one such report came from the folder's former address */
+    bool has_met_original; /* a reporting peer, or this node, has the folder's recorded address */
     /* A node whose folder has no cluster id ignores redirects on its first pass over the seed addresses, then tries
      * again. */
     enum {

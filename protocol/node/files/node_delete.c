@@ -122,7 +122,7 @@ void node_delete_registered(struct rp_node *node, const struct rp_file_entry *en
         node_delete_arrived(node, entry->path);
     } else if (replaced != NULL) {
         release_group(node, entry->path,
-                      RP_DELETE_GRACE_NS); /* They cannot stand in for a flush. */
+                      RP_DELETE_GRACE_NS); /* Sources cannot stand in for a flush. */
     }
 }
 

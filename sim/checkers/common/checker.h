@@ -263,7 +263,7 @@ struct check_path {
     uint64_t owed_count;   /* accepted announcements of this file that have no outcome yet */
     uint32_t size_class;   /* of the version that waits, or waited last */
     uint64_t *begun_count; /* borrowed: the pulls begun for its origin and size class */
-    /* That count, and the process's waiting_count, when this path was queued. */
+    /* The values of `*begun_count` and of the process's waiting_count when this path was queued. */
     uint64_t begun_before, waiting_before;
     /* The path counts as starved if more pulls than this have begun in its size class before its own. */
     uint64_t begun_max;

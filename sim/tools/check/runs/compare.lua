@@ -34,7 +34,7 @@ local compare = {}
 local ROUNDS = { 12, 24, 48, 96, 192 } -- The seeds so far. They hit 2, 3, 4 or 6 pods equally often.
 local SEEDS_PER_LEAD = 24 -- A further round needs one more worse seed than better ones in this many.
 local SUSPECT_FACTOR, CLEAR_FACTOR = 1.5, 2
-local MISSING_FILES_MIN = 10 -- What queries miss varies by this many stored files with the timing alone.
+local MISSING_FILES_MIN = 10 -- Timing alone changes the missing rows by the size of this many stored files.
 local NONE = { failures = 0, seconds = 0, files = 0, bytes = 0 }
 
 --- Returns the id of a simulated symptom without its workload, since the timing often decides which pod shows it.
