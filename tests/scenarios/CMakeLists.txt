@@ -43,6 +43,10 @@ seeds_test(scenarios.summaries.five_hundred_seeds scenarios/nemesis/everything.l
 add_test(NAME scenarios.ordinary_use
     COMMAND replisim sweep ${PROJECT_SOURCE_DIR}/scenarios/nemesis/everything.lua --set ordinary=1 --seeds 1..40 --jobs 1)
 set_tests_properties(scenarios.ordinary_use PROPERTIES LABELS "sim;slow")
+# With this seed, a pull begins while another one gives up the last place for a partial file.
+add_test(NAME scenarios.place_during_release
+    COMMAND replisim run ${PROJECT_SOURCE_DIR}/scenarios/nemesis/everything.lua --set ordinary=1 --seed 83011386)
+set_tests_properties(scenarios.place_during_release PROPERTIES LABELS sim)
 
 # Some planted defects are visible only to the sanitizers. Every submission runs the scenarios that find them there.
 file(GLOB patches ${CMAKE_SOURCE_DIR}/tests/mutants/*.patch)

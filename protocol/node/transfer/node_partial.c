@@ -13,6 +13,18 @@ struct node_partial {
     struct node_download progress;
 };
 
+void node_partial_begin_release(const struct node_partial *partial)
+{
+    if (partial == NULL || !partial->has_place) {
+        return;
+    }
+    struct rp_node *node = partial->node;
+    if (node->pulls->refused_bytes > 0 && !node->is_dead && !node->is_stopping) {
+        node->pulls->refused_bytes = 0;
+        node_pull_hope(node);
+    }
+}
+
 void node_partial_free(struct node_partial *partial)
 {
     if (partial == NULL) {
@@ -20,11 +32,7 @@ void node_partial_free(struct node_partial *partial)
     }
     struct rp_node *node = partial->node;
     node->pulls->partial_count -= partial->has_place;
-    if (partial->has_place && node->pulls->refused_bytes > 0 && !node->is_dead &&
-        !node->is_stopping) {
-        node->pulls->refused_bytes = 0;
-        node_pull_hope(node); /* a file that could not keep its progress can do so now */
-    }
+    node_partial_begin_release(partial);
     rp_file_entry_release(partial->entry);
     rp_hash_close(partial->hash);
     rp_release(node->ports.alloc, partial);
@@ -74,6 +82,7 @@ static void discard(struct node_partial *partial)
         node_partial_free(partial);
         return;
     }
+    node_partial_begin_release(partial);
     partial->node->freeing_count += 1;
     NODE_STORE(stage_discard, &partial->call, on_discarded, partial->writer);
 }

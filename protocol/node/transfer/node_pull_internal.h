@@ -216,6 +216,8 @@ void node_partial_freed(struct rp_node *node);
 /* Drops versions that the manifest has lost. Not from within apply. */
 void node_partial_tidy(struct rp_node *node);
 void node_partial_drop_all(struct rp_node *node);
+/* Resumes the files that wait for a place, because this download is about to give up its own. Accepts NULL. */
+void node_partial_begin_release(const struct node_partial *partial);
 /* Frees memory; makes no port call. */
 void node_partial_free(struct node_partial *partial);
 

@@ -259,6 +259,7 @@ static void publish(struct node_worker *worker)
         return;
     }
     worker->state = NODE_WORKER_PUBLISHING;
+    node_partial_begin_release(worker->partial);
     node_delete_cancel(node, worker->entry->path);
     node_see_entry(node, RP_SEE_PUBLISH_BEGIN, worker->entry, 0, 0, 0);
     int error = node_sink_publish(&worker->sink, is_whole(worker), on_published);
