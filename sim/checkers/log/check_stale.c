@@ -271,8 +271,26 @@ static bool is_excused_by_contradiction(const struct check_pod *pod)
            sim_pod_consensus_status(pod->pod).is_contradicted;
 }
 
-/* behaviour.md 1.7: returns true if the manifest has forgotten deletions that the node never applied, or that may
- * be those of a missing file's sources. */
+/* Returns true if the node's manifest has forgotten the deletion of a source of this version. The sources of a source
+ * count too, unless the node has that source. */
+static bool has_forgotten_source(struct check_pod *pod, const struct sim_version *version)
+{
+    for (size_t row = 0; row < version->source_count; row += 1) {
+        const struct sim_version *source = version->sources[row];
+        if (sim_version_is_merge(version) &&
+            rp_manifest_last_deletion(check_manifest_of(pod), source->path) == NULL) {
+            return true;
+        }
+        if (!check_store_holds(pod, source->path, source->sha256) &&
+            has_forgotten_source(pod, source)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* behaviour.md 1.7: returns true if the manifest has forgotten deletions that the node never applied, or a merge into
+ * the path of a missing file. */
 static bool is_beyond_history(struct check_pod *pod)
 {
     const struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
@@ -281,9 +299,11 @@ static bool is_beyond_history(struct check_pod *pod)
     struct check_files files = {.manifest = check_manifest_of(pod)};
     for (const struct rp_file_entry *entry;
          forgotten_index != 0 && (entry = check_files_next(&files)) != NULL;) {
-        const struct sim_version *version = CHECK_VERSION(pod, entry->path, entry->sha256);
-        is_beyond |= !rp_node_holds(sim_pod_node(pod->pod), entry) && version != NULL &&
-                     (version->source_count > 0 || version->has_others);
+        const struct sim_version *version = NULL;
+        while (!is_beyond && !rp_node_holds(sim_pod_node(pod->pod), entry) &&
+               (version = sim_truth_older(CHECK_TRUTH(pod), entry->path, version)) != NULL) {
+            is_beyond = has_forgotten_source(pod, version);
+        }
     }
     return is_beyond;
 }
