@@ -154,6 +154,16 @@ function answer.accept(check, items)
   return { "accept", { items[1] and text }, is_command = true }
 end
 
+--- Like answer.accept, but a gate's row also has the findings that fail it.
+---@param check table
+---@param items table[]
+---@return html.Row
+function answer.accept_all(check, items)
+  local is_gate = check.change or check.baseline or check.is_strict or check.is_action
+  local failing = list.filter(check.findings, function(each) return is_gate and each.is_failing end)
+  return answer.accept(check, list.extend(failing, items))
+end
+
 local function advise_baseline(check)
   local file = format.shell_word((check.folder or "OUT"):gsub("^%-", "./-") .. "/"
     .. (check.json_name or "check.json"))

@@ -143,7 +143,7 @@ function check_page.write(check, output)
   put_list(page, "not-judged", answer.NOT_JUDGED, list.map(check.not_judged, function(item)
     return html.fragment("<code>%s</code><br>%s", item.name, answer.item_text(item))
   end))
-  page:rows { answer.accept(check, answer.open_items(check)) }
+  page:rows { answer.accept_all(check, answer.open_items(check)) }
   local internal, violations = wording.internal(check)
   page:put("<h2>What was simulated</h2>\n")
   local abouts = {}

@@ -299,13 +299,9 @@ local function list_notes(check, level)
   rows[#rows + 1] = { "accepted", list.map(check.not_judged, function(item)
     return item.is_reviewed and ("%s: %s"):format(item.name, first_sentence(item.text))
   end) }
-  local is_gate = check.change or check.baseline or check.is_strict or check.is_action
-  local failing =
-    filter(is_gate and check.findings or {}, function(each) return each.is_failing end)
   rows[#rows + 1] = { "recreate", list.map(check.change and check.findings or {},
     function(finding) return (finding.advice or {}).command end), is_command = true }
-  rows[#rows + 1] =
-    answer.accept(check, list.extend(failing, check.is_strict and answer.open_items(check) or {}))
+  rows[#rows + 1] = answer.accept_all(check, check.is_strict and answer.open_items(check) or {})
   rows[#rows + 1] = { "warning", wording.notes(check, "warnings") }
   local helm = check.post_renderer
   rows[#rows + 1] = helm and { "helm", { ("%s applies all fixes%s."):format(

@@ -75,6 +75,7 @@ try --from old.yaml --strict --only node-drain,delete-all <<'END'
 0@Seconds set to 50.*upgrade.*node drain.*\(before\)@pod 'terminationGracePeriodSeconds: 50'
 1@undo StatefulSet main: [^ ]*storage from 1Gi to 2Gi \(new.yaml:15\) advice@edit 's/1Gi/2Gi/; s/mode: copy/mode: move/'
 1@shared secret of main changes.*undo Secret db: stringData.secret changed@edit '1s/hunter2/hunter3/'
+1@undo [^(]*initialDelaySeconds.*accept [^ ]*delete-all/no_reader@edit 's/readinessProbe: {/&initialDelaySeconds: 300, /'
 1@reject each other@variable CLUSTER_CLUSTER_NAME other
 1@new, empty volume claims@edit 's/name: main/name: next/'
 1@volume of main changes@edit 's|mountPath: /app/data|&, subPath: new|'
@@ -84,7 +85,7 @@ try --from old.yaml --strict --only node-drain,delete-all <<'END'
 1@lack a safeguard.*undo PodDisruptionBudget one removed@edit '/PodDisruptionBudget/d'
 1@accept object/Backup/b @edit 's/mode: copy/mode: move/'
 1@accept change/Service/api @edit 's/port: 80,/port: 81,/'
-1@Secret db is removed, but StatefulSet main still needs it.*undo Secret db removed@edit 1d
+1@Secret db is removed, but StatefulSet main still needs it.*undo Secret db removed.*accept upgrade/cannot_start/Secret/db @edit 1d
 1@accept change/main/ARC_CLUSTER_NODE_ID @variable CLUSTER_NODE_ID 'new-$(POD)'
 1@accept change/main/wal.directory @variable WAL_DIRECTORY /app/data/new
 1@make delete-all get stuck@edit 's/(POD).peers:9200/(IP):9200/'
@@ -153,6 +154,9 @@ try --from base.yaml --strict --only pod-crash <<'END'
 1@accept sidecar/main/log @base 'sidecar data'; edit 's/:1.0/:1.1/'
 1@accept sidecar/main/log @base 'sidecar mail envoy'; edit 's/:1.0/:1.1/'
 1@accept sidecar/main/log @base :; sidecar mail
+1@accept change/Service/api @base "sidecar mail; edit 's/args:/ports: [{containerPort: 9187}], &/'"; edit 's/targetPort: http/targetPort: 9187/'
+1@accept change/Service/api @base :; edit 's/targetPort: http/targetPort: 9100/'
+0@affects nothing@base 'sidecar mail'; edit 's/targetPort: http/targetPort: 8000/'
 END
 try --from base.yaml --strict --only pod-crash --fail-fast <<'END'
 1@accept change/main @base 'edit s/26.09.4/26.09.3/'; edit 's|basekick/arc:26.09.3|basekik/arc:26.09.4|'
@@ -230,6 +234,18 @@ grep -q QUERY_GATE out.txt || fail "the setting is not named: $(cat out.txt)"
 sed 's/"5000"/"1000"/' old.yaml >new.yaml
 run check new.yaml --from old.yaml --data 300MiB --writes 5/s --seeds 1 --only partition --no-fixes --jobs 1 --out out
 expect 0 '' "the same rows in more files"
+{ cat base.yaml && awk -v RS='---\n' '/metadata: .name: arc-reader/ { printf "---\n%s", $0 }' base.yaml |
+    sed 's/reader/compactor/g; s/replicas: 2/replicas: 1/'; } >new.yaml
+run check new.yaml --from base.yaml --data 200MiB --writes 1/s --seeds 2 --only scale --no-fixes --jobs 1 --out out
+expect 0 '' "the same harm on another pod"
+grep -q scale/stuck/arc-compactor out/check.json || fail "the new pod does not show the harm: $(cat out.txt)"
+
+sed -e 's/GracePeriodSeconds: 45/GracePeriodSeconds: 20/; s/MAX_STALENESS, value: "5m"/SHUTDOWN_TIMEOUT, value: 2m/' \
+    -e 's/^\( *\)livenessProbe/\1lifecycle: {preStop: {sleep: {seconds: 19}}}\n&/' \
+    "$sources/tests/data/check/sound-three-writers.yaml" >new.yaml
+run check new.yaml --data 20MiB --only rolling-restart --seeds 1 --jobs 1 --out out
+grep -q terminationGracePeriodSeconds out.txt || fail "a short grace period gets no advice: $(cat out.txt)"
+! grep SHUTDOWN_TIMEOUT= out.txt || fail "a duration in minutes counts as unset"
 
 try --only zone-loss --at-most lost=9 --at-most unregistered=9 --at-most incomplete=1h <<'END'
 0@zone loss ok@edit /Backup/d; spread 1 db

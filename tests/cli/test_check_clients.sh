@@ -90,6 +90,7 @@ while IFS='|' read -r first second routes; do
 done <<'END'
 ||{}
 a 'app: in'|b 'app: out'|{ queries = { "out" }, writes = { "in" } }
+threads 'app: in'|b 'app: out'|{ queries = { "out" }, writes = { "in" } }
 a 'app: in'||{ writes = { "in" } }
 a 'part: db'||{ queries = { "in", "out" }, writes = { "in", "out" } }
 a 'part: db' 9100||{}

@@ -139,7 +139,7 @@ local function print_not_judged(out, check)
     out.line("%s", item.name)
     print_paragraph(out, "   ", answer.item_text(item))
   end
-  print_rows(out, "", { answer.accept(check, open) })
+  print_rows(out, "", { answer.accept_all(check, open) })
 end
 
 local function print_summary(out, check, short)

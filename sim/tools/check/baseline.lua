@@ -82,13 +82,6 @@ local function find_id(known, symptom)
   return symptom.id
 end
 
---- Returns the number of workloads that an operation scales, if it scales the same ones in the manifests of --from.
-local function count_scaled(outcome)
-  local new = (outcome.operation.draft or {}).scaled
-  local old = outcome.before and (outcome.before.operation.draft or {}).scaled
-  return new and old and table.concat(new, " ") == table.concat(old, " ") and #new or nil
-end
-
 --- Returns the status of a failing symptom, or else nil and the comparison that decides it. Returns neither if the
 --- conditions of the check rule out a comparison.
 ---@param context preflight.Context
@@ -133,7 +126,9 @@ local function classify(context, known, outcome, symptom)
     return is_listed and "listed" or fails_stored_seeds(symptom, old) and "new" or "shared"
   end
   local small, is_small = outcome.exploration, symptom.is_small_only
-  if is_listed and not (size and compare.is_suspect(context, symptom, size.mean)) then
+  -- The harm of another workload may have moved here, or may remain as well. Only a comparison can tell.
+  if is_listed and id == symptom.id
+    and not (size and compare.is_suspect(context, symptom, size.mean)) then
     is_small = size ~= nil and small ~= nil and small.file_count == old.small_file_count
       and #symptom.small_failed_seeds / #small.seeds > SMALL_SUSPECT_FACTOR * size.small_share
     if not is_small then return "listed" end
@@ -148,8 +143,10 @@ local function classify(context, known, outcome, symptom)
   if not (old_text or is_listed) and known.is_complete then return "new" end
   -- An older baseline shows only that an outage stayed within its limit, in a simulation that has changed since.
   local within_limit = { failures = 0, seconds = symptom.limit_s or 0, files = 0 }
+  local scaled = (outcome.operation.draft or {}).scaled
   return nil, { symptom = symptom, operation = outcome.operation, is_listed = is_listed,
-    new_text = new_text, old_text = old_text, variants = count_scaled(outcome),
+    new_text = new_text, old_text = old_text,
+    variants = scaled and #known.workloads == #context.model.workloads and #scaled or nil,
     old_amounts = not old_text and (is_listed and size.mean or within_limit) or nil }
 end
 

@@ -57,6 +57,8 @@ local gate = {}
 ---@field is_usual? boolean the old manifests do such harm too, so it passes if a defect explains it
 
 local UNDONE_MAX = 100 -- Each edit that is undone costs an import.
+local OUTAGES = list.set_of "no_reader no_writer no_leader"
+local MARGIN_S = 60 -- A tolerated outage may double, and grow by this much more.
 local UNCHANGED = "the change does not affect it"
 
 local function find_named(records, name) return select(2, patch.find(records, "name", name)) end
@@ -292,6 +294,22 @@ local function accept_rollout(between, old, rolled, old_outcomes)
   end
 end
 
+--- Fails the tolerated outages that the change makes much longer: the old manifests show that they are avoidable.
+local function fail_longer_outages(context, outcome)
+  local before = outcome.before
+  if not (before and before.seeds[1]) or before.verdict == "error" then return end
+  for _, symptom in ipairs(outcome.symptoms) do
+    local is_tolerated = OUTAGES[symptom.kind]
+      and not (symptom.is_failure or symptom.is_unconfirmed or context.limits[symptom.kind])
+    if is_tolerated and symptom.mean.seconds > 2 * before[symptom.kind .. "_s"] + MARGIN_S then
+      symptom.is_failure, symptom.is_regression, outcome.verdict = true, true, "fail"
+      if #symptom.failed_seeds > #outcome.failed_seeds then
+        outcome.failed_seeds = symptom.failed_seeds
+      end
+    end
+  end
+end
+
 local function compare_manifests(context, old, plan, is_simulated)
   local between = context.change.rollout
   local steps = plan_rollout(between)
@@ -303,6 +321,9 @@ local function compare_manifests(context, old, plan, is_simulated)
   local known = gate.as_baseline(old, old_outcomes)
   baseline.follow_renames(known, context.model)
   baseline.accept(context, known, outcomes)
+  if release_change.classify(between) == "none" then
+    for _, outcome in ipairs(outcomes) do fail_longer_outages(context, outcome) end
+  end
   accept_rollout(between, old, rolled, old_outcomes)
   return list.extend(rolled, outcomes)
 end
@@ -316,7 +337,7 @@ function gate.run(context, old, plan)
   local change = describe_change(context, old)
   local between = change.rollout
   context.change = change
-  list.extend(context.unjudged, transition.list_unjudged(between))
+  list.extend(context.unjudged, transition.list_unjudged(between, change.edits))
   list.extend(context.unjudged, change.unknown)
   items.forget_rollout_items(context.known, change)
   local outcomes = compare_manifests(context, old, plan, false)

@@ -67,6 +67,11 @@ end
 
 local function is_sidecar_file(edit) return edit.use == "sidecar" and is_kept(edit) end
 
+--- Nothing is known of what a sidecar, or another port of the node, answers to the clients of a Service.
+local function reaches_node(edit)
+  return not (edit.object.other_ports or {})[edit.keys[#edit.keys - 1]]
+end
+
 --- A row covers the fields of its paths and all below them, in its `kinds` or in any. POD stands for the spec of a pod
 --- template, CONTAINER for one of its containers, SIDECAR for one that cannot touch the node, and [] for any element.
 --- With `exact`, nothing below is covered.
@@ -101,8 +106,9 @@ local ROWS = {
   { name = "checked", kinds = WORKLOADS, when = is_kept,
     "POD.initContainers POD.serviceAccountName POD.priorityClassName POD.dnsConfig" },
   { name = "checked", kinds = "PodDisruptionBudget HorizontalPodAutoscaler", "spec" },
-  { name = "checked", kinds = "Service", "spec.selector spec.ports[].targetPort \z
-    spec.sessionAffinity spec.sessionAffinityConfig spec.publishNotReadyAddresses" },
+  { name = "checked", kinds = "Service",
+    "spec.selector spec.sessionAffinity spec.sessionAffinityConfig spec.publishNotReadyAddresses" },
+  { name = "checked", kinds = "Service", when = reaches_node, "spec.ports[].targetPort" },
   { name = "checked", kinds = "ConfigMap Secret", when = is_readable_setting, "data stringData" },
   { name = "addition", when = is_added, "POD.securityContext CONTAINER.securityContext \z
     POD.imagePullSecrets imagePullSecrets spec.ports[].name spec.ports[].protocol \z

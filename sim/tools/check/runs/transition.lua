@@ -276,8 +276,9 @@ local function item_name(name) return "change/" .. name:gsub("[^%w/._-]", "_") e
 
 --- Returns the items for changed settings and placements, and for what the new pods rely on outside the input.
 ---@param context preflight.Context
+---@param all? preflight.Edit[] those that are findings already get no item
 ---@return import.Unjudged[]
-function transition.list_unjudged(context)
+function transition.list_unjudged(context, all)
   local old, new, found = context.model, assert(context.target), {}
   local function add(name, object, text)
     found[#found + 1] = { name = item_name(name), text = text,
@@ -291,9 +292,12 @@ function transition.list_unjudged(context)
       end)
     end
   end
-  local was_absent = list_absent(old)
+  local was_absent, is_finding = list_absent(old), {}
+  for _, edit in ipairs(all or {}) do
+    if edit.is_needed then is_finding[reference_to(edit.old)] = true end
+  end
   for name in pairs(list_absent(new)) do
-    if not was_absent[name] then
+    if not (was_absent[name] or is_finding[name:lower():match("^[^/]*/[^/]*")]) then
       add(name, {},
         ("The new pods start only if %s exists, which is not in the input."):format(name))
     end
@@ -325,11 +329,9 @@ end
 ---@param all preflight.Edit[]
 ---@return import.Unjudged[]
 function transition.list_unknown(context, all)
-  local is_listed = {}
-  for name in pairs(list_absent(context.target)) do is_listed[name:match("^[^/]*/[^/]*")] = true end
   local unknown = list.filter(all, function(edit)
-    local is_named = edit.is_needed or edit.path == "" and is_listed[edits.key(edit.object)]
-    edit.is_unknown = not (edit.harmless or is_named or harmless.is_simulated(edit, context.model))
+    edit.is_unknown =
+      not (edit.harmless or edit.is_needed or harmless.is_simulated(edit, context.model))
     return edit.is_unknown
   end)
   return list.map(list.group(unknown, function(edit) return edit.object end), function(group)

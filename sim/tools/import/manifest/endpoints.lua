@@ -199,7 +199,10 @@ local function check_ports(controller, service)
   local entries = value.list(service.value, "spec.ports")
   local classes = list.map(entries,
     function(entry) return classify_port(controller.setup, entry) end)
-  for _, class in ipairs(classes) do has[class] = true end
+  service.other_ports = service.other_ports or {}
+  for index, class in ipairs(classes) do
+    has[class], service.other_ports[index] = true, service.other_ports[index] or class ~= "http"
+  end
   ports:use()
   for index, class in ipairs(classes) do
     local is_for_metrics = contains(value.text(entries[index], "name"), "metric")

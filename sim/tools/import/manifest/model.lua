@@ -179,6 +179,7 @@ function model.of_files()
   for _, document in ipairs(documents) do
     local object = described.objects[document.number] or {}
     object.use, object.provides = document.use, dependencies.provided_name(document)
+    object.other_ports = document.other_ports
   end
   return described
 end

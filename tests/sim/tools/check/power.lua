@@ -51,7 +51,7 @@ local function is_caught(old_text, new_text, seeds, draft)
     { seeds = seeds, known = known, baseline = {}, model = { pod_count = 1 },
       runner = Runner.new(false), load = { file_bytes = 1 } },
     { name = "one", symptoms = { new }, operation = { name = "one", text = new_text, limits = {} } }
-  outcome.operation.draft, outcome.before = draft, { operation = { draft = draft } }
+  outcome.operation.draft, known.workloads, context.model.workloads = draft, {}, {}
   baseline.accept(context, known, { outcome })
   return new and not new.is_accepted
 end
