@@ -52,7 +52,7 @@ jobs:
           from: base.yaml
           options: ${{ env.LOAD }} --fail-on manifests --strict --light
           # To skip the build, name the tarball of a release, and remove the trigger `push`:
-          # tarball: https://github.com/OWNER/replisim/releases/download/v0.2.0/replisim-0.2.0-linux-x86_64.tar.gz
+          # tarball: https://github.com/OWNER/replisim/releases/download/v0.3.0/replisim-0.3.0-linux-x86_64.tar.gz
           # sha256: CHECKSUM
 
   nightly:

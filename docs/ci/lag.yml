@@ -23,7 +23,7 @@ jobs:
           fetch-depth: 2
       - name: install
         env:
-          TARBALL: https://github.com/OWNER/replisim/releases/download/v0.2.0/replisim-0.2.0-linux-x86_64.tar.gz
+          TARBALL: https://github.com/OWNER/replisim/releases/download/v0.3.0/replisim-0.3.0-linux-x86_64.tar.gz
           SHA256: CHECKSUM
         run: |
           mkdir "$RUNNER_TEMP/replisim"

@@ -456,7 +456,7 @@
 ---@field settle fun(self: replisim.Cluster, timeout?: replisim.Duration): true
 --- Requires a function to return true after every event.
 ---@field always fun(self: replisim.Cluster, name: string, fn: function, options?: replisim.Cluster.always)
---- Requires a function to return true within a time.
+--- Returns at once, and requires a function to return true within a time.
 ---@field eventually fun(self: replisim.Cluster, name: string, fn: function, within: replisim.Duration)
 --- Waits for a protocol event, and returns its node, or nil on time-out.
 ---@field wait_event fun(self: replisim.Cluster, event: string, options?: replisim.Cluster.wait_event): replisim.Node, string

@@ -78,7 +78,8 @@ bool sim_pod_complete_route(void *owner, rp_conn destination, struct sim_coarse 
         sim_world_warn(
             pod->world,
             "This run is slow because more than 64 GiB of large files moved in fine pieces, which "
-            "faults and storage.hash require. See \"Large files\" in docs/scenario-api.md.");
+            "faults and storage.hash require. See \"Large files\" in "
+            "docs/reference/simulation.md.");
     }
     return false;
 }

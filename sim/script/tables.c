@@ -1,5 +1,5 @@
 /* The module "replisim.tables": a copy of the program's tables, from which a scenario can draw calls, faults, keys and
- * limits without naming them (docs/scenario-api.md). Apart from `parse`, it holds only data. */
+ * limits without naming them (docs/reference/simulation.md). Apart from `parse`, it holds only data. */
 #include "fault/catalog.h"
 #include "protocol/base/quantity.h"
 #include "protocol/release_description.h"

@@ -36,7 +36,8 @@ expect 2 'did you mean no-pre-vote' "a misspelt defect"
 "$program" list calls | cut -d ' ' -f 1 | sort >calls.txt
 [ "$(wc -l <calls.txt)" -ge 80 ] || fail "only $(wc -l <calls.txt) calls found in the program"
 [ -z "$(uniq -d calls.txt)" ] || fail "calls are declared twice: $(uniq -d calls.txt)"
-cat "$page" "$sources/docs/reference/calls.md" | grep -oE '\<(c|n|a|m|set|c\.net|c\.rng):[a-z0-9_]+' |
+cat "$page" "$sources/docs/reference/calls.md" "$sources/docs/reference/simulation.md" |
+    grep -oE '\<(c|n|a|m|set|c\.net|c\.rng):[a-z0-9_]+' |
     sort -u | comm -13 calls.txt - >unknown.txt
 [ ! -s unknown.txt ] || fail "the manual names calls that do not exist: $(cat unknown.txt)"
 

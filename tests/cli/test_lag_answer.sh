@@ -8,14 +8,14 @@ has() { grep -Eq -- "$2" "$1" || fail "$1 lacks $2"; }
 
 # The README's picture is the one that its command draws.
 # shellcheck disable=SC2046 # a list of words
-run $(sed -n 's/^\$ replisim \(sweep model-rollout .*\)/\1/p' "$sources/README.md")
+run $(sed -n 's/^\$ replisim \(sweep model-rollout .*--vary.*\)/\1/p' "$sources/README.md")
 has out.txt '^effect: .*=300 to 30, better: longest wait'
 has lag/index.html '^<h1>From [a-z_]*=300 to 30, better: [a-z, ]*</h1>'
-has lag/index.html '^<p><span class="verdict fail">fail</span> 20 of 20 runs failed'
+has lag/index.html '^<p><span class="verdict fail">fail</span> 40 of 40 runs failed'
 has lag/report.md '^!\[.*\]\(over-time.svg\)'
 has lag/percentiles.svg '>99\.9<'
 has lag/over-time.svg '5 stop arc-writer-0'
-has lag/over-time.svg 'never in [0-9]+ runs'
+has lag/over-time.svg "=30; .*never in $(sed -n 's/.* in \([0-9]*\) of the 20 runs.*/\1/p' "$sources/README.md") runs"
 texts() { grep -o '<text>.*</text>' "$1"; }
 [ "$(texts lag/over-time.svg)" = "$(texts "$sources/docs/over-time.svg")" ] || fail "docs/over-time.svg is outdated"
 

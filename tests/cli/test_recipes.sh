@@ -58,11 +58,11 @@ incomplete()
 
 # ---- The manual ----
 
-# manual EDIT: runs the commands of "Run in CI" on a small scenario, after changing them with a sed script.
+# manual EDIT: runs the commands of "Run large sweeps in CI" on a small scenario, after changing them with a sed script.
 manual()
 {
     rm -f shard-*.db all.db
-    sed -n '/^## Run in CI/,/^The first/{/^replisim /p;}' "$sources/docs/running.md" |
+    sed -n '/^## Run large sweeps in CI/,/^The two shards/{/^replisim /p;}' "$sources/docs/running.md" |
         sed -e 's|pod-rotation|set/good|' -e 's|shard-0.db shard-1.db|shard-*.db|' -e "$1" >script.sh
     code=0
     sh script.sh >all.txt 2>err.txt || code=$?

@@ -9,7 +9,7 @@ local new = {}
 
 local SCENARIO = [[
 -- replisim run FILE                      runs this scenario once
--- replisim run FILE --set release=arc    runs it on the model of Arc
+-- replisim run FILE --release arc-26.09  runs it on the model of Arc
 -- replisim sweep FILE --seeds 1..100     runs it with 100 random seeds
 -- replisim list calls                    lists the calls; `replisim describe c:settle` explains one
 

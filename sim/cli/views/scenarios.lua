@@ -21,7 +21,7 @@ local BUNDLED_FOLDERS = {
   kubernetes = "StatefulSets, Deployments, probes, drains and scaling",
   load = "how much load a cluster sustains, for sweep --vary",
   mixed = "clusters of several releases, upgrades and downgrades",
-  models = "short scenarios to copy with `replisim new NAME --like SCENARIO`",
+  models = "templates to copy with `replisim new NAME --like SCENARIO`",
   nemesis = "random faults, for sweeps over many seeds",
   origin = "the integration tests of Arc's pull requests 387 and 388",
   ports = "cases that depend on real disks, sockets and clocks",
@@ -32,7 +32,7 @@ local BUNDLED_FOLDERS = {
   storage = "full, slow and corrupt disks, and crash recovery",
 }
 
---- Bundled scenarios to begin with, by use. The model scenario of each use comes first.
+--- Bundled scenarios to begin with, by use. The template of each use comes first.
 local STARTING_POINTS = {
   {
     use = "Pod rotations in CI",

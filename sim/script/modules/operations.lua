@@ -1,5 +1,5 @@
 -- The module "replisim.operations": the steps and waits of the scenarios that `replisim check` and `import-k8s` write
--- (docs/scenario-api.md, Operations). It runs in the sandbox, and uses only the calls that any scenario has. Users keep
+-- (docs/reference/simulation.md). It runs in the sandbox, and uses only the calls that any scenario has. Users keep
 -- those scenarios, so a function here must keep its meaning.
 local pace = require "replisim.pace"
 local tables = require "replisim.facts"

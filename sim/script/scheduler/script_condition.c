@@ -388,7 +388,7 @@ const struct script_call script_condition_calls[] = {
                 SCRIPT_PARAMETERS({"name", SCRIPT_TEXT}, {"fn", SCRIPT_FUNCTION}),
                 .options = always_options),
     SCRIPT_CALL("c:eventually", call_eventually, JUDGE, CHANGES,
-                "Requires a function to return true within a time.",
+                "Returns at once, and requires a function to return true within a time.",
                 SCRIPT_PARAMETERS({"name", SCRIPT_TEXT}, {"fn", SCRIPT_FUNCTION},
                                   {"within", SCRIPT_DURATION}),
                 .details = "Otherwise `liveness` is violated. The run waits for it even after "
