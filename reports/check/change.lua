@@ -43,10 +43,13 @@ function change.rows(check)
   local restart = not summary.is_simulated and summary.restarted[1] and ("The change restarts the \z
     pods of %s. A restart can lose or delay rows, so pause writes for it, or measure it with \z
     --only rolling-restart and without --from."):format(table.concat(summary.restarted, ", "))
+  local held = check.upgrade.held_back or {}
+  local exception = restart and held[1]
+    and ("A partition or OnDelete holds back pods of %s."):format(table.concat(held, ", "))
   return { { "changed", texts },
     { "not run", { not summary.is_simulated and (check.verdict == "pass" and UNAFFECTED
       or "The verdict follows from the manifests alone.") or nil } },
-    { "restart", { restart or nil } },
+    { "restart", { restart or nil, exception or nil } },
     { "sidecar", { summary.alters_sidecar and "A changed sidecar is assumed to start." or nil } },
     { "light", { check.is_light and summary.is_simulated and LIGHT or nil } },
     { "version", { way_back and ("%s replaces %s. %s%s%s"):format(check.release_title,

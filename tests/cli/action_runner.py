@@ -112,11 +112,13 @@ def main() -> None:
 
     shutil.copy("replisim-check/check.json", "known.json")
     accepting = "replisim-accept: delete-all/stuck/db"
-    assert run_action(manifests=odd, options=options, body=f"Reviewed.\r\n{accepting}\r\n")["check"] == 0
+    closed = "<details><!-- a --></details>\r\n"
+    assert run_action(manifests=odd, options=options, body=f"{closed}Reviewed.\r\n{accepting}\r\n")["check"] == 0
     assert "delete-all/stuck/db" in comments[3]["body"], comments
     for body in (f"> {accepting}", f"{accepting} $(touch hacked)", "replisim-accept: x --help"):
         assert run_action(manifests=odd, options=options, body=body)["check"] == 1, body
-    for opening in ("<!-- a -->\n<!--\n\n", "<details>\n\n", "[//]: # (\n", '<a title="\n', "- "):
+    for opening in ("<!-- a -->\n<!--\n\n", "<details>\n\n", "[//]: # (\n", '<a title="\n', "- ", "<?x\n\n",
+                    "<details><details></details>\n\n", "<details><!-- </details> -->\n\n"):
         assert run_action(manifests=odd, options=options, body=opening + accepting)["check"] == 1, opening
         assert "of the description accepts nothing" in comments[3]["body"], opening
 

@@ -125,6 +125,7 @@ mounted()
 scaled() { object autoscaling/v2 HorizontalPodAutoscaler h 'scaleTargetRef: {apiVersion: apps/v1, kind: StatefulSet, name: main}, minReplicas: 3, maxReplicas: 3'; }
 try --from base.yaml --strict --only pod-crash <<'END'
 0@affects nothing@base forced
+0@holds back pods of main@base "edit 's/^  replicas/  updateStrategy: {rollingUpdate: {partition: 2}}\n&/'"; variable LOG_LEVEL debug
 1@accept field/main/metadata.annotations@base forced; variable LOG_LEVEL debug
 1@accept change/Kustomization/k @base "object kustomize.toolkit.fluxcd.io/v1 Kustomization k 'path: a'"; edit 's/path: a/path: b/'
 1@accept change/CustomResourceDefinition/d/removed @base "object apiextensions.k8s.io/v1 CustomResourceDefinition d 'names: {kind: Backup}'"; edit '$d'
@@ -146,6 +147,17 @@ sidecar()
     echo "      - {name: log, image: 'example.com/${2:-shipper}:1.0', args: [a], resources: {limits: {memory: 64Mi}}, volumeMounts: [{name: $1, mountPath: /m}]}" >>new.yaml
     mounted
 }
+# ingress NAME HOST
+ingress()
+{
+    object networking.k8s.io/v1 Ingress "$1, annotations: {nginx.ingress.kubernetes.io/auth-secret: users, nginx.ingress.kubernetes.io/auth-url: 'http://login:1'}" \
+        "rules: [{host: $2, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: api, port: {number: 80}}}}]}}]"
+}
+client()
+{
+    object networking.k8s.io/v1 NetworkPolicy p 'podSelector: {matchLabels: {app: db}}, ingress: [{from: [{podSelector: {matchLabels: {app: db}}}, {podSelector: {matchLabels: {client: db}}}]}]'
+    object apps/v1 Deployment agent 'selector: {matchLabels: {app: a}}, template: {metadata: {labels: {app: a, client: db, team: a}}, spec: {containers: [{name: a, image: a}]}}'
+}
 try --from base.yaml --strict --only pod-crash <<'END'
 0@pause writes.*sidecar is assumed to start@base 'sidecar mail'; edit 's/:1.0/:1.1/; s/64Mi/1Gi/; s/\[a\]/[b]/'
 0@sidecar is assumed to start@base 'sidecar mail'; edit '$s/hunter2/hunter3/'
@@ -154,6 +166,15 @@ try --from base.yaml --strict --only pod-crash <<'END'
 1@accept sidecar/main/log @base 'sidecar data'; edit 's/:1.0/:1.1/'
 1@accept sidecar/main/log @base 'sidecar mail envoy'; edit 's/:1.0/:1.1/'
 1@accept sidecar/main/log @base :; sidecar mail
+0@sidecar is assumed to start@base 'sidecar mail'; edit 's/{name: mail}/{name: post}/'
+1@accept sidecar/main/log @base 'sidecar mail'; edit 's/64Mi/512Gi/'
+0@sidecar is assumed to start@base "sidecar mail; edit 's/limits:/requests: {memory: 1Mi}, &/'"; edit 's/64Mi/4Gi/'
+1@accept change/Secret/users/removed @base "ingress i a; object v1 Secret users ''"; edit '$d'
+1@accept change/Service/login/removed @base "ingress i a; object v1 Service login 'ports: [{port: 1}]'"; edit '$d'
+1@accept change/Ingress/j @base 'ingress i a'; ingress j a
+0@affects nothing@base 'ingress i a'; ingress j b
+1@accept change/Deployment/agent @base client; edit '$s/client: db/client: none/'
+0@affects nothing@base client; edit '$s/team: a/team: b/'
 1@accept change/Service/api @base "sidecar mail; edit 's/args:/ports: [{containerPort: 9187}], &/'"; edit 's/targetPort: http/targetPort: 9187/'
 1@accept change/Service/api @base :; edit 's/targetPort: http/targetPort: 9100/'
 0@affects nothing@base 'sidecar mail'; edit 's/targetPort: http/targetPort: 8000/'
@@ -167,6 +188,7 @@ try --from base.yaml --only pod-crash <<'END'
 0@affects nothing@base mounted; edit 's/name: mail/name: post/g'
 0@^PASS@base "mounted; edit 's/configMap: {/&optional: true, /'"; edit '$d'
 1@ServiceAccount s is removed@base "pod 'serviceAccountName: s'; object v1 ServiceAccount s ''"; edit '$d'
+1@Secret pull is removed, but ServiceAccount s@base "pod 'serviceAccountName: s'; object v1 ServiceAccount s ''; edit 's/spec: {}/imagePullSecrets: [{name: pull}]/'; object v1 Secret pull ''"; edit '$d'
 1@Service api is removed, but Ingress i@base "object networking.k8s.io/v1 Ingress i 'defaultBackend: {service: {name: api}}'"; edit 3d
 END
 try --from old.yaml --strict --only pod-crash --accept change/Backup/b <<'END'

@@ -66,18 +66,25 @@ build()
 # Succeeds if GitHub may hide or fold what follows this text: it ends in a comment, a tag, a link or a <details>.
 hides_next_line()
 {
-    local text=${1,,} pair paragraph=${1##*$'\n\n'} link='\]:|\[[^]]*$|\]\([^)]*$' tag='<[a-z!?][^>]*$'
-    for pair in '<!-- -->' '<details </details'; do
-        [[ $text != *"${pair% *}"* || ${text##*"${pair% *}"} == *"${pair#* }"* ]] || return 0
-    done
-    [[ ${paragraph,,} =~ $link|$tag ]]
+    local paragraph=${1##*$'\n\n'} link='\]:|\[[^]]*$|\]\([^)]*$' tag='<[a-z!?][^>]*$' mark awaited='' depth=0
+    while IFS= read -r mark; do
+        case $awaited$mark in
+        "$mark$mark") awaited='' ;;
+        '<!--') awaited='-->' ;;
+        '<?') awaited='?>' ;;
+        '<![cdata[') awaited=']]>' ;;
+        '<details') depth=$((depth + 1)) ;;
+        '</details>') depth=$((depth > 0 ? depth - 1 : 0)) ;;
+        esac
+    done < <(grep -aoE '<!--|-->|<\?|\?>|<!\[cdata\[|]]>|<details|`?</details>' <<<"${1,,}")
+    [[ -n $awaited || $depth -gt 0 || ${paragraph,,} =~ $link|$tag ]]
 }
 
 # Adds the acceptances of the pull request's description to `arguments`, and the numbers of invalid lines to `ignored`.
 # Anybody who can edit the description writes this text, so only visible lines that consist of names count.
 read_description()
 {
-    local accepting='^replisim-accept: *[A-Za-z0-9/._, -]+$' similar='replisim[-_]a|rep[a-z]*m[-_: ]*ac' before='' number=0 line
+    local accepting='^replisim-accept: *[A-Za-z0-9/._, -]+$' similar='replisim[-_]a|re[a-z]*m[-_: ]*ac' before='' number=0 line
     while IFS= read -r line; do
         line=${line%$'\r'} number=$((number + 1))
         if [[ $line =~ $accepting ]] && ! hides_next_line "$before"; then

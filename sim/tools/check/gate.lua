@@ -351,6 +351,7 @@ end
 --- Returns the edit that causes a symptom, in each object that has it, or none if there are several candidates.
 local function find_causes(change, symptom)
   local candidates = list.group(list.filter(change.edits, function(edit)
+    if symptom.seed and operations.IS_UPGRADE[symptom.operation] then return true end
     return (edit.affects or {})[symptom.seed and symptom.operation or symptom.id]
   end), function(edit) return edit.kind .. " " .. edit.path end)
   return #candidates == 1 and candidates[1] or {}

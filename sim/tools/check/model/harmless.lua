@@ -2,6 +2,7 @@
 -- object that the cluster depends on is not judged.
 local list = require "sim.base.lua.list"
 local patch = require "sim.tools.check.model.patch"
+local ties = require "sim.tools.import.fields.ties"
 local value = require "sim.tools.import.value"
 
 local harmless = {}
@@ -65,6 +66,16 @@ local function is_modest_growth(edit)
   return has_grown(edit) and (value.parse_quantity(value.scalar(edit.new)) or 0) <= most
 end
 
+--- A limit is also the request, unless the container has one.
+local function is_looser_limit(edit)
+  local member = edit.object
+  for depth = 2, #edit.keys - 2 do member = member[edit.keys[depth]] end
+  if not value.has(member, "requests." .. edit.keys[#edit.keys]) then
+    return is_modest_growth(edit)
+  end
+  return has_grown(edit)
+end
+
 local function is_sidecar_file(edit) return edit.use == "sidecar" and is_kept(edit) end
 
 --- Nothing is known of what a sidecar, or another port of the node, answers to the clients of a Service.
@@ -77,8 +88,9 @@ end
 --- With `exact`, nothing below is covered.
 local ROWS = {
   { name = "sidecar", "SIDECAR.args SIDECAR.command SIDECAR.env SIDECAR.envFrom" },
+  { name = "sidecar", "SIDECAR.configMap SIDECAR.secret" }, -- of a volume that only sidecars mount
   { name = "sidecar", when = keeps_repository, "SIDECAR.image" },
-  { name = "sidecar", when = has_grown, "SIDECAR.resources.limits" },
+  { name = "sidecar", when = is_looser_limit, "SIDECAR.resources.limits" },
   { name = "sidecar", when = is_modest_growth, "SIDECAR.resources.requests" },
   { name = "sidecar", kinds = "ConfigMap Secret", when = is_sidecar_file, "data stringData" },
   { name = "description", when = is_description,
@@ -142,8 +154,8 @@ local function covers(row, edit, path, old)
   return false
 end
 
---- Returns true if a new object can take away what the old ones provided: a Secret's content, or a client's access.
---- A further NetworkPolicy for the same pods and direction only allows more.
+--- Returns true if a new object can take away what the old ones provided: a Secret's content, the requests for a host,
+--- or a client's access. A further NetworkPolicy for the same pods and direction only allows more.
 local function can_displace(edit, old)
   local function has_old(is_alike)
     return list.filter(old.objects, function(each) return each.use and is_alike(each) end)[1] ~= nil
@@ -152,6 +164,11 @@ local function can_displace(edit, old)
     return has_old(function(each)
       return each.value.kind:find("Secret$") and each.provides == edit.object.provides
     end)
+  elseif value.contains(edit.kind, "Ingress", "Route") then
+    local hosts = ties.of_kind(old.objects, edit.kind)
+    for host in pairs(ties.of_kind({ edit.object }, edit.kind)) do
+      if hosts[host] then return true end
+    end
   elseif edit.kind == "NetworkPolicy" then
     return not has_old(function(each)
       return not list.filter({ "metadata.namespace", "spec.podSelector", "spec.policyTypes" },
@@ -165,9 +182,20 @@ end
 
 local function is_in_sidecar(edit, model)
   local _, workload = patch.find(model.workloads, "name", edit.name)
-  local name = edit.path:match("ontainers%[(.-)%]")
-  return workload and workload.kind == edit.kind
-    and list.set_of(table.concat(workload.sidecars, " "))[name]
+  if not workload or workload.kind ~= edit.kind then return false end
+  local field, name = edit.path:match("(%a+)%[(.-)%]")
+  local members = field == "volumes" and workload.sidecar_volumes or workload.sidecars
+  return name ~= nil and patch.find(members, "name", name) ~= nil
+end
+
+--- Returns true if an edit of any application takes away what a route names, or a label that a NetworkPolicy selects.
+local function may_cut_off_clients(edit, new)
+  local label = edit.old and edit.path:match("template%.metadata%.labels%.(.*)")
+  if label then
+    local selected = ties.of_kind(new.objects, "NetworkPolicy")
+    return selected[label .. "=" .. value.scalar(edit.old)]
+  end
+  return edit.kind == "Service" and edit.path == "" and edit.old and new.referenced[edit.name]
 end
 
 --- Returns the name of the row that covers an edit, if any does.
@@ -176,6 +204,7 @@ end
 ---@param new preflight.Model
 ---@return string?
 function harmless.find(edit, old, new)
+  if may_cut_off_clients(edit, new) then return nil end
   if not edit.use then return "other application" end
   if edit.path == "" and is_added(edit) then
     return not can_displace(edit, old) and "checked" or nil

@@ -95,7 +95,8 @@ local releases = require "sim.base.lua.releases"
 ---@field is_replicating boolean
 ---@field replacement_s integer how long replacing one pod may take, according to its fields
 ---@field pre_stop_s integer
----@field sidecars string[] those that cannot touch the node
+---@field sidecars {name: string}[] those that cannot touch the node
+---@field sidecar_volumes {name: string}[] the volumes that only they mount
 ---@field volume preflight.Volume
 ---@field autoscaler? integer an index in `Model.objects`; `replicas` is then its minimum
 ---@field placement preflight.WorkloadPlacement

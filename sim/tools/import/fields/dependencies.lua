@@ -2,6 +2,7 @@
 local list = require "sim.base.lua.list"
 local objects = require "sim.tools.import.fields.objects"
 local sidecars = require "sim.tools.import.fields.sidecars"
+local ties = require "sim.tools.import.fields.ties"
 local value = require "sim.tools.import.value"
 
 local dependencies = {}
@@ -48,6 +49,7 @@ end
 
 --- Objects of several kinds often have one name. Returns false if the keys of a reference rule this kind out.
 local function may_mean(keys, kind)
+  if keys:find("^annotation") then return true end
   if kind == "ConfigMap" then return keys:find("onfigMap") end
   if kind:find("Secret$") or kind == "Certificate" then
     return keys:find("ecret") and not keys:find("Store")
@@ -68,31 +70,21 @@ local function index_suppliers(documents, cluster)
   return by_name
 end
 
---- Adds what an object relies on without naming an object: its host names, and the labels by which it selects.
-local function add_ties(member, holder, ties)
-  for key, child in next, type(member) == "table" and member or {} do
-    if key == "host" or holder == "hostnames" then ties["host " .. value.scalar(child)] = true end
-    if holder == "matchLabels" then ties[key .. "=" .. value.scalar(child)] = true end
-    add_ties(child, key, ties)
-  end
-  return ties
-end
-
 --- Marks the definitions of the kinds in use, the Namespaces that those objects select, and routes with their hosts.
 local function mark_tied(found, documents)
-  local ties = {}
+  local used = {}
   for _, document in ipairs(found) do
-    add_ties(value_of(document), "", ties)["kind " .. document.kind] = true
+    ties.add(value_of(document), "", used)["kind " .. document.kind] = true
   end
   for _, document in ipairs(documents) do
     local object = value_of(document)
     local own = { ["kind " .. value.text(object, "spec.names.kind")] = true }
     if document.kind == "Namespace" then
-      add_ties(value.at(object, "metadata.labels"), "matchLabels", own)
+      ties.add(value.at(object, "metadata.labels"), "matchLabels", own)
     elseif value.contains(document.kind, "Ingress", "Route") then
-      add_ties(value.at(object, "spec"), "", own)
+      ties.add(value.at(object, "spec"), "", own)
     end
-    for tie in next, own do document.use = document.use or ties[tie] and "other" end
+    for tie in next, own do document.use = document.use or used[tie] and "other" end
   end
 end
 
@@ -109,6 +101,22 @@ end
 local function referred_kind(holder, key)
   local word = (key == "name" and holder or key):gsub("Name$", ""):gsub("Refs?$", "")
   return KINDS[word] or word:gsub("Key$", ""):lower()
+end
+
+--- Returns the parts of an object that can refer to others. The annotations of an Ingress have no schema, so each of
+--- their words counts as an optional reference. Traefik puts the namespace before a name.
+local function list_referring_parts(document)
+  local object, words = value_of(document), {}
+  local annotations = document.kind == "Ingress" and value.map(object, "metadata.annotations")
+  local prefix = "^" .. value.text(object, "metadata.namespace"):gsub("%p", "%%%0") .. "%-(.*)@"
+  for key, text in pairs(annotations or {}) do
+    local is_setting = value.contains(key, "ingress.", "cert-manager.")
+    for word in (is_setting and value.scalar(text) or ""):gmatch("[%w-]+@?") do
+      words[#words + 1] = { name = word:match(prefix) or word, optional = true }
+    end
+  end
+  return { spec = value.at(object, "spec"), imagePullSecrets = value.at(object, "imagePullSecrets"),
+    annotation = words }
 end
 
 --- Sets the `use` of each document that the cluster may depend on. Returns the set of all names that those refer to,
@@ -128,7 +136,7 @@ function dependencies.mark(controllers, documents)
   for _, document in ipairs(found) do document.use = "other" end
   for _, document in ipairs(found) do -- The list grows in this loop.
     local has_pods = value.has(value_of(document), "spec.template.spec")
-    each_reference(value.at(value_of(document), "spec"), "spec", function(name, holder, key, parent)
+    each_reference(list_referring_parts(document), "", function(name, holder, key, parent)
       names[name] = true
       if parent.optional ~= true then
         needed[referred_kind(holder, key) .. "/" .. name] = { file = document.file,

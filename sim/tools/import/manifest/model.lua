@@ -15,6 +15,8 @@ local value = require "sim.tools.import.value"
 
 local model = {}
 
+local function only_name(member) return { name = member.name } end
+
 -- These settings are not simulated, but their values are no credentials and help to explain a finding.
 local PUBLIC_SETTINGS = value.set_of [[
   ARC_CLUSTER_ENABLED ARC_CLUSTER_ROLE ARC_CLUSTER_SEEDS ARC_CLUSTER_RAFT_BOOTSTRAP ARC_SERVER_PORT
@@ -139,7 +141,8 @@ function model.describe_workload(controller)
     is_on_delete = controller.is_on_delete, replacement_s = controller.replacement_s,
     partition = controller.partition or 0, volume = controller.volume,
     placement = controller.placement, pre_stop_s = controller.pre_stop_s,
-    sidecars = list.map(sidecars.list_detached(controller), function(each) return each.name end),
+    sidecars = list.map(sidecars.list_detached(controller), only_name),
+    sidecar_volumes = list.map(select(2, sidecars.list_detached(controller)), only_name),
     is_replicating = not setup:is_off("ARC_CLUSTER_REPLICATION_ENABLED"),
     autoscaler = controller.autoscaler and controller.autoscaler.number,
     headless_service = controller.headless_service and controller.headless_service.number,
