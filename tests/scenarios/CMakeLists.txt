@@ -43,10 +43,17 @@ seeds_test(scenarios.summaries.five_hundred_seeds scenarios/nemesis/everything.l
 add_test(NAME scenarios.ordinary_use
     COMMAND replisim sweep ${PROJECT_SOURCE_DIR}/scenarios/nemesis/everything.lua --set ordinary=1 --seeds 1..40 --jobs 1)
 set_tests_properties(scenarios.ordinary_use PROPERTIES LABELS "sim;slow")
-# With this seed, a pull begins while another one gives up the last place for a partial file.
-add_test(NAME scenarios.place_during_release
-    COMMAND replisim run ${PROJECT_SOURCE_DIR}/scenarios/nemesis/everything.lua --set ordinary=1 --seed 83011386)
-set_tests_properties(scenarios.place_during_release PROPERTIES LABELS sim)
+
+# These seeds reach orders of events that depend on the timing of the whole run.
+function(ordinary_seed_test name seed)
+    add_test(NAME scenarios.${name}
+        COMMAND replisim run ${PROJECT_SOURCE_DIR}/scenarios/nemesis/everything.lua --set ordinary=1 --seed ${seed})
+    set_tests_properties(scenarios.${name} PROPERTIES LABELS sim)
+endfunction()
+# A pull begins while another one gives up the last place for a partial file.
+ordinary_seed_test(place_during_release 83011386)
+# A walk reaches a file that the node's own rewrite has replaced, before the disk reports that.
+ordinary_seed_test(walk_during_rewrite 85005435)
 
 # Some planted defects are visible only to the sanitizers. Every submission runs the scenarios that find them there.
 file(GLOB patches ${CMAKE_SOURCE_DIR}/tests/mutants/*.patch)

@@ -130,7 +130,7 @@ static void on_found(struct check_pod *pod, const struct rp_observation *seen)
     if (!is_judged(pod)) {
         return;
     }
-    if (!check_store_is_exempt(pod, seen->path) &&
+    if (!check_store_is_exempt(pod, seen->path) && !check_store_is_overtaken(pod, seen->path) &&
         !check_store_holds(pod, seen->path, seen->sha256)) {
         check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "found/not-here",
                       "the node stops waiting for %.*s, which it does not have",
