@@ -214,14 +214,14 @@ static void on_barrier_end(struct check_pod *pod, const struct rp_observation *s
     }
 }
 
-/* Returns when the node began to wait for absent peers. A new node waits from its first barrier, or from the end of a
- * peer that is still down. A node that fell behind waits from the last time that any process ended or that it saw the
- * leader change. */
+/* Returns when the node began to wait for absent peers (behaviour.md 11): at its first barrier, its last change of
+ * leader, or the end of a process, whichever came last. For a new node, only peers that are still down count. */
 static rp_time_ns absent_peer_wait_start_ns(const struct check_pod *pod)
 {
     bool is_new = !pod->process.has_caught_up;
-    rp_time_ns since_ns =
-        is_new ? sim_pod_life_began(pod->pod) : pod->process.observed[RP_SEE_LEADER].at_ns;
+    rp_time_ns since_ns = pod->process.observed[RP_SEE_LEADER].count > 0
+                              ? pod->process.observed[RP_SEE_LEADER].at_ns
+                              : sim_pod_life_began(pod->pod);
     for (const struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
         if (other->ended_ns > since_ns && !(is_new && sim_pod_is_up(other->pod))) {
             since_ns = other->ended_ns;
