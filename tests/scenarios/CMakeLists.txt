@@ -56,6 +56,8 @@ ordinary_seed_test(place_during_release 83011386)
 ordinary_seed_test(walk_during_rewrite 85005435)
 # A starting node has no leader for minutes, and only then begins to wait for the holder of lost files.
 ordinary_seed_test(lost_files_without_leader 85010988)
+# A copy is damaged after an interrupted start has verified it, and its first repair fails.
+ordinary_seed_test(damage_between_starts 85039599)
 
 # Some planted defects are visible only to the sanitizers. Every submission runs the scenarios that find them there.
 file(GLOB patches ${CMAKE_SOURCE_DIR}/tests/mutants/*.patch)

@@ -199,10 +199,14 @@ static void on_put(struct check_pod *pod, struct rp_view path)
     }
 }
 
-/* A repair ends the excuse. */
+/* Damage since an interrupted start counts as damage during this one, because the node trusts what that start verified
+ * (behaviour.md 7.3). A repair ends the excuse. */
 static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct applied *applied = pod->process_state[CHECK_MANIFEST];
+    if (seen->value == RP_PULL_PRESENT && check_store_is_exempt(pod, seen->path)) {
+        on_harmed(pod, seen->path);
+    }
     if (seen->value == RP_PULL_PULLED && check_marks_get(pod, &applied->harmed, seen->path) != 0 &&
         check_store_holds(pod, seen->path, seen->sha256)) {
         check_marks_set(pod, &applied->harmed, seen->path, 0);
