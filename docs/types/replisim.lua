@@ -353,7 +353,7 @@
 ---@field podAntiAffinity? boolean # allows one pod on each machine
 ---@field tolerationSeconds? replisim.Duration # how long a pod stays on a machine that is not ready
 ---@field release? string
----@field config? replisim.Config # overrides the cluster's keys, and replaces those of earlier revisions
+---@field config? replisim.Config # in new pods, overrides the cluster's keys and replaces those of earlier revisions. Adopted nodes keep those of `cluster.config` and `cluster.configs`
 ---@field crash_after? replisim.Duration|false # a broken image: the process dies this long after each start
 ---@field podDisruptionBudget? replisim.Cluster.statefulset.podDisruptionBudget|table[]|false # a list means several budgets, which makes evictions fail
 ---@field publishNotReadyAddresses? boolean # of the headless Service
@@ -425,7 +425,7 @@
 ---@field podAntiAffinity? boolean # allows one pod on each machine
 ---@field tolerationSeconds? replisim.Duration # how long a pod stays on a machine that is not ready
 ---@field release? string
----@field config? replisim.Config # overrides the cluster's keys, and replaces those of earlier revisions
+---@field config? replisim.Config # in new pods, overrides the cluster's keys and replaces those of earlier revisions. Adopted nodes keep those of `cluster.config` and `cluster.configs`
 ---@field crash_after? replisim.Duration|false # a broken image: the process dies this long after each start
 ---@field podDisruptionBudget? replisim.Cluster.deployment.podDisruptionBudget|table[]|false # a list means several budgets, which makes evictions fail
 ---@field publishNotReadyAddresses? boolean # of the headless Service
@@ -937,7 +937,7 @@
 ---@field podAntiAffinity? boolean # allows one pod on each machine
 ---@field tolerationSeconds? replisim.Duration # how long a pod stays on a machine that is not ready
 ---@field release? string
----@field config? replisim.Config # overrides the cluster's keys, and replaces those of earlier revisions
+---@field config? replisim.Config # in new pods, overrides the cluster's keys and replaces those of earlier revisions. Adopted nodes keep those of `cluster.config` and `cluster.configs`
 ---@field crash_after? replisim.Duration|false # a broken image: the process dies this long after each start
 ---@field podDisruptionBudget? replisim.Controller.rollout.podDisruptionBudget|table[]|false # a list means several budgets, which makes evictions fail
 ---@field publishNotReadyAddresses? boolean # of the headless Service
@@ -1024,7 +1024,7 @@
 ---@field podAntiAffinity? boolean # allows one pod on each machine
 ---@field tolerationSeconds? replisim.Duration # how long a pod stays on a machine that is not ready
 ---@field release? string
----@field config? replisim.Config # overrides the cluster's keys, and replaces those of earlier revisions
+---@field config? replisim.Config # in new pods, overrides the cluster's keys and replaces those of earlier revisions. Adopted nodes keep those of `cluster.config` and `cluster.configs`
 ---@field crash_after? replisim.Duration|false # a broken image: the process dies this long after each start
 ---@field podDisruptionBudget? replisim.Controller.patch.podDisruptionBudget|table[]|false # a list means several budgets, which makes evictions fail
 ---@field publishNotReadyAddresses? boolean # of the headless Service

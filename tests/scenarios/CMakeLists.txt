@@ -95,6 +95,11 @@ add_test(NAME scenarios.no_room_on_the_compactor
         $<TARGET_FILE:replisim> run ${CMAKE_CURRENT_SOURCE_DIR}/quiet/no_room_on_the_compactor.lua --seed 1)
 set_tests_properties(scenarios.no_room_on_the_compactor PROPERTIES LABELS sim)
 
+add_test(NAME scenarios.adopted_config
+    COMMAND ${passes_and_prints} "warning +The nodes that arc adopts keep their own replication_pull_workers"
+        $<TARGET_FILE:replisim> run ${CMAKE_CURRENT_SOURCE_DIR}/quiet/adopted_config.lua)
+set_tests_properties(scenarios.adopted_config PROPERTIES LABELS sim)
+
 add_test(NAME scenarios.many_voters COMMAND replisim run ${CMAKE_CURRENT_SOURCE_DIR}/quiet/many_voters.lua --seed 1)
 set_tests_properties(scenarios.many_voters PROPERTIES LABELS sim)
 

@@ -518,7 +518,7 @@ static const struct cli_option option_rows[] = {
      .help = "sets a key of `replisim list config` on every node, except secrets; repeatable, and "
              "the last value wins. It overrides the scenario, except for its per-node `configs`"},
     {"--config", "FILE",
-     .help = "sets the keys of an arc.toml: [cluster], [reconciliation] and "
+     .help = "sets the keys of an arc.toml: [cluster], [reconciliation], [ingest], [wal] and "
              "server.shutdown_timeout, without per-node keys such as addresses. The pods' "
              "environment variables override it. For Arc releases it is parsed as Arc does, with a "
              "warning where that surprises: \"10m\" is 0"},

@@ -1,4 +1,7 @@
 /* StatefulSets and Deployments as objects of a scenario (docs/scenario-api.md, Kubernetes). */
+#include <string.h>
+
+#include "protocol/config_file.h"
 #include "sim/script/kubernetes/calls.h"
 #include "sim/workload/settle.h"
 
@@ -123,6 +126,27 @@ static const char *read_new_controller_name(lua_State *lua, const char *call)
     return name;
 }
 
+static bool differ_in_key(const struct rp_config *left, const struct rp_config *right, size_t index)
+{
+    char left_room[32], right_room[32];
+    return strcmp(rp_config_format(left, index, left_room),
+                  rp_config_format(right, index, right_room)) != 0;
+}
+
+/* Returns the first key, or else "release", that the pod template sets to another value than the node has, or NULL. */
+static const char *find_difference(lua_State *lua, const struct sim_pod_template *template,
+                                   const struct sim_pod *node)
+{
+    const struct rp_config *base = &sim_world_spec(script_world(lua))->cluster.config;
+    for (size_t index = 0; template->config != NULL && index < rp_config_key_count(); index += 1) {
+        if (differ_in_key(template->config, base, index) &&
+            differ_in_key(template->config, sim_pod_config(node), index)) {
+            return rp_config_key_at(index)->name;
+        }
+    }
+    return template->has_release && template->release != sim_pod_release(node) ? "release" : NULL;
+}
+
 static int call_create_controller(lua_State *lua)
 {
     const char *call = script_call_name(lua);
@@ -146,6 +170,18 @@ static int call_create_controller(lua_State *lua)
     if (kind == SIM_DEPLOYMENT && spec.has_claim && adoption.count > 1) {
         return luaL_error(lua, "%s.persistentVolumeClaim: only one node can have it, not %d", call,
                           (int)adoption.count);
+    }
+    for (size_t row = 0; row < adoption.count; row += 1) {
+        const char *key = find_difference(lua, &spec.template, adoption.nodes[row]);
+        if (key != NULL) {
+            sim_world_warn(
+                script_world(lua),
+                lua_pushfstring(lua,
+                                "The nodes that %s adopts keep their own %s until their pods are "
+                                "replaced. To start with another, set it in `cluster`.",
+                                name, key));
+            lua_pop(lua, 1);
+        }
     }
     struct sim_controller *controller = NULL;
     if (sim_controller_new(sim_kubernetes_get_or_create(script_world(lua)), name,
