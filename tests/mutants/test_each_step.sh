@@ -10,5 +10,5 @@ import json, sys
 groups = json.load(sys.stdin)["groups"]
 for group in groups:
     print(group["property"], group["place"], group["repeat"])
-if not any(group["property"] == "query-complete" and group["place"].endswith("/manifest-behind") for group in groups):
-    sys.exit("FAILED: no run violates query-complete at manifest-behind")'
+if not any(group["property"] == "query-complete" and group["place"].endswith("/no-barrier") for group in groups):
+    sys.exit("FAILED: no run violates query-complete at no-barrier")'
