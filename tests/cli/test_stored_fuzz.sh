@@ -160,6 +160,7 @@ conform_client()
 }
 
 conform_client 0
+[ "$code" -le 1 ] || fail "a client that only connects gets no verdict: $(cat err.txt)"
 expect_known conform-client-baseline.json
 conform_client 1
 expect 1 '' "a client that breaks another rule"

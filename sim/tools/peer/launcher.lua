@@ -8,6 +8,7 @@ local launcher = {}
 
 local SECOND = client.SECOND
 local POLL_NS, SAMPLE_NS = SECOND // 200, SECOND // 10
+local LATE_POLLS = 10
 local START_NS = 15 * SECOND -- until the first request of a process
 local IDLE_NS = 7 * SECOND -- after a fetch; wire.md allows 5 s
 local PROMPT_NS = SECOND -- shorter than any time limit of the client or of the judge
@@ -163,6 +164,10 @@ local function check_command(self)
   local file = self:offer("control", { size_bytes = 1000, answers = {}, steps = { "file 1000" } })
   self:commit()
   while not (self.has_accepted or file.is_judged) and self:wait(POLL_NS) do end
+  -- The exit of a quick client can be noticed before its connection.
+  for _ = 1, LATE_POLLS do
+    if self.has_accepted or not self:wait(POLL_NS) then break end
+  end
   self:withdraw(file)
   if self.has_accepted or self.is_cancelled then return not self.is_cancelled end
   native.warn(("%s %s without connecting; it gets the arguments ADDRESS PATH SIZE SHA256 FOLDER "
