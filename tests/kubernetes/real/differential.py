@@ -105,8 +105,10 @@ class Comparison:
             if refusal or not check.report:
                 return [f"the case should be valid: {refusal or check.error}"]
             if topic == "budgets":
+                # The comparison edits the scenario, and the next check would not replace an edited file.
+                scenario = (self.plane.folder / "out/pod-crash.lua").replace(self.plane.folder / "evictions.lua")
                 disagreements, answers = evictions.compare(
-                    self.program, deployment, check.report["placement"], self.plane.folder / "out/pod-crash.lua", draw)
+                    self.program, deployment, check.report["placement"], scenario, draw)
                 self.counts.update("evictions allowed" if each else "evictions denied" for each in answers)
                 return disagreements
         finally:
