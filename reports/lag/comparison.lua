@@ -62,7 +62,7 @@ local function summarize(figure, samples)
     is_bound, count = is_bound or sample.is_bound, count + (sample.count or 0) / #samples
   end
   local is_time = figure.unit == "seconds"
-  return { value = is_time and statistics.median(values_of(samples))[1] or sum / #samples,
+  return { value = is_time and statistics.upper_median(values_of(samples)) or sum / #samples,
     greatest = greatest, is_bound = is_bound, count = count }
 end
 

@@ -1,6 +1,7 @@
 -- Combines the courses of a delay (sim/lag/course.h) and the stops and faults of several runs.
 local list = require "sim.base.lua.list"
 local native = require "reports.lag.native"
+local statistics = require "reports.lag.statistics"
 
 local course = {}
 
@@ -68,12 +69,6 @@ local function add_run(slots, is_never, own, slot_s)
   return peak_s, has_never
 end
 
---- Sorts the values, and returns the upper median. Unlike a mean, it has occurred in some run.
-local function middle(values)
-  table.sort(values)
-  return values[#values // 2 + 1]
-end
-
 --- Returns nil unless all runs that have samples recorded a course.
 ---@param runs lag.Run[]
 ---@return lag.Course?
@@ -91,12 +86,12 @@ function course.combine(runs)
   for slot = 0, SLOTS_MAX - 1 do
     local values = slots[slot] or {}
     values[1] = values[1] or is_never[slot] and math.huge
-    local median_s = middle(values)
+    local median_s = statistics.upper_median(values)
     rows[#rows + 1] = median_s and { (slot + 1) * slot_s, median_s, values[1], values[#values] }
     never_s[#never_s + 1] = is_never[slot] and (slot + 1) * slot_s
   end
   return rows[1] and { rows = rows, span_s = SPAN_SLOTS * slot_s, never_s = never_s,
-    never_runs = never_runs, peak_s = middle(peaks_s) or math.huge }
+    never_runs = never_runs, peak_s = statistics.upper_median(peaks_s) or math.huge }
 end
 
 --- Returns the marks that most runs have, each at its median time. The Nth mark of a kind is the same in all runs.
@@ -118,7 +113,7 @@ function course.marks(runs)
     local first, names = alike[1], list.group(alike, function(mark) return mark.name end)
     local name = not names[2] and first.name ~= "" and " " .. first.name or ""
     return 2 * #alike > #runs and { text = native.printable(first.kind .. name),
-      at_s = middle(list.map(alike, function(mark) return mark.at_s end)) }
+      at_s = statistics.upper_median(list.map(alike, function(mark) return mark.at_s end)) }
   end)
   return list.sort_by(marks, function(mark) return mark.at_s end)
 end

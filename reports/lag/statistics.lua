@@ -54,6 +54,14 @@ local function trim_count(count, risk)
   return count // 2 - 1
 end
 
+--- Sorts the values, and returns the upper median. Unlike a mean, it has occurred in some run.
+---@param values number[]
+---@return number?
+function statistics.upper_median(values)
+  table.sort(values)
+  return values[#values // 2 + 1]
+end
+
 --- Returns the median with a confidence interval.
 ---@param values number[]
 ---@param risk number? the probability that the interval may miss the true median; default 0.05

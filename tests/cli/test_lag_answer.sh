@@ -19,6 +19,12 @@ has lag/over-time.svg "=30; .*never in $(sed -n 's/.* in \([0-9]*\) of the 20 ru
 texts() { grep -o '<text>.*</text>' "$1"; }
 [ "$(texts lag/over-time.svg)" = "$(texts "$sources/docs/over-time.svg")" ] || fail "docs/over-time.svg is outdated"
 
+run report lag/results.db --json
+expect 0 "" "the report as JSON"
+jq -e '[.scenarios[].outcome.slowest_s.median] ==
+    [.comparisons[].rows[] | select(.figure == "visible.max") | .before, .now]' out.txt >/dev/null ||
+    fail "the outcome and the comparison have different median runs"
+
 cat >pods.lua <<'END'
 return {
   name = "pods", closing = "short", params = { readers = 2, all = false, probe = 0, broken = false },
