@@ -26,7 +26,8 @@ figures.FACTOR = 1.25
 
 local function of_outcome(key)
   return function(run)
-    local figure = (run.outcome or {})[key] or {}
+    local figure = run.outcome and run.outcome[key]
+    if not figure then return nil end
     return figure.median, figure.lower_bound
   end
 end
