@@ -289,18 +289,34 @@ void proxy_bridge_dial(struct proxy_process *process, int fd, struct rp_view add
     watch(bridge, UV_DISCONNECT);
 }
 
-/* Without the filter, the kernel would acknowledge the process's bytes and keep-alive probes across a cut link. */
-void proxy_bridges_update(struct proxy_process *process)
+/* Makes a socket drop all incoming packets, or accept them again. Returns false if the host does not allow that.
+ *
+ * Recent kernels require CAP_NET_ADMIN for a filter on a TCP socket. Requiring the highest TTL has the same effect,
+ * unless that is the TTL with which the host sends. */
+static bool set_muted(int fd, bool is_muted)
 {
     const struct sock_fprog drop_all = {1, &(struct sock_filter)BPF_STMT(BPF_RET | BPF_K, 0)};
+    const int option = is_muted ? SO_ATTACH_FILTER : SO_DETACH_FILTER;
+    if (setsockopt(fd, SOL_SOCKET, option, &drop_all, sizeof drop_all) == 0) {
+        return true;
+    }
+    const int ttl_min = is_muted ? UINT8_MAX : 0;
+    int ttl = UINT8_MAX;
+    (void)getsockopt(fd, IPPROTO_IP, IP_TTL, &ttl, &(socklen_t){sizeof ttl});
+    return ttl < UINT8_MAX && setsockopt(fd, IPPROTO_IP, IP_MINTTL, &ttl_min, sizeof ttl_min) == 0;
+}
+
+/* Unless a socket is muted, the kernel acknowledges the process's bytes and keep-alive probes across a cut link. */
+void proxy_bridges_update(struct proxy_process *process)
+{
     size_t cursor = 0;
     for (struct proxy_bridge *bridge;
          (bridge = rp_table_next(&process->bridges, &cursor)) != NULL;) {
         if (bridge->is_muted != sim_endpoint_is_unanswered(process->endpoint, bridge->conn)) {
             bridge->is_muted = !bridge->is_muted;
-            const int option = bridge->is_muted ? SO_ATTACH_FILTER : SO_DETACH_FILTER;
-            if (setsockopt(bridge->fd, SOL_SOCKET, option, &drop_all, sizeof drop_all) != 0) {
-                proxy_fail(process->proxy, "filter a socket", strerror(errno));
+            if (!set_muted(bridge->fd, bridge->is_muted)) {
+                proxy_fail(process->proxy, "drop packets",
+                           "this needs CAP_NET_ADMIN, or net.ipv4.ip_default_ttl below 255");
             }
         }
     }

@@ -1,7 +1,11 @@
 /* The test process plays both pods: it owns the client's connections, and listens on the server's addresses. */
+#define _GNU_SOURCE /* syscall() */
+
+#include <linux/capability.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <sys/ioctl.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -294,9 +298,20 @@ TEST(partition_stalls_a_request_until_it_heals, .end = 2)
     ck_assert_uint_eq(receive_request().length_bytes, _i == 1 ? 0 : 4);
 }
 
-/* A process that watches its acknowledgements can tell a cut link from a slow peer. */
-TEST(bytes_are_not_acknowledged_across_a_partition)
+static void drop_capabilities(void)
 {
+    struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
+    const struct __user_cap_data_struct none[_LINUX_CAPABILITY_U32S_3] = {{0}};
+    ck_assert_int_eq(syscall(SYS_capset, &header, none), 0);
+}
+
+/* A process that watches its acknowledgements can tell a cut link from a slow peer. In the second round, the proxy has
+ * only the rights of an ordinary user. */
+TEST(bytes_are_not_acknowledged_across_a_partition, .end = 2)
+{
+    if (_i == 1) {
+        drop_capabilities();
+    }
     int fd = dial_and_send(addresses.advertised_peer, rp_view_text("ping")), unacknowledged = 0;
     run_for(100 * MS);
     int accepted = accept(listener, NULL, NULL);
