@@ -18,6 +18,7 @@ struct converge_process_state {
         displaced; /* files whose pull was dropped from a full queue between two attempts */
     rp_time_ns published_ns; /* when it last received a file */
     rp_time_ns barrier_ns;   /* when it first passed a read barrier, or 0 */
+    uint64_t credit_bytes;   /* what it has sent, less the files that peers have reported since */
 };
 
 static enum damage_state damage_state_of_path(const struct check_pod *pod, struct rp_view path)
@@ -32,14 +33,25 @@ static void set_damage_state(struct check_pod *pod, struct rp_view path, enum da
     check_marks_set(pod, &state->damages, path, (uint8_t)damage);
 }
 
+static void on_serve_end(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct converge_process_state *state = pod->process_state[CHECK_CONVERGE];
+    state->credit_bytes += seen->value;
+}
+
 /* behaviour.md 7.4: a peer reports that our copy has a wrong checksum by sending a fetch whose offset is the file
- * size. */
+ * size. A node need not hash more bytes for such reports than it has sent. */
 static void on_request_accepted(struct check_pod *pod, const struct rp_observation *seen)
 {
+    struct converge_process_state *state = pod->process_state[CHECK_CONVERGE];
     const struct rp_file_entry *entry = seen->value2 == 0 ? NULL : check_entry(pod, seen->path);
-    if (entry != NULL && seen->value2 == (uint64_t)entry->size_bytes &&
-        check_traits(pod)->presence == RP_PRESENT_VERIFIED && pod->config->is_replication_enabled &&
-        check_stored(pod, entry->path) != NULL &&
+    if (entry == NULL || seen->value2 != (uint64_t)entry->size_bytes) {
+        return;
+    }
+    const bool has_credit = state->credit_bytes >= seen->value2;
+    state->credit_bytes = has_credit ? state->credit_bytes - seen->value2 : 0;
+    if (has_credit && check_traits(pod)->presence == RP_PRESENT_VERIFIED &&
+        pod->config->is_replication_enabled && check_stored(pod, entry->path) != NULL &&
         !check_store_holds(pod, entry->path, entry->sha256) &&
         damage_state_of_path(pod, entry->path) == DAMAGE_UNKNOWN) {
         set_damage_state(pod, entry->path, DAMAGE_REPORTED);
@@ -282,6 +294,7 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
 const struct checker checker_converge = {
     .process_bytes = sizeof(struct converge_process_state),
     .on[RP_SEE_REQUEST_ACCEPTED] = on_request_accepted,
+    .on[RP_SEE_SERVE_END] = on_serve_end,
     .on[RP_SEE_ANNOUNCED] = on_file_announced,
     .on[RP_SEE_ABSENT] = on_file_absent,
     .on[RP_SEE_PRESENT] = on_file_present,
