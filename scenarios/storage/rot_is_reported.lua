@@ -21,8 +21,12 @@ return {
 
     writer:corrupt(paths[1])
     local first = c:add{}
-    c.net:partition(first, reader, { for_ = "5s" }) -- so that the origin is asked first
-    c:wait(function() return first:ready() and writer:has(paths[1]) end, "1m", "the origin's copy is repaired")
+    -- The partition makes the new reader ask the origin. An earlier one could delay its join.
+    c:wait_event("barrier-begin", { node = first })
+    c.net:partition(first, reader)
+    c:wait(function() return writer:has(paths[1]) end, "1m", "the origin's copy is repaired")
+    c.net:heal()
+    c:wait(function() return first:ready() end, "1m", "the new reader is ready")
 
     for _, node in ipairs{ writer, reader, first } do
       node:corrupt(paths[2])
