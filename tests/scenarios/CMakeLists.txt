@@ -58,6 +58,8 @@ ordinary_seed_test(walk_during_rewrite 85005435)
 ordinary_seed_test(lost_files_without_leader 85010988)
 # A copy is damaged after an interrupted start has verified it, and its first repair fails.
 ordinary_seed_test(damage_between_starts 85039599)
+# A file is rewritten before the barrier of a starting node, while that node publishes the old version.
+ordinary_seed_test(rewrite_before_barrier 416401739)
 
 # Some planted defects are visible only to the sanitizers. Every submission runs the scenarios that find them there.
 file(GLOB patches ${CMAKE_SOURCE_DIR}/tests/mutants/*.patch)

@@ -101,9 +101,11 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
     if (!has_any(pod, seen->path) || !is_judged(pod)) {
         return;
     }
-    bool is_replaced = seen->value == RP_PULL_OBSOLETE && check_is_announced(pod, seen->path);
     bool is_here = seen->value == RP_PULL_PULLED || seen->value == RP_PULL_PRESENT;
-    if (is_here || check_entry(pod, seen->path) == NULL) {
+    bool is_startup_copy = is_here && !pod->process.has_caught_up;
+    bool is_replaced =
+        (is_startup_copy || seen->value == RP_PULL_OBSOLETE) && check_is_announced(pod, seen->path);
+    if ((is_here && !is_replaced) || check_entry(pod, seen->path) == NULL) {
         settle(pod, seen->path);
     } else if (!is_replaced) {
         bool is_awaited = has(pod, seen->path, OWED_AWAITED);
