@@ -96,6 +96,8 @@ bool rp_readiness_is_round_over(const struct rp_readiness *readiness);
 /* While the node is behind, the end of a round does not end catch-up, and a node that has caught up before is
  * stale (RP_READY_BARRIER_SETTLED only). */
 void rp_readiness_set_behind(struct rp_readiness *readiness, bool is_behind);
+/* Returns true during the first catch-up, and while the node catches up again. */
+bool rp_readiness_is_catching_up(const struct rp_readiness *readiness);
 
 /* ---- Staleness (RP_READY_BARRIER_SETTLED only) ---- */
 

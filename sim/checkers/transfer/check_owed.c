@@ -60,12 +60,16 @@ static bool is_judged(struct check_pod *pod)
            check_has_catchup(pod) && check_traits(pod)->ready_rule == RP_READY_BARRIER_SETTLED;
 }
 
+static bool is_catching_up(const struct check_pod *pod)
+{
+    return !pod->process.has_caught_up || rp_node_is_in_round(sim_pod_node(pod->pod));
+}
+
 static bool is_awaited_from(struct check_pod *pod, uint64_t source)
 {
     const struct check_process *life = &pod->process;
-    const bool is_catching_up = !life->has_caught_up || rp_node_is_in_round(sim_pod_node(pod->pod));
     bool is_lost = source == RP_ANNOUNCE_SCRUB || source == RP_ANNOUNCE_IN_FORCE;
-    return source == RP_ANNOUNCE_WALK || (is_lost ? is_catching_up : !life->has_barrier);
+    return source == RP_ANNOUNCE_WALK || (is_lost ? is_catching_up(pod) : !life->has_barrier);
 }
 
 static void on_announced(struct check_pod *pod, const struct rp_observation *seen)
@@ -102,9 +106,9 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
         return;
     }
     bool is_here = seen->value == RP_PULL_PULLED || seen->value == RP_PULL_PRESENT;
-    bool is_startup_copy = is_here && !pod->process.has_caught_up;
+    bool is_catchup_copy = is_here && is_catching_up(pod);
     bool is_replaced =
-        (is_startup_copy || seen->value == RP_PULL_OBSOLETE) && check_is_announced(pod, seen->path);
+        (is_catchup_copy || seen->value == RP_PULL_OBSOLETE) && check_is_announced(pod, seen->path);
     if ((is_here && !is_replaced) || check_entry(pod, seen->path) == NULL) {
         settle(pod, seen->path);
     } else if (!is_replaced) {
