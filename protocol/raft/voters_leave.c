@@ -85,13 +85,25 @@ static void tell_all(struct rp_members *members, enum rp_aux_kind kind)
     }
 }
 
+/* Like members_is_leaving(), but false for a member that may have restarted. A process that has left repeats its notice
+ * before each Raft message, so a much later message comes from a new process, even if its join has not arrived. */
+static bool is_known_to_stop(const struct rp_members *members, uint64_t raft_id)
+{
+    const struct rp_contact *contact = rp_contacts_find(&members->contacts, raft_id);
+    if (raft_id == members->raft->id) {
+        return members->leave_request != NULL;
+    }
+    return members_asks_leave(members, contact) ||
+           rp_contact_has_departed(contact, members->election_timeout_ns);
+}
+
 /* A voter that has missed a join must not take this member's request for a sign that the whole cluster stops. */
 static void name_staying_member(struct rp_members *members)
 {
     const struct raft_configuration *configuration = &members->raft->configuration;
     uint64_t newest_id = 0;
     for (unsigned i = 0; i < configuration->n; i++) {
-        if (!members_is_leaving(members, configuration->servers[i].id)) {
+        if (!is_known_to_stop(members, configuration->servers[i].id)) {
             newest_id = configuration->servers[i].id;
         }
     }
@@ -128,7 +140,7 @@ static bool do_all_stop(const struct rp_members *members, rp_time_ns since_ns)
     const struct raft_configuration *configuration = &members->raft->configuration;
     for (unsigned i = 0; i < configuration->n; i++) {
         const struct raft_server *server = &configuration->servers[i];
-        if (!members_is_leaving(members, server->id) ||
+        if (!is_known_to_stop(members, server->id) ||
             (server->role != RAFT_VOTER && server->id != members->raft->id &&
              rp_members_last_heard(members, server->id) < since_ns)) {
             return false;
@@ -148,7 +160,7 @@ static bool is_waiting_useless(const struct rp_members *members)
     if (self == NULL || self->role != RAFT_VOTER) {
         return is_leaderless || do_all_stop(members, 0);
     }
-    if (members->unknown_id != 0 && !members_is_leaving(members, members->unknown_id) &&
+    if (members->unknown_id != 0 && !is_known_to_stop(members, members->unknown_id) &&
         members->unknown_named_ns + 2 * timeout_ns >= members->leave_began_ns) {
         return false;
     }
