@@ -177,16 +177,18 @@ action("misconfigure", "one node runs for a while with extreme values, or with a
     { nonce_memory_size = 8 }, self:draw_config(0.2, "extreme") }
   -- Only the last two choices are within the fault model.
   local keys = choices[self.rng:int(self.is_within_model and #choices - 1 or 1, #choices)]
-  local before = self.c:nodes()
+  local is_normal = {}
+  for _, each in ipairs(self.c:nodes()) do is_normal[each] = each ~= node end
   node:restart{ config = merged(self.config, keys), down = "0s..1s" }
   self.c:sleep(self:period())
-  -- A node that has appeared meanwhile may be a successor, which has inherited the keys.
-  for _, each in ipairs(self.c:nodes()) do
-    local is_new = #self.draw.some(self.rng, before, function(n) return n == each end) == 0
-    if (each == node or is_new) and self:exists(each) then
-      each:restart{ config = self.config, down = 0 }
+  -- A new node may be a successor, which has inherited the keys. One may appear during any restart.
+  repeat
+    local left = self.draw.some(self.rng, self.c:nodes(), function(n) return not is_normal[n] end)
+    for _, each in ipairs(left) do
+      is_normal[each] = true
+      if self:exists(each) then each:restart{ config = self.config, down = 0 } end
     end
-  end
+  until #left == 0
 end)
 
 action("stop_together", "several nodes or all stop or crash at once, regardless of max_down",

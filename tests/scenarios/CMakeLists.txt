@@ -60,6 +60,10 @@ ordinary_seed_test(lost_files_without_leader 85010988)
 ordinary_seed_test(damage_between_starts 85039599)
 # A file is rewritten before the barrier of a starting node, while that node publishes the old version.
 ordinary_seed_test(rewrite_before_barrier 416401739)
+# A paused voter receives old leave notices, and stops before the restarted peers have joined it.
+ordinary_seed_test(late_leave_notices 416401395)
+# The successor of a misconfigured node appears while the generator restores the configuration.
+ordinary_seed_test(late_successor 416403409)
 
 # Some planted defects are visible only to the sanitizers. Every submission runs the scenarios that find them there.
 file(GLOB patches ${CMAKE_SOURCE_DIR}/tests/mutants/*.patch)
