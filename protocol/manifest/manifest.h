@@ -83,6 +83,8 @@ const struct rp_file_entry *rp_manifest_last_deletion(const struct rp_manifest *
 size_t rp_manifest_deletion_count(const struct rp_manifest *manifest);
 /* Deletions and replacements after this log index are all remembered. */
 uint64_t rp_manifest_forgotten_index(const struct rp_manifest *manifest);
+/* Deletions after this log index are all remembered. It is lower if replacements were forgotten sooner. */
+uint64_t rp_manifest_forgotten_deletion_index(const struct rp_manifest *manifest);
 
 /* Merges (manifest_merge.h, trait merges). Without them queries read whatever lies on the disk. */
 bool rp_manifest_knows_merges(const struct rp_manifest *manifest);

@@ -357,16 +357,21 @@ static void note_merge(struct node_deletes *deletes, const struct rp_file_entry 
 bool node_delete_poll_forgotten_merge(struct rp_node *node)
 {
     struct node_deletes *deletes = node->deletes;
-    const uint64_t forgotten_index = rp_manifest_forgotten_index(node->manifest);
+    const uint64_t forgotten_index = rp_manifest_forgotten_deletion_index(node->manifest);
     if (forgotten_index < deletes->merge_index) {
         return false;
     }
     bool is_found = false;
     deletes->merge_index = UINT64_MAX;
     for (struct node_delete *each = deletes->first; each != NULL; each = each->next) {
-        if (each->record != NULL && each->record->lsn > forgotten_index) {
+        if (each->record == NULL || each->is_forgotten) {
+            continue;
+        }
+        /* The deletions of one log entry are forgotten one by one. */
+        if (each->record->lsn > forgotten_index ||
+            rp_manifest_last_deletion(node->manifest, each->entry->path) != NULL) {
             note_merge(deletes, each->record);
-        } else if (each->record != NULL && !each->is_forgotten) {
+        } else {
             each->is_forgotten = true;
             is_found |= missing_output_of(each).length_bytes > 0;
         }
