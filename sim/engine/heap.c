@@ -18,7 +18,7 @@
 #define SMALL_BYTES_MAX    ((CLASS_COUNT - 1) * STEP_BYTES - sizeof(struct header))
 #define REGION_FIRST_BYTES ((size_t)256 << 10)
 #define PAGE_BYTES_MAX     ((size_t)64 << 10) /* a multiple of the page size of every system */
-#define RETURNED_BYTES_MIN ((size_t)1 << 20)
+#define RETURNED_BYTES_MIN (4 * PAGE_BYTES_MAX)
 #define HUGE_PAGE_BYTES    ((size_t)2 << 20)
 #define REGION_BYTES_MAX   (8 * HUGE_PAGE_BYTES)
 
@@ -97,7 +97,10 @@ static void *allocate_large_block(size_t size_bytes)
         return NULL;
     }
     uint8_t *block = (uint8_t *)sim_must(malloc(STEP_BYTES + size_bytes + 1)) + STEP_BYTES;
-    ask_for_huge_pages(block, size_bytes);
+    /* The last huge page of a growing array is partly unused, which wastes too much of a smaller block. */
+    if (size_bytes >= REGION_BYTES_MAX) {
+        ask_for_huge_pages(block, size_bytes);
+    }
     *header_of(block) = (struct header){.state = STATE_IN_USE, .size_class = CLASS_LARGE};
     block[size_bytes] = POISON;
     *large_size_header(block) = size_bytes;

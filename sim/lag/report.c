@@ -113,8 +113,7 @@ static json_t *windows_json(const struct sim_lag_copies *copies)
     return list;
 }
 
-/* Lists each file copy once for the whole scenario and once for its named time window, sorted by window, node, kind and
- * then lag. */
+/* Lists each file copy once for the whole scenario and once for its named time window, in order of lag. */
 static struct lag_entry *list_by_window(const struct sim_lag_copies *copies,
                                         const struct lag_entry *by_lag, size_t *count_out)
 {
@@ -133,7 +132,7 @@ static struct lag_entry *list_by_window(const struct sim_lag_copies *copies,
         }
     }
     *count_out = count;
-    return lag_sort(members, count);
+    return members;
 }
 
 /* Appends a row that names the member's window and node, and returns it. */
@@ -238,7 +237,8 @@ void sim_lag_copies_report(const struct sim_lag_copies *copies, struct sim_lag_r
     struct lag_entry *members = list_by_window(copies, by_lag, &count);
     report->refills = summarize_refills(by_lag, copies->ended.count);
     report->all = summarize(by_lag, drop_refills(by_lag, copies->ended.count));
-    free(by_lag);
+    free(by_lag); /* The sort can reuse this memory. */
+    members = lag_sort(members, count);
     report->windows = windows_json(copies);
     report->parts = parts_json(copies, members, count);
     report->stages = stages_json(copies, members, drop_refills(members, count));
