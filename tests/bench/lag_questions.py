@@ -26,7 +26,9 @@ def main() -> None:
     run("arc", "run", SCENARIO, "--release", "arc-26.09")
     short = run("short", "run", SCENARIO, "--measure-only")
     hour = run("hour", "run", SCENARIO, "--measure-only", "--set", "seconds=3600")
-    print_metric("tenfold_cpu", hour.cpu_s / short.cpu_s)
+    # The speed of a shared host drifts, so the short run is timed on both sides of the long one.
+    after = measure([sys.argv[1], "run", SCENARIO, "--measure-only", "--json"], (0, 1))
+    print_metric("tenfold_cpu", 2 * hour.cpu_s / (short.cpu_s + after.cpu_s))
     print_seconds("hour_cpu", hour.cpu_s)
     print_metric("hour_memory", hour.memory_mib)
 
