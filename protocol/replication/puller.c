@@ -731,6 +731,15 @@ uint32_t rp_puller_idle_count(const struct rp_puller *puller)
     return puller->worker_count - puller->busy_count;
 }
 
+const struct rp_file_entry *rp_puller_next_in_flight(const struct rp_puller *puller, size_t *cursor)
+{
+    const struct job *job = rp_table_next(&puller->in_flight, cursor);
+    if (job == NULL) {
+        return NULL;
+    }
+    return job->successor != NULL ? job->successor->entry : job->entry;
+}
+
 bool rp_puller_is_in_flight(const struct rp_puller *puller, struct rp_view path)
 {
     return rp_table_get(&puller->in_flight, path) != NULL;

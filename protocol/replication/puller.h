@@ -115,6 +115,10 @@ void rp_puller_pass_over(struct rp_puller *puller, uint64_t count,
 /* The manifest lost the path: a job for it ends OBSOLETE (RP_PULL_MEMBERSHIP_HEARD only). Call from the
  * manifest's file_deleted. behaviour.md 7.8 */
 void rp_puller_deleted(struct rp_puller *puller, struct rp_view path, rp_time_ns now_ns);
+/* Returns the newest version of each path in flight, starting with `*cursor` 0, and then NULL. Between calls, paths may be
+ * deleted but not announced. */
+const struct rp_file_entry *rp_puller_next_in_flight(const struct rp_puller *puller,
+                                                     size_t *cursor);
 
 /* ---- Actions and their answers --------------------------------------------------------------- */
 

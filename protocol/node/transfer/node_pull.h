@@ -41,6 +41,9 @@ void node_pull_stand_in(struct rp_node *node, const struct rp_file_entry *source
 /* Cancels running and waiting pulls of a path that was removed from the manifest. May be called from within
  * apply. */
 void node_pull_deleted(struct rp_node *node, struct rp_view path);
+/* Cancels the pulls of merge sources that no longer stand in for this file, because it has a new version. May be called
+ * from within apply. */
+void node_pull_replaced(struct rp_node *node, struct rp_view path);
 /* Ends the running fetches from this peer, or with `is_excluded` from all others, unless they bring data within
  * RP_FETCH_SILENCE_NS. May be called from within apply. */
 void node_pull_watch(struct rp_node *node, struct rp_view peer_id, bool is_excluded);

@@ -119,6 +119,7 @@ struct node_pulls {
     const struct rp_peer **peers;         /* scratch, RP_PEER_COUNT_MAX */
     struct rp_pull_candidate *candidates; /* scratch, as many */
     struct rp_table wanted_sources; /* path -> owned reference; they wait for room in the queue */
+    bool has_pulled_stand_ins;      /* If false, node_pull_replaced need not search the queue. */
 
     /* node_partial.c */
     struct node_partial *partials; /* owned list */
