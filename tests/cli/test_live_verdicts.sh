@@ -30,7 +30,9 @@ await_line()
     fail "$1 never says $2"
 }
 
-scenario stalled 'print("begun") c:sleep(3) c:check(false, "planted")'
+# A stall shows as a late timer, so one must be due even if the stall begins before the run sleeps.
+scenario stalled 'c:every("50ms", function() end) print("begun")
+    c:sleep(3) c:check(false, "planted")'
 scenario killed 'c:node("reader-1"):pause("1m") print("begun") c:sleep("1m")'
 scenario broken 'if not c:flush{}[1]:find("/2026/04/11/") then error("only live") end'
 # The hour in a file's path comes from the wall clock, which shows April 2026 only in a simulation.
