@@ -64,6 +64,10 @@ ordinary_seed_test(rewrite_before_barrier 416401739)
 ordinary_seed_test(late_leave_notices 416401395)
 # The successor of a misconfigured node appears while the generator restores the configuration.
 ordinary_seed_test(late_successor 416403409)
+# A writer hears from a silent leader between two ticks, and accepts a file before it reports that leader.
+ordinary_seed_test(leader_between_ticks 416451230)
+# A full queue displaces the source of a merge, and refuses it again before that pull has reported its end.
+ordinary_seed_test(displaced_stand_in 416456798)
 
 # Some planted defects are visible only to the sanitizers. Every submission runs the scenarios that find them there.
 file(GLOB patches ${CMAKE_SOURCE_DIR}/tests/mutants/*.patch)

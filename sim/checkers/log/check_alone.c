@@ -13,12 +13,12 @@ struct leader_loss_state {
         timely_counts; /* flushes of each path that were offered in time, and are not queued yet */
 };
 
-/* A sole voter leads as soon as the hold on its data folder ends, but reports that only at its next tick. */
-static bool is_leading(const struct check_pod *pod)
+/* A node may report a leader only at its next tick, as when its hold ends or a silent leader is heard again. */
+static bool knows_leader(const struct check_pod *pod)
 {
     struct rp_node_inspection node;
     rp_node_inspect(sim_pod_node(pod->pod), &node);
-    return node.is_leader;
+    return node.has_leader;
 }
 
 static bool is_too_late(const struct check_pod *pod)
@@ -32,7 +32,7 @@ static bool is_too_late(const struct check_pod *pod)
 static void on_flush_offered(struct check_pod *pod, struct rp_view path)
 {
     struct leader_loss_state *alone = pod->process_state[CHECK_ALONE];
-    if (pod->config->flush_leader_timeout_ns != 0 && (!is_too_late(pod) || is_leading(pod))) {
+    if (pod->config->flush_leader_timeout_ns != 0 && (!is_too_late(pod) || knows_leader(pod))) {
         uint8_t count = check_marks_get(pod, &alone->timely_counts, path);
         check_marks_set(pod, &alone->timely_counts, path, (uint8_t)(count + (count < UINT8_MAX)));
     }

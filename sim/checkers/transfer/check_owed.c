@@ -81,6 +81,10 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
     if (!is_awaited && !has_any(pod, seen->path)) {
         return;
     }
+    if (check_entry(pod, seen->path) == NULL && seen->value2 == RP_ANNOUNCE_IN_FORCE &&
+        seen->value != RP_ANNOUNCE_QUEUED) {
+        return; /* A refused stand-in stays awaited until its earlier pull reports its end. */
+    }
     const struct rp_file_entry *source = rp_manifest_replaced(check_manifest_of(pod), seen->path);
     bool is_stand_in =
         source != NULL && source->lsn == seen->lsn && seen->value == RP_ANNOUNCE_QUEUED;
