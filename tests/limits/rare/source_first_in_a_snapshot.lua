@@ -2,7 +2,7 @@
 -- a snapshot. The run passes if the names of the sources sort after that of the merged file.
 return {
   name = "limit-source-first-in-a-snapshot",
-  about = "The checker misses rows that a client's flush replaces, while a node applies a snapshot.",
+  about = "The checker reports rows as missing although a client's flush replaces them.",
   cluster = { writers = 2, compactors = 1, readers = 0, leader = "writer-2" },
   closing = "short",
   run = function(c)
