@@ -242,6 +242,18 @@ static void sync_container(struct kube_pod *pod)
     send_due_stop_signals(pod);
 }
 
+/* Kubernetes might never have let an unready pod recover. The API may not have the kubelet's latest result yet. */
+static void warn_if_unready_at_end(const struct kube_pod *pod)
+{
+    if (!pod->is_ready || !pod->passes_readiness) {
+        sim_warnings_add_named(&pod->kube->world->run->result.warnings, "Pod ", pod->name,
+                               " was not ready when the scenario ended. The final checks run "
+                               "without Kubernetes, so only a wait in the scenario, such as "
+                               "set:wait, can show that it recovers.",
+                               false);
+    }
+}
+
 /* Takes the node out of the kubelet's control for the final checks. It then behaves as if it had never had a pod. */
 static void release_node_from_kubelet(struct kube_pod *pod)
 {
@@ -288,6 +300,7 @@ bool kube_kubelet_sync(struct kube_pod *pod)
     }
     detect_container_changes(pod);
     if (pod->kube->is_over && !pod->is_deleted) {
+        warn_if_unready_at_end(pod);
         release_node_from_kubelet(pod);
         return true;
     }

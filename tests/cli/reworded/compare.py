@@ -23,6 +23,8 @@ DATA = HERE.parent.parent / "data"
 SIDES = ("original", "reworded")
 # A string with a space is a text, except in these fields.
 EXACT_FIELDS = {"rank", "repeat", "reproduce", "command"}
+# The keys of these objects are texts, so their members are compared in order.
+TEXT_KEYED_FIELDS = {"warning_parts"}
 # These fields hold real time.
 IGNORED_FIELDS = {"wall_seconds", "runs_per_second"}
 LUA_MESSAGES_MIN, C_MESSAGES_MIN = 1500, 1800
@@ -109,7 +111,9 @@ def compare_texts(place: str, left: str, right: str) -> Iterator[str]:
 
 
 def compare_values(place: str, field: str, left: Any, right: Any) -> Iterator[str]:
-    if isinstance(left, dict) and isinstance(right, dict):
+    if isinstance(left, dict) and isinstance(right, dict) and field in TEXT_KEYED_FIELDS:
+        yield from compare_values(place, "", [[*item] for item in left.items()], [[*item] for item in right.items()])
+    elif isinstance(left, dict) and isinstance(right, dict):
         for key in sorted((left.keys() | right.keys()) - IGNORED_FIELDS):
             yield from compare_values(f"{place}.{key}", key, left.get(key), right.get(key))
     elif isinstance(left, list) and isinstance(right, list) and len(left) == len(right):

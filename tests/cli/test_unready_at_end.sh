@@ -1,0 +1,52 @@
+#!/bin/sh
+# The final checks run without Kubernetes, which frees a pod that would never have become ready. A run that ends with an
+# unready pod must warn about that, and the wait that the warning advises must decide whether the pod recovers.
+# usage: test_unready_at_end.sh PROGRAM SOURCES BUILD
+set -eu
+. "$2/tests/cli/lib.sh"
+
+WARNING='Pod .* was not ready when the scenario ended'
+
+# simulate FIELDS BODY: runs BODY with `set`, a StatefulSet of two readers that has these further fields.
+simulate()
+{
+    cat >case.lua <<LUA
+return { name = "case", closing = "short", cluster = { writers = 3, readers = 2, advertise = "name" },
+  run = function(c)
+    local set = c:statefulset{ name = "db", role = "reader", readinessProbe = { path = "/readyz" }, $1 }
+    c:flush()
+    c:sleep("5s")
+    $2
+  end }
+LUA
+    run run case.lua
+}
+
+# warns NAME FIELDS BODY CODE: BODY leaves a pod unready. If the scenario then waits, it exits with CODE.
+warns()
+{
+    simulate "$2" "$3"
+    expect 0 '' "$1"
+    grep -q "$WARNING" out.txt || fail "$1: no warning: $(cat out.txt)"
+    simulate "$2" "$3 set:wait('3m')"
+    expect "$4" '' "$1, with a wait"
+    [ "$4" -ne 0 ] || ! grep -q "$WARNING" out.txt || fail "$1: a warning after the wait: $(cat out.txt)"
+}
+
+published='publishNotReadyAddresses = true'
+delete='set:pod(1):delete_pod{ grace = 0 }'
+warns "DNS does not list the pod" '' "$delete c:sleep('20s')" 1
+warns "the pod cannot be scheduled" "$published, podAntiAffinity = true, machines = { 'a', 'b' }" \
+    'set:patch{ replicas = 3 } c:sleep("20s")' 1
+warns "the new image crashes" "$published" 'set:patch{ crash_after = "1ms" } c:sleep("1m")' 1
+warns "a surge pod waits for its volume" "$published" \
+    'set = c:deployment{ name = "single", nodes = { "writer-3" }, persistentVolumeClaim = { storage = "1Gi" } }
+    set:rollout{ wait = false } c:sleep("20s")' 1
+warns "the pod has only just been deleted" "$published" "$delete" 0
+warns "the process has only just been killed" "$published" 'set:pod(1):kill()' 0
+
+simulate "$published" 'set:patch{ replicas = 1 }'
+expect 0 '' "a pod is scaled in"
+! grep -q "$WARNING" out.txt || fail "a pod that is scaled in need not be ready: $(cat out.txt)"
+
+finish
