@@ -11,11 +11,13 @@ return {
 
   run = function(c)
     c.net:link("all", "all", { duplicate = c.params.duplicate, reorder = c.params.reorder, jitter = "0ms..5ms" })
-    c:go(function() c:flush{ files = c.params.files, bytes = "4KiB", every = "20ms" } end)
+    local paths
+    c:go(function() paths = c:flush{ files = c.params.files, bytes = "4KiB", every = "20ms" } end)
     for _ = 1, 5 do
       c:sleep("300ms..600ms")
       c:force_election()
     end
+    c:wait(function() return paths ~= nil end, "2m", "the flush ends")
     c:settle("2m")
     c:check(#c:manifest() == c.params.files, ("%d files are registered"):format(#c:manifest()))
   end,

@@ -25,17 +25,15 @@ return {
         c:sleep("300ms")
       end
     end)
-    local cut_short = 0
     for _ = 1, c.params.cuts do
       c:sleep("7s..13s")
-      cut_short = cut_short + reader:stats().inflight_count
+      c:wait(function() return reader:stats().inflight_count > 0 end, "1m", "the reader is downloading a file")
       reader:kill{ host = true }
       c:sleep("5s")
       reader:start{}
       c:wait(function() return reader:ready() end, "5m", "the reader is ready again")
     end
     is_over = true
-    c:check(cut_short > 0, "the power never failed in the middle of a file")
     c:settle("5m")
   end,
 }

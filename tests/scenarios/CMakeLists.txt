@@ -124,6 +124,14 @@ endforeach()
 # Only a few seeds make the leader change between the departures of two voters.
 seeds_test(scenarios.rotation.stop_together.forty_seeds scenarios/rotation/stop_together.lua 3 40 slow)
 
+# These scenarios must wait for the state that they test. With these parameters, they seldom reach it by chance.
+add_test(NAME scenarios.consensus.doubled_and_reordered.long_flush COMMAND replisim run
+    ${CMAKE_SOURCE_DIR}/scenarios/consensus/doubled_and_reordered.lua --set files=300)
+add_test(NAME scenarios.incidents.power_cut_leaves_a_name.one_cut COMMAND replisim sweep
+    ${CMAKE_SOURCE_DIR}/scenarios/incidents/power_cut_leaves_a_name.lua --set cuts=1 --seeds 1..10 --jobs 1)
+set_tests_properties(scenarios.consensus.doubled_and_reordered.long_flush
+    scenarios.incidents.power_cut_leaves_a_name.one_cut PROPERTIES LABELS sim)
+
 # Check what the scenarios claim about Arc's releases. Under sanitizers, sim.releases covers them instead.
 add_test(NAME scenarios.matrix COMMAND replisim matrix scenarios --jobs 2
     WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
