@@ -124,7 +124,7 @@ endforeach()
 # Only a few seeds make the leader change between the departures of two voters.
 seeds_test(scenarios.rotation.stop_together.forty_seeds scenarios/rotation/stop_together.lua 3 40 slow)
 
-# These scenarios must wait for the state that they test. With these parameters, they seldom reach it by chance.
+# These scenarios must wait for the state that they test. With these parameters, they would otherwise miss it often.
 add_test(NAME scenarios.consensus.doubled_and_reordered.long_flush COMMAND replisim run
     ${CMAKE_SOURCE_DIR}/scenarios/consensus/doubled_and_reordered.lua --set files=300)
 add_test(NAME scenarios.incidents.power_cut_leaves_a_name.one_cut COMMAND replisim sweep
