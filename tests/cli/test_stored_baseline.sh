@@ -120,4 +120,44 @@ holds out.txt "pod-crash of fixes.json" 'r["metrics"]["takes"]["count"] == 1' \
 run run delete-all.lua --json
 expect 1 '' "delete-all of fixes.json"
 holds out.txt "delete-all of fixes.json" 'r["lost"]["count"] >= 16'
+
+# ---- A baseline that has the sizes of its findings in bytes accepts them, and the item that --accept named ----
+tar -xzf "$sources/tests/data/stored/checked.tar.gz" --no-same-owner
+rm -r out
+mv checked/* .
+cp out/check.json bytes.json
+cp -R out edited
+check empty-dir.yaml bytes.json --only delete-all --strict
+expect 0 '' "a baseline with bytes"
+expect_conditions bytes.json
+holds out.txt "a baseline with bytes" \
+    '[(item["name"], item["is_accepted"]) for item in r["not_judged"]] == [("shared-node/db", True)]' \
+    "${compared}['delete-all/lost/db']['status'] == 'listed'" \
+    "${compared}['delete-all/stuck/db']['status'] == 'listed'"
+
+# ---- The stored digests show which scenarios of the folder the user has edited ----
+[ ! -e out/pod-crash.lua ] || fail "a stored scenario that was not edited is not removed"
+echo '-- edited' >>edited/delete-all.lua
+run check empty-dir.yaml --baseline bytes.json --only delete-all --no-fixes --out edited
+expect 2 'edited/delete-all.lua' "a stored scenario that was edited"
+
+# ---- Without a scenario, a comparison uses the stored bytes ----
+# In this copy of the baseline the loss is rare, so that it is compared.
+python3 -c 'import json, sys
+document = json.load(sys.stdin)
+operation = document["operations"][1]
+del operation["scenario"]
+operation["symptoms"][0]["mean"]["failures"] = 0.1
+json.dump(document, sys.stdout)' <bytes.json >doubtful.json
+check empty-dir.yaml doubtful.json --only delete-all
+expect 1 '' "a loss that has become frequent"
+holds out.txt "a loss that has become frequent" "${compared}['delete-all/lost/db']['before']['bytes'] == 1245184"
+
+extract_scenarios bytes.json
+run run pod-crash.lua --json
+expect 0 '' "pod-crash of bytes.json"
+holds out.txt "pod-crash of bytes.json" 'r["metrics"]["takes"]["count"] == 1'
+run run delete-all.lua --json
+expect 1 '' "delete-all of bytes.json"
+holds out.txt "delete-all of bytes.json" 'r["lost"]["count"] >= 16'
 finish

@@ -37,6 +37,15 @@ expect_known()
         "{item['name'] for item in r['items'] if item['verdict'] == 'failed'}.isdisjoint(item['name'] for item in $items)"
 }
 
+# ---- Findings of `fuzz` without a target are replayed on its own nodes, which do not have these defects ----
+# The puller's replay mostly waits, so both run concurrently with the rest. The end of this script checks them.
+own_findings="server-3-51 puller-3-15"
+for name in $own_findings; do
+    TMPDIR=$scratch "$program" fuzz --replay "fuzz-$name.json" --json >"$name.out" 2>"$name.err" &
+    echo $! >"$name.pid"
+    servers="$servers $!"
+done
+
 # ---- A baseline of the server's side: its findings, known findings, differences and skipped messages ----
 violations='["server/forgery/empty", "server/forgery/short", "server/offset-at-end", "server/unregistered/stored"]'
 serve mac-prefix,no-manifest,offset-at-end
@@ -51,11 +60,16 @@ done
 run fuzz --peer "$address" --file db/a --replay fuzz-server-1-39.json
 expect 2 'found with --unregistered' "a replay without an option that the finding needs"
 
-fuzz --replay fuzz-server-2-66.json --json
-expect_replay fuzz-server-2-66.json
-fuzz --replay fuzz-server-2-66.json --baseline server-2-baseline.json --json
-expect 0 '' "the finding of seed 2 with its baseline"
-expect_listed fuzz-server-2-66.json known
+# expect_accepted FINDING BASELINE: the finding fails alone, and passes with the baseline.
+expect_accepted()
+{
+    fuzz --replay "$1" --json
+    expect_replay "$1"
+    fuzz --replay "$1" --baseline "$2" --json
+    expect 0 '' "$1 with its baseline"
+    expect_listed "$1" known
+}
+expect_accepted fuzz-server-2-66.json server-2-baseline.json
 
 run conform "$address" --quick --node-id faulty --file db/a --unregistered db/stray --baseline conform-baseline.json --json
 expect 0 '' "the baseline of conform"
@@ -70,6 +84,16 @@ for number in 9 10 39 113; do
     fuzz --replay "fuzz-server-1-$number.json"
     expect 0 '' "finding $number on a corrected server"
 done
+
+serve no-seek
+expect_accepted fuzz-server-4-1.json server-4-baseline.json
+
+# The steps that were found on replisim's own node make this server break the same rule.
+serve tells-mac
+fuzz --replay fuzz-server-3-51.json --json
+expect 1 '' "a finding of the own node on another server"
+holds out.txt "a finding of the own node on another server" '[(each["rule"], each["steps"]) for each in r["findings"]] ==
+    [("disclosure", ["fetch", "lengthen path 4000 /a", "flip hmac 0"])]'
 
 # ---- A leak ----
 serve leaks-descriptor
@@ -133,9 +157,13 @@ fuzz_client()
     run fuzz --client --fetch-timeout 20 --json "$@" -- "$python" -S "$here/fetch_client.py" "$mistake"
 }
 
-for row in 30:hash-from-ack 72:lowercase-path 72-3:keeps-offset 72-5:keeps-offset; do
-    finding=fuzz-client-1-${row%:*}.json
-    fuzz_client "${row#*:}" --replay "$finding" --baseline client-baseline.json
+for row in 1-30:hash-from-ack 1-72:lowercase-path 1-72-3:keeps-offset 1-72-5:keeps-offset 2-18:hash-prefix; do
+    finding=fuzz-client-${row%:*}.json
+    case $row in
+    1-*) baseline=client-baseline.json ;;
+    *) baseline=client-${row%%-*}-baseline.json ;;
+    esac
+    fuzz_client "${row#*:}" --replay "$finding" --baseline "$baseline"
     expect 0 '' "$finding with the baseline"
     expect_listed "$finding" known
 done
@@ -165,4 +193,11 @@ expect_known conform-client-baseline.json
 conform_client 1
 expect 1 '' "a client that breaks another rule"
 holds out.txt "a client that breaks another rule" 'r["known"] == 0'
+
+# ---- The replays on replisim's own nodes ----
+for name in $own_findings; do
+    wait "$(cat "$name.pid")" || fail "fuzz-$name.json: exit code $?: $(cat "$name.err" "$name.out")"
+    holds "$name.out" "fuzz-$name.json" \
+        "[(part['name'], part['verdict'], part['cases']) for part in r['parts']] == [('${name%%-*}', 'pass', 1)]"
+done
 finish

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Nodes recover from the data folders that a released version left when it was killed (killed.tar.gz and receipts.tar.gz
-# in tests/data/stored). They register each acknowledged flush, unless it was registered before.
+# Nodes recover from the data folders that a released version left when it was killed (killed.tar.gz, replaced.tar.gz
+# and receipts.tar.gz in tests/data/stored). They register each acknowledged flush, unless it was registered before.
 # usage: test_stored_killed.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -71,16 +71,36 @@ kill_nodes()
     done
 }
 
+# expect_registrations FILE...: each of $nodes has applied exactly the registrations that these files list.
+expect_registrations()
+{
+    LC_ALL=C sort "$@" >versions.txt
+    for node in $nodes; do
+        until_true 10 has_registrations "$node" || fail "$node has other registrations: $(grep registered "$node.jsonl")"
+    done
+}
+
 # ---- Unregistered flushes. One replaces a registered file, which only its note shows. ----
 nodes="writer-1 writer-2 reader-1"
 unpack killed
-LC_ALL=C sort registered.txt unregistered.txt >versions.txt
 if [ "$(count_notes)" -ne 3 ] || [ "$(wc -l <hashes.txt)" -ne 4 ] || [ "$(hashes reader-1 | wc -l)" -ne 2 ]; then
     fail "killed.tar.gz has other files"
 fi
 expect_recovery "unregistered flushes"
-for node in $nodes; do
-    until_true 10 has_registrations "$node" || fail "$node has other registrations: $(grep registered "$node.jsonl")"
+expect_registrations registered.txt unregistered.txt
+kill_nodes
+
+# ---- Replacements and deletions, both in the snapshot and in the log behind it ----
+unpack replaced
+[ "$(count_notes)" -eq 1 ] || fail "replaced.tar.gz has other files"
+expect_recovery "replacements and deletions"
+expect_registrations registered.txt unregistered.txt deleted.txt
+# A node could replace what it cannot read by a copy from its peers. Only the unregistered flush may be fetched.
+read -r _ _ size <unregistered.txt
+for row in writer-1:0 "writer-2:$size" "reader-1:$size"; do
+    node=${row%:*}
+    grep -q "\"body_bytes\":${row#*:}[,}]" "$node.json" || fail "$node fetched stored files again: $(cat "$node.json")"
+    [ "$(grep -c '"name":"restored"' "$node.jsonl")" -eq 1 ] || fail "$node did not load only its own snapshot"
 done
 kill_nodes
 

@@ -1,6 +1,6 @@
 #!/bin/sh
-# The databases that released versions of `replisim sweep --vary` wrote are reported, resumed and merged with all their
-# rows (varied.tar.gz, capacity.tar.gz and folder.tar.gz in tests/data/stored).
+# The databases that released versions of `replisim sweep` wrote are reported, compared, resumed and merged with all
+# their rows (varied.tar.gz, capacity.tar.gz, folder.tar.gz and gate.tar.gz in tests/data/stored).
 # usage: test_stored_vary.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -56,7 +56,7 @@ def compare(old, new, path):
 old, new = json.load(open(sys.argv[1])), json.load(sys.stdin)
 keys = sys.argv[3:]
 compare([{key: row[key] for key in keys} for row in old["scenarios"]], new["scenarios"], "scenarios")
-compare(old["studies"][0]["capacities"], new["studies"][0]["capacities"], "capacities")' "$@" <out.txt ||
+compare([{"capacities": study["capacities"]} for study in old["studies"]], new["studies"], "studies")' "$@" <out.txt ||
         fail "the report of $2 has other conclusions"
 }
 
@@ -66,10 +66,11 @@ expect_rows()
 {
     python3 -c 'import sqlite3, sys
 old, new = sqlite3.connect("original.db"), sqlite3.connect(sys.argv[1])
+last_seed, = old.execute("SELECT max(seed) FROM run").fetchone()
 for table, in old.execute("SELECT name FROM sqlite_master WHERE type = ? AND name != ?", ("table", "sweep")):
     names = [f"t.[{row[1]}]" for row in old.execute(f"PRAGMA table_info({table})") if row[1] not in ("id", "run", "sweep")]
     columns, key = ", ".join(names), "id" if table == "run" else "run"
-    query = f"SELECT r.path, r.seed, {columns} FROM {table} t JOIN run r ON r.id = t.{key} WHERE r.seed <= 2"
+    query = f"SELECT r.path, r.seed, {columns} FROM {table} t JOIN run r ON r.id = t.{key} WHERE r.seed <= {last_seed}"
     rows = sorted(old.execute(query), key=repr)
     if not (rows or table in sys.argv[2:]) or rows != sorted(new.execute(query), key=repr):
         sys.exit(f"the table {table} differs")' "$@" || fail "$1 lacks stored rows"
@@ -177,5 +178,56 @@ has folder/index.html '3 of 6 runs failed'
 command -v gnuplot >/dev/null 2>&1 || rm original/*.svg # Only gnuplot can replace the charts.
 for file in original/*; do
     ! cmp -s "$file" "folder/${file#*/}" || fail "folder: ${file#*/} is still that of the stored sweep"
+done
+
+# ---- A baseline for `--gate all` keeps the outcome of each run ----
+# sweep_gate SEEDS DATABASE OPTION...
+sweep_gate()
+{
+    seed_range=$1 target=$2
+    shift 2
+    run sweep gate.lua --seeds "$seed_range" --db "$target" --no-verdict --jobs 1 --quiet "$@"
+    expect 0 '' "gate: the sweep into $target"
+}
+
+# expect_gate CODE NEW BASELINE: the gate exits with CODE, and has compared each metric of the baseline in 20 seeds.
+expect_gate()
+{
+    run report "$2" --against "$3" --gate all --json
+    expect "$1" '' "$2 against $3"
+    holds out.txt "$2 against $3" '[table["seeds"] for table in r["comparisons"]] == [20]' \
+        "{row['figure'] for row in $rows if row['verdict'] != 'not compared' and row['before'] is not None} >=
+            {'lost', 'never_visible', 'refused', 'late', 'visible.p50', 'visible.p90', 'visible.max', 'incomplete',
+             'no_reader', 'no_writer', 'attacks', 'guarantees', 'checks'}"
+}
+rows="r['comparisons'][0]['rows']"
+
+unpack gate
+run merge gate-alone.db gate.db
+expect 0 '' "gate: merge"
+for database in gate.db gate-alone.db; do
+    expect_report gate.csv "$database"
+    expect_conclusions gate.json "$database" seeds outcome visible lag incomplete no_reader no_writer lost_writes
+done
+
+# ---- An unchanged sweep passes the gate, and one with a longer buffer age fails it ----
+sweep_gate 1..20 same.db
+sweep_gate 1..20 harmful.db --config ingest.max_buffer_age_ms=30000
+expect_gate 0 same.db gate.db
+holds out.txt "gate: unchanged" "not any(row['closed'] for row in $rows)"
+expect_gate 1 harmful.db gate.db
+holds out.txt "gate: harmful" "{row['figure'] for row in $rows if row['closed']} >= {'late', 'visible.p50'}"
+cmp -s gate.db original.db || fail "gate: reading changed the file"
+
+# ---- Merged or resumed with another seed, it is still a baseline ----
+sweep_gate 21..21 gate-new.db
+run merge gate-merged.db gate-new.db gate.db --force
+expect 0 '' "gate: merge with a new database"
+sweep_gate 1..21 gate.db --resume --force
+for database in gate-merged.db gate.db; do
+    expect_rows "$database" lower_bound
+    run report "$database" --json
+    holds out.txt "gate: $database" '[row["outcome"]["lost"]["runs"] for row in r["scenarios"]] == [21]'
+    expect_gate 1 harmful.db "$database"
 done
 finish
