@@ -46,6 +46,7 @@ struct import_options {
     const char *volumes; /* "local" or "network"; NULL lets the name of the storage class decide */
     bool is_strict;      /* refuse what would otherwise be replaced by a guess with a warning */
     const char *command; /* the subcommand for advice in errors; NULL stands for import-k8s */
+    const json_t *run;   /* for import_supply: the member `run` of import.Options in native.lua */
     /* The remaining members apply only to incidents. */
     const char *const *replicas; /* N or PATTERN=N, checked by import_is_replicas_rule */
     size_t replicas_count;
@@ -74,6 +75,9 @@ json_t *import_model_of_files(const struct import_file *files, size_t file_count
                               struct import_result *result_out);
 json_t *import_model_of_objects(const json_t *objects, const struct import_options *options,
                                 struct import_result *result_out);
+/* Returns the result of supply.import (manifest/supply.lua), which the caller owns, or NULL with an error. */
+json_t *import_supply(const struct import_file *files, size_t file_count,
+                      const struct import_options *options, struct import_result *result_out);
 void import_result_clear(struct import_result *result);
 
 /* Parses a time such as "2026-03-14T09:30:00Z". It may have an offset, and a fraction, which is dropped. */

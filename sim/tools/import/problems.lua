@@ -23,6 +23,7 @@ local problems = {}
 ---@field is_about_absent_pods? boolean it is a finding although the workload has no replicas
 ---@field id? string problems.report sets this field and the following ones
 ---@field full_id? string the id before it was cut, which tells problems with the same `id` apart
+---@field spares_one_pod? boolean it is harmless in a cluster of one pod
 ---@field text? string
 ---@field remedy? string one sentence that says what to change
 ---@field [string] any
@@ -416,6 +417,9 @@ end
 problems.certain = {}
 local is_reported = {}
 
+local HARMLESS_FOR_ONE_POD = { clustering_off = true, replication_off = true,
+  no_raft_address = true }
+
 --- Adds a problem to the notes of the import, and to `problems.certain`. A doubtful one is not judged instead.
 ---@param code string
 ---@param problem import.Problem
@@ -430,7 +434,7 @@ function problems.report(code, problem, place)
   problem.full_id = expand(kind.id or code, problem)
   problem.id = problem.full_id:sub(1, ID_BYTES):lower():gsub("%W+", "-")
   problem.text, problem.remedy = expand(kind.message, problem), expand(kind.remedy, problem)
-  problem.code = code
+  problem.code, problem.spares_one_pod = code, HARMLESS_FOR_ONE_POD[code]
   job.note_about(problem.is_doubtful and "warning" or "severe", problem.workload, problem.text)
   if not (problem.is_doubtful or is_reported[key]) then table.insert(problems.certain, problem) end
   is_reported[key] = true

@@ -1,8 +1,8 @@
 -- The data, the ingest rate and the hardware under which `replisim check` runs its operations.
 local flushes = require "sim.tools.check.model.flushes"
 local format = require "sim.base.lua.format"
+local hardware = require "sim.tools.import.manifest.hardware"
 local native = require "sim.tools.check.model.native"
-local value = require "sim.tools.import.value"
 local words = require "reports.lag.words"
 
 ---@class preflight.Load
@@ -28,11 +28,6 @@ local load = {}
 
 local KIB, MIB, GIB, TIB = 1 << 10, 1 << 20, 1 << 30, 1 << 40
 
--- The defaults describe a small production cluster in a cloud: general-purpose block storage at its baseline rate, and
--- the network of a small instance. The simulator's own defaults are those of fast hardware, on which a pod catches up
--- ten times sooner and most findings disappear.
-local DISK_DEFAULT, NETWORK_DEFAULT = "125MB/s", "1Gbit/s"
-local IOPS_DEFAULT, CACHE_DEFAULT, WINDOW_DEFAULT = 3000, "4GiB", "4MiB"
 local IOPS_MIN, IOPS_MAX, WINDOW_MIN, WINDOW_MAX = 100, 100000000, 16 * KIB, 64 * MIB
 local OPERATION_BYTES = 256 * KIB
 local FLUSH_EVERY_S = 5 -- Arc's default for the age of a write buffer
@@ -207,18 +202,6 @@ local function check_limits(chosen, pods)
   end
 end
 
---- Returns the smallest memory limit of the nodes. Linux charges a container for its page cache.
-local function memory_limit(model)
-  local least = math.maxinteger
-  for _, workload in ipairs(model.workloads) do
-    local pod = model.objects[workload.object].value.spec.template.spec
-    local limit = value.at(pod.containers[workload.container_index], "resources.limits.memory")
-    local bytes = value.parse_quantity(value.scalar(limit)) or 0
-    least = bytes > 0 and math.min(least, bytes) or least
-  end
-  return least
-end
-
 local function choose(given, model, target, stored)
   local room_bytes = default_data_bytes(model)
   local data_bytes = parse("--data", "size", given.data) or stored and stored.data_bytes
@@ -227,29 +210,25 @@ local function choose(given, model, target, stored)
   -- A stored default need not suit other data.
   local usual_bytes = stored and (stored.data_bytes == data_bytes or not stored.defaults.file_size)
     and stored.file_bytes or default_file_bytes(data_bytes, room_bytes)
-  local disk_bytes_per_s = parse("--disk", "rate", given.disk or DISK_DEFAULT)
+  local disk_bytes_per_s = parse("--disk", "rate", given.disk or hardware.DISK)
   -- The default must not keep a fast disk from reaching its rate with large files.
-  local iops = math.min(math.max(IOPS_DEFAULT, disk_bytes_per_s // OPERATION_BYTES * 2), IOPS_MAX)
+  local iops = math.min(math.max(hardware.IOPS, disk_bytes_per_s // OPERATION_BYTES * 2), IOPS_MAX)
+  local cache = given.cache or hardware.cache(model.workloads)
   local chosen = {
     data_bytes = data_bytes,
     ingest_every_s = FLUSH_EVERY_S,
     ingest_bytes = file_bytes or math.min(usual_bytes, FILE_BYTES_DEFAULT),
     disk_bytes_per_s = disk_bytes_per_s,
-    network_bytes_per_s = parse("--network", "rate", given.network or NETWORK_DEFAULT),
+    network_bytes_per_s = parse("--network", "rate", given.network or hardware.NETWORK),
     disk_iops = given.iops and parse_iops(given.iops) or iops,
-    cache_bytes = given.cache == "0" and 0
-      or parse("--cache", "size", given.cache or CACHE_DEFAULT),
-    window_bytes = parse_window(given.window or WINDOW_DEFAULT),
+    cache_bytes = (cache == "0" or cache == "0MiB") and 0 or parse("--cache", "size", cache),
+    window_bytes = parse_window(given.window or hardware.WINDOW),
     writes_per_s = given.writes and parse_writes(given.writes),
     measurements = parse_measurements(given.measurements or "1"), fixed_model = target or model,
     defaults = {},
-    texts = { disk = DISK_DEFAULT, network = NETWORK_DEFAULT, iops = tostring(iops),
-      cache = CACHE_DEFAULT, window = WINDOW_DEFAULT },
+    texts = { disk = hardware.DISK, network = hardware.NETWORK, iops = tostring(iops),
+      cache = cache, window = hardware.WINDOW },
   }
-  if not given.cache and memory_limit(model) < chosen.cache_bytes then
-    chosen.cache_bytes = memory_limit(model) >> 20 << 20
-    chosen.texts.cache = (chosen.cache_bytes >> 20) .. "MiB"
-  end
   if stored and not (file_bytes or stored.defaults.file_size) then
     chosen.ingest_bytes = usual_bytes
   end
@@ -318,7 +297,8 @@ function load.list_warnings(chosen)
     and actual.writes_per_s * flushes.AGE_DEFAULT_S < 1 and ("This --ingest is taken as one \z
     write request every %s. Give --writes if there are more, since each can make a file.")
     :format(format.rough_seconds(chosen.ingest_every_s)) or nil
-  texts[#texts + 1] = chosen.cache_bytes > memory_limit(model)
+  local _, memory_limit_bytes = hardware.cache(model.workloads)
+  texts[#texts + 1] = chosen.cache_bytes > memory_limit_bytes
     and "The simulated page cache exceeds a pod's memory limit, so give a smaller --cache." or nil
   return texts
 end

@@ -42,8 +42,6 @@ local FAULT_S = 60
 local FAILOVER_S = 40
 --- After a partition, a writer needs the leader's log, 2 s of steady contact, and a heartbeat of the primary.
 local REJOIN_S = 10
-local HARMLESS_FOR_ONE_POD = { clustering_off = true, replication_off = true,
-  no_raft_address = true }
 
 --- Returns true if clients use the pod, but not all pods of its workload.
 local function is_singled_out(workload, pod)
@@ -387,7 +385,7 @@ local function inspect_manifests(model, load, operation_name)
     symptoms[#symptoms + 1] = symptom
   end
   for _, problem in ipairs(model.problems) do
-    if model.pod_count > 1 or not HARMLESS_FOR_ONE_POD[problem.code] then
+    if model.pod_count > 1 or not problem.spares_one_pod then
       add("cannot_start", "/" .. problem.id, {
         workload = problem.workload, file = problem.file, line = problem.line,
         advice = problem.remedy, full_id = problem.full_id,

@@ -199,6 +199,7 @@ static json_t *options_json(const struct import_run *run)
         {"volume", json_string_nocheck(volumes[options->volume])},
         {"since_s", json_integer(options->since_unix_s)},
         {"until_s", json_integer(options->until_unix_s)},
+        {"run", json_deep_copy(options->run)},
         {"objects", json_deep_copy(run->objects)},
         {0},
     };
@@ -295,6 +296,14 @@ json_t *import_model_of_objects(const json_t *objects, const struct import_optio
 {
     const struct import_run run = {
         .module = "sim.tools.import.manifest.model", "of_objects", .objects = objects};
+    return run_import(run, options, result_out);
+}
+
+json_t *import_supply(const struct import_file *files, size_t file_count,
+                      const struct import_options *options, struct import_result *result_out)
+{
+    const struct import_run run = {
+        .module = "sim.tools.import.manifest.supply", "import", files, file_count};
     return run_import(run, options, result_out);
 }
 

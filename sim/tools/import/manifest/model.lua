@@ -131,7 +131,8 @@ function model.describe_workload(controller)
     object = controller.document.number,
     container = value.text(setup.container, "name"), container_index = controller.container_index,
     image = value.text(setup.container, "image"), release = setup.release, version = setup.version,
-    exact_release = setup.exact_release,
+    exact_release = setup.exact_release, memory_bytes = value.parse_quantity(
+      value.scalar(value.at(setup.container, "resources.limits.memory"))) or 0,
     write_routes = controller.write_routes, query_routes = controller.query_routes,
     wal = controller.wal, ignored_settings = describe_ignored(setup),
     replicas = controller.replicas, role = controller.new_pod.role, node_ids = controller.node_ids,
@@ -150,7 +151,11 @@ function model.describe_workload(controller)
   }
 end
 
-local function describe(controllers, objects)
+--- Returns the model of the controllers that read.controllers has returned.
+---@param controllers table[]
+---@param objects? table[]
+---@return table
+function model.describe(controllers, objects)
   local combined = read.cluster(controllers)
   local counts, declared = combined.counts, {}
   for role, count in pairs(counts) do declared[role .. "s"] = count end
@@ -176,7 +181,7 @@ end
 function model.of_files()
   local controllers, documents = read.controllers(true)
   dependencies.mark(controllers, documents)
-  local described = describe(controllers, list_objects(documents))
+  local described = model.describe(controllers, list_objects(documents))
   -- Only now are the budgets, policies and routes of the cluster marked as used.
   described.referenced, described.needed = dependencies.mark(controllers, documents)
   for _, document in ipairs(documents) do
@@ -189,6 +194,6 @@ end
 
 --- The model lacks `objects`, which the caller has.
 ---@return table
-function model.of_objects() return describe((read.controllers())) end
+function model.of_objects() return model.describe((read.controllers())) end
 
 return model

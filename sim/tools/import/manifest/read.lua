@@ -177,6 +177,7 @@ local function read_controller(controller, seen)
   if seen.names[controller.name] then name:refuse("is also the name of another controller") end
   controller.replicas = controller.spec:at("replicas"):number(1)
   autoscaler.read(controller)
+  controller.replicas = options.run and options.run.replicas[controller.name] or controller.replicas
   seen.names[controller.name] = true
   seen.pods, seen.controllers = seen.pods + controller.replicas, seen.controllers + 1
   if math.max(seen.pods, seen.controllers) > job.NODES_MAX then
@@ -242,9 +243,9 @@ local function assign_node_ids(controller, counts)
     setup:doubt("held-rollout", nil,
       "the rollout replaces no pod, because of `partition` or `paused`.")
   elseif controller.is_on_delete then
-    setup:doubt("on-delete", nil,
-      "with OnDelete, Kubernetes replaces no pod by itself. The simulation "
-      .. "deletes one pod at a time, and waits until it is ready again.")
+    setup:doubt("on-delete", nil, "with OnDelete, Kubernetes replaces no pod by itself. %s",
+      options.run and "A scenario must delete them, or change the strategy."
+        or "The simulation deletes one pod at a time, and waits until it is ready again.")
   end
   -- All pods have one template, so a node id that does not contain the pod's name is not unique.
   if #ids > 1 and not setup.is_standalone and setup:value("ARC_CLUSTER_NODE_ID") then

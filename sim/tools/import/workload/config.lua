@@ -58,7 +58,14 @@ local OPAQUE = { "_SECRET", "_KEY", "_FILE", "_HUB_ID" }
 
 -- Settings
 
-local function store(setup, setting) value.put(setup.settings, setting.variable, setting) end
+local function store(setup, setting)
+  local former = setup.settings[setting.variable] or {}
+  if former.option_file and setting.is_variable and former.text ~= setting.text then
+    setup:note("warning", "%s overrides %s in %s.",
+      setting.is_option and "--config" or setting.variable, former.name, former.option_file)
+  end
+  value.put(setup.settings, setting.variable, setting)
+end
 
 local function convert_like_arc(setting, warning, key, text)
   if not warning then return end
@@ -139,14 +146,14 @@ end
 
 -- The file
 
-local function read_toml(setup, path, marked_text)
+local function read_toml(setup, path, marked_text, option_file)
   local plain, is_secret = strip_secret_marks(marked_text)
   local line, cause = native.read_toml(plain, function(key, text, kind)
     -- Skip top-level keys: `cluster_enabled` would map to the same variable as `enabled` in [cluster].
     if not contains(key, ".") then return end
     local variable = printable("ARC_" .. key:upper():gsub("%.", "_"))
     apply(setup, { variable = variable, name = printable(key), text = value.string(text),
-      is_secret = is_secret }, { key, text, kind })
+      is_secret = is_secret, option_file = option_file }, { key, text, kind })
   end)
   if cause then
     setup:problem("invalid_toml", { path = printable(path), line = line, cause = printable(cause) })
@@ -316,7 +323,7 @@ function config.read(workload, pod, spec, place)
   for _, option in ipairs(native.options.configs) do
     if option.file then
       setup.reads_image_config = nil -- The file stands for the image's.
-      read_toml(setup, option.file, option.text)
+      read_toml(setup, option.file, option.text, native.options.run and printable(option.file))
     end
   end
   for name, text in pairs(setup.variables) do read_variable(setup, name, text) end

@@ -59,8 +59,6 @@ local function describe_model(facts)
   return (facts.preview and "a preview of Arc " or "Arc ") .. facts.version
 end
 
-local function tag_of(name) return name:match("^[^:@]*:([^@]*)") or "" end
-
 --- Warns of a version that has no model of its own.
 local function warn_of_inexact_release(setup, note)
   -- The note uses replisim's names of releases, which a user of `check` does not know.
@@ -80,8 +78,8 @@ local function apply_release_option(setup, name, option, has_arc_settings)
   -- The verdict must not bear the number of a version that was not simulated.
   local modelled = releases.by_name[release].version
   if is_beyond_model(setup.version, release) then setup.version = modelled end
-  if setup.program == "arc" and is_beyond_model(tag_of(name), release)
-    and tag_of(name):find(FULL_VERSION) then
+  if setup.program == "arc" and is_beyond_model(setup.tag, release)
+    and setup.tag:find(FULL_VERSION) then
     job.note("warning", "The image %s is newer than what %s selects, so the verdict says nothing \z
       about Arc's changes after %s.", name, option, modelled)
   end
@@ -125,7 +123,7 @@ local function is_unknown_patch(version, release)
 end
 
 local function read_arc_tag(setup, name, option)
-  setup.version = tag_of(name)
+  setup.version = setup.tag
   local release, note, is_name = native.resolve_release(setup.version)
   -- A tag such as `current` names a release of replisim, but no version of Arc.
   if is_name then release, note = nil, nil end
@@ -155,6 +153,7 @@ function image.read(setup, has_arc_settings)
   local reference = value.text(setup.container, "image")
   local name, option = native.printable(basename(reference)), "--release"
   setup.program, setup.release, setup.version = image.program(name), "current", options.release
+  setup.tag = name:match("^[^:@]*:([^@]*)") or ""
   if options.release_images and not options.release_images[reference] then
     option, setup.version = "--to-release", options.other_release
   end

@@ -17,6 +17,7 @@ local value = require "sim.tools.import.value"
 ---@field name? string the key as written, if a file sets the value
 ---@field is_in_command? boolean the container's command sets it; `text` is a guess unless that is followed
 ---@field is_option? boolean set by --config KEY=VALUE
+---@field option_file? string the file of --config that sets it
 ---@field is_own? boolean it goes into the workload's entry of `configs`, even if all workloads agree
 ---@field is_secret? boolean a part of `text` comes from a Secret
 
@@ -36,6 +37,7 @@ local value = require "sim.tools.import.value"
 ---@field release string
 ---@field exact_release? string `release` or a version of Arc, for a scenario with clients; see image.keep_version
 ---@field version? string the value of --release, or else the tag of an Arc image
+---@field tag string that of the image, or ""
 ---@field settings table<string, import.Setting> by variable
 ---@field ignored import.Setting[] the settings that are not simulated
 ---@field reads_image_config? boolean Arc reads the arc.toml of its official image, which is not simulated
