@@ -3,7 +3,7 @@
 #
 #   scenarios/    the scenarios
 #   arc-release   one line with the release to simulate, such as 26.09.4
-#   arc.toml      the configuration of the nodes, which may be empty
+#   arc.toml      the configuration of the nodes; for Arc's image, set ingest.max_buffer_age_ms = 100
 #
 # Copy this file to .github/workflows/ once the base branch has these, and replace OWNER and CHECKSUM.
 name: lag

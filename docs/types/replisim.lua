@@ -353,7 +353,7 @@
 ---@field podAntiAffinity? boolean # allows one pod on each machine
 ---@field tolerationSeconds? replisim.Duration # how long a pod stays on a machine that is not ready
 ---@field release? string
----@field config? replisim.Config # in new pods, overrides the cluster's keys and replaces those of earlier revisions. Adopted nodes keep those of `cluster.config` and `cluster.configs`
+---@field config? replisim.Config # in new pods, overrides the cluster's keys and replaces those of earlier revisions; with `--manifests`, the other keys stay. Adopted nodes keep those of `cluster.config` and `cluster.configs`
 ---@field crash_after? replisim.Duration|false # a broken image: the process dies this long after each start
 ---@field podDisruptionBudget? replisim.Cluster.statefulset.podDisruptionBudget|table[]|false # a list means several budgets, which makes evictions fail
 ---@field publishNotReadyAddresses? boolean # of the headless Service
@@ -425,7 +425,7 @@
 ---@field podAntiAffinity? boolean # allows one pod on each machine
 ---@field tolerationSeconds? replisim.Duration # how long a pod stays on a machine that is not ready
 ---@field release? string
----@field config? replisim.Config # in new pods, overrides the cluster's keys and replaces those of earlier revisions. Adopted nodes keep those of `cluster.config` and `cluster.configs`
+---@field config? replisim.Config # in new pods, overrides the cluster's keys and replaces those of earlier revisions; with `--manifests`, the other keys stay. Adopted nodes keep those of `cluster.config` and `cluster.configs`
 ---@field crash_after? replisim.Duration|false # a broken image: the process dies this long after each start
 ---@field podDisruptionBudget? replisim.Cluster.deployment.podDisruptionBudget|table[]|false # a list means several budgets, which makes evictions fail
 ---@field publishNotReadyAddresses? boolean # of the headless Service
@@ -433,6 +433,9 @@
 ---@field dns_delay? replisim.Duration # how far endpoints and DNS lag behind
 ---@field machines? string[] # names of the machines that the pods may use
 ---@field placement? string[] # the machine of each adopted node, in their order; later pods use `machines`
+
+---@class (exact) replisim.Cluster.controllers
+---@field role? "writer"|"compactor"|"reader" # selects the controllers that have pods of this role
 
 ---@class (exact) replisim.Cluster
 ---@field params table
@@ -532,8 +535,10 @@
 ---@field statefulset fun(self: replisim.Cluster, options?: replisim.Cluster.statefulset): replisim.Controller
 --- Creates a Deployment that adopts running nodes.
 ---@field deployment fun(self: replisim.Cluster, options?: replisim.Cluster.deployment): replisim.Controller
---- Returns a controller by its name.
----@field controller fun(self: replisim.Cluster, name: string): replisim.Controller
+--- Returns a controller by its name, or by its role.
+---@field controller fun(self: replisim.Cluster, which: any): replisim.Controller
+--- Lists the controllers.
+---@field controllers fun(self: replisim.Cluster, options?: replisim.Cluster.controllers): replisim.Controller[]
 --- Returns a machine by its name, or that of a node.
 ---@field machine fun(self: replisim.Cluster, name_or_node: replisim.NodeOrId): replisim.Machine, string
 
@@ -937,7 +942,7 @@
 ---@field podAntiAffinity? boolean # allows one pod on each machine
 ---@field tolerationSeconds? replisim.Duration # how long a pod stays on a machine that is not ready
 ---@field release? string
----@field config? replisim.Config # in new pods, overrides the cluster's keys and replaces those of earlier revisions. Adopted nodes keep those of `cluster.config` and `cluster.configs`
+---@field config? replisim.Config # in new pods, overrides the cluster's keys and replaces those of earlier revisions; with `--manifests`, the other keys stay. Adopted nodes keep those of `cluster.config` and `cluster.configs`
 ---@field crash_after? replisim.Duration|false # a broken image: the process dies this long after each start
 ---@field podDisruptionBudget? replisim.Controller.rollout.podDisruptionBudget|table[]|false # a list means several budgets, which makes evictions fail
 ---@field publishNotReadyAddresses? boolean # of the headless Service
@@ -1024,7 +1029,7 @@
 ---@field podAntiAffinity? boolean # allows one pod on each machine
 ---@field tolerationSeconds? replisim.Duration # how long a pod stays on a machine that is not ready
 ---@field release? string
----@field config? replisim.Config # in new pods, overrides the cluster's keys and replaces those of earlier revisions. Adopted nodes keep those of `cluster.config` and `cluster.configs`
+---@field config? replisim.Config # in new pods, overrides the cluster's keys and replaces those of earlier revisions; with `--manifests`, the other keys stay. Adopted nodes keep those of `cluster.config` and `cluster.configs`
 ---@field crash_after? replisim.Duration|false # a broken image: the process dies this long after each start
 ---@field podDisruptionBudget? replisim.Controller.patch.podDisruptionBudget|table[]|false # a list means several budgets, which makes evictions fail
 ---@field publishNotReadyAddresses? boolean # of the headless Service
@@ -1057,7 +1062,7 @@
 --- Lists the nodes of all pods.
 ---@field pods fun(self: replisim.Controller): replisim.Node[]
 --- Returns the status of the controller.
----@field status fun(self: replisim.Controller): { replicas: integer, readyReplicas: integer, availableReplicas: integer, updatedReplicas: integer, terminatingReplicas: integer, disruptionsAllowed: integer, complete: boolean, progressDeadlineExceeded: boolean }
+---@field status fun(self: replisim.Controller): { replicas: integer, readyReplicas: integer, availableReplicas: integer, updatedReplicas: integer, terminatingReplicas: integer, disruptionsAllowed: integer, complete: boolean, progressDeadlineExceeded: boolean, held: boolean }
 --- Lists the Kubernetes events of the pods.
 ---@field events fun(self: replisim.Controller): { time: number, reason: string, pod: string, message: string, node: replisim.Node }[]
 

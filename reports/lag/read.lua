@@ -36,6 +36,7 @@ local read = {}
 ---@field groups lag.Group[] sorted by path and parameters, and then in the order in which the values were typed
 ---@field varied string[] the keys of --vary in the order of the options, and then that of --by
 ---@field is_swept table<string, true> the keys of --vary
+---@field digests table the digests of --manifests in the order of reading, and the position of each
 ---@field runs lag.Run[] in the order of reading
 ---@field is_unfinished boolean Some runs come from a sweep that has not ended.
 ---@field is_traced boolean Some runs come from traces, and have names instead of seeds.
@@ -104,9 +105,17 @@ local function read_plans(results)
 end
 
 --- Gives a group its sorted `sets`, without that of --by, and the last value of each key as `typed`.
-local function read_sets(group, sweep, plan, by)
+--- Manifests are numbered in the order of their sweeps, except with --by, whose key can change their digest.
+local function read_sets(group, sweep, plan, by, digests)
   local sets = {}
-  for set in native.rows("t", SETS, sweep) do sets[#sets + 1] = printable(set) end
+  for set in native.rows("t", SETS, sweep) do
+    if not set:find("^%-%-manifests ") then
+      sets[#sets + 1] = printable(set)
+    elseif not by then
+      if not digests[set] then digests[#digests + 1], digests[set] = set, #digests + 1 end
+      sets[#sets + 1] = digests[set] == 1 and "--manifests" or "--manifests #" .. digests[set]
+    end
+  end
   group.sets, group.typed = {}, {}
   for _, set in ipairs(table.move(plan, 1, #plan, #sets + 1, sets)) do
     local name, value = split_set(set)
@@ -128,10 +137,11 @@ local function read_groups(results, by)
       commit_time = printable(commit_time), is_traced = false, place = plan[1] and plan.place,
       settings = settings.read(run_id, file, plan.digest), runs = {}, by_seed = {}, notes = {},
     }
-    read_sets(group, sweep, plan, by)
+    read_sets(group, sweep, plan, by, results.digests)
     group.value = printable(label) or results.is_swept[by] and group.typed[by]
       or by and settings.value(group, by)
-    local key = table.concat({ group.path, table.concat(group.sets, " "), group.value }, "\n")
+    local key = table.concat({ group.path, table.concat(group.sets, " "),
+      settings.value(group, "manifests") or "", group.value }, "\n")
     if not results.by_key[key] then
       results.by_key[key] = group
       table.insert(results.groups, group)
@@ -303,7 +313,7 @@ end
 ---@return lag.Results
 function read.results(paths, request, depth)
   local results = { groups = {}, by_key = {}, runs = {}, windows = {}, varied = {}, is_swept = {},
-    is_unfinished = false, is_traced = false }
+    digests = {}, is_unfinished = false, is_traced = false }
   for _, path in ipairs(paths) do read_database(results, path, request, depth) end
   if #results.runs == 0 then
     native.refuse(paths[1] .. ": no run has finished with a result yet")

@@ -4,7 +4,8 @@ local native = require "reports.lag.native"
 local settings = {}
 
 ---@class lag.Setting
----@field kind "param"|"config"|"origin"|"file" An origin is the release, the program, or the kind of nodes.
+--- An origin is the release, the program, or the kind of nodes. Fields and the digest are those of --manifests.
+---@field kind "param"|"config"|"field"|"digest"|"origin"|"file"
 ---@field name string the path, for the scenario file
 ---@field value string a digest of the text, for the scenario file
 
@@ -15,6 +16,12 @@ local SQL = ([[
   UNION ALL SELECT 'config', key, $TEXT FROM document, json_each(result, '$.config') WHERE run = ?1
   UNION ALL SELECT 'config', substr(key, 8), $TEXT FROM document, json_each(result, '$.params')
     WHERE run = ?1 AND key LIKE 'config.%' AND json_type(result, '$.config') IS NULL
+  UNION ALL SELECT 'field', key, value FROM document, json_each(result, '$.manifests.fields')
+    WHERE run = ?1
+  UNION ALL SELECT 'field', value, 'not simulated'
+    FROM document, json_each(result, '$.manifests.not_simulated') WHERE run = ?1
+  UNION ALL SELECT 'digest', 'manifests', json_extract(result, '$.manifests.digest')
+    FROM document WHERE run = ?1
   UNION ALL SELECT 'origin', 'release', json_extract(result, '$.release')
     FROM document WHERE run = ?1
   UNION ALL SELECT 'origin', 'nodes', coalesce(json_extract(result, '$.traced'),
@@ -54,19 +61,21 @@ end
 local SIMULATED_DEFAULTS = { enabled = "true", replication_enabled = "true" }
 
 --- Results without a release are old and do not record the keys that the scenario set, so no default applies to them.
+--- With manifests, a key that the nodes do not share may still be set for some of them.
 local function find_or_default(group, kind, name)
-  local default = SIMULATED_DEFAULTS[name] or native.config_defaults[name]
+  local default = not find(group, "digest", "manifests")
+    and (SIMULATED_DEFAULTS[name] or native.config_defaults[name])
   return find(group, kind, name)
     or kind == "config" and find(group, "origin", "release") and default or nil
 end
 
---- Returns the value of a parameter, of a configuration key, or of "release", "nodes" or "replisim".
+--- Returns the value of a parameter, of a configuration key, or of "release", "nodes", "replisim" or "manifests".
 ---@param group lag.Group
 ---@param name string
 ---@return string?
 function settings.value(group, name)
   return find(group, "param", name) or find_or_default(group, "config", name)
-    or find(group, "origin", name)
+    or find(group, "origin", name) or find(group, "digest", name)
 end
 
 ---@param path string
@@ -79,7 +88,8 @@ end
 settings.DIFFERENCES_MAX = 32
 
 --- Only for these kinds does an absent value mean that the setting is unset, and not that it is unknown.
-local UNSET = { param = "not set", config = "as in the scenario" }
+local UNSET = { param = "not set", config = "as in the scenario", field = "not set",
+  digest = "none" }
 
 --- Lists the settings in which two groups of one scenario differ, with a `text` such as "files: 4 -> 8".
 ---@param old lag.Group
@@ -87,19 +97,26 @@ local UNSET = { param = "not set", config = "as in the scenario" }
 ---@return { kind: string, name: string, before: string?, now: string?, text: string }[]
 function settings.differences(old, new)
   local differences = {}
+  local old_digest = find(old, "digest", "manifests")
+  local has_manifests = old_digest and find(new, "digest", "manifests")
   local function compare(kind, name)
+    -- The fields of manifests include their settings, and can be compared only if both sides have them.
+    if kind == (has_manifests and "config" or "field") then return end
     local before, now = find_or_default(old, kind, name), find_or_default(new, kind, name)
     -- Traces of real nodes record neither parameters nor configuration.
     local is_known = before and now or UNSET[kind] and not old.is_traced and not new.is_traced
     if before == now or not is_known or #differences == settings.DIFFERENCES_MAX then return end
     local text = kind == "file" and settings.file_name(name) .. " has changed"
-      or ("%.60s: %.80s -> %.80s"):format(name, before or UNSET[kind], now or UNSET[kind])
+      or ("%.99s: %.80s -> %.80s"):format(name, before or UNSET[kind], now or UNSET[kind])
     table.insert(differences, { kind = kind, name = name, before = before, now = now, text = text })
   end
-  for _, setting in ipairs(new.settings) do compare(setting.kind, setting.name) end
+  for _, setting in ipairs(new.settings) do
+    if setting.kind ~= "digest" then compare(setting.kind, setting.name) end
+  end
   for _, setting in ipairs(old.settings) do
     if not find(new, setting.kind, setting.name) then compare(setting.kind, setting.name) end
   end
+  if not (differences[1] and old_digest) then compare("digest", "manifests") end
   return differences
 end
 

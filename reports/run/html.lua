@@ -125,6 +125,7 @@ function Page:circumstances(header, rows)
   local collected = header.remarks
   if collected then
     table.insert(rows, 1, { "release", { remarks.release(collected) } })
+    table.insert(rows, 2, { "manifests", { remarks.manifests(collected) } })
     table.insert(rows, { "warning", remarks.warnings(collected, false) })
   end
   table.insert(rows, 1, { "guarantees", header.guarantees or {} })

@@ -14,7 +14,8 @@ struct report_remarks {
     json_t *effects; /* owned; by group and call: its warning, or true once it has had an effect */
     size_t first_count; /* the number of leading warnings that are printed above the verdict */
     size_t run_count;
-    bool has_dropped_warnings;
+    size_t unsimulated_count; /* the items of --manifests that the last run has not simulated */
+    bool has_dropped_warnings, has_manifests;
 };
 
 /* Adds one run from the keys `releases`, `release`, `warnings`, `warnings_first` and `warning_parts` of its result, any

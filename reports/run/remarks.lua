@@ -7,6 +7,7 @@ local remarks = {}
 ---@field releases string[]
 ---@field previews releases.Preview[] their notices are also among the warnings
 ---@field warnings { text: string, first: boolean, runs: integer, scenario: string? }[]
+---@field not_simulated? integer the number of such items, if the runs had --manifests
 ---@field runs integer
 ---@field has_dropped_warnings boolean
 
@@ -20,6 +21,15 @@ function remarks.release(collected)
     names[index] = ("%s (%s)"):format(name, about)
   end
   return #names > 0 and table.concat(names, ", ") or "not recorded"
+end
+
+--- Says what the simulation of --manifests omits. Returns nil for runs without that option.
+---@param collected remarks.Remarks
+---@return string?
+function remarks.manifests(collected)
+  local count = collected.not_simulated
+  return count and ("%d item%s not simulated (see `check`). Unlike `check`, this assumes \z
+    no backlog of unmerged files"):format(count, count == 1 and "" or "s")
 end
 
 remarks.DROPPED = "Further warnings are only in the results of the runs."

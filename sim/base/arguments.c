@@ -70,6 +70,24 @@ char *sim_arguments_line(const json_t *arguments)
                       required_string_member(arguments, "text"));
 }
 
+const char **sim_arguments_words(const char *program, const json_t *arguments)
+{
+    const json_t *options = json_object_get(arguments, "options");
+    const char **words = (const char **)sim_calloc(2 * json_array_size(options) + 5, sizeof *words);
+    size_t count = 0;
+    words[count++] = program;
+    words[count++] = required_string_member(arguments, "command");
+    for (size_t row = 0; row < json_array_size(options); row += 1) {
+        const json_t *option = json_array_get(options, row);
+        for (size_t part = 0; part < json_array_size(option); part += 1) {
+            words[count++] = json_string_value(json_array_get(option, part));
+        }
+    }
+    words[count++] = "--";
+    words[count] = required_string_member(arguments, "path");
+    return words;
+}
+
 static json_t *printable_copy(const json_t *value)
 {
     if (json_is_string(value)) {

@@ -20,6 +20,8 @@ json_t *sim_arguments_new(const char *command, const char *path);
 void sim_arguments_add(json_t *arguments, const char *option, const char *value);
 /* Returns the whole command line, "replisim run ...". */
 char *sim_arguments_line(const json_t *arguments);
+/* Returns the same as borrowed words for exec, ending with "--", the path and NULL. The caller frees the array. */
+const char **sim_arguments_words(const char *program, const json_t *arguments);
 /* Sets the members `repeat` and `arguments` of a result. Bytes that JSON cannot hold are escaped. */
 void sim_arguments_store(const json_t *arguments, json_t *result);
 

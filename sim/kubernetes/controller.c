@@ -323,6 +323,16 @@ const char *sim_controller_name(const struct sim_controller *controller)
     return controller->name;
 }
 
+bool sim_controller_has_role(const struct sim_controller *controller, const char *role)
+{
+    for (const struct kube_pod *pod = NULL; (pod = kube_next_pod(controller, pod)) != NULL;) {
+        if (rp_view_is(sim_pod_role(pod->node), role)) {
+            return true;
+        }
+    }
+    return kube_next_pod(controller, NULL) == NULL && strcmp(controller->role, role) == 0;
+}
+
 const struct sim_controller_spec *sim_controller_spec(const struct sim_controller *controller)
 {
     return &controller->spec;

@@ -133,6 +133,8 @@ struct sim_controller *sim_controller_find(struct sim_kubernetes *kube,
 struct sim_controller *sim_controller_next(struct sim_kubernetes *kube,
                                            const struct sim_controller *controller);
 const char *sim_controller_name(const struct sim_controller *controller);
+/* Returns true if one of its pods has the role, or, while it has no pods, if new ones would get it. */
+bool sim_controller_has_role(const struct sim_controller *controller, const char *role);
 /* Returns the spec, with the template of the newest revision. */
 const struct sim_controller_spec *sim_controller_spec(const struct sim_controller *controller);
 

@@ -45,7 +45,7 @@ train()
 find "$instrumented" "$optimised" -name '*.gcda' -delete
 
 # Benches use lower seeds, so they do not measure the runs that the program was trained on.
-find scenarios -name '*.lua' ! -name '_*' | sort | while read -r scenario; do
+find scenarios -name '*.lua' ! -path '*/_*' | sort | while read -r scenario; do
     train 1000 "$scenario"
 done
 for storm_seed in 1001 1002 1003 1004 1005 1006 1007 1008; do

@@ -29,6 +29,7 @@ static void free_run(struct script *script)
     json_decref(script->effects.records);
     json_decref(script->effects.armed);
     free(script->live_refusal);
+    free(script->room_error);
     rp_config_clear(&script->scratch_config);
     sim_world_spec_clear(&script->further_spec);
     sim_world_spec_clear(&script->spec);
@@ -54,8 +55,22 @@ json_t *script_arguments(const struct script_options *options)
     char seed[24];
     (void)snprintf(seed, sizeof seed, "%llu", (unsigned long long)options->seed);
     sim_arguments_add(arguments, "--seed", seed);
+    const json_t *pairs = json_object_get(options->manifests, "options");
+    for (size_t index = 0; index < json_array_size(pairs); index += 1) {
+        const json_t *pair = json_array_get(pairs, index);
+        sim_arguments_add(arguments, json_string_value(json_array_get(pair, 0)),
+                          json_string_value(json_array_get(pair, 1)));
+    }
+    /* The overrides belong to the manifests, so even a run without sets of its own needs them. */
+    json_t *overrides = json_object_get(options->manifests, "overrides");
+    for (void *at = json_object_iter(overrides); at != NULL;
+         at = json_object_iter_next(overrides, at)) {
+        add_set(arguments, json_object_iter_key(at));
+    }
     for (size_t index = 0; index < options->set_count; index += 1) {
-        add_set(arguments, options->sets[index]);
+        if (json_object_get(overrides, options->sets[index]) == NULL) {
+            add_set(arguments, options->sets[index]);
+        }
     }
     for (size_t index = 0; index < options->without_count; index += 1) {
         sim_arguments_add(arguments, "--without", sim_property_name(options->withouts[index]));
@@ -107,9 +122,12 @@ static void world_end(void *context, const char *error)
     }
 }
 
-static void begin_story(void *script)
+static void begin_story(void *context)
 {
-    if (script_steps_begin(script)) {
+    struct script *script = context;
+    if ((script->manifests == NULL ||
+         script_pcall_with(script, script_manifests_set_up, NULL, 0)) &&
+        script_steps_begin(script)) {
         script_story_begin(script);
     } else {
         script_story_fail(script);
@@ -120,6 +138,7 @@ static void drop_story(void *context)
 {
     struct script *script = context;
     script_story_drop(script);
+    script_manifests_check_room(script);
     /* The final checks stop and start nodes, which is not an effect of the scenario. */
     sim_world_result(script->world)->effects = sim_effects_list(&script->effects);
     script_attackers_end(script);
@@ -129,6 +148,7 @@ static struct script *new_run(const struct script_options *options, FILE *log, F
 {
     struct script *script = script_new(options->path, options->seed, log);
     script->text = options->text;
+    script->manifests = options->manifests;
     script->live = options->live;
     script->steps = options->lists_steps ? json_array() : NULL;
     script->push_tables = script_push_tables;
@@ -222,10 +242,13 @@ static void judge(struct script_outcome *outcome)
     result->config_json = sim_copy_text(outcome->script->config_json);
     result->release = sim_world_spec(outcome->world)->cluster.release;
     result->arguments = json_incref(outcome->arguments);
+    result->manifests = json_incref(json_object_get(outcome->script->manifests, "record"));
     sim_expect_apply(&outcome->expect, result, outcome->world, release_of);
     judge_faults(outcome->script, result);
-    if (outcome->script->live_refusal != NULL && result->verdict != SIM_VERDICT_ERROR) {
-        script_place_error(outcome->script, outcome->script->live_refusal);
+    const char *refusal = outcome->script->live_refusal != NULL ? outcome->script->live_refusal
+                                                                : outcome->script->room_error;
+    if (refusal != NULL && result->verdict != SIM_VERDICT_ERROR) {
+        script_place_error(outcome->script, refusal);
         sim_world_story_error(outcome->world, outcome->script->error);
     }
     /* An error has cut the scenario short, which explains any lack of effects. */
@@ -241,12 +264,16 @@ static void judge(struct script_outcome *outcome)
 }
 
 /* Only the run shows whether there were clients, so sim/cli/common/config_gaps.h cannot report these keys. */
-static void warn_of_unused_ingest_keys(struct sim_world *world,
-                                       const struct script_options *options)
+static void warn_of_ingest_keys(const struct script *script, const struct script_options *options)
 {
+    struct sim_world *world = script->world;
     static const char *const prefixes[] = {SCRIPT_SET_CONFIG "ingest.", SCRIPT_SET_CONFIG "wal.",
                                            SCRIPT_SET_CONFIG "auth."};
     const bool has_arc = (sim_world_result(world)->releases & ~(1U << RP_RELEASE_CURRENT)) != 0;
+    if (has_arc && world->clients != NULL && !script->has_buffer_age && script->manifests == NULL) {
+        sim_world_warn(world, "Arc's image flushes after 100 ms, but this run assumes 5 s. Use "
+                              "--manifests, or set ingest.max_buffer_age_ms.");
+    }
     struct sim_builder text = {0};
     for (size_t index = 0; index < options->set_count && !(has_arc && world->clients != NULL);
          index += 1) {
@@ -301,7 +328,7 @@ static void run_world(struct script *script, const struct script_options *option
         fail_outcome(outcome, script->error);
         return;
     }
-    warn_of_unused_ingest_keys(outcome->world, options);
+    warn_of_ingest_keys(script, options);
     outcome->is_run = true;
     outcome->result = sim_world_result(outcome->world);
     judge(outcome);

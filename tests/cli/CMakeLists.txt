@@ -14,6 +14,7 @@ set_tests_properties(cli.check_clients cli.check_delivery cli.check_fields cli.c
     cli.action cli.install cli.recipes cli.ci cli.deploy cli.api_page cli.docs_commands cli.complete cli.describe cli.config cli.lag cli.matrix
     cli.capacity cli.capacity_advice cli.capacity_limits cli.capacity_machine cli.check_load cli.reworded
     cli.lag_answer cli.check_progress cli.check_properties cli.leading_cause cli.naive_account
+    cli.manifests_templates
     PROPERTIES LABELS slow)
 # These tests start real nodes or fuzzers, and mostly wait for real time to pass.
 set_tests_properties(cli.arc_mock cli.calibrate cli.conform cli.conform_listen cli.conform_tls cli.fuzz cli.fuzz_listen
@@ -27,7 +28,8 @@ set_tests_properties(cli.bundled cli.live_verdicts cli.fuzz_command cli.fuzz_lea
 set_tests_properties(cli.live_scenarios PROPERTIES LABELS slow COST 1000)
 # These tests feed the program files and arguments, so every submission runs them under the sanitizers.
 set_tests_properties(cli.bad_input cli.decisions cli.declare
-    cli.encodings cli.import_formats cli.import_k8s cli.options cli.stored cli.values
+    cli.encodings cli.import_formats cli.import_k8s cli.manifests cli.manifests_results
+    cli.options cli.stored cli.values
     PROPERTIES LABELS input)
 # An example in the help is a live run of a minute, so this test starts first.
 set_tests_properties(cli.real_time PROPERTIES LABELS slow COST 1000)
@@ -36,8 +38,10 @@ add_test(NAME cli.docs_commands_all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_
     ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR} all)
 add_test(NAME cli.leading_cause_all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_leading_cause.sh $<TARGET_FILE:replisim>
     ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR} 1)
+add_test(NAME cli.manifests_templates_all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_manifests_templates.sh
+    $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR} all)
 set_tests_properties(cli.docs_commands_all cli.check_apply cli.check_edits cli.check_samples cli.fuzz_package
-    cli.capacity_live cli.leading_cause_all PROPERTIES LABELS long TIMEOUT 3600)
+    cli.capacity_live cli.leading_cause_all cli.manifests_templates_all PROPERTIES LABELS long TIMEOUT 3600)
 # determinism.builds compares the program that this test builds.
 set_tests_properties(cli.fuzz_package PROPERTIES FIXTURES_SETUP package)
 

@@ -7,7 +7,7 @@ set -eu
 . "$2/tests/cli/lib.sh"
 unset GITHUB_ACTIONS
 
-find "$sources/scenarios" -name '*.lua' ! -name '_*' | LC_ALL=C sort | awk "NR % ${4:-8} == 0" >paths.txt
+find "$sources/scenarios" -name '*.lua' ! -path '*/scenarios/_*' ! -name '_*' | LC_ALL=C sort | awk "NR % ${4:-8} == 0" >paths.txt
 mkdir runs
 while read -r path; do
     set -- "$path" --release arc-26.09 --set shortcuts=true

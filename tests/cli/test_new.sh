@@ -94,17 +94,18 @@ on_terminal()
     NO_COLOR=1 script -qec "'$program' $*" /dev/null </dev/null | tr -d '\r' >shown.txt
 }
 on_terminal list scenarios
-for folder in "$sources"/scenarios/*/; do
+for folder in "$sources"/scenarios/[!_]*/; do
     grep -Eq "^  $(basename "$folder") +$(find "$folder" -name '[!_]*.lua' | wc -l)  [a-zA-Z]" shown.txt ||
         fail "no count or description of $folder: $(cat shown.txt)"
 done
 [ "$(wc -l <shown.txt)" -le 40 ] || fail "the starting points and folders do not fit a screen"
 sed -n '/^local BUNDLED_FOLDERS/,/^}/s/^  \([a-z_]*\) = .*/\1/p' "$sources/sim/cli/views/scenarios.lua" >described.txt
-(cd "$sources/scenarios" && LC_ALL=C ls) | diff described.txt - || fail "the described folders are not those that exist"
+(cd "$sources/scenarios" && LC_ALL=C ls --ignore="_*") | diff described.txt - || fail "the described folders are not those that exist"
 sed -n '1,/^$/s/^  \([^ ]*\) .*/\1/p' shown.txt >points.txt
-[ "$(wc -l <points.txt)" -eq 12 ] || fail "not twelve starting points: $(cat shown.txt)"
+[ "$(wc -l <points.txt)" -eq 13 ] || fail "not thirteen starting points: $(cat shown.txt)"
 run list scenarios
 ! grep -q '^Pod rotations' out.txt || fail "a pipe gets the starting points"
+"$program" list scenarios model-k8s >>out.txt # The templates for --manifests are listed only on request.
 while read -r name; do
     grep -q "^$name " out.txt || fail "the starting point $name is not a bundled scenario"
 done <points.txt

@@ -176,6 +176,7 @@ done
 mkdir examples
 ln -s "$sources/scenarios" examples/scenarios
 ln -s "$program" examples/replisim-before
+ln -s "$sources/docs/deploy/statefulset.yaml" examples/arc.yaml
 (cd examples && "$program" run ../small.lua -q --trace here.jsonl && cp here.jsonl there.jsonl)
 for command in run list describe diff; do
     "$program" $command --help | sed -n '/^examples:/,$s/^  replisim //p' >examples.txt

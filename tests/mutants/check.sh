@@ -13,7 +13,7 @@ found=$(
             echo "$patch: does not apply to the sources any more: plant its defect anew"
     done
     awk -f "$here/check.awk" docs/reference/properties.md docs/measurements.md sim/tools/peer/conform/server.lua \
-        sim/tools/peer/catalogue.lua scenarios/*/[!_]*.lua tests/regressions/*.lua tests/mutants/properties.txt \
+        sim/tools/peer/catalogue.lua scenarios/[!_]*/[!_]*.lua tests/regressions/*.lua tests/mutants/properties.txt \
         tests/mutants/score.tsv tests/mutants/*.patch
 )
 [ -z "$found" ] || { echo "$found" && exit 1; }

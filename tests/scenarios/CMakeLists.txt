@@ -3,7 +3,7 @@ set(seeds ${CMAKE_CURRENT_SOURCE_DIR}/seeds.sh)
 # Every scenario is a test. A few seeds run by default, and the rest of twenty under the label `long`, which has its own
 # command. Scenarios that depend most on randomness get a hundred.
 file(GLOB_RECURSE found RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/scenarios/*.lua)
-list(FILTER found EXCLUDE REGEX "/_[^/]*$") # helpers of `require`
+list(FILTER found EXCLUDE REGEX "/_") # helpers of `require`, and the templates that need --manifests
 if(REPLISIM_SANITIZE)
     set(few 1)
     set(regression_seeds 1)

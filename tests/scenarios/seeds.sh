@@ -53,7 +53,7 @@ done
 if [ $# -eq 0 ]; then
     cd "$root"
     # shellcheck disable=SC2046 # no spaces in the names of our scenarios
-    set -- $(find scenarios -name '*.lua' ! -name '_*' | LC_ALL=C sort)
+    set -- $(find scenarios -name '*.lua' ! -path '*/_*' | LC_ALL=C sort)
     [ $# -gt 0 ] || fail "no scenarios in $root/scenarios"
 fi
 

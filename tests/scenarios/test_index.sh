@@ -14,7 +14,7 @@ grep -q '^| `model-rollout` |' manual.md || fail "the page has no starting point
     fail "the page does not have a row for each scenario in scenarios/reference"
 
 (cd "$sources" && "$program" list scenarios --markdown scenarios) >page.md
-count=$(find "$sources/scenarios" -name '*.lua' ! -name '_*' | wc -l)
+count=$(find "$sources/scenarios" -name '*.lua' ! -path '*/scenarios/_*' ! -name '_*' | wc -l)
 [ "$(grep -c '^| `[a-z0-9_/]*\.lua` |' page.md)" -eq "$count" ] || fail "not a row for each of $count scenarios"
 grep -q "lists $count scenarios in " page.md || fail "the page does not count $count scenarios"
 

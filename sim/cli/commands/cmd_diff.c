@@ -1,4 +1,4 @@
-#include "sim/cli/commands/commands.h"
+#include "sim/cli/commands/manifests_option.h"
 #include "sim/script/script.h"
 #include "sim/tools/search/first_difference.h"
 
@@ -8,6 +8,7 @@ static struct {
     uint64_t seed;
     const char *seed_text; /* NULL: not given */
     struct cli_sets sets;
+    struct cli_manifests manifests;
     const char *against; /* a program or a trace; NULL: this program again */
     double timeout_s;
     const char *timeout_text; /* NULL: none */
@@ -24,7 +25,7 @@ static bool is_trace(const char *path)
 static bool check_words(void)
 {
     bool is_run_asked = given.against != NULL || given.seed_text != NULL || given.sets.count > 0 ||
-                        given.timeout_text != NULL;
+                        given.timeout_text != NULL || given.manifests.paths.count > 0;
     if (given.word_count == 0) {
         return cli_refuse("give a scenario file or two traces; see replisim diff --help");
     }
@@ -38,8 +39,8 @@ static bool check_words(void)
                           given.words[1]);
     }
     if (given.word_count == 2 && is_run_asked) {
-        return cli_refuse(
-            "--seed, --set, --against and --timeout do not apply when comparing two traces");
+        return cli_refuse("--seed, --set, --manifests, --against and --timeout do not apply when "
+                          "comparing two traces");
     }
     return true;
 }
@@ -181,12 +182,11 @@ static int diff_against(void)
 {
     const struct script_options script =
         cli_script_options(&given.sets, given.words[0], given.seed);
-    const char *seed = given.seed_text == NULL ? "1" : given.seed_text;
     const bool is_program = !is_trace(given.against);
     struct sim_builder error = {0};
     bool is_broken = false;
-    FILE *trace = is_program ? search_trace_of_program(given.against, &script, seed,
-                                                       given.timeout_text, &is_broken, &error)
+    FILE *trace = is_program ? search_trace_of_program(given.against, &script, given.timeout_text,
+                                                       &is_broken, &error)
                              : search_trace_open(given.against, &error);
     const bool is_interrupted = is_program && cli_watch_is_interrupted();
     if (trace == NULL) {
@@ -208,7 +208,7 @@ static int diff_command(void)
         given.words[0] = cli_scenario_locate(given.words[0]);
     }
     if ((given.word_count == 1 && !cli_scenario_check(given.words[0])) ||
-        !cli_sets_resolve(&given.sets, given.words, 1)) {
+        !cli_manifests_resolve(&given.manifests, &given.sets, given.words, 1, NULL)) {
         return CLI_EXIT_WRONG;
     }
     cli_watch_begin(given.timeout_s);
@@ -229,6 +229,7 @@ static const struct cli_option option_rows[] = {
      .help = "compares only events, and ignores the notes between them, which may differ between "
              "versions"},
     CLI_TIME_LIMIT_OPTION(.seconds = &given.timeout_s, .text = &given.timeout_text),
+    CLI_MANIFESTS_OPTIONS(&given.manifests),
     {0},
 };
 

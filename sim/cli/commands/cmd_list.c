@@ -72,6 +72,9 @@ static bool list_scenarios_of(const char *argument, const char *view)
     if (is_word && !is_bundled) {
         are_read = read_scenarios(cli_data_path("scenarios"), rows) && are_read;
     }
+    if (is_word) {
+        are_read = read_scenarios(cli_data_path("scenarios/" CLI_TEMPLATES), rows) && are_read;
+    }
     const bool has_rows = json_array_size(rows) > 0;
     json_t *listing = json_pack("{so so so? sb sb}", "root", json_string_nocheck(root), "scenarios",
                                 rows, "word", json_string_nocheck(is_word ? argument : NULL),

@@ -128,7 +128,10 @@ static int write_files(const char *path, json_t *document)
         cli_refuse("warning: completion needs the share folder of the installation");
     }
     puts("\nNext:");
-    cli_line(stdout, "  %s", cli_run_line(path));
+    cli_line(stdout, "  %s%s", cli_run_line(path),
+             like != NULL && strstr(cli_scenario_locate(like), "/" CLI_TEMPLATES "/") != NULL
+                 ? " --manifests MANIFESTS.yaml"
+                 : "");
     return CLI_EXIT_PASS;
 }
 
@@ -160,7 +163,8 @@ static int new_scenario(void)
 static const struct cli_option option_rows[] = {
     {"--like", "SCENARIO", .text = &like, .complete = cli_complete_scenarios,
      .help = "starts from a copy of this scenario, such as model-rollout, model-replay or "
-             "model-hostile-peer"},
+             "model-hostile-peer. The templates for --manifests are model-k8s-rollout, "
+             "model-k8s-writer-crash and model-k8s-lost-volume"},
     {0},
 };
 

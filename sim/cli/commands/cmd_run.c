@@ -6,7 +6,7 @@
 #include "protocol/base/error.h"
 #include "protocol/base/quantity.h"
 #include "reports/run/report.h"
-#include "sim/cli/commands/commands.h"
+#include "sim/cli/commands/manifests_option.h"
 #include "sim/cli/commands/run_junit.h"
 #include "sim/cli/commands/trace_limits.h"
 #include "sim/cli/views/diagnosis.h"
@@ -25,6 +25,7 @@
 static struct {
     struct script_options script;
     struct cli_sets sets;
+    struct cli_manifests manifests;
     struct cli_properties withouts;    /* checkers that are off */
     const char *out, *trace, *junit;   /* NULL: not asked for */
     struct search_decisions decisions; /* of --decisions */
@@ -134,6 +135,7 @@ static struct script_options given_script(void)
     struct script_options script = given.script;
     script.sets = given.sets.list;
     script.set_count = given.sets.count;
+    script.manifests = given.sets.manifests;
     script.withouts = given.withouts.items;
     script.without_count = given.withouts.count;
     return script;
@@ -464,6 +466,9 @@ static int run_command(void)
     if (given.script.driver != NULL && given.script.is_measure_only) {
         return cli_error(CLI_MEASURE_ONLY_NOT_LIVE);
     }
+    if (given.script.driver != NULL && given.manifests.paths.count > 0) {
+        return cli_error("--manifests cannot be combined with --live");
+    }
     if (given.script.driver != NULL && given.is_determinism_checked) {
         return cli_error("--check-determinism cannot be combined with --live: real processes are "
                          "not deterministic");
@@ -479,11 +484,12 @@ static int run_command(void)
     struct run run = {.sink = NULL};
     struct sim_builder error = {0};
     int code = CLI_EXIT_WRONG;
-    bool is_ready = cli_sets_resolve(&given.sets, &given.script.path, 1) &&
-                    (given.script.decisions_path == NULL ||
-                     search_decisions_read(&given.decisions, given.script.decisions_path, &error) ||
-                     cli_fail_with(&error)) &&
-                    open_outputs(&trace, &junit);
+    bool is_ready =
+        cli_manifests_resolve(&given.manifests, &given.sets, &given.script.path, 1, NULL) &&
+        (given.script.decisions_path == NULL ||
+         search_decisions_read(&given.decisions, given.script.decisions_path, &error) ||
+         cli_fail_with(&error)) &&
+        open_outputs(&trace, &junit);
     if (is_ready && given.is_determinism_checked) {
         run.parting = search_parting_new(&error);
         is_ready = run.parting != NULL || cli_fail_with(&error);
@@ -541,6 +547,7 @@ static const struct cli_option option_rows[] = {
      .help = "recomputes the SHA-256 of every copy, and compares it with the simulator's cached "
              "value. The run is slower but otherwise identical"},
     CLI_TIME_LIMIT_OPTION(.seconds = &given.timeout_s),
+    CLI_MANIFESTS_OPTIONS(&given.manifests),
     CLI_LIVE_OPTIONS(&given.script.driver, &given.script.is_compared),
     CLI_HEADING("results:"),
     {CLI_OUT_FOLDER, .folder = &given.out,
@@ -599,6 +606,7 @@ const struct cli_command cli_run_command = {
         "  replisim run scenarios/rotation/pod_rotation.lua --seed 42 --set files=100\n"
         "  replisim run scenarios/rotation/pod_rotation.lua --out out/rotation\n"
         "  replisim run pod-rotation --trace t.json --trace-nodes reader-1 --trace-time 5s..8s\n"
+        "  replisim run model-k8s-rollout --manifests arc.yaml\n"
         "  replisim run pod-rotation --live replisim --compare\n",
     .take_word = take_scenario,
     .complete = cli_complete_scenarios,

@@ -4,7 +4,7 @@
 
 #include "reports/run/read.h"
 #include "sim/base/json_value.h"
-#include "sim/cli/commands/commands.h"
+#include "sim/cli/commands/manifests_option.h"
 #include "sim/tools/search/explain/explain.h"
 
 #define TRIES_DEFAULT 3000
@@ -14,6 +14,7 @@
 static struct {
     struct shrink_request request;
     struct cli_sets sets;
+    struct cli_manifests manifests;
     struct cli_properties withouts;
     const char *out; /* NULL: standard output */
     bool is_json, is_quiet;
@@ -31,6 +32,7 @@ static struct {
     {"--at-most", "WHAT=LIMIT", .limits = &given.sets, .help = "sets a limit; repeatable"}, \
     {"--no-loss", .flag = &given.request.is_no_loss, \
      .help = "treats a lost file as a failure"}, \
+    CLI_MANIFESTS_OPTIONS(&given.manifests), \
     CLI_HEADING("the search:"), \
     {"--property", "NAME", .take = take_property, .complete = cli_complete_properties, \
      .help = "selects the first violation of this property; default: the violation " \
@@ -127,11 +129,12 @@ static bool prepare(const char *plan)
     if (request->path == NULL) {
         return cli_refuse("no scenario given; see replisim %s --help", cli_command_name);
     }
-    if (!cli_sets_resolve(&given.sets, &request->path, 1)) {
+    if (!cli_manifests_resolve(&given.manifests, &given.sets, &request->path, 1, NULL)) {
         return false;
     }
     request->sets = given.sets.list;
     request->set_count = given.sets.count;
+    request->manifests = given.sets.manifests;
     request->withouts = given.withouts.items;
     request->without_count = given.withouts.count;
     request->jobs = request->jobs != 0 ? request->jobs : cli_default_jobs(SHRINK_JOBS_MAX);
@@ -254,7 +257,8 @@ const struct cli_command cli_shrink_command = {
         "The scenario never becomes harsher: the end of a fault, a wait, a timeout or a release is "
         "removed only if the events of the run stay the same. The result can still fail for "
         "another reason, which --passes-with rules out. A scenario that flushes files with `from` "
-        "must stay next to that folder, and cannot use that option.\n",
+        "must stay next to that folder, and cannot use that option. With --manifests, the cluster "
+        "stays as it is, and the result needs the same manifests.\n",
     .options = shrink_options,
     .epilogue = "exit codes:\n"
                 "  0  the scenario was written\n"

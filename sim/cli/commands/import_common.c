@@ -29,17 +29,18 @@ bool cli_check_release(const char *value)
            cli_take_release(value, &release);
 }
 
-static const char *advise_rendering(const char *what, const char *command)
+static const char *advise_rendering(const struct cli_inputs *inputs, const char *what,
+                                    const char *command)
 {
-    return cli_keep(
-        sim_format("is %s; render it first: %s | replisim %s -", what, command, cli_command_name));
+    return cli_keep(sim_format("is %s; render it first: %s | replisim %s %s-", what, command,
+                               cli_command_name, inputs->is_option ? "SCENARIO --manifests " : ""));
 }
 
 /* Appends the manifests of a directory as `kubectl apply -f DIRECTORY` finds them: sorted, and without empty files and
  * subdirectories. Returns NULL, or an error message. */
-static const char *list_directory(const char *directory, struct path_list *paths)
+static const char *list_directory(const char *directory, struct cli_inputs *inputs)
 {
-    struct path_list entries;
+    struct path_list entries, *paths = &inputs->paths;
     const size_t count_before = paths->count;
     bool has_subdirectory = false;
     const char *error = path_list_folder(directory, &entries) ? NULL : strerror(errno);
@@ -49,10 +50,10 @@ static const char *list_directory(const char *directory, struct path_list *paths
                                  cli_has_ending(path, ".json");
         struct stat about;
         if (strcmp(name, "Chart.yaml") == 0) {
-            error = advise_rendering("a Helm chart", "helm template NAME CHART");
+            error = advise_rendering(inputs, "a Helm chart", "helm template NAME CHART");
         } else if (strcmp(name, "kustomization.yaml") == 0 ||
                    strcmp(name, "kustomization.yml") == 0) {
-            error = advise_rendering("a kustomization", "kubectl kustomize DIRECTORY");
+            error = advise_rendering(inputs, "a kustomization", "kubectl kustomize DIRECTORY");
         } else if (is_manifest &&
                    (stat(path, &about) != 0 || (!S_ISDIR(about.st_mode) && about.st_size > 0))) {
             path_list_add(paths, path);
@@ -70,7 +71,7 @@ static const char *list_directory(const char *directory, struct path_list *paths
 }
 
 /* Returns NULL, or the reason why the file cannot be used. */
-static const char *open_file(struct import_file *file, const char *output_option,
+static const char *open_file(struct import_file *file, bool is_option, const char *output_option,
                              const char *output)
 {
     static bool is_stdin_taken;
@@ -78,7 +79,7 @@ static const char *open_file(struct import_file *file, const char *output_option
         if (is_stdin_taken) {
             return "standard input can be only one of the files";
         }
-        is_stdin_taken = true;
+        is_stdin_taken = !is_option;
         *file = (struct import_file){"standard input", stdin};
         return NULL;
     }
@@ -99,7 +100,7 @@ bool cli_inputs_open(struct cli_inputs *inputs, const struct cli_words *manifest
     for (size_t index = 0; index < manifests->count && cause == NULL; index += 1) {
         name = manifests->items[index];
         if (strcmp(name, "-") != 0 && path_is_folder(name)) {
-            cause = list_directory(name, &inputs->paths);
+            cause = list_directory(name, inputs);
         } else {
             path_list_add(&inputs->paths, name);
         }
@@ -107,7 +108,7 @@ bool cli_inputs_open(struct cli_inputs *inputs, const struct cli_words *manifest
     inputs->files = sim_calloc(inputs->paths.count + 1, sizeof *inputs->files);
     for (size_t index = 0; index < inputs->paths.count && cause == NULL; index += 1) {
         name = inputs->files[index].name = inputs->paths.items[index];
-        cause = open_file(&inputs->files[index], output_option, output);
+        cause = open_file(&inputs->files[index], inputs->is_option, output_option, output);
     }
     if (cause != NULL) {
         (void)cli_error("%s: %s", name, cause);

@@ -1,4 +1,4 @@
-/* The options and input files that `import-k8s` and `check` share. */
+/* The options and input files that `import-k8s`, `check` and --manifests share. */
 #ifndef REPLISIM_SIM_CLI_COMMANDS_IMPORT_COMMON_H
 #define REPLISIM_SIM_CLI_COMMANDS_IMPORT_COMMON_H
 
@@ -18,7 +18,7 @@ bool cli_check_role_rule(const char *value);
 bool cli_check_release(const char *value);
 
 /* clang-format off */
-#define CLI_IMPORT_OPTIONS(choice) \
+#define CLI_SELECTION_OPTIONS(choice) \
     {"--select", "NAME", .list = &(choice)->selections, \
      .help = "selects the controllers that form the cluster, by name, by a pattern such as " \
              "'arc-*', or by LABEL=VALUE; repeatable. Default: all that run Arc, or else the " \
@@ -31,13 +31,16 @@ bool cli_check_release(const char *value);
     {"--role", "NAME=ROLE", .list = &(choice)->roles, .take = cli_check_role_rule, \
      .help = "assigns the role writer, reader or compactor to a controller, a pod or a " \
              "pattern; repeatable. Default: cluster.role for Arc; for other images, a guess " \
-             "from variables, labels and names"}, \
+             "from variables, labels and names"}
+#define CLI_IMPORT_OPTIONS(choice) \
+    CLI_SELECTION_OPTIONS(choice), \
     {CLI_RELEASE, .text = &(choice)->options.release, .take = cli_check_release, \
      .complete = cli_complete_releases, \
      .help = "overrides the image tag with a release, or an Arc version such as 26.09.4"}
 /* clang-format on */
 
 struct cli_inputs {
+    bool is_option; /* They are those of --manifests, which can read standard input again. */
     struct path_list paths;
     struct import_file *files; /* owned; one for each path */
 };

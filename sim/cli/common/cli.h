@@ -56,6 +56,7 @@ void cli_print_lua(const char *source);
 
 /* ---- Options --------------------------------------------------------------------------------- */
 
+struct import_options;
 struct live_settings;
 struct rp_config;
 struct script_options;
@@ -66,6 +67,8 @@ struct cli_sets {
     size_t count, capacity;
     struct cli_set *entries;
     size_t entry_count, entry_capacity;
+    /* `variants` owns what --manifests supplies, by the sweep_key of each combination of --vary. The other is the last. */
+    json_t *manifests, *variants;
 };
 /* The functions that take a value return false after printing an error. */
 /* Takes KEY=VALUE, or each key of a TOML file. */
@@ -83,6 +86,8 @@ bool cli_sets_vary(struct cli_sets *sets, const char *key, const json_t *values)
  * `--config FILE` get the values that Arc reads, with a warning where those differ. Returns false after printing an
  * error. */
 bool cli_sets_resolve(struct cli_sets *sets, const char *const *paths, size_t path_count);
+/* Takes its place for manifests, whose import applies --config itself: adds the files and keys to `options`. */
+bool cli_sets_resolve_for_import(struct cli_sets *sets, struct import_options *options);
 /* Returns the options of a run with these sets, which they borrow. */
 struct script_options cli_script_options(const struct cli_sets *sets, const char *path,
                                          uint64_t seed);
@@ -144,6 +149,10 @@ const char *cli_format_seconds(double seconds, char text_out[32]);
 bool cli_has_terminal(void);
 
 /* ---- Scenario files -------------------------------------------------------------------------- */
+
+/* This bundled folder has the templates that need --manifests. A sweep of all scenarios skips it because of its name,
+ * but its scenarios are found by theirs. */
+#define CLI_TEMPLATES "_manifests"
 
 bool cli_is_missing(const char *path);
 /* Returns true if both paths exist and name the same file or directory. `right` may be NULL. */

@@ -83,6 +83,10 @@ static const struct library *library_at(int kind)
         library->root_length = strlen(library_root(kind)) + 1;
         library->is_bundled = cli_is_same_file(library_root(kind), cli_data_path(LIBRARY));
         (void)walk(&library->files, library_root(kind), 0, false);
+        if (library->is_bundled) {
+            (void)walk(&library->files,
+                       cli_keep(sim_format("%s/" CLI_TEMPLATES, library_root(kind))), 0, false);
+        }
         path_list_sort(&library->files, 0);
     }
     return library;

@@ -12,6 +12,7 @@
 #include "sim/base/text.h"
 #include "sim/cli/common/config_gaps.h"
 #include "sim/cli/common/options.h"
+#include "sim/tools/import/import.h"
 #include "sim/tools/node/settings.h"
 #include "sim/script/script.h"
 
@@ -46,8 +47,11 @@ static void append_setting(struct cli_sets *sets, struct cli_set set)
 struct script_options cli_script_options(const struct cli_sets *sets, const char *path,
                                          uint64_t seed)
 {
-    return (struct script_options){
-        .path = path, .sets = sets->list, .set_count = sets->count, .seed = seed};
+    return (struct script_options){.path = path,
+                                   .sets = sets->list,
+                                   .set_count = sets->count,
+                                   .manifests = sets->manifests,
+                                   .seed = seed};
 }
 
 /* ---- Files for both options ---------------------------------------------------------------------- */
@@ -406,6 +410,9 @@ bool cli_sets_resolve(struct cli_sets *sets, const char *const *paths, size_t pa
                               "it in cluster.env; run them separately",
                               set->text);
         }
+        if (override_count > 0) {
+            cli_refuse("warning: `cluster.env` overrides %s, which comes from a file", set->text);
+        }
         if (override_count > 0 || set->is_varied) {
             continue;
         }
@@ -422,6 +429,30 @@ bool cli_sets_resolve(struct cli_sets *sets, const char *const *paths, size_t pa
         }
     }
     return true;
+}
+
+bool cli_sets_resolve_for_import(struct cli_sets *sets, struct import_options *options)
+{
+    const size_t prefix_bytes = strlen(SCRIPT_SET_CONFIG);
+    struct import_config *configs = sim_calloc(sets->entry_count + 1, sizeof *configs);
+    options->configs = configs;
+    sets->count = 0;
+    for (size_t i = 0; i < sets->entry_count; i++) {
+        const struct cli_set *set = &sets->entries[i];
+        if (set->file_text != NULL) {
+            configs[options->config_count++] =
+                (struct import_config){.file = set->file_path, .text = set->file_text};
+        } else if (set->is_typed && strncmp(set->text, SCRIPT_SET_CONFIG, prefix_bytes) == 0) {
+            const char *key = set->text + prefix_bytes;
+            configs[options->config_count++] = (struct import_config){
+                .key = cli_keep(sim_copy_view(rp_view_make(key, strcspn(key, "=")))),
+                .text = strchr(key, '=') + 1};
+        }
+        if (!set->is_from_file && !set->is_varied) {
+            sets->list[sets->count++] = set->text;
+        }
+    }
+    return check_release(sets);
 }
 
 /* ---- --vary ------------------------------------------------------------------------------------ */

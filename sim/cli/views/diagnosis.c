@@ -64,7 +64,7 @@ void cli_diagnose_sweep(json_t *document, const struct sweep_drive_spec *spec)
         script.path = spec->sources[index].path;
         script.text = spec->sources[index].text;
         script.seed = seed_of(reason);
-        sweep_add_sets(&script, spec->plan->scenarios[index].sets, sets);
+        sweep_add_sets(&script, spec->plan->scenarios[index].sets, spec->variants, sets);
         if (strcmp(sim_json_get_text(reason, "end"), sweep_end_name(SWEEP_END_FAIL)) == 0) {
             json_t *found = diagnose(&script, json_object_get(reason, "example"), reason);
             json_object_set_new(reason, "diagnosis", json_pack("o?", found));

@@ -37,6 +37,7 @@ local STARTING_POINTS = {
   {
     use = "Pod rotations in CI",
     { "model-rollout", "StatefulSets are rolled under load, with a limit on lag" },
+    { "model-k8s-rollout", "the workloads of your own --manifests are rolled under load" },
     { "pod-rotation", "the writer loses its volume while a new reader joins" },
     { "kubernetes-node-pool-upgrade", "Nodes are drained in turn, under a disruption budget" },
     { "mixed-upgrade", "a rolling upgrade from one release to another" },

@@ -52,6 +52,8 @@ function verdict.remarks(out, document, print_outcome)
     out.item("essential")
     out.raw("  release      %s", remarks.release(document.remarks))
   end
+  local manifests = remarks.manifests(document.remarks)
+  if manifests then out.raw("  manifests    %s", manifests) end
 end
 
 --- Prints the warnings that `remarks` has skipped.

@@ -161,6 +161,7 @@ static const struct script_option add_options[] = {
 static int call_add(lua_State *lua)
 {
     struct sim_add_spec spec = {.role = NULL};
+    script_refuse_with_manifests(lua, "c:add", "nodes; add a pod with set:scale");
     script_read_options(lua, &spec);
     if (sim_world_node_count(script_world(lua)) >= SCRIPT_NODE_COUNT_MAX) {
         return luaL_error(lua, "c:add: more than %d nodes", (int)SCRIPT_NODE_COUNT_MAX);

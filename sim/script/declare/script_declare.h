@@ -34,6 +34,16 @@ void script_declare_cluster(lua_State *lua, int index, unsigned variant,
 /* Appends the line of the key to an error of the form "scenario.lua: network.latency: ...". */
 void script_add_key_line(struct script *script);
 
+/* ---- script_manifests.c ---- */
+
+/* Adds the manifests' keys to the section on top of the stack. Raises an error for a key that they decide. */
+void script_manifests_join(lua_State *lua, const char *section);
+/* A Lua function that gives the importer's warnings and creates the controllers. It needs --manifests. */
+int script_manifests_set_up(lua_State *lua);
+/* Sets `script->room_error` if the data does not fit the smallest volume: that of `cluster.files` before the world
+ * exists, and afterwards what the cluster holds. */
+void script_manifests_check_room(struct script *script);
+
 /* ---- script_params.c. These functions raise errors. ---- */
 
 /* Pushes the parameters, which are the defaults with the sets applied, and keeps the other sets. Returns the parameters

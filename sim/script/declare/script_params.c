@@ -4,6 +4,7 @@
 
 #include "protocol/base/quantity.h"
 #include "protocol/release_version.h"
+#include "sim/base/lua/host.h"
 #include "sim/base/printable.h"
 #include "sim/script/declare/script_declare.h"
 
@@ -119,7 +120,8 @@ char *script_push_params(lua_State *lua, int defaults, const char *const *sets, 
         lua_rawseti(lua, -2, (lua_Integer)index + 1);
     }
     lua_pushboolean(lua, script->uses_operations);
-    script_call_helper(lua, &settings, "apply", 3, 2);
+    sim_lua_push_json(lua, json_object_get(script->manifests, "overrides"));
+    script_call_helper(lua, &settings, "apply", 4, 2);
     lua_insert(lua, -2);
     lua_setfield(lua, LUA_REGISTRYINDEX, SCRIPT_SETTINGS_KEY);
     script->release = script_push_setting(lua, "release") ? lua_tostring(lua, -1) : NULL;

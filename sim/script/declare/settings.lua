@@ -130,21 +130,25 @@ end
 ---@param params table<string, any>
 ---@param sets string[]
 ---@param uses_operations boolean the scenario has loaded replisim.operations
+---@param overrides table<string, true>|false the sets that the import of the manifests has applied; they are only shown
 ---@return script.Settings, table<string, any>
-function settings.apply(params, sets, uses_operations)
-  local kept, kinds = {}, {}
+function settings.apply(params, sets, uses_operations, overrides)
+  local kept, imported, kinds = {}, {}, {}
   for key, kind in pairs(uses_operations and OPERATION_PARAMETERS or {}) do
     kinds[key] = type(params[key]) == "number" and kind or nil
   end
   for _, set in ipairs(sets) do
+    local target = overrides and overrides[set] and imported or kept
     if find(set, "^%-%-config ") then
-      add_config(kept, set)
+      add_config(target, set)
     elseif not find(set, "^%-%-at%-most ") then
-      add_set(kept, params, kinds, set)
+      add_set(target, params, kinds, set)
     end
   end
-  local shown = native.merged(params, kept.sections)
-  for key, text in pairs(kept.config or {}) do shown["config." .. key] = tonumber(text) or text end
+  local shown = native.merged(params, native.merged(kept.sections, imported.sections))
+  for key, text in pairs(kept.config or imported.config or {}) do
+    shown["config." .. key] = tonumber(text) or text
+  end
   return kept, shown
 end
 

@@ -150,6 +150,7 @@ static const char *find_difference(lua_State *lua, const struct sim_pod_template
 static int call_create_controller(lua_State *lua)
 {
     const char *call = script_call_name(lua);
+    script_refuse_with_manifests(lua, call, "controllers; get one with c:controller");
     const bool is_set = (script_running_call(lua)->variant & SCRIPT_STATEFULSET) != 0;
     const enum sim_controller_kind kind = is_set ? SIM_STATEFULSET : SIM_DEPLOYMENT;
     struct script_kubernetes_options options = {.spec = sim_controller_defaults(kind)};
@@ -193,9 +194,72 @@ static int call_create_controller(lua_State *lua)
     return push_controller(lua, controller);
 }
 
-static int call_controller(lua_State *lua)
+/* ---- Finding controllers ---------------------------------------------------------------------- */
+
+static const struct script_option role_options[] = {
+    {"role", SCRIPT_WORD, .is_manual = true, .words = ROLES,
+     .summary = "selects the controllers that have pods of this role"},
+    {0},
+};
+
+static struct sim_kubernetes *require_controllers(lua_State *lua)
 {
     struct sim_kubernetes *kube = sim_kubernetes_get_or_create(script_world(lua));
+    if (sim_controller_next(kube, NULL) == NULL) {
+        luaL_error(lua, "%s: the cluster has no controller; " SCRIPT_CONTROLLER_ADVICE,
+                   script_call_name(lua));
+    }
+    return kube;
+}
+
+/* Pushes a list of the controllers that the options at index 2 select. Returns their role, or NULL. */
+static const char *push_controllers(lua_State *lua)
+{
+    struct sim_kubernetes *kube = require_controllers(lua);
+    const char *what = lua_pushfstring(lua, "%s.role:", script_call_name(lua)), *role = NULL;
+    if (script_get(lua, 2, "role")) {
+        role = ROLES[script_take_word(lua, -1, what, ROLES)];
+    }
+    lua_newtable(lua);
+    for (struct sim_controller *each = NULL; (each = sim_controller_next(kube, each)) != NULL;) {
+        script_spend(lua, sim_controller_spec(each)->replicas + 1);
+        if (role == NULL || sim_controller_has_role(each, role)) {
+            (void)push_controller(lua, each);
+            lua_rawseti(lua, -2, (lua_Integer)lua_rawlen(lua, -2) + 1);
+        }
+    }
+    return role;
+}
+
+static int call_controllers(lua_State *lua)
+{
+    (void)script_open_options(lua, NULL);
+    (void)push_controllers(lua);
+    return 1;
+}
+
+static int find_controller_by_role(lua_State *lua)
+{
+    script_check_keys(lua, 2, "c:controller", SCRIPT_WORDS("role"));
+    const char *role = push_controllers(lua);
+    const int count = (int)lua_rawlen(lua, -1);
+    if (role == NULL) {
+        return luaL_error(lua, "c:controller: give a name, or a role as in { role = \"reader\" }");
+    }
+    if (count != 1) {
+        return luaL_error(lua, "c:controller: %d controllers have the role %s%s", count, role,
+                          count == 0 ? "" : "; give a name, or list them with c:controllers");
+    }
+    (void)lua_rawgeti(lua, -1, 1);
+    return 1;
+}
+
+static int call_controller(lua_State *lua)
+{
+    if (lua_istable(lua, 2)) {
+        return find_controller_by_role(lua);
+    }
+    struct sim_kubernetes *kube = require_controllers(lua);
     const char *name = script_take_text(lua, 2, "c:controller");
     struct sim_controller *controller = sim_controller_find(kube, name);
     if (controller != NULL) {
@@ -338,7 +402,10 @@ static int call_status(lua_State *lua)
     struct sim_controller *controller = script_self(lua);
     struct sim_controller_status status = sim_controller_status(controller);
     script_spend(lua, status.replicas);
-    lua_createtable(lua, 0, 8);
+    const struct sim_controller_spec *spec = sim_controller_spec(controller);
+    lua_createtable(lua, 0, 9);
+    script_set_flag(lua, "held",
+                    spec->kind == SIM_STATEFULSET && (!spec->is_rolling || spec->partition > 0));
     script_set_integer(lua, "replicas", status.replicas);
     script_set_integer(lua, "readyReplicas", status.ready_count);
     script_set_integer(lua, "availableReplicas", status.available_count);
@@ -380,8 +447,15 @@ const struct script_call script_controller_calls[] = {
                 "Creates a Deployment that adopts running nodes.",
                 FIELDS(SCRIPT_DEPLOYMENT | SCRIPT_CREATES), .result = "replisim.Controller",
                 .details = "Each new pod is a new node."),
-    SCRIPT_CALL("c:controller", call_controller, LOOK, READS, "Returns a controller by its name.",
-                SCRIPT_PARAMETERS({"name", SCRIPT_TEXT}), .result = "replisim.Controller"),
+    SCRIPT_CALL("c:controller", call_controller, LOOK, READS,
+                "Returns a controller by its name, or by its role.",
+                SCRIPT_PARAMETERS({"which", SCRIPT_ANY}), .result = "replisim.Controller",
+                .details = "Write `c:controller(\"arc-reader\")` or `c:controller{ role = "
+                           "\"reader\" }`. It is an error unless exactly one matches."),
+    SCRIPT_CALL("c:controllers", call_controllers, LOOK, READS, "Lists the controllers.",
+                .options = role_options, .result = "replisim.Controller[]",
+                .details = "It is an error if the cluster has none at all. Those of `--manifests` "
+                           "are in the order of their names."),
     SCRIPT_CALL("set:rollout", call_rollout, FAULT, READS,
                 "Sets fields and rolls out a new revision.", .effect = SCRIPT_LASTS,
                 FIELDS(BOTH_KINDS | SCRIPT_WAITS),
@@ -403,11 +477,13 @@ const struct script_call script_controller_calls[] = {
                 SCRIPT_PARAMETERS({"ordinal", SCRIPT_COUNT}), .result = "replisim.Node?"),
     SCRIPT_CALL("set:pods", call_pods, LOOK, READS, "Lists the nodes of all pods.",
                 .result = "replisim.Node[]"),
-    SCRIPT_CALL("set:status", call_status, LOOK, READS, "Returns the status of the controller.",
-                .result =
-                    "{ replicas: integer, readyReplicas: integer, availableReplicas: integer, "
-                    "updatedReplicas: integer, terminatingReplicas: integer, disruptionsAllowed: "
-                    "integer, complete: boolean, progressDeadlineExceeded: boolean }"),
+    SCRIPT_CALL(
+        "set:status", call_status, LOOK, READS, "Returns the status of the controller.",
+        .result = "{ replicas: integer, readyReplicas: integer, availableReplicas: integer, "
+                  "updatedReplicas: integer, terminatingReplicas: integer, disruptionsAllowed: "
+                  "integer, complete: boolean, progressDeadlineExceeded: boolean, held: boolean }",
+        .details = "`held` is true if OnDelete or a partition keeps a rollout from "
+                   "replacing every pod."),
     SCRIPT_CALL("set:events", call_events, LOOK, READS, "Lists the Kubernetes events of the pods.",
                 .result = "{ time: number, reason: string, pod: string, message: string, node: "
                           "replisim.Node? }[]"),

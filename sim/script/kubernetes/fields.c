@@ -380,7 +380,8 @@ const struct script_option script_controller_options[] = {
      .read = read_template_release},
     {"config", SCRIPT_CONFIG, TEMPLATE(config),
      .summary = "in new pods, overrides the cluster's keys and replaces those of earlier "
-                "revisions. Adopted nodes keep those of `cluster.config` and `cluster.configs`"},
+                "revisions; with `--manifests`, the other keys stay. Adopted nodes keep those of "
+                "`cluster.config` and `cluster.configs`"},
     {"crash_after", SCRIPT_DURATION, TEMPLATE(crash_after_ns), .read = read_crash_after,
      .may_be_false = true,
      .summary = "a broken image: the process dies this long after each start"},

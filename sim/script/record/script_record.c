@@ -146,7 +146,8 @@ static const char *push_call_text(lua_State *lua, enum script_call_kind kind)
     const struct script_binding *binding = lua_touserdata(lua, lua_upvalueindex(1));
     const int count = lua_gettop(lua);
     const bool is_polled = script_of(lua)->is_condition && kind != SCRIPT_CALL_LOOK;
-    if (is_polled || script_to_handle(lua, 1, binding->object) == NULL) {
+    if (is_polled || script_of(lua)->is_setting_up ||
+        script_to_handle(lua, 1, binding->object) == NULL) {
         return lua_pushstring(lua, NULL);
     }
     lua_newtable(lua);

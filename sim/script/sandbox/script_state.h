@@ -53,9 +53,12 @@ struct script {
     struct sim_world_spec further_spec; /* owned; of the latest c:cluster */
     lua_Integer named_count;            /* tables and functions that `tostring` has numbered */
     bool has_hinted_at_identity;
-    bool uses_operations;       /* the module replisim.operations has been loaded */
-    struct sim_world *world;    /* borrowed: the scenario's own cluster; NULL until the run */
-    struct script_story *story; /* owned; NULL until the run */
+    bool has_buffer_age; /* the declaration or the command line sets ingest.max_buffer_age_ms */
+    struct json_t *manifests; /* borrowed; see struct script_options */
+    bool is_setting_up;       /* the running calls are those of the manifests, not the scenario's */
+    bool uses_operations;     /* the module replisim.operations has been loaded */
+    struct sim_world *world;  /* borrowed: the scenario's own cluster; NULL until the run */
+    struct script_story *story;        /* owned; NULL until the run */
     struct script_attacker *attackers; /* in Lua's memory; newest first */
     struct script_record *record;      /* owned; NULL: the run is not recorded */
     uint64_t task_number;              /* of the running coroutine; 0 for the `run` function */
@@ -65,8 +68,9 @@ struct script {
     bool is_fault_injected; /* that fault has struck */
     bool has_late_error;    /* `error` was raised after that */
     const struct script_live
-        *live;               /* borrowed; NULL unless the run is live, or rehearses a live run */
-    char *live_refusal;      /* owned; the first refusal, which pcall may have caught */
+        *live;          /* borrowed; NULL unless the run is live, or rehearses a live run */
+    char *live_refusal; /* owned; the first refusal, which pcall may have caught */
+    char *room_error;   /* owned; why the data has outgrown a volume of the manifests, or NULL */
     rp_time_ns refreshed_ns; /* when the reports of real processes were last refreshed */
     struct json_t *steps;    /* owned; NULL unless the steps are listed */
     struct sim_effects effects;

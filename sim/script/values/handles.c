@@ -172,6 +172,20 @@ static bool push_node_field(lua_State *lua, const struct sim_pod *pod, const cha
     return strcmp(key, "release") == 0;
 }
 
+bool script_has_manifests(lua_State *lua)
+{
+    const struct script *script = script_of(lua);
+    return script->manifests != NULL && !script->is_setting_up &&
+           script_world(lua) == script->world;
+}
+
+void script_refuse_with_manifests(lua_State *lua, const char *what, const char *subject)
+{
+    if (script_has_manifests(lua)) {
+        luaL_error(lua, "%s: the manifests supply the %s", what, subject);
+    }
+}
+
 bool script_push_field(lua_State *lua)
 {
     const struct script_handle *node = script_to_handle(lua, 1, SCRIPT_OBJECT_NODE);

@@ -27,6 +27,9 @@ extern const struct script_object_names script_objects[SCRIPT_OBJECT_COUNT];
 
 #define SCRIPT_OBJECT_MARK 1 /* This key is set in the metatables of objects, and in no others. */
 
+/* Ends an error about a missing controller. */
+#define SCRIPT_CONTROLLER_ADVICE "run with --manifests FILE, or create one with c:statefulset"
+
 struct script_handle {
     enum script_object object;
     struct sim_world *world; /* NULL stands for the scenario's own cluster. */
@@ -43,6 +46,10 @@ struct sim_pod *script_self_node(lua_State *lua);
 const char *script_self_name(lua_State *lua);
 /* Returns the cluster that the Lua `self` belongs to, or else the scenario's main cluster. */
 struct sim_world *script_world(lua_State *lua);
+/* Returns true if that cluster comes from --manifests, and the running call is one of the scenario. */
+bool script_has_manifests(lua_State *lua);
+/* Raises "WHAT: the manifests supply the SUBJECT" if script_has_manifests. */
+void script_refuse_with_manifests(lua_State *lua, const char *what, const char *subject);
 
 /* Pushes a new object of `size_bytes`, which is zero beyond its handle. */
 void *script_push_object(lua_State *lua, struct script_handle handle, size_t size_bytes);

@@ -1,4 +1,5 @@
 /* Reads configuration keys from `config` tables and from --config on the command line. */
+#include "sim/kubernetes/kubernetes.h"
 #include "sim/script/values/handles.h"
 
 /* ---- One key ----------------------------------------------------------------------------------- */
@@ -67,6 +68,8 @@ static void set_config_key(lua_State *lua, int key, const char *prefix, struct r
         luaL_error(lua, "%s%s: cannot be set: %s", prefix, text, refusal);
     }
     int error = rp_config_set(config, name, &value, note);
+    script_of(lua)->has_buffer_age |=
+        script_of(lua)->world == NULL && rp_view_is(name, "ingest.max_buffer_age_ms");
     if (error == RP_ERR_NOT_FOUND) {
         raise_unknown_config_key(lua, prefix, lua_tostring(lua, key));
     } else if (error != 0) {
@@ -97,6 +100,13 @@ const struct rp_config *script_take_scratch_config(lua_State *lua, const char *w
     struct script *script = script_of(lua);
     rp_config_clear(&script->scratch_config);
     const struct rp_config *base = &sim_world_spec(script_world(lua))->cluster.config;
+    const struct script_handle *set = script_to_handle(lua, 1, SCRIPT_OBJECT_CONTROLLER);
+    if (set == NULL) {
+        script_refuse_with_manifests(lua, what, "settings; change them with set:rollout");
+    } else if (script_has_manifests(lua)) { /* The workload keeps its other settings. */
+        const struct rp_config *own = sim_controller_spec(set->subject)->template.config;
+        base = own != NULL ? own : base;
+    }
     sim_must_succeed(rp_config_copy(base, &script->scratch_config));
     script_take_config(lua, -1, what, &script->scratch_config);
     return &script->scratch_config;

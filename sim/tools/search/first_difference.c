@@ -8,6 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "sim/base/arguments.h"
 #include "sim/base/builder.h"
 #include "sim/base/failure.h"
 #include "sim/base/memory.h"
@@ -88,28 +89,6 @@ FILE *search_trace_open(const char *path, struct sim_builder *error_out)
     return NULL;
 }
 
-/* Returns the arguments of `PROGRAM run`, as an array that the caller frees. */
-static const char **arguments_of(const char *program, const struct script_options *options,
-                                 const char *seed, const char *timeout, const char *trace)
-{
-    const char *const first[] = {program, "run", options->path, "--seed", seed};
-    const char *const last[] = {"--timeout", timeout, "--quiet", "--trace", trace, NULL};
-    const char **words =
-        sim_calloc(1, sizeof first + 2 * options->set_count * sizeof *words + sizeof last);
-    size_t count = sizeof first / sizeof first[0];
-    memcpy((void *)words, (const void *)first, sizeof first);
-    for (size_t i = 0; i < options->set_count; i++) {
-        const size_t length = strlen(SCRIPT_SET_CONFIG);
-        const bool is_config = strncmp(options->sets[i], SCRIPT_SET_CONFIG, length) == 0;
-        words[count++] = is_config ? "--config" : "--set";
-        words[count++] = options->sets[i] + (is_config ? length : 0);
-    }
-    for (size_t i = timeout != NULL ? 0 : 2; last[i] != NULL; i++) {
-        words[count++] = last[i];
-    }
-    return words;
-}
-
 /* Explains why a program that ended with this wait status wrote no trace. `errors` is its standard error. */
 static void explain_no_trace(const char *program, const char *scenario, int status, int errors,
                              struct sim_builder *error_out)
@@ -128,7 +107,7 @@ static void explain_no_trace(const char *program, const char *scenario, int stat
 }
 
 FILE *search_trace_of_program(const char *program, const struct script_options *options,
-                              const char *seed, const char *timeout, bool *is_broken_out,
+                              const char *timeout, bool *is_broken_out,
                               struct sim_builder *error_out)
 {
     char folder[PATH_MAX], path[PATH_MAX + 16];
@@ -142,7 +121,13 @@ FILE *search_trace_of_program(const char *program, const struct script_options *
     (void)snprintf(path, sizeof path, "%s/errors", folder);
     const int errors = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
     (void)snprintf(path, sizeof path, "%s/run.jsonl", folder);
-    const char **arguments = arguments_of(program, options, seed, timeout, path);
+    json_t *run = script_arguments(options);
+    if (timeout != NULL) {
+        sim_arguments_add(run, "--timeout", timeout);
+    }
+    sim_arguments_add(run, "--quiet", NULL);
+    sim_arguments_add(run, "--trace", path);
+    const char **arguments = sim_arguments_words(program, run);
     const struct process_spec spec = {.arguments = arguments,
                                       .output = PROCESS_DISCARD,
                                       .errors = errors,
@@ -160,6 +145,7 @@ FILE *search_trace_of_program(const char *program, const struct script_options *
         close(errors);
     }
     free((void *)arguments);
+    json_decref(run);
     process_temporary_remove(folder); /* An open trace stays readable. */
     return trace;
 }

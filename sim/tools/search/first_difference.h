@@ -25,10 +25,10 @@ void search_parting_free(struct search_parting *parting); /* NULL is fine */
 
 /* Opens a trace in lines. Returns NULL on an error. */
 FILE *search_trace_open(const char *path, struct sim_builder *error_out);
-/* Runs the scenario with another build of this program, and returns its trace. The seed and the timeout are passed as
- * the user wrote them; the timeout may be NULL. Returns NULL on an error, and sets `is_broken_out` if the system caused it. */
+/* Runs the scenario with another build of this program, and returns its trace. The timeout is passed as the user wrote
+ * it, and may be NULL. Returns NULL on an error, and sets `is_broken_out` if the system caused it. */
 FILE *search_trace_of_program(const char *program, const struct script_options *options,
-                              const char *seed, const char *timeout, bool *is_broken_out,
+                              const char *timeout, bool *is_broken_out,
                               struct sim_builder *error_out);
 
 /* Call these at the beginning and at the end of a run. The run is recorded if the first side is still missing.

@@ -38,8 +38,9 @@ static bool is_replisim_subcommand(const json_t *arguments, const char *command)
  * database. */
 static bool is_safe_run_command(const json_t *arguments)
 {
-    static const char *const known[] = {"--seed",    "--set",       "--config",
-                                        "--without", "--decisions", "--at-most"};
+    static const char *const known[] = {"--seed",      "--set",       "--config",    "--without",
+                                        "--decisions", "--at-most",   "--manifests", "--select",
+                                        "--namespace", "--container", "--role"};
     const json_t *options = json_object_get(arguments, "options");
     bool is_safe =
         is_replisim_subcommand(arguments, "run") && report_text(arguments, "path", "")[0] != '-';
@@ -49,6 +50,12 @@ static bool is_safe_run_command(const json_t *arguments)
         is_safe = sim_arguments_is_flag(name);
         for (size_t i = 0; i < sizeof known / sizeof known[0]; i++) {
             is_safe = is_safe || (strcmp(name, known[i]) == 0 && json_array_size(option) == 2);
+        }
+        /* A sweep keeps piped manifests in a file. Any other standard input could block. */
+        struct stat input;
+        if (is_safe && strcmp(name, "--manifests") == 0 &&
+            strcmp(json_string_value(json_array_get(option, 1)), "-") == 0) {
+            is_safe = fstat(STDIN_FILENO, &input) == 0 && S_ISREG(input.st_mode);
         }
     }
     return is_safe;
@@ -96,18 +103,14 @@ static int rerun_in_worker(void *context, void *pointer, int result_file)
     }
     sim_arguments_add(job->arguments, "--quiet", NULL);
     sim_arguments_add(job->arguments, "--out", job->folder);
-    const json_t *options = json_object_get(job->arguments, "options");
-    SIM_ARRAY(char *) words = {0};
-    *SIM_APPEND(words) = sim_copy_text("run");
-    *SIM_APPEND(words) = sim_copy_text(path);
-    for (size_t at = 0; at < json_array_size(options); at++) {
-        const json_t *option = json_array_get(options, at);
-        for (size_t i = 0; i < json_array_size(option); i++) {
-            *SIM_APPEND(words) = sim_copy_text(json_string_value(json_array_get(option, i)));
-        }
+    const char **words = sim_arguments_words("replisim", job->arguments);
+    SIM_ARRAY(char *) copies = {0};
+    for (size_t at = 1; words[at] != NULL; at++) {
+        *SIM_APPEND(copies) = sim_copy_text(words[at]);
     }
-    *SIM_APPEND(words) = NULL;
-    return reruns->run((int)words.count - 1, words.items); /* argv is freed by the worker's exit. */
+    *SIM_APPEND(copies) = NULL;
+    free((void *)words);
+    return reruns->run((int)copies.count - 1, copies.items); /* The worker's exit frees argv. */
 }
 
 /* Returns the members of a result that its timeline shows. */

@@ -17,6 +17,11 @@ local function add_kubernetes_rows(row)
     c:statefulset{ name = "other" }
     return c:controller(with and "other" or "set").name
   end)
+  row("c:controllers", 1, 2, function(c, with)
+    readers(c)
+    c:statefulset{ name = "other" }
+    return #c:controllers{ role = with and "reader" or nil }
+  end)
   row("c:machine", "machine-2", "machine-1", function(c, with)
     return c:machine(readers(c):pod(with and 1 or 0)).name
   end)

@@ -47,6 +47,7 @@
 ---@field passes_with? string the value of --passes-with
 ---@field is_faults_only boolean
 ---@field is_no_loss boolean
+---@field has_manifests boolean the nodes come from --manifests
 ---@field timeout_s number see struct shrink_request, as for the next two
 ---@field budget_s number
 ---@field cpu_max_s number

@@ -239,7 +239,9 @@ end
 function search.run(request, trials)
   local record, state = recording.read(request.record), setmetatable({ trials = trials }, Search)
   set_name_about_and_expect(record.sections, request.failure, request.first)
-  record.sections.cluster = nodes.with_reader_count(record.sections.cluster)
+  if not request.has_manifests then
+    record.sections.cluster = nodes.with_reader_count(record.sections.cluster)
+  end
   trials.fault_count = record.fault_count
   trials:show("rewriting the run as a list of calls")
   local starts = initial_candidates(request, record)

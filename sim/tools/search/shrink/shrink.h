@@ -25,6 +25,7 @@ struct shrink_request {
     const char *property; /* whose first violation it is about; NULL: the earliest of the run */
     const char *const *sets;
     size_t set_count;
+    json_t *manifests;                 /* of every run, as in struct script_options; may be NULL */
     const enum sim_property *withouts; /* properties that no run checks */
     size_t without_count;
     bool is_no_loss;         /* as `run --no-loss` */

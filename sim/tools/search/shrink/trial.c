@@ -201,6 +201,7 @@ static void run_text(const struct shrink_request *request, struct script_options
     options.path = request->path;
     options.seed = request->seed;
     options.sets = sets;
+    options.manifests = request->manifests;
     options.withouts = request->withouts;
     options.without_count = request->without_count;
     options.is_no_loss = has_limits && request->is_no_loss;

@@ -5,6 +5,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "sim/base/arguments.h"
 #include "sim/base/builder.h"
 #include "sim/base/json_value.h"
 #include "sim/base/memory.h"
@@ -29,26 +30,6 @@ static json_t *take_result(FILE *output)
     return result;
 }
 
-/* Returns the words of `PROGRAM run --json` with these arguments, and a final NULL. The caller frees the array. */
-static const char **run_words(const char *program, const json_t *arguments)
-{
-    const json_t *options = json_object_get(arguments, "options");
-    const char **words = (const char **)sim_calloc(2 * json_array_size(options) + 6, sizeof *words);
-    size_t count = 0;
-    words[count++] = program;
-    words[count++] = "run";
-    words[count++] = "--json";
-    for (size_t row = 0; row < json_array_size(options); row += 1) {
-        const json_t *option = json_array_get(options, row);
-        for (size_t part = 0; part < json_array_size(option); part += 1) {
-            words[count++] = json_string_value(json_array_get(option, part));
-        }
-    }
-    words[count++] = "--";
-    words[count] = sim_json_get_text(arguments, "path");
-    return words;
-}
-
 bool shrink_fails_alone(const struct shrink_request *request, const char *path,
                         const json_t *failure)
 {
@@ -57,7 +38,8 @@ bool shrink_fails_alone(const struct shrink_request *request, const char *path,
         return false;
     }
     json_t *given = shrink_arguments(request, path);
-    const char **words = run_words("replisim", given);
+    sim_arguments_add(given, "--json", NULL);
+    const char **words = sim_arguments_words("replisim", given);
     char *program = process_own_program();
     int status = process_run(&(struct process_spec){.program = program,
                                                     .arguments = words,
@@ -119,9 +101,12 @@ char *shrink_run_other_program(const struct shrink_system *system, const char *t
         return sim_copy_text("its result cannot be written to a temporary file");
     }
     json_t *given = shrink_arguments(system->request, path);
-    const char **words = run_words(system->request->passes_with, given);
+    sim_arguments_add(given, "--json", NULL);
+    const char **words = sim_arguments_words(system->request->passes_with, given);
+    /* The manifests may be on standard input. */
+    const int input = system->request->manifests != NULL ? PROCESS_INHERIT : PROCESS_DISCARD;
     const int status = process_run(&(struct process_spec){.arguments = words,
-                                                          .input = PROCESS_DISCARD,
+                                                          .input = input,
                                                           .output = fileno(output),
                                                           .errors = PROCESS_DISCARD,
                                                           .dies_with_parent = true});

@@ -52,7 +52,8 @@ static size_t sets_per_task(const struct sweep_drive_spec *spec)
     return spec->script.set_count + SWEEP_VARIED_MAX;
 }
 
-void sweep_add_sets(struct script_options *options, const json_t *own, const char **room)
+void sweep_add_sets(struct script_options *options, const json_t *own, const json_t *variants,
+                    const char **room)
 {
     RP_ASSERT(json_array_size(own) <= SWEEP_VARIED_MAX);
     for (size_t index = 0; index < options->set_count; index++) {
@@ -62,6 +63,10 @@ void sweep_add_sets(struct script_options *options, const json_t *own, const cha
         room[options->set_count++] = json_string_value(json_array_get(own, index));
     }
     options->sets = room;
+    char *key = sweep_key("", own);
+    json_t *manifests = json_object_get(variants, key);
+    options->manifests = manifests != NULL ? manifests : options->manifests;
+    free(key);
 }
 
 static void start_next(struct drive *drive)
@@ -87,7 +92,7 @@ static void start_next(struct drive *drive)
     task->script.path = spec->sources[item.scenario].path;
     task->script.text = spec->sources[item.scenario].text;
     task->script.seed = item.seed;
-    sweep_add_sets(&task->script, item.sets,
+    sweep_add_sets(&task->script, item.sets, spec->variants,
                    drive->sets + (size_t)(task - drive->tasks) * sets_per_task(spec));
     drive->has_next = false;
     if (process_pool_start(drive->pool, task, drive->note) != 0) {

@@ -32,6 +32,7 @@ struct sweep_drive_spec {
     const struct sweep_plan *plan;
     const struct sweep_source *sources; /* by scenario */
     struct script_options script;       /* sets and withouts of every run */
+    const json_t *variants;             /* see sweep_add_sets; may be NULL */
     uint32_t jobs;
     double timeout_s;              /* real time of a run; 0: no limit */
     double budget_s;               /* real time of all; INFINITY: no limit; 0: nothing is run */
@@ -46,8 +47,10 @@ struct sweep_drive_spec {
     void (*tick)(const struct sweep_state *state);           /* ten times a second or so */
 };
 
-/* Appends a run's own sets to those of `options`. The new list is `room`, which must hold SWEEP_VARIED_MAX more. */
-void sweep_add_sets(struct script_options *options, const json_t *own, const char **room);
+/* Appends a run's own sets to those of `options`. The new list is `room`, which must hold SWEEP_VARIED_MAX more. If
+ * `variants` has the sweep_key of these sets, with the path "", the run gets that member as its manifests. */
+void sweep_add_sets(struct script_options *options, const json_t *own, const json_t *variants,
+                    const char **room);
 
 /* A worker that is on its way when the sitting is stopped is killed: its run was not reached. After
  * SWEEP_STOP_BROKEN the note tells why, and what was gathered until then is kept. */

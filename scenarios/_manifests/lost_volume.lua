@@ -1,0 +1,25 @@
+-- replisim run model-k8s-lost-volume --manifests arc.yaml
+---@type replisim.Scenario
+return {
+  name = "model-k8s-lost-volume",
+  about = "Under load, a reader returns with an empty volume, and must fetch all files again.",
+  -- Set your own data and load here. A write has `bytes`, and the reader gets `timeout` to refill.
+  params = { files = 100, file_size = "20MiB", rate = "5/s", bytes = "64KiB", timeout = "10m" },
+  cluster = function(p) return { files = { count = p.files, bytes = p.file_size } } end,
+  closing = "short",
+  limit = "24h",
+
+  run = function(c)
+    c:controllers() -- This is an error without --manifests.
+    local readers = c:nodes{ role = "reader" }
+    assert(#readers > 0, "this scenario does not apply: the manifests have no reader")
+    c:clients{ rate = c.params.rate, bytes = c.params.bytes }
+    c:sleep("15s..20s")
+    -- Successive seeds take the readers in turn.
+    local reader = readers[c.seed % #readers + 1]
+      :replace{ identity = "stable", volume = "lost", start_delay = "5s..10s" }
+    c:sleep("1m")
+    c:wait(function() return reader:holds_all() end, c.params.timeout, "the reader has all files")
+    c:sleep("30s")
+  end,
+}

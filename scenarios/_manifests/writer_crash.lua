@@ -1,0 +1,26 @@
+-- replisim run model-k8s-writer-crash --manifests arc.yaml
+---@type replisim.Scenario
+return {
+  name = "model-k8s-writer-crash",
+  about = "Under load, a writer's process crashes, and later its Node loses power for a minute.",
+  -- Set your own data and load here. A write has `bytes`, and the pods get `timeout` to return.
+  params = { files = 100, file_size = "20MiB", rate = "5/s", bytes = "64KiB", timeout = "10m" },
+  cluster = function(p) return { files = { count = p.files, bytes = p.file_size } } end,
+  closing = "short",
+  limit = "24h",
+
+  run = function(c)
+    local function recover(duration)
+      c:sleep(duration)
+      for _, set in ipairs(c:controllers()) do set:wait(c.params.timeout) end
+    end
+    local writer = c:node("writer-1") -- The first writer begins as the leader and the primary.
+    c:clients{ rate = c.params.rate, bytes = c.params.bytes }
+    c:sleep("15s..20s")
+    writer:kill{ host = false }
+    recover("40s..50s")
+    c:machine(writer):power_off{ for_ = "1m" }
+    recover("90s")
+    c:sleep("30s")
+  end,
+}

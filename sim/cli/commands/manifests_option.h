@@ -1,0 +1,28 @@
+/* The option --manifests of the commands that run scenarios, and the options that select its workloads. */
+#ifndef REPLISIM_SIM_CLI_COMMANDS_MANIFESTS_OPTION_H
+#define REPLISIM_SIM_CLI_COMMANDS_MANIFESTS_OPTION_H
+
+#include "sim/cli/commands/import_common.h"
+
+struct cli_manifests {
+    struct cli_words paths;
+    struct cli_import_choice choice;
+    uint64_t digest; /* of what is simulated, in all combinations of --vary */
+};
+
+/* clang-format off */
+#define CLI_MANIFESTS_OPTIONS(manifests) \
+    CLI_HEADING("your Kubernetes manifests (docs/running.md):"), \
+    {"--manifests", "FILE", .list = &(manifests)->paths, .complete = cli_complete_files, \
+     .help = "takes the nodes, release, settings and controllers from this YAML or JSON file, " \
+             "folder, or - for standard input; repeatable. The scenario then declares none of " \
+             "them. --release, --config KEY=VALUE and --set cluster.readers=N override them"}, \
+    CLI_SELECTION_OPTIONS(&(manifests)->choice)
+/* clang-format on */
+
+/* Takes the place of cli_sets_resolve. With --manifests, it imports them into `sets->manifests`, once for each of the
+ * `combinations` of --vary, which may be NULL. Returns false after printing an error. */
+bool cli_manifests_resolve(struct cli_manifests *manifests, struct cli_sets *sets,
+                           const char *const *paths, size_t path_count, const json_t *combinations);
+
+#endif

@@ -1,0 +1,51 @@
+-- Applies what Kubernetes manifests supply (--manifests) to a scenario. This module is a helper (sandbox/helper.h).
+local native = ...
+
+local manifests = {}
+
+local supply = native.supply() ---@type import.Supply
+local simulated = supply.simulated
+
+local COUNT = "ask for another number with --set cluster.%s=N"
+local RELEASE, SETTING = "ask for another with --release", "override one with --config KEY=VALUE"
+--- The keys that the manifests decide, by section, with what they declare and the way to override it.
+local SUPPLIED = {
+  params = { release = { "release", "rename the parameter" } },
+  cluster = {
+    writers = { "nodes", COUNT }, readers = { "nodes", COUNT }, compactors = { "nodes", COUNT },
+    release = { "release", RELEASE }, releases = { "release", RELEASE },
+    config = { "settings", SETTING }, configs = { "settings", SETTING },
+    env = { "settings", SETTING }, voters = { "settings" }, tls = { "settings" },
+    seeds = { "settings" }, bootstrap = { "settings" }, advertise = { "settings" },
+    capacities = { "sizes of the volumes" },
+  },
+  storage = { capacity = { "sizes of the volumes" } },
+}
+
+--- Returns a section of the scenario with the keys of the manifests. Refuses a key that the manifests decide.
+---@param section any any value but a table is refused where it is read
+---@param name string
+---@return any
+function manifests.join(section, name)
+  if section ~= nil and type(section) ~= "table" then return section end
+  for key, row in pairs(SUPPLIED[name] or {}) do
+    if section and rawget(section, key) ~= nil then
+      error(string.format("%s.%s: the manifests supply the %s; remove this key%s", name, key,
+        row[1], row[2] and ", or " .. string.format(row[2], key) or ""))
+    end
+  end
+  return simulated.sections[name] and native.merged(simulated.sections[name], section) or section
+end
+
+--- Prepares the cluster for the scenario's `run` function.
+---@param c table
+function manifests.set_up(c)
+  for _, warning in ipairs(supply.warnings) do c:warn(warning.text, { first = warning.first }) end
+  for _, message in ipairs(simulated.failures) do c:check(false, message) end
+  for _, workload in ipairs(simulated.workloads) do
+    local controller = c[workload.method](c, workload.fields)
+    if not workload.is_replicating then require("replisim.operations").remove_copies(controller) end
+  end
+end
+
+return manifests
