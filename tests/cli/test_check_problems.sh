@@ -210,6 +210,7 @@ pinned init_never_succeeds 11 never-succeeds-init-container-i \
 printf '%s\n' blocked_dns blocked_clients no_governing_service seed_no_pod probe_node_scheme probe_host probe_grpc \
     service_selects_none service_without_pods service_wrong_role service_other_pods service_closed_port \
     service_unready_pods service_local_traffic route_unknown_port >>tested.txt
+echo no_seeds >>tested.txt # test_manifests.sh pins its id.
 
 pinned invalid 7 invalid-statefulset-db-volumeclaimtemplates-data-spec-acces s/ReadWriteOnce/ReadWrite/
 pinned unstartable 13 unstartable-containers-node-image 's|arc:26|Mirror/Of/&|'

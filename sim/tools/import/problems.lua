@@ -242,6 +242,7 @@ local KINDS = {
       .. "the serviceName. Without it, the advertised addresses do not resolve.",
     remedy = "Add a Service $name with clusterIP: None, publishNotReadyAddresses: true and the "
       .. "labels of the pod template as its selector." },
+  no_seeds = wrong_seed(nil, "is not set"),
   seed_no_pod = wrong_seed(nil, "names only pods that do not exist"),
   address_unexpanded = wrong_address("$variable-has-a-variable-that-is-not-expanded",
     "has a variable that is not expanded. Kubernetes expands only $(NAME), only in `env`, and only "

@@ -220,6 +220,20 @@ local function choose_seeds(setups, seeds)
   end)
 end
 
+--- The simulation gives all seed addresses to every pod, which would hide a workload whose own ones are unusable.
+local function check_own_seeds(setups, setup)
+  local variable = "ARC_CLUSTER_SEEDS"
+  local founder_count, seeds = setup.role == "writer" and 1 or 0, setup:nonempty(variable)
+  if not is_clustered_arc(setup) or #setup.nodes <= founder_count then return end
+  if setup:is_unset(variable) then
+    setup:problem("no_seeds", { variable = variable })
+  elseif seeds and not value.contains(seeds.text, Setup.POD, Setup.UNKNOWN)
+    and not choose_seeds(setups, seeds.text)[1] then
+    setup:doubt("seeds", variable, "%s names no pod and no Service of the input. The seed \z
+      addresses of the other workloads are assumed.", variable)
+  end
+end
+
 local function add_seeds_key(self)
   local lists, has_arc, has_toml_list = {}, false, false
   for _, setup in ipairs(self.setups) do
@@ -233,6 +247,7 @@ local function add_seeds_key(self)
     end
   end
   local ids, has_replaceable = choose_seeds(self.setups, table.concat(lists, ","))
+  for _, setup in ipairs(ids[1] and self.setups or {}) do check_own_seeds(self.setups, setup) end
   if #ids > 0 and #lists > 1 then
     job.note("assumed", "every pod has the seed addresses of all workloads: %s",
       job.join(ids, IDS_SHOWN_MAX))

@@ -83,6 +83,12 @@ function selection.choose(workloads)
   if not leading then
     job.refuse("--select and --namespace match none of %s", join_names(workloads, false))
   end
+  for _, pattern in ipairs(options.selections) do
+    local found = list.filter(workloads, function(it) return native.matches(pattern, it.name) end)
+    if not (found[1] or pattern:find("=")) then
+      job.note("warning", "--select %s matches no workload.", native.printable(pattern))
+    end
+  end
   local candidates = join_names(workloads, true)
   for _, workload in ipairs(workloads) do
     if workload.is_selected and not is_same_cluster(workload, leading) then
