@@ -262,6 +262,7 @@ function comparison.tables(matches, gates, is_unpaired)
 end
 
 --- `current` has no known defects. Returns the groups on it that have a failed run, unless their baseline had one too.
+--- A new mistake in manifests also counts, since the row of failed checks would miss it if another one was corrected.
 ---@param groups lag.Group[]
 ---@return string[] names
 function comparison.newly_failing(groups)
@@ -271,7 +272,8 @@ function comparison.newly_failing(groups)
   return list.map(groups, function(group)
     local had_failed = group.baseline and has_failed(group.baseline)
     local is_current = settings.value(group, "release") == "current"
-    return is_current and has_failed(group) and not had_failed and group.name
+    local is_new = is_current and has_failed(group) and not had_failed
+    return (is_new or settings.has_new_mistake(group)) and group.name
   end)
 end
 

@@ -4,8 +4,8 @@ local native = require "reports.lag.native"
 local settings = {}
 
 ---@class lag.Setting
---- An origin is the release, the program, or the kind of nodes. Fields and the digest are those of --manifests.
----@field kind "param"|"config"|"field"|"digest"|"origin"|"file"
+--- An origin is the release, the program, or the kind of nodes. Fields, mistakes and the digest come from --manifests.
+---@field kind "param"|"config"|"field"|"mistake"|"digest"|"origin"|"file"
 ---@field name string the path, for the scenario file
 ---@field value string a digest of the text, for the scenario file
 
@@ -20,6 +20,8 @@ local SQL = ([[
     WHERE run = ?1
   UNION ALL SELECT 'field', value, 'not simulated'
     FROM document, json_each(result, '$.manifests.not_simulated') WHERE run = ?1
+  UNION ALL SELECT 'mistake', value, 'a mistake'
+    FROM document, json_each(result, '$.manifests.mistakes') WHERE run = ?1
   UNION ALL SELECT 'digest', 'manifests', json_extract(result, '$.manifests.digest')
     FROM document WHERE run = ?1
   UNION ALL SELECT 'origin', 'release', json_extract(result, '$.release')
@@ -69,6 +71,16 @@ local function find_or_default(group, kind, name)
     or kind == "config" and find(group, "origin", "release") and default or nil
 end
 
+--- Returns true if the group's manifests have a mistake that those of its baseline lack.
+---@param group lag.Group
+---@return boolean
+function settings.has_new_mistake(group)
+  for _, own in ipairs(group.baseline and group.settings or {}) do
+    if own.kind == "mistake" and not find(group.baseline, "mistake", own.name) then return true end
+  end
+  return false
+end
+
 --- Returns the value of a parameter, of a configuration key, or of "release", "nodes", "replisim" or "manifests".
 ---@param group lag.Group
 ---@param name string
@@ -89,7 +101,7 @@ settings.DIFFERENCES_MAX = 32
 
 --- Only for these kinds does an absent value mean that the setting is unset, and not that it is unknown.
 local UNSET = { param = "not set", config = "as in the scenario", field = "not set",
-  digest = "none" }
+  mistake = "not set", digest = "none" }
 
 --- Lists the settings in which two groups of one scenario differ, with a `text` such as "files: 4 -> 8".
 ---@param old lag.Group

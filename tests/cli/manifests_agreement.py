@@ -1,6 +1,6 @@
 """Compares the template model-k8s-rollout with the rolling restart that `replisim check` writes, under one load.
 
-usage: manifests_agreement.py PROGRAM SEEDS MANIFESTS...
+usage: manifests_agreement.py PROGRAM FIRST..LAST MANIFESTS...
 
 Two scenarios agree in a figure if the median run of one lies within the range of the other's runs, give or take the
 amount by which `report` lets that figure change. The scenario of `check` ends at another time, so the quantiles above the
@@ -21,10 +21,11 @@ LEAST_CHANGES = {"refused": 1, "lost": 1, "never_visible": 1, "p50_s": 0.1, "slo
 
 def sweep(program: str, seeds: str, *arguments: str) -> dict[str, list[float]]:
     """Returns the values of each figure in the runs."""
-    output = subprocess.run([program, "sweep", *arguments, "--seeds", f"1..{seeds}", "--json"],
+    output = subprocess.run([program, "sweep", *arguments, "--seeds", seeds, "--json"],
                             stdout=subprocess.PIPE, text=True, check=False).stdout
     outcomes = [json.loads(line)["outcome"] for line in output.splitlines()[:-1]]
-    assert len(outcomes) == int(seeds), arguments
+    first, last = map(int, seeds.split(".."))
+    assert len(outcomes) == last - first + 1, arguments
     # A time that is null is infinite, and one that is absent was not measured.
     return {name: [float("inf") if each.get(name, -1) is None else each.get(name, -1) for each in outcomes]
             for name in LEAST_CHANGES}

@@ -29,6 +29,11 @@ cp out.txt base.json
 holds base.json "$title" '2 < r["outcome"]["p50_s"] < 6' 'r["manifests"]["fields"]["arc-reader replicas"] == "2"' \
     'r["repeat"] == "replisim run s.lua --seed 1 --manifests arc.yaml"'
 
+run run "$sources/tests/cli/manifests_in_lua.lua" --json
+cp out.txt lua.json
+run run model-k8s-rollout --manifests arc.yaml --json
+holds out.txt 'the same cluster in Lua' 'r["fingerprint"] == json.load(open("lua.json"))["fingerprint"]'
+
 title="the buffer age of Arc's image"
 grep -v MAX_BUFFER_AGE arc.yaml >image.yaml
 run run s.lua --manifests image.yaml --json
@@ -64,6 +69,10 @@ same_run "$title"
 holds out.txt "$title" 'r["repeat"].endswith("--manifests three.yaml --select \x27arc-*\x27")'
 run run s.lua --manifests three.yaml
 expect 2 's.lua:5: c:controller: 2 controllers have the role reader' 'two workloads of one role'
+run run s.lua --manifests three.yaml --select 'arc-*' --select othre
+says '--select othre matches no workload'
+run sweep s.lua --manifests folder/b.yaml folder/a.yaml
+expect 2 'a.yaml is not a scenario; repeat --manifests' 'a shell pattern after the option'
 run run s.lua --select arc-reader
 expect 2 'need --manifests' '--select alone'
 run run s.lua --manifests absent.yaml
@@ -138,8 +147,9 @@ title='overrides'
 scenario '' 'c:clients{ rate = "1/s" } c:sleep("20s") print("nodes " .. #c:nodes())'
 run run s.lua --manifests arc.yaml --release 26.09.3 --config ingest.max_buffer_age_ms=200 --set cluster.readers=3
 expect 0 'nodes 6' "$title"
-says 'release 26.09.4 -> 26.09.3 in arc-reader, arc-writer' 'ingest.max_buffer_age_ms 5000 -> 200 in arc-writer' \
-    'replicas 2 -> 3 in arc-reader'
+says "arc-writer, arc-reader: --release overrides the image's tag: 26.09.4 -> 26.09.3" \
+    'arc-writer: --config overrides ingest.max_buffer_age_ms: 5000 -> 200' \
+    'arc-reader: cluster.readers overrides the replicas: 2 -> 3'
 run run s.lua --manifests arc.yaml --release 26.09.3 --config ingest.max_buffer_age_ms=200 --set cluster.readers=3 --json
 cp out.txt base.json
 holds base.json "$title" 'r["outcome"]["p50_s"] < 0.5'
@@ -147,7 +157,11 @@ holds base.json "$title" 'r["outcome"]["p50_s"] < 0.5'
 run $(sed -n 's/.*"repeat":"replisim \([^"]*\)".*/\1/p' base.json) --json
 same_run 'the printed command'
 run run s.lua --manifests arc.yaml --set cluster.compactors=1
-expect 2 'cluster.compactors needs one workload of that role' 'a role without a workload'
+expect 2 'cluster.compactors needs exactly one workload of that role' 'a role without a workload'
+run run s.lua --manifests three.yaml --set cluster.readers=1
+expect 2 'cluster.readers needs exactly one workload of that role' 'a role with two workloads'
+run run s.lua --manifests three.yaml --role other=compactor
+says 'other: --role overrides the role: reader -> compactor'
 
 title='a configuration file'
 printf '[ingest]\nmax_buffer_age_ms = 200\n' >arc.toml
@@ -156,12 +170,24 @@ holds out.txt "$title is below env" 'r["outcome"]["p50_s"] > 2' \
     'any("ARC_INGEST_MAX_BUFFER_AGE_MS overrides ingest.max_buffer_age_ms in arc.toml" in w for w in r["warnings"])'
 sed -i 's/200/3000/' arc.toml
 run run s.lua --manifests image.yaml --config arc.toml --json
-holds out.txt "$title replaces that of the image" 'r["outcome"]["p50_s"] > 1'
+holds out.txt "$title replaces that of the image" 'r["outcome"]["p50_s"] > 1' \
+    'any("--config replaces the arc.toml of Arc" in w for w in r["warnings"])'
 
 title='pods that cannot start'
 run run s.lua --manifests "$sources/tests/data/check/arc-no-secret.yaml"
 expect 1 '' "$title"
 says 'would not work as configured'
+
+title='seed addresses of one workload'
+tac arc.yaml | sed '0,/ARC_CLUSTER_SEEDS/{//d}' | tac >seedless.yaml
+run run s.lua --manifests seedless.yaml
+expect 1 '' "$title"
+says 'arc-reader: ARC_CLUSTER_SEEDS is not set'
+tac arc.yaml | sed '0,/\(ARC_CLUSTER_SEEDS, value: \).*/s//\1"other:9100"}/' | tac >foreign.yaml
+run run s.lua --manifests foreign.yaml
+says 'arc-reader: ARC_CLUSTER_SEEDS names no pod and no Service'
+run check seedless.yaml --only pod-crash --seeds 1 --data 64KiB --ingest 1/min --no-fixes --json
+has out.txt '/no-seeds'
 
 # ---- Without manifests ----
 title='the assumed buffer age'

@@ -45,6 +45,19 @@ sweep probe --db probe.db
 run report probe.db --against arc.db
 says 'arc-reader readinessProbe.periodSeconds: 5 -> 7'
 
+title='one mistake in place of another'
+sed 's/ARC_CLUSTER_SHARED_SECRET/UNUSED/' arc.yaml >secretless.yaml
+sed '0,/ARC_CLUSTER_SHARED_SECRET/s//UNUSED/' arc.yaml >writers.yaml
+tac arc.yaml | sed '0,/ARC_CLUSTER_SHARED_SECRET/s//UNUSED/' | tac >readers.yaml
+for side in secretless writers readers; do
+    sweep $side --db $side.db
+done
+run report writers.db --against readers.db --gate all
+expect 1 '' "$title"
+says 'newly failing: s' 'arc-writer no_shared_secret: not set -> a mistake'
+run report writers.db --against secretless.db --gate all
+expect 0 '' 'one mistake fewer'
+
 title='--resume and merge'
 sweep equal --db arc.db --resume
 expect 0 '' 'resuming after an annotation'
@@ -66,7 +79,7 @@ sweep warned --verbose --db warned.db
 title='--vary'
 run sweep s.lua --manifests - --vary ingest.max_buffer_age_ms=5000,30000 --seeds 1..12 --jobs 1 --db vary.db <arc.yaml
 expect 0 '' "$title"
-says 'overrides the manifests' '5000 -> 30000 in arc-writer'
+says 'arc-writer: --config overrides ingest.max_buffer_age_ms: 5000 -> 30000'
 run report vary.db
 says 'to 30000, worse: late or never, visible p50'
 
@@ -80,6 +93,8 @@ mkdir results
 sweep secret --seeds 1..2 --verbose --out results/sweep --junit results/junit.xml
 expect 0 '' "$title"
 cp out.txt err.txt results
+"$program" run s.lua --manifests secret.yaml --config ingest.max_buffer_age_ms=1 >results/overridden.txt
+has results/overridden.txt '(secret) -> 1'
 run_without_plots run s.lua --manifests secret.yaml --json --out results/run --trace results/trace.jsonl
 cp out.txt results/result.json
 has out.txt '"arc-writer ingest.max_buffer_age_ms":"(secret)"'
@@ -101,6 +116,14 @@ has small.lua 'reproduce: replisim run small.lua --seed 1 --manifests - --set cl
 lacks small.lua ':pause(' 'statefulset'
 run run small.lua --manifests arc.yaml --set cluster.readers=3
 expect 1 '' 'the small scenario'
+mkdir folder
+cp arc.yaml folder
+run shrink s.lua --manifests folder --set cluster.readers=3 --out folder/arc.yaml
+expect 2 'overwrite' 'shrinking into a manifest of the folder'
+# shellcheck disable=SC2094 # That is the mistake under test.
+run shrink "$@" --out folder/arc.yaml <folder/arc.yaml
+expect 2 'overwrite' 'shrinking into standard input'
+cmp arc.yaml folder/arc.yaml || fail 'shrink has overwritten its input'
 run diff "$@" --against "$program" <arc.yaml
 expect 0 '' diff
 finish

@@ -31,7 +31,8 @@ sed '0,/arc:26.09.4/s//arc:26.09.3/' arc.yaml >shapes/two-versions.yaml
 
 seeds=1
 [ "${4:-}" != all ] || seeds=5
-for manifests in shapes/*.yaml "$samples"/*.yaml "$sources"/tests/data/stored/check/*.yaml; do
+for manifests in shapes/*.yaml "$samples"/*.yaml "$sources"/tests/data/stored/check/*.yaml \
+    "$sources/tests/kubernetes/real/many_fields.yaml"; do
     run sweep own --manifests "$manifests" --seeds 1..$seeds --json --jobs 1
     python3 -S -c 'import json, sys
 runs = [json.loads(line) for line in sys.stdin][:-1]
@@ -45,6 +46,12 @@ for run in runs:
     ' $seeds <out.txt || fail "$manifests: $(cat err.txt)"
 done
 
+# These samples have images whose behaviour is unknown.
+for manifests in "$sources"/tests/data/kubernetes/*.yaml; do
+    run sweep own --manifests "$manifests"
+    expect 2 'is neither Arc nor replisim|does not say which version' "$manifests"
+done
+
 for shape in on-delete partition deployment; do
     sed 's/c:sleep("30s")/for _, set in ipairs(c:controllers()) do for _, event in ipairs(set:events()) do\
       if event.reason == "Killing" then print("stopped " .. event.pod) end end end/' own/rollout.lua >counted.lua
@@ -56,5 +63,5 @@ done
 set -- "$samples/arc-reader-empty-dir.yaml" "$samples/sound-writer-and-readers.yaml"
 # shellcheck disable=SC2046 # The names have no spaces.
 [ $seeds -eq 1 ] || set -- $(find "$samples" -name '*.yaml' ! -name arc-replication-off.yaml)
-python3 "$sources/tests/cli/manifests_agreement.py" "$program" 5 "$@" || fail "the rollout disagrees with that of check"
+python3 "$sources/tests/cli/manifests_agreement.py" "$program" 1..5 "$@" || fail "the rollout disagrees with that of check"
 finish

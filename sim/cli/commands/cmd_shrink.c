@@ -129,6 +129,7 @@ static bool prepare(const char *plan)
     if (request->path == NULL) {
         return cli_refuse("no scenario given; see replisim %s --help", cli_command_name);
     }
+    given.manifests.output = given.out;
     if (!cli_manifests_resolve(&given.manifests, &given.sets, &request->path, 1, NULL)) {
         return false;
     }

@@ -36,7 +36,7 @@ static const char *keep_as_standard_input(int source)
 }
 
 /* Keeps the one input that can be read only once, such as a pipe, and calls it "-" from then on. */
-static bool keep_stream(struct cli_words *paths)
+static bool keep_stream(struct cli_words *paths, const char *output)
 {
     bool has_stream = false;
     for (size_t index = 0; index < paths->count; index += 1) {
@@ -44,6 +44,9 @@ static bool keep_stream(struct cli_words *paths)
         const bool is_stdin = strcmp(path, "-") == 0;
         if (!is_stdin && (cli_is_missing(path) || path_is_file(path) || path_is_folder(path))) {
             continue;
+        }
+        if (is_stdin && cli_is_same_file("/dev/stdin", output)) {
+            return cli_refuse("--manifests -: --out would overwrite this input");
         }
         const int source = is_stdin ? STDIN_FILENO : open(path, O_RDONLY | O_CLOEXEC);
         const char *error = source < 0       ? strerror(errno)
@@ -93,21 +96,17 @@ static json_t *import_for_sets(const struct cli_manifests *manifests,
 {
     struct import_options options = manifests->choice.options;
     struct import_result result;
-    json_t *texts = json_array(), *run = json_pack("{so}", "sets", texts), *supply = NULL;
+    json_t *texts = json_array();
     for (size_t index = 0; index < sets->count; index += 1) {
         (void)json_array_append_new(texts, json_string_nocheck(sets->list[index]));
     }
     (void)json_array_extend(texts, own);
-    options.run = run;
-    /* Overrides can need a second import (sim/tools/import/manifest/overrides.lua). */
-    do {
-        (void)json_object_update_new(run, supply);
-        for (size_t index = 0; index < inputs->paths.count; index += 1) {
-            (void)fseek(inputs->files[index].stream, 0, SEEK_SET);
-        }
-        supply = import_supply(inputs->files, inputs->paths.count, &options, &result);
-    } while (json_object_get(supply, "base") != NULL);
-    json_decref(run);
+    options.sets = texts;
+    for (size_t index = 0; index < inputs->paths.count; index += 1) {
+        (void)fseek(inputs->files[index].stream, 0, SEEK_SET);
+    }
+    json_t *supply = import_supply(inputs->files, inputs->paths.count, &options, &result);
+    json_decref(texts);
     if (supply == NULL) {
         (void)cli_error("%s", result.error);
     }
@@ -145,13 +144,20 @@ bool cli_manifests_resolve(struct cli_manifests *manifests, struct cli_sets *set
                    ? cli_refuse("--select, --namespace, --container and --role need --manifests")
                    : cli_sets_resolve(sets, paths, path_count);
     }
+    for (size_t index = 0; index < path_count; index += 1) {
+        if (cli_has_ending(paths[index], ".yaml") || cli_has_ending(paths[index], ".yml")) {
+            return cli_refuse("%s is not a scenario; repeat --manifests for each file",
+                              paths[index]);
+        }
+    }
     struct cli_inputs inputs = {.is_option = true};
     options->is_strict = true;
     options->command = cli_command_name;
-    const bool is_imported = cli_sets_resolve_for_import(sets, options) &&
-                             keep_stream(&manifests->paths) &&
-                             cli_inputs_open(&inputs, &manifests->paths, NULL, NULL) &&
-                             import_combinations(manifests, &inputs, sets, combinations);
+    const bool is_imported =
+        cli_sets_resolve_for_import(sets, options) &&
+        keep_stream(&manifests->paths, manifests->output) &&
+        cli_inputs_open(&inputs, &manifests->paths, "--out", manifests->output) &&
+        import_combinations(manifests, &inputs, sets, combinations);
     cli_inputs_close(&inputs);
     return is_imported;
 }

@@ -7,7 +7,8 @@
 struct cli_manifests {
     struct cli_words paths;
     struct cli_import_choice choice;
-    uint64_t digest; /* of what is simulated, in all combinations of --vary */
+    const char *output; /* a file that the command will replace, or NULL */
+    uint64_t digest;    /* of what is simulated, in all combinations of --vary */
 };
 
 /* clang-format off */

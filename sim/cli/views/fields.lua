@@ -57,7 +57,7 @@ warning_parts: `[before, name, after]` by the text of each warning that contains
   fold the warnings that differ only in the name
 manifests: only with `--manifests`. `digest` is a hash of what is simulated. `fields` has its values
   as text, by `WORKLOAD FIELD` or by the name of a field of the cluster. `not_simulated` has the
-  names of the items that `check` does not judge
+  items that `check` does not judge, and `mistakes` those with which pods would not work
 repeat, arguments: the command that reproduces the run; its `{command, path, options, text}`
 fingerprint: a hash of all events, equal for the same program, scenario, parameters and seed
 virtual_seconds, wall_seconds: virtual time of `run`; real time, the only value that varies

@@ -41,7 +41,9 @@ end
 ---@param c table
 function manifests.set_up(c)
   for _, warning in ipairs(supply.warnings) do c:warn(warning.text, { first = warning.first }) end
-  for _, message in ipairs(simulated.failures) do c:check(false, message) end
+  for _, mistake in ipairs(simulated.mistakes) do
+    c:check(false, "pods would not work as configured (" .. mistake .. "); see the warning")
+  end
   for _, workload in ipairs(simulated.workloads) do
     local controller = c[workload.method](c, workload.fields)
     if not workload.is_replicating then require("replisim.operations").remove_copies(controller) end

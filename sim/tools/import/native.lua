@@ -19,7 +19,7 @@
 ---@field is_verbose boolean
 ---@field is_strict boolean
 ---@field volumes? "local"|"network"
----@field run? {sets: string[], base: table?, replicas: table<string, integer>} for --manifests; see overrides.lua
+---@field sets? string[] present only for --manifests: the sets of the run, see manifest/overrides.lua
 
 --- `template` is the path in Helm's `# Source:` comment.
 ---@alias import.Consumer fun(object: table, line: integer, template?: string): boolean?

@@ -199,7 +199,7 @@ static json_t *options_json(const struct import_run *run)
         {"volume", json_string_nocheck(volumes[options->volume])},
         {"since_s", json_integer(options->since_unix_s)},
         {"until_s", json_integer(options->until_unix_s)},
-        {"run", json_deep_copy(options->run)},
+        {"sets", json_deep_copy(options->sets)},
         {"objects", json_deep_copy(run->objects)},
         {0},
     };

@@ -1,76 +1,60 @@
--- Applies the command line of a run to its manifests, and says what it overrides.
+-- Applies the command line of a run to its manifests (--manifests).
 --
 -- The overrides take part in the import, because a release or a setting also decides other things, such as the defaults
--- of further settings. A first import has only the release, without which some images cannot be imported. If there are
--- other overrides, a second import applies them, and compares its fields with those of the first, the `base`.
+-- of further settings. Each is reported where it takes effect.
 local job = require "sim.tools.import.job"
 local list = require "sim.base.lua.list"
 local native = require "sim.tools.import.native"
+local roles = require "sim.tools.import.workload.roles"
 local value = require "sim.tools.import.value"
 
 local overrides = {}
 
 local options = native.options
-local base = options.run.base ---@type any
-local ROLES = { ["cluster.writers"] = "writer", ["cluster.readers"] = "reader",
-  ["cluster.compactors"] = "compactor" }
-
-local function set_replicas(key, text)
-  local found = list.filter(base.workloads, function(each) return each.role == ROLES[key] end)
-  if #found ~= 1 then
-    job.refuse("%s needs one workload of that role, and the manifests have %d", key, #found)
-  elseif not text:find("^%d%d?%d?%d?$") then
-    job.refuse("%s: expected a number of replicas", key)
-  end
-  options.run.replicas[found[1].name] = tonumber(text)
-end
+local replicas, scaled = {}, {} -- by role: the requested number of pods, and the controllers that have got it
 
 --- Moves the sets that override the manifests into the options of the import. Call it before the input is read.
 ---@return table<string, true> applied these sets
----@return boolean is_base a second import is needed
 function overrides.apply()
-  local applied, has_changes = value.new_map(), options.configs[1] ~= nil
-  options.run.replicas, options.configs = {}, base and options.configs or {}
-  for _, set in ipairs(options.run.sets) do
+  local applied = value.new_map()
+  options.configs = list.filter(options.configs, function(config) return config.file end)
+  for _, set in ipairs(options.sets) do
     local key, text = set:match("^([^=]*)=(.*)")
     local config_key = key:match("^%-%-config cluster%.(.*)") or key:match("^%-%-config (.*)")
     local is_release = key == "release" or key == "cluster.release"
+    local role = key:match("^cluster%.(%a+)s$")
     if is_release then
       options.release = text
-    elseif base and config_key then
+    elseif config_key then
       table.insert(options.configs, { key = config_key, text = text })
-    elseif base and ROLES[key] then
-      set_replicas(key, text)
+    elseif roles.ALL[role] then
+      replicas[role], scaled[role] = tonumber(text:match("^%d%d?%d?%d?$")), {}
+      if not replicas[role] then job.refuse("%s: expected a number of replicas", key) end
     end
-    if is_release or config_key or ROLES[key] then value.put(applied, set, true) end
-    has_changes = has_changes or (config_key or ROLES[key]) ~= nil
+    if is_release or config_key or roles.ALL[role] then value.put(applied, set, true) end
   end
-  return applied, has_changes and not base
+  return applied
 end
 
---- Returns a sentence on what the command line has changed, or nil.
----@param controllers table[]
----@param fields table<string, string> those of a result
----@return string?
-function overrides.describe(controllers, fields)
-  local changes = {}
-  local function compare(workload, field, before, now)
-    changes[#changes + 1] = before ~= now and { workload = workload,
-      text = ("%s %s -> %s"):format(field, before or "not set", now or "not set") } or nil
+--- Overrides the replicas of a controller. Its settings are not known yet, so its role may still change.
+---@param controller table
+function overrides.scale(controller)
+  local name, pod = controller.name, controller.pod_spec.parent.value
+  local role = roles.choose(name, name, roles.from_pod(pod, controller.container.value))
+  if not replicas[role] then return end
+  table.insert(scaled[role], controller)
+  job.note("severe", "%s: cluster.%ss overrides the replicas: %d -> %d.", name, role,
+    controller.replicas, replicas[role])
+  controller.replicas = replicas[role]
+end
+
+--- Refuses a number of replicas that did not reach exactly one workload of its role. Call it after the import.
+function overrides.check()
+  for role, found in pairs(scaled) do
+    if #found ~= 1 or found[1].new_pod.role ~= role then
+      job.refuse("cluster.%ss needs exactly one workload of that role; see --role", role)
+    end
   end
-  for _, controller in ipairs(options.release and controllers or {}) do
-    compare(controller.name, "release", controller.setup.tag, native.printable(options.release))
-  end
-  for name in pairs(base and list.copy(base.fields, fields) or {}) do
-    local workload, field = name:match("^(%S+) (.*)")
-    if workload then compare(workload, field, base.fields[name], fields[name]) end
-  end
-  local texts = list.map(list.group(changes, function(each) return each.text end), function(group)
-    return ("%s in %s"):format(group[1].text,
-      job.join(list.map(group, function(each) return each.workload end)))
-  end)
-  return texts[1] and ("The command line overrides the manifests: %s.")
-    :format(table.concat(texts, "; "))
 end
 
 return overrides

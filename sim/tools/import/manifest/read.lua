@@ -37,6 +37,7 @@ local native = require "sim.tools.import.native"
 local network = require "sim.tools.import.manifest.network"
 local objects = require "sim.tools.import.fields.objects"
 local placement = require "sim.tools.import.manifest.placement"
+local overrides = require "sim.tools.import.manifest.overrides"
 local redact = require "sim.tools.import.redact"
 local references = require "sim.tools.import.manifest.references"
 local related = require "sim.tools.import.manifest.related"
@@ -177,13 +178,13 @@ local function read_controller(controller, seen)
   if seen.names[controller.name] then name:refuse("is also the name of another controller") end
   controller.replicas = controller.spec:at("replicas"):number(1)
   autoscaler.read(controller)
-  controller.replicas = options.run and options.run.replicas[controller.name] or controller.replicas
+  controller.container, controller.container_index = choose_container(controller, containers)
+  overrides.scale(controller)
   seen.names[controller.name] = true
   seen.pods, seen.controllers = seen.pods + controller.replicas, seen.controllers + 1
   if math.max(seen.pods, seen.controllers) > job.NODES_MAX then
     root:at("spec.replicas"):refuse(("gives more than %d pods in total"):format(job.NODES_MAX))
   end
-  controller.container, controller.container_index = choose_container(controller, containers)
   controller.setup = config.read(controller, controller.pod_spec.parent.value,
     controller.container.value, controller.document)
   image.keep_version(controller.setup)
@@ -221,6 +222,9 @@ local function add_nodes(controller, nodes, names)
       node.role = roles.choose(node.name, name, role)
       table.insert(names, node.name)
     end
+    if options.sets and setup.role and node.role ~= setup.role then
+      setup:note("severe", "--role overrides the role: %s -> %s.", setup.role, node.role)
+    end
     table.insert(setup.nodes, node)
     table.insert(nodes, node)
   end
@@ -244,7 +248,7 @@ local function assign_node_ids(controller, counts)
       "the rollout replaces no pod, because of `partition` or `paused`.")
   elseif controller.is_on_delete then
     setup:doubt("on-delete", nil, "with OnDelete, Kubernetes replaces no pod by itself. %s",
-      options.run and "A scenario must delete them, or change the strategy."
+      options.sets and "A scenario must delete them, or change the strategy."
         or "The simulation deletes one pod at a time, and waits until it is ready again.")
   end
   -- All pods have one template, so a node id that does not contain the pod's name is not unique.

@@ -26,7 +26,7 @@ local supply = {}
 ---@field workloads { method: string, fields: table, is_replicating: boolean }[] the calls that create the controllers
 ---@field services operations.Services
 ---@field volume? { workload: string, bytes: integer, text: string } the smallest one that has a size
----@field failures string[] one message for each mistake with which the pods would not work
+---@field mistakes string[] "WORKLOAD CODE" for each mistake with which the pods would not work
 
 --- Returns the value of a Lua expression that the importer has written.
 local function evaluate(expression, configs)
@@ -56,11 +56,10 @@ local function find_smallest_volume(workloads)
 end
 
 --- The simulation assumes that these mistakes are corrected, so its runs must not pass.
-local function list_failures(counts)
+local function list_mistakes(counts)
   local pod_count, texts = counts.writers + counts.readers + counts.compactors, {}
-  local function add(workload, id)
-    job.append_unique(texts, ("%s would not work as configured (%s); see the warning")
-      :format(workload and "the pods of " .. workload or "the pods", id), math.huge)
+  local function add(workload, code)
+    job.append_unique(texts, (workload or "cluster") .. " " .. code, math.huge)
   end
   for _, problem in ipairs(problems.certain) do
     if pod_count > 1 or not problem.spares_one_pod then add(problem.workload, problem.code) end
@@ -89,7 +88,7 @@ local function simulate(described)
     workloads = list.map(workloads,
       function(workload) return make_controller(workload, configs, cluster) end),
     services = evaluate(steps.services(workloads)),
-    volume = find_smallest_volume(workloads), failures = list_failures(described.counts),
+    volume = find_smallest_volume(workloads), mistakes = list_mistakes(described.counts),
   }
 end
 
@@ -119,14 +118,14 @@ local function describe_fields(workloads, simulated)
     for key, member in pairs(own) do flatten(fields, workload.name .. " " .. key, member) end
   end
   local shared = list.copy(simulated.services, { seeds = cluster.seeds, tls = cluster.tls,
-    bootstrap = cluster.bootstrap, cache = simulated.sections.storage.cache,
-    advertise = cluster.advertise, mistakes = simulated.failures[1] and #simulated.failures })
+    bootstrap = cluster.bootstrap, advertise = cluster.advertise,
+    cache = simulated.sections.storage.cache })
   for key, member in pairs(shared) do flatten(fields, key, member) end
   return fields
 end
 
-local function list_warnings(overridden)
-  local warnings = { overridden and { text = overridden, first = true } }
+local function list_warnings()
+  local warnings = {}
   for _, section in ipairs { "severe", "warning" } do
     for _, note in ipairs(job.notes[section]) do
       table.insert(warnings, { text = job.note_text(note), first = section == "severe" })
@@ -135,10 +134,9 @@ local function list_warnings(overridden)
   return warnings
 end
 
---- Returns only a `base` if overrides.lua needs a second import, for which the caller puts it into `options.run`.
----@return import.Supply|{ base: table }
+---@return import.Supply
 function supply.import()
-  local applied, is_base = overrides.apply()
+  local applied = overrides.apply()
   -- The order of the documents must not change a run.
   local controllers = list.sort_by(read.controllers(), function(each) return each.name end)
   for _, controller in ipairs(controllers) do
@@ -146,12 +144,11 @@ function supply.import()
     for _, one in pairs(controller.setup.settings) do one.is_own = one.is_own or one.is_secret end
   end
   local described = model.describe(controllers)
+  overrides.check()
   local simulated = simulate(described)
-  local fields = describe_fields(described.workloads, simulated)
-  if is_base then return { base = { fields = fields, workloads = described.workloads } } end
-  return { simulated = simulated, overrides = applied,
-    warnings = list_warnings(overrides.describe(controllers, fields)),
-    record = { digest = ("%016x"):format(native.hash(native.encode(simulated))), fields = fields,
+  return { simulated = simulated, overrides = applied, warnings = list_warnings(),
+    record = { digest = ("%016x"):format(native.hash(native.encode(simulated))),
+      fields = describe_fields(described.workloads, simulated), mistakes = simulated.mistakes,
       not_simulated = list.map(job.unjudged, function(item) return item.name end) } }
 end
 

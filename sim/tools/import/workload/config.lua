@@ -58,11 +58,20 @@ local OPAQUE = { "_SECRET", "_KEY", "_FILE", "_HUB_ID" }
 
 -- Settings
 
+local function shown(setting)
+  return setting.is_secret and "(secret)" or printable(setting.text or "the default")
+end
+
+--- For --manifests, this reports each value that the command line overrides, or loses to a pod's variable.
 local function store(setup, setting)
   local former = setup.settings[setting.variable] or {}
-  if former.option_file and setting.is_variable and former.text ~= setting.text then
-    setup:note("warning", "%s overrides %s in %s.",
-      setting.is_option and "--config" or setting.variable, former.name, former.option_file)
+  local has_file = setting.option_file or former.option_file
+  local is_contested = setting.is_option or former.text and has_file
+  if native.options.sets and is_contested and former.text ~= setting.text then
+    setup:note("severe", "%s overrides %s%s: %s -> %s.",
+      setting.is_option and "--config" or setting.option_file or setting.variable,
+      setting.key or setting.variable, former.option_file and " in " .. former.option_file or "",
+      shown(former), shown(setting))
   end
   value.put(setup.settings, setting.variable, setting)
 end
@@ -322,8 +331,11 @@ function config.read(workload, pod, spec, place)
   read_config_file(setup, mounted)
   for _, option in ipairs(native.options.configs) do
     if option.file then
+      if native.options.sets and setup.reads_image_config then
+        setup:note("severe", "--config replaces the arc.toml of Arc's image, and its buffer age.")
+      end
       setup.reads_image_config = nil -- The file stands for the image's.
-      read_toml(setup, option.file, option.text, native.options.run and printable(option.file))
+      read_toml(setup, option.file, option.text, printable(option.file))
     end
   end
   for name, text in pairs(setup.variables) do read_variable(setup, name, text) end

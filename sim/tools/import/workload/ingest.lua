@@ -100,7 +100,7 @@ local function discount_log(setup, log)
   if log.deleted_with == "pod" then
     setup:note("warning", "the write-ahead log in %s is on a volume that %s. It is simulated as "
       .. "off%s.", log.directory, log.fate,
-      native.options.run and "" or " in operations that replace pods")
+      native.options.sets and "" or " in operations that replace pods")
     setup.settings[WAL].text, setup.settings[WAL].is_own = "false", true
     return
   end
