@@ -63,8 +63,9 @@ second()
     sed -n '1,/more variables/p' sound.yaml | sed "1s/^/---\\n/; s/name: db,/name: b,/; $2" >"$1"
 }
 
-second reader.yaml 's/writer/reader/; s/replicas: 2/replicas: 1/; s/SEEDS, value: .*/RAFT_BOOTSTRAP, value: "true"}/'
-second logging.yaml 's/writer/reader/; s/CLUSTER_SEEDS, value: .*/WAL_ENABLED, value: "true"}/'
+second reader.yaml "s/writer/reader/; s/replicas: 2/replicas: 1/; $(add CLUSTER_RAFT_BOOTSTRAP true)"
+second logging.yaml "s/writer/reader/; $(add WAL_ENABLED true)"
+second seedless.yaml 's/writer/reader/; /SEEDS/d'
 second unused.yaml 's/replicas: 2/replicas: 0/; /Templates/d
     s/^      containers/      volumes: [{name: data, nfs: {}}]\n&/'
 mount_file='s|/app/data|&}, {name: c, mountPath: /app/arc.toml, subPath: arc.toml|
@@ -110,13 +111,14 @@ pinned invalid_setting 26 invalid-setting-arc-wal-ack-mode "$arc_27 $(add WAL_AC
 pinned backups_overlap 26 backups-overlap "$arc_27 $(add STORAGE_LOCAL_PATH /app/data)"
 pinned unknown_role 21 arc-would-not-start-because-cluster-role-is-not-writer-rea s/writer/primary/
 pinned unknown_node_role 22 unknown-role "$node $(add CLUSTER_CONTROL_ADDR :8000) s/writer/primary/"
-pinned bootstrap_without_vote 52 arc-would-not-start-because-raft-bootstrap-is-set-for-a-rol \
+pinned bootstrap_without_vote 53 arc-would-not-start-because-raft-bootstrap-is-set-for-a-rol \
     '/more variables/r reader.yaml'
 pinned several_bootstraps 26 several-bootstraps "$(add CLUSTER_RAFT_BOOTSTRAP true)"
 pinned invalid_heartbeat 26 arc-would-not-join-a-cluster-because-raft-heartbeat-timeout \
     "$(add CLUSTER_RAFT_HEARTBEAT_TIMEOUT 100)"
 pinned invalid_toml 13 arc-would-not-start-because-app-arc-toml-is-not-valid-toml "s/, A_B: 1//; $mount_file"
-pinned wal_on_reader 53 wal-on-reader "$(add WAL_ENABLED true) /more variables/r logging.yaml"
+pinned no_seeds 39 no-seeds '/more variables/r seedless.yaml'
+pinned wal_on_reader 54 wal-on-reader "$(add WAL_ENABLED true) /more variables/r logging.yaml"
 pinned probe_arc_path 14 the-readinessprobe-would-always-fail-because-arc-has-no-suc \
     's,/ready,/ready/write,; s/26.09.4/26.06.3/'
 pinned clustering_off 19 clustering-is-off-arc-cluster-enabled-so-each-pod-runs-st /CLUSTER_ENABLED/s/true/false/
@@ -210,7 +212,6 @@ pinned init_never_succeeds 11 never-succeeds-init-container-i \
 printf '%s\n' blocked_dns blocked_clients no_governing_service seed_no_pod probe_node_scheme probe_host probe_grpc \
     service_selects_none service_without_pods service_wrong_role service_other_pods service_closed_port \
     service_unready_pods service_local_traffic route_unknown_port >>tested.txt
-echo no_seeds >>tested.txt # test_manifests.sh pins its id.
 
 pinned invalid 7 invalid-statefulset-db-volumeclaimtemplates-data-spec-acces s/ReadWriteOnce/ReadWrite/
 pinned unstartable 13 unstartable-containers-node-image 's|arc:26|Mirror/Of/&|'

@@ -186,8 +186,6 @@ says 'arc-reader: ARC_CLUSTER_SEEDS is not set'
 tac arc.yaml | sed '0,/\(ARC_CLUSTER_SEEDS, value: \).*/s//\1"other:9100"}/' | tac >foreign.yaml
 run run s.lua --manifests foreign.yaml
 says 'arc-reader: ARC_CLUSTER_SEEDS names no pod and no Service'
-run check seedless.yaml --only pod-crash --seeds 1 --data 64KiB --ingest 1/min --no-fixes --json
-has out.txt '/no-seeds'
 
 # ---- Without manifests ----
 title='the assumed buffer age'
