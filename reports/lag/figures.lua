@@ -2,6 +2,7 @@
 -- change that matters. comparison.lua tests them.
 local list = require "sim.base.lua.list"
 local measurement = require "reports.lag.measurement"
+local outcome = require "reports.run.outcome"
 
 local figures = {}
 
@@ -72,48 +73,50 @@ local function is_broken(run, name)
   return item and ({ held = 0, broken = 1 })[item.status]
 end
 
-local function seconds(name, label, amount, key)
-  local quantile = name:match("^visible%.(.*)")
-  return { name = name, label = label, unit = "seconds", amount = amount,
-    legacy_label = quantile and "per node " .. quantile,
-    read = key and of_outcome(key) or of_metric(name), legacy = of_metric(name) }
+local function refused_share(run) return run.refused_share end
+
+--- What the rows of the outcome have besides their definitions in sim/base/figure.h.
+local PECULIARITIES = {
+  lost = { legacy = lost_files, legacy_label = "lost files" },
+  never_visible = { legacy = missing_samples },
+  refused = { legacy = refused_share },
+  no_leader = { is_internal = true, is_optional = true }, -- Clients feel it through late writes.
+  wrong_rows = { is_optional = true, needs_full_run = true },
+  restarts = { is_optional = true }, unready = { is_optional = true },
+}
+
+local function from_definition(definition)
+  local key, name = definition.key, definition.name
+  local figure = { name = name, label = definition.label, amount = definition.least_change,
+    unit = "failures", read = of_outcome(key) }
+  if definition.of then
+    figure.unit, figure.read = "share", share(key .. " " .. (definition.plus or ""), definition.of)
+  elseif key:find("_s$") then
+    local quantile = name:match("^visible%.(.*)")
+    figure.unit, figure.legacy = "seconds", of_metric(name)
+    figure.legacy_label = quantile and "per node " .. quantile
+  end
+  return list.copy(figure, PECULIARITIES[name])
 end
 
-local INTERNAL = { is_internal = true, factor = 1.05 }
+--- The shares of writes come first, beginning with those in which any change matters.
+local compared = list.sort_by(
+  list.filter(outcome.DEFINITIONS, function(each) return each.label end),
+  function(each) return each.of and each.row ~= "attacks" and each.least_change or math.huge end)
 
 ---@type lag.Figure[]
-figures.ALL = {
-  { name = "lost", label = "lost writes", unit = "share", amount = 0,
-    read = share("lost", "timed"), legacy = lost_files, legacy_label = "lost files" },
-  { name = "never_visible", label = "never visible", unit = "share", amount = 0,
-    read = share("never_visible", "timed"), legacy = missing_samples },
-  { name = "refused", label = "refused writes", unit = "share", amount = 0.005,
-    read = share("refused unanswered", "timed refused unanswered"),
-    legacy = function(run) return run.refused_share end },
-  -- Otherwise a write that is now late, instead of never visible, would be a regression.
-  { name = "late", label = "late or never", unit = "share", amount = 0.005,
-    read = share("late never_visible", "timed") },
-  seconds("visible.p50", "visible p50", 0.1, "p50_s"),
-  seconds("visible.p90", "visible p90", 0.5, "p90_s"),
-  seconds("visible.max", "longest wait", 2, "slowest_s"),
-  seconds("incomplete", "incomplete answers", 1),
-  seconds("behind", "ready but behind", 2, "behind_s"),
-  seconds("no_reader", "no reader", 1),
-  seconds("no_writer", "no writer", 1),
-  list.copy(seconds("wrong_rows", "wrong rows", 10, "wrong_rows_s"),
-    { is_optional = true, needs_full_run = true }),
-  { name = "attacks", label = "accepted attacks", unit = "share", amount = 0,
-    read = share("attacks_accepted", "attacks") },
+figures.ALL = list.extend(list.map(compared, from_definition), {
   { name = "guarantees", label = "broken guarantees", unit = "failures", amount = 0,
     parts = { "kept", "readable", "nothing-else", "available" }, read = is_broken,
     needs_full_run = true },
   { name = "checks", label = "failed checks", unit = "failures", amount = 0,
     parts = { "checks", "waits", "limits" },
     read = function(run, part) return run.own_failures and (run.own_failures[part] or 0) end },
-  list.copy(seconds("lag.p99", "lag p99", 1e-3), INTERNAL),
+  { name = "lag.p99", label = "lag p99", unit = "seconds", amount = 1e-3, factor = 1.05,
+    read = of_metric("lag.p99"), is_internal = true },
   { name = "missing", label = "missing copies", unit = "share", amount = 0, read = missing_copies,
     is_internal = true, is_optional = true },
-}
+})
 
 --- Returns the unit of the figure with this name, or "" if there is none.
 ---@param name string

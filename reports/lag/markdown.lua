@@ -76,7 +76,8 @@ local function render_summary(report)
   add_conclusions(paragraphs, report)
   if not (report.comparisons[1] or report.is_study) then
     for _, row in ipairs(words.outcome(report.scenarios, grid.code)) do
-      add("- **" .. row[1] .. "** %s", row[2][1])
+      add(row.is_command and "```text\n%s\n```" or "- **" .. row[1] .. "** %s",
+        row.is_command and table.concat(row[2], "\n") or row[2][1])
     end
     add("**Replication lag.** %s", words.answer(report, report.totals))
   end

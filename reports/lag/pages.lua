@@ -90,7 +90,7 @@ local function write_header(page, report, scenarios, collected, has_effect)
   local put = has_effect and page.circumstances or page.header
   put(page, {
     verdict = verdict, title = title .. (verdict == "pass" and outcome.reservation(all) or ""),
-    reason = reason, remarks = collected, outcome = words.outcome(scenarios),
+    reason = reason, remarks = collected, outcome = words.outcome(scenarios, tostring),
     guarantees = describe_guarantees(scenarios),
   }, {
     { "violated", list.map(failures, function(failure) return failure.violated end) },

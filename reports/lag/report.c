@@ -19,7 +19,7 @@ static json_t *new_gate(enum sim_measure measure, double factor, double amount)
 static json_t *refuse_option(const char *option, const char *text, const char *why,
                              char note_out[REPORT_NOTE_BYTES])
 {
-    snprintf(note_out, REPORT_NOTE_BYTES, "%s %.100s: %.300s", option, text, why);
+    snprintf(note_out, REPORT_NOTE_BYTES, "%s %.100s: %.399s", option, text, why);
     return NULL;
 }
 
@@ -55,7 +55,7 @@ json_t *many_gate_parse(const char *text, char note_out[REPORT_NOTE_BYTES])
     struct sim_limit limit;
     double factor;
     const char *value = sim_limit_parse_name(text, &measure, why);
-    if (value == NULL) {
+    if (value == NULL || (measure >= SIM_MEASURE_OUTCOME_FIRST && strchr(value, '%') != NULL)) {
         json_t *gate = parse_row_gate(text, why);
         return gate != NULL ? gate : refuse_option("--gate", text, why, note_out);
     }

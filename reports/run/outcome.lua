@@ -1,4 +1,5 @@
 -- Prints the outcome of a run (sim/result/outcome.h), or of many runs, as the rows that all summaries and pages share.
+local native = ...
 local defect_cards = require "sim.base.lua.defect_cards"
 local format = require "sim.base.lua.format"
 local list = require "sim.base.lua.list"
@@ -16,10 +17,19 @@ local outcome = {}
 
 ---@alias outcome.Figures table<string, outcome.Figure> a figure that was not measured is absent
 
+--- A row of the table in sim/base/figure.h, which explains the members.
+---@class outcome.Definition
+---@field key string
+---@field harm integer
+---@field least_change number
+---@field [string] string?
+
+outcome.DEFINITIONS = native.figures() ---@type outcome.Definition[]
+
 --- The keys of all figures. Those that rank scenarios come first, from the worst harm down.
-outcome.KEYS = { "lost", "never_visible", "attacks_accepted", "incomplete_s", "wrong_rows_s",
-  "late", "no_reader_s", "refused", "behind_s", "no_writer_s", "slowest_s", "unanswered", "p50_s",
-  "p90_s", "max_s", "acknowledged", "timed", "tolerance_s", "attacks", "attacks_unknown" }
+outcome.KEYS = list.map(
+  list.sort_by(native.figures(), function(each) return each.harm == 0 and math.huge or each.harm end),
+  function(each) return each.key end)
 
 local IS_QUANTILE = list.set_of("p50_s p90_s max_s")
 
@@ -94,57 +104,70 @@ local function show_value(key, value, is_lower_bound)
     .. (key:find("_s$") and format.seconds(value) or ("%.0f"):format(value))
 end
 
---- Each part of a row is a key and its template. A part with `needs` appears only if all those figures are above 0.
-local ROWS = {
-  { label = "writes", { "acknowledged", "%s acknowledged" }, { "refused", "%s refused" },
-    { "unanswered", "%s unanswered", needs = { "unanswered" } }, { "lost", "%s lost" },
-    { "never_visible", "%s never visible" } },
-  { label = "visible", { "p50_s", "p50 %s" }, { "p90_s", "p90 %s" }, { "max_s", "max %s" },
-    { "late", "%s took over %s", needs = { "late" } },
-    { "slowest_s", "longest wait that ended %s", needs = { "late", "never_visible" } } },
-  { label = "outages", { "incomplete_s", "incomplete answers %s" },
-    { "behind_s", "ready but behind %s" }, { "no_reader_s", "no reader %s" },
-    { "no_writer_s", "no writer %s" },
-    { "wrong_rows_s", "deleted or damaged rows %s", needs = { "wrong_rows_s" } } },
-  { label = "attacks", { "attacks", "%s sent" }, { "attacks_accepted", "%s accepted" },
-    { "attacks_unknown", "%s unknown (no answer)", needs = { "attacks_unknown" } } },
-}
-
-local function show_part(figures, part)
-  local key, figure = part[1], figures[part[1]]
-  for _, needed in ipairs(part.needs or {}) do
-    if outcome.worst(figures[needed]) == 0 then return nil end
+local function is_shown(definition, figures)
+  for needed in (definition.needs or ""):gmatch("%S+") do
+    if outcome.worst(figures[needed]) == 0 then return false end
   end
-  if not figure then return nil end
-  local median = show_value(key, figure.median, figure.lower_bound)
-  local worst = figure.seed and show_value(key, figure.worst, figure.worst_lower_bound) or median
-  return part[2]:format(median, format.seconds(outcome.worst(figures.tolerance_s)))
-    .. (worst == median and "" or (" (seed %s: %s)"):format(figure.seed, worst))
+  return definition.row ~= nil and figures[definition.key] ~= nil
 end
 
---- Returns the rows about many runs, below one that says what they are. Returns none if nothing was measured.
+--- Returns the definitions of the figures that a summary shows, in one list for each row.
+local function shown_by_row(figures)
+  return list.group(list.filter(outcome.DEFINITIONS, function(each) return is_shown(each, figures) end),
+    function(each) return each.row end)
+end
+
+local function show_text(definition, figures, value)
+  local text = definition.text:format(value, format.seconds(outcome.worst(figures.tolerance_s)))
+  return text:match("^ ?(.-) ?$")
+end
+
+--- Returns the rows of one run. They contain no text of a user.
+---@param figures outcome.Figures
+---@return html.Row[]
+function outcome.rows(figures)
+  return list.map(shown_by_row(figures), function(row)
+    return { row[1].row, { table.concat(list.map(row, function(each)
+      local figure = figures[each.key]
+      return show_text(each, figures, show_value(each.key, figure.median, figure.lower_bound))
+    end), ", ") } }
+  end)
+end
+
+local TABLE_LINE = "%-26s %19s %19s  %s"
+
+--- Returns a line for each figure of a row. Those that are 0 in every run share the last line.
+local function table_lines(row, figures)
+  local lines, absent = {}, {}
+  for _, each in ipairs(row) do
+    local figure, label = figures[each.key], show_text(each, figures, "")
+    local worst = show_value(each.key, figure.worst, figure.worst_lower_bound)
+    if figure.worst == 0 and figure.median == 0 and not figure.worst_lower_bound then
+      table.insert(absent, label)
+    else
+      table.insert(lines, TABLE_LINE:format(label,
+        show_value(each.key, figure.median, figure.lower_bound), worst, figure.seed))
+    end
+  end
+  lines[#lines + 1] = absent[1] and "0 in every run: " .. table.concat(absent, ", ")
+  return lines
+end
+
+--- Returns the outcome of a scenario's runs below a row with its name, as a table if there are several. Returns no rows
+--- if nothing was measured.
 ---@param name string
 ---@param figures outcome.Figures
 ---@param runs integer
 ---@return html.Row[]
 function outcome.titled_rows(name, figures, runs)
-  local rows, measured = outcome.rows(figures), (figures.acknowledged or {}).runs or runs
-  local title =
-    "of " .. name .. (runs > 1 and ": the median run, and in parentheses the worst" or "")
+  local title, measured = { "of " .. name }, (figures.acknowledged or {}).runs or runs
   if measured < runs then
-    title = ("%s; only %d of %d runs measured this"):format(title, measured, runs)
+    title[1] = ("%s; only %d of %d runs measured this"):format(title[1], measured, runs)
   end
-  return rows[1] and list.extend({ { "outcome", { title } } }, rows) or {}
-end
-
---- Returns the rows that have a figure. They contain no text of a user.
----@param figures outcome.Figures
----@return html.Row[]
-function outcome.rows(figures)
-  return list.map(ROWS, function(row)
-    local parts = list.map(row, function(part) return show_part(figures, part) end)
-    return parts[1] and { row.label, { table.concat(parts, ", ") } }
-  end)
+  local rows = runs == 1 and outcome.rows(figures) or list.map(shown_by_row(figures),
+    function(row) return { row[1].row, table_lines(row, figures) } end)
+  title[2] = runs > 1 and TABLE_LINE:format("", "median run", "worst run", "seed") or nil
+  return rows[1] and list.extend({ { "outcome", title } }, rows) or {}
 end
 
 --- Returns rows as lines of a summary.
@@ -190,6 +213,8 @@ function outcome.reservation(all, unjudged)
     return harmed[1] and harm[2]
   end)
   local parts = { verbs[1] and "writes " .. table.concat(verbs, " or ") }
+  local attacked = list.filter(all, function(each) return outcome.worst(each.attacks_accepted) > 0 end)
+  parts[#parts + 1] = attacked[1] and "attacks were accepted"
   if unjudged then parts[#parts + 1] = "no guarantee was judged" .. unjudged end
   return parts[1] and ", but " .. table.concat(parts, ", and ") or ""
 end

@@ -45,31 +45,52 @@
     X(SIM_MEASURE_NO_WRITER, "no_writer", SIM_UNIT_SECONDS,                                        \
       "How long writes were refused, or a client's write had waited for an answer for longer "     \
       "than expect.lag_tolerance, in total.")                                                      \
+    X(SIM_MEASURE_DEAD_ENDPOINT, "dead_endpoint", SIM_UNIT_SECONDS,                                \
+      "How long a Service listed a pod that could not answer, because it was down or paused, had " \
+      "closed its port, or refused queries until it had caught up.")                               \
     X(SIM_MEASURE_NO_LEADER, "no_leader", SIM_UNIT_SECONDS,                                        \
-      "How long a cluster of Kubernetes pods had no leader, in total.")                            \
+      "How long the cluster had no leader, in total.")                                             \
     X(SIM_MEASURE_UNREGISTERED, "unregistered", SIM_UNIT_COUNT,                                    \
       "How many files Kubernetes pods acknowledged and still have, but never registered.")         \
     X(SIM_MEASURE_AVOIDABLE_LOSS, "avoidable_loss", SIM_UNIT_COUNT,                                \
-      "How many files Kubernetes pods lost although there was time to copy them.")
+      "How many files Kubernetes pods lost although there was time to copy them.")                 \
+    X(SIM_MEASURE_REFUSED, "refused", SIM_UNIT_COUNT,                                              \
+      "How many writes were refused, even if a retry succeeded, or never got an answer.")          \
+    X(SIM_MEASURE_NEVER_VISIBLE, "never_visible", SIM_UNIT_COUNT,                                  \
+      "How many acknowledged writes never reached every pod that gets queries.")                   \
+    X(SIM_MEASURE_LATE, "late", SIM_UNIT_COUNT,                                                    \
+      "How many writes became visible only after expect.lag_tolerance, or never.")                 \
+    X(SIM_MEASURE_WRONG_ROWS, "wrong_rows", SIM_UNIT_SECONDS,                                      \
+      "How long ready nodes returned deleted or damaged rows, or 0 if that was under 10 s.")       \
+    X(SIM_MEASURE_RESTARTS, "restarts", SIM_UNIT_COUNT,                                            \
+      "How often containers restarted, other than after the scenario's own kill or stop.")         \
+    X(SIM_MEASURE_UNREADY, "unready", SIM_UNIT_COUNT,                                              \
+      "How many pods were not ready when the scenario ended. It needs controllers or clients.")    \
+    X(SIM_MEASURE_ATTACKS, "attacks", SIM_UNIT_COUNT,                                              \
+      "How many requests of `a:send` and `a:replay` a node served.")                               \
+    X(SIM_MEASURE_GUARANTEES, "guarantees", SIM_UNIT_COUNT,                                        \
+      "How many of the four guarantees were broken, even if the scenario tolerates that.")
 
 enum sim_unit {
     SIM_UNIT_SECONDS,
     SIM_UNIT_BYTES,
-    SIM_UNIT_COUNT /* a number of copies or files */
+    SIM_UNIT_COUNT /* a number, such as of files or writes */
 };
 #define SIM_MEASURE_ENUM(id, name, unit, about) id,
 enum sim_measure { SIM_MEASURE_TABLE(SIM_MEASURE_ENUM) SIM_MEASURE_COUNT };
 #undef SIM_MEASURE_ENUM
 /* This measure and the later ones are members of a result's `service`, which only runs with controllers or clients have.
- * `no_reader` and `no_writer` are also members of `availability`, which every simulated run has. */
+ * The outages other than `incomplete` are also members of `availability`, which every simulated run has. */
 #define SIM_MEASURE_SERVICE_FIRST SIM_MEASURE_INCOMPLETE
+/* This measure and the later ones are instead figures of the outcome (figure.h). */
+#define SIM_MEASURE_OUTCOME_FIRST SIM_MEASURE_REFUSED
 
 const char *sim_measure_name(enum sim_measure measure);
 enum sim_unit sim_measure_unit(enum sim_measure measure);
 const char *sim_measure_about(enum sim_measure measure);
 
 #define SIM_LIMIT_TEXT_BYTES 48
-#define SIM_LIMIT_NOTE_BYTES 320
+#define SIM_LIMIT_NOTE_BYTES 400
 
 struct sim_limit {
     enum sim_measure measure;

@@ -99,9 +99,11 @@ struct sim_pod {
     enum sim_pod_state state;
     bool has_twin; /* another pod has or had the same node id */
     bool is_gone, is_bootstrap;
-    bool has_led;        /* one of its processes has been the leader */
-    bool is_in_service;  /* the pod's supervisor routes queries to it */
-    bool is_draining;    /* the process is terminating, and was in service when that began */
+    bool has_led;    /* one of its processes has been the leader */
+    bool has_failed; /* the last process ended, and the scenario had not killed or stopped it */
+    uint64_t restart_count; /* the starts after such ends, during the scenario */
+    bool is_in_service;     /* the pod's supervisor routes queries to it */
+    bool is_draining;       /* the process is terminating, and was in service when that began */
     bool is_http_closed; /* the process answers neither clients nor probes; only with c:clients */
     bool is_refusing_writes;   /* the last write of a client to this process failed */
     bool is_fenced;            /* the process takes no writes itself; only with c:clients */
@@ -407,11 +409,14 @@ static inline bool sim_pod_stays_down(const struct sim_pod *pod)
     return pod->state == SIM_POD_DOWN && pod->boot_event == 0;
 }
 
-/* Returns true if new connections of clients can arrive at the pod. Without a controller that needs a ready node. */
-static inline bool sim_pod_is_in_service(const struct sim_pod *pod)
-{
-    return pod->keeper != NULL ? pod->is_in_service : sim_pod_is_ready(pod);
-}
+/* Returns true if Arc's /ready would succeed, provided that HTTP is open. A pod that finds no leader passes in the end,
+ * because under OrderedReady the other voters would never start. */
+bool sim_pod_passes_ready_probe(const struct sim_pod *pod);
+/* Returns true if the node passes its release's readiness probe. A real process passes once it reports ready. */
+bool sim_pod_passes_own_probe(const struct sim_pod *pod);
+/* Returns true if a Service would list the pod, so that it gets requests. With a controller, these are the endpoints, and
+ * otherwise the nodes that pass their own probe. Every figure of the outcome follows this rule. */
+bool sim_pod_is_in_service(const struct sim_pod *pod);
 
 /* Returns the rules of ingest of the current or last process. */
 static inline const struct rp_ingest_rules *sim_pod_ingest_rules(const struct sim_pod *pod)

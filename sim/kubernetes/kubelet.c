@@ -35,6 +35,7 @@ void kube_kubelet_init(struct kube_pod *pod)
     /* If the process already runs, store the previous incarnation, so that the next sync sees a start. */
     pod->life = pod->node->life - sim_pod_is_up(pod->node);
     pod->start_at_ns = pod->term_at_ns = pod->kill_at_ns = RP_TIME_NEVER;
+    pod->node->has_failed = false; /* The first start in a new pod is not a restart. */
 }
 
 static void record_container_start(struct kube_pod *pod)
@@ -76,10 +77,17 @@ static void schedule_container_restart(struct kube_pod *pod)
     if (pod->is_backing_off) {
         kube_record_event(pod, "BackOff", "");
     }
+    if (pod->is_backing_off && pod->node->has_failed && pod->node->restart_count > 0) {
+        sim_warnings_add_named(&pod->kube->world->run->result.warnings, "Pod ", pod->name,
+                               " was in a crash loop: its container failed again after a restart.",
+                               false);
+    }
 }
 
 static void record_container_exit(struct kube_pod *pod)
 {
+    /* A failed probe has set the time of the kill. */
+    pod->node->has_failed |= pod->kill_at_ns != RP_TIME_NEVER || pod->node->boot_note[0] != '\0';
     pod->is_running = pod->passes_readiness = false;
     pod->term_at_ns = pod->kill_at_ns = RP_TIME_NEVER;
     kube_record_event(pod, "Exited",
@@ -164,6 +172,7 @@ static void send_due_stop_signals(struct kube_pod *pod)
     if (kube_is_due_or_schedule_sync(kube, pod->kill_at_ns) ||
         (crash_after_ns != RP_TIME_NEVER &&
          kube_is_due_or_schedule_sync(kube, pod->began_ns + crash_after_ns))) {
+        pod->node->has_failed = true;
         sim_pod_kill(pod->node, false);
     } else if (kube_is_due_or_schedule_sync(kube, pod->term_at_ns)) {
         pod->term_at_ns = RP_TIME_NEVER;
@@ -219,6 +228,7 @@ static void keep_container_stopped(struct kube_pod *pod)
     pod->start_at_ns = RP_TIME_NEVER;
     sim_pod_cancel_boot(pod->node);
     if (sim_pod_is_up(pod->node)) {
+        pod->node->has_failed = true;
         sim_pod_kill(pod->node, true);
     }
 }

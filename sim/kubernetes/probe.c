@@ -42,18 +42,6 @@ static rp_time_ns draw_duration(const struct kube_pod *pod, struct sim_range ran
     return sim_rng_range(&rng, range_ns);
 }
 
-/* Returns true if Arc's /ready would succeed, provided that HTTP is open. A pod that finds no leader passes in the end,
- * because under OrderedReady the other voters would never start. */
-static bool passes_ready_probe(const struct sim_pod *pod)
-{
-    if (pod->state != SIM_POD_UP || !sim_pod_ingest_rules(pod)->ready_follows_gate ||
-        !sim_pod_is_query_gated(pod)) {
-        return pod->state == SIM_POD_UP;
-    }
-    return !sim_pod_consensus_status(pod).has_leader &&
-           sim_world_true_now(pod->world) - pod->life_began_ns >= RP_WALK_LEADER_WAIT_NS;
-}
-
 static bool has_passed_startup(const struct kube_pod *pod)
 {
     return !pod_probe_spec(pod, SIM_PROBE_STARTUP)->is_set ||
@@ -190,13 +178,13 @@ static bool takes_writes_as_primary(struct sim_pod *node)
         return sim_world_primary_writer(sim_pod_world(node)) == node;
     }
     if (strcmp(node->config.role, "standalone") == 0) {
-        return passes_ready_probe(node);
+        return sim_pod_passes_ready_probe(node);
     }
     const struct rp_manifest *manifest = sim_pod_manifest(node);
     const struct rp_node_record *primary =
         manifest == NULL ? NULL : rp_manifest_primary_writer(manifest);
     return primary != NULL && rp_view_equal(primary->id, sim_pod_goes_by(node)) &&
-           !node->is_fenced && passes_ready_probe(node);
+           !node->is_fenced && sim_pod_passes_ready_probe(node);
 }
 
 bool sim_probe_passes(struct sim_pod *node, enum sim_probe_test test)
@@ -206,13 +194,11 @@ bool sim_probe_passes(struct sim_pod *node, enum sim_probe_test test)
         return false;
     }
     switch (test) {
-    case SIM_PROBE_BY_RELEASE:
-        return sim_pod_release(node) == RP_RELEASE_CURRENT ? sim_pod_is_ready(node)
-                                                           : passes_ready_probe(node);
-    case SIM_PROBE_SERVES: return passes_ready_probe(node);
+    case SIM_PROBE_BY_RELEASE: return sim_pod_passes_own_probe(node);
+    case SIM_PROBE_SERVES: return sim_pod_passes_ready_probe(node);
     case SIM_PROBE_CAUGHT_UP: return sim_pod_is_ready(node);
     case SIM_PROBE_IS_PRIMARY: return rules->has_ready_write && takes_writes_as_primary(node);
-    case SIM_PROBE_SERVES_READS: return rules->has_ready_read && passes_ready_probe(node);
+    case SIM_PROBE_SERVES_READS: return rules->has_ready_read && sim_pod_passes_ready_probe(node);
     case SIM_PROBE_ANSWERS: break;
     }
     return true;

@@ -21,7 +21,7 @@
 /* A node is ABSENT before its first start and after it was stopped for good. */
 enum sim_node_says { SIM_NODE_ABSENT, SIM_NODE_DOWN, SIM_NODE_NOT_READY, SIM_NODE_READY };
 
-/* Whether a node with a Kubernetes controller answers queries, as the trace mark "serving" records it. The values
+/* Whether a node gets and answers queries, as the trace mark "serving" records it. The values
  * correspond to the mark's texts "", "no" and "yes". */
 enum sim_serving { SIM_SERVING_IF_READY, SIM_SERVING_NO, SIM_SERVING_YES };
 

@@ -4,6 +4,7 @@
 
 #include "sim/base/json_value.h"
 #include "sim/lag/staleness.h"
+#include "sim/result/outcome.h"
 
 static double number_at(const json_t *object, const char *key)
 {
@@ -83,6 +84,9 @@ static struct sim_measurement read_visible(const struct sim_result *result,
 
 struct sim_measurement sim_measurement_of(const struct sim_result *result, enum sim_measure measure)
 {
+    if (measure >= SIM_MEASURE_OUTCOME_FIRST) {
+        return sim_outcome_measurement(result, measure);
+    }
     switch (measure) {
     case SIM_MEASURE_LAG_P50:
     case SIM_MEASURE_LAG_P90:

@@ -2,8 +2,8 @@
 
 #include <math.h>
 
+#include "sim/base/figure.h"
 #include "sim/base/json_value.h"
-#include "sim/result/measurement.h"
 
 /* A figure counts as exact if its ceiling is this close, as in reports. */
 #define NEGLIGIBLE_FACTOR 1.05
@@ -81,11 +81,8 @@ static void add_attacks(json_t *outcome, const json_t *effects)
     }
 }
 
-json_t *sim_outcome_json(const struct sim_result *result)
+static json_t *measure_outcome(const struct sim_result *result)
 {
-    if (result->verdict != SIM_VERDICT_PASS && result->verdict != SIM_VERDICT_FAIL) {
-        return json_null();
-    }
     json_t *outcome = json_pack("{s[]}", "lower_bounds");
     add_count(outcome, "lost", result->lost_write_count);
     if (result->writes != NULL) {
@@ -100,6 +97,14 @@ json_t *sim_outcome_json(const struct sim_result *result)
     }
     add_outage(outcome, "no_reader_s", result, SIM_MEASURE_NO_READER);
     add_outage(outcome, "no_writer_s", result, SIM_MEASURE_NO_WRITER);
+    add_outage(outcome, "dead_endpoint_s", result, SIM_MEASURE_DEAD_ENDPOINT);
+    add_outage(outcome, "no_leader_s", result, SIM_MEASURE_NO_LEADER);
+    if (result->availability != NULL) {
+        add_count(outcome, "restarts", result->restart_count);
+    }
+    if (result->service != NULL) {
+        add_count(outcome, "unready", result->unready_count);
+    }
     add_attacks(outcome, result->effects);
     if (result->is_measure_only) {
         return outcome;
@@ -118,7 +123,35 @@ json_t *sim_outcome_json(const struct sim_result *result)
             json_array_append_new(broken, json_string(violation->property));
         }
     }
+    add_count(outcome, "broken_count", json_array_size(broken));
     json_object_set_new(outcome, "broken", broken);
     json_object_update(outcome, result->diagnosis);
     return outcome;
+}
+
+json_t *sim_outcome_json(const struct sim_result *result)
+{
+    const bool has_verdict =
+        result->verdict == SIM_VERDICT_PASS || result->verdict == SIM_VERDICT_FAIL;
+    return has_verdict ? measure_outcome(result) : json_null();
+}
+
+struct sim_measurement sim_outcome_measurement(const struct sim_result *result,
+                                               enum sim_measure measure)
+{
+    const struct sim_figure *figure = sim_figure_named(sim_measure_name(measure));
+    RP_ASSERT(figure != NULL);
+    json_t *outcome = measure_outcome(result);
+    const json_t *bounds = json_object_get(outcome, "lower_bounds");
+    const json_t *own = json_object_get(outcome, figure->key);
+    const json_t *added = figure->plus != NULL ? json_object_get(outcome, figure->plus) : NULL;
+    const double value = own == NULL ? NAN : json_number_value(own) + json_number_value(added);
+    struct sim_measurement found = {value, value, "", result->virtual_seconds};
+    for (size_t index = 0; index < json_array_size(bounds); index += 1) {
+        if (strcmp(json_string_value(json_array_get(bounds, index)), figure->key) == 0) {
+            found.ceiling = INFINITY;
+        }
+    }
+    json_decref(outcome);
+    return found;
 }

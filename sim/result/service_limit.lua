@@ -57,6 +57,9 @@ local function describe(excess)
   if measure == "no_writer" then
     return "writes are refused or unanswered for " .. format.rough_seconds(value)
   end
+  if measure == "dead_endpoint" then
+    return "a Service lists a pod that cannot answer for " .. format.rough_seconds(value)
+  end
   if measure == "no_leader" then
     return "the cluster has no leader to register new files for " .. format.rough_seconds(value)
   end

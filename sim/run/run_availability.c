@@ -1,4 +1,4 @@
-/* Measures when the scenario's cluster took no writes or answered no queries, and which nodes were its leader and
+/* Measures the outages of the scenario's cluster, other than incomplete answers, and which nodes were its leader and
  * its primary writer: the member `availability` of a result. It needs no Kubernetes controllers, and samples as
  * sim/truth/service.h does. */
 #include "sim/lag/timeline.h"
@@ -7,7 +7,7 @@
 
 struct sim_availability {
     struct sim_world *world;
-    struct sim_outage no_reader, no_writer;
+    struct sim_outage no_reader, no_writer, dead_endpoint, no_leader;
     struct sim_lane leaders, primaries, no_writer_periods;
     rp_time_ns leaderless_ns; /* since when there has been no leader, or RP_TIME_NEVER */
 };
@@ -26,8 +26,7 @@ static bool has_accepting_writer(struct sim_world *world, rp_time_ns true_ns)
     for (size_t index = 0; index < world->pod_count; index += 1) {
         const struct sim_pod *pod = world->pods[index];
         if (!sim_pod_has_process(pod) || pod->is_frozen || has_role(pod, "reader") ||
-            has_role(pod, "compactor") ||
-            !(pod->keeper != NULL ? pod->is_in_service : pod->state == SIM_POD_UP)) {
+            has_role(pod, "compactor") || !sim_service_is_routed_to(pod)) {
             continue;
         }
         if (pod->refusing_until_ns <= true_ns) {
@@ -56,7 +55,10 @@ static void sample(struct sim_availability *availability, rp_time_ns true_ns)
     sim_outage_record(&availability->no_reader, !sim_service_is_answering(world, false), now_ns);
     sim_outage_record(&availability->no_writer, !has_accepting_writer(world, true_ns), now_ns);
     sim_lane_follow(&availability->no_writer_periods, &availability->no_writer, now_ns);
+    sim_outage_record(&availability->dead_endpoint, sim_service_has_dead_endpoint(world), now_ns);
     world->sampled_leader = sim_world_leader(world);
+    sim_outage_record(&availability->no_leader,
+                      world->sampled_leader == NULL || world->sampled_leader->is_frozen, now_ns);
     if (world->sampled_leader != NULL) {
         availability->leaderless_ns = RP_TIME_NEVER;
     } else if (availability->leaderless_ns == RP_TIME_NEVER) {
@@ -87,6 +89,12 @@ static struct sim_outage *outage_of(struct sim_world *world, enum sim_measure me
     if (measure == SIM_MEASURE_NO_WRITER) {
         return &world->availability->no_writer;
     }
+    if (measure == SIM_MEASURE_DEAD_ENDPOINT) {
+        return &world->availability->dead_endpoint;
+    }
+    if (measure == SIM_MEASURE_NO_LEADER && world->service == NULL) {
+        return &world->availability->no_leader;
+    }
     if (measure == SIM_MEASURE_NO_READER && (world->service == NULL || world->kubernetes == NULL)) {
         return &world->availability->no_reader;
     }
@@ -114,9 +122,16 @@ void sim_availability_end(struct sim_world *world)
     if (result->service != NULL && result->steps != NULL) {
         json_object_set(result->service, "steps", result->steps);
     }
-    result->availability =
-        json_pack("{so so so}", "no_reader", no_reader, "no_writer", no_writer, "primaries",
-                  sim_lane_json(&availability->primaries, "node", end_ns));
+    json_t *no_leader = result->service != NULL
+                            ? json_incref(json_object_get(result->service, "no_leader"))
+                            : sim_outage_json(availability->no_leader, end_ns);
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        result->restart_count += world->pods[index]->restart_count;
+    }
+    result->availability = json_pack(
+        "{so so so so so}", "no_reader", no_reader, "no_writer", no_writer, "dead_endpoint",
+        sim_outage_json(availability->dead_endpoint, end_ns), "no_leader", no_leader, "primaries",
+        sim_lane_json(&availability->primaries, "node", end_ns));
     json_object_set_new(result->availability, "no_leader_since_s",
                         availability->leaderless_ns == RP_TIME_NEVER
                             ? json_null()

@@ -380,6 +380,26 @@ bool sim_service_is_answering(const struct sim_world *world, bool is_of_pods)
     return set_index == set_count(world);
 }
 
+bool sim_service_has_dead_endpoint(const struct sim_world *world)
+{
+    const struct sim_service_clients *clients = &world->clients_view;
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        const struct sim_pod *node = world->pods[index];
+        if (state_of(node) == ABSENT || !sim_service_is_routed_to(node) ||
+            sim_pod_answers_queries(node)) {
+            continue;
+        }
+        /* The query gate lets writes pass. */
+        const bool takes_writes =
+            sim_pod_has_process(node) && !node->is_frozen && !node->is_http_closed;
+        if (sim_service_is_queried(node) || (!takes_writes && sim_service_has_clients(world) &&
+                                             clients->writes(clients->context, node))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void sim_service_promised(struct sim_world *world, struct sim_rows *rows)
 {
     if (world->service == NULL) {
@@ -428,6 +448,7 @@ void sim_service_set_clients(struct sim_world *world, const struct sim_service_c
     RP_ASSERT(clients->set_count > 0);
     RP_ASSERT(clients->queries != NULL);
     RP_ASSERT(clients->accepts_writes != NULL);
+    RP_ASSERT(clients->writes != NULL);
     world->clients_view = *clients;
     if (world->service == NULL && world->run->result.service == NULL) {
         begin_measuring(world);
@@ -500,6 +521,9 @@ void sim_service_end(struct sim_world *world)
                         sim_lane_json(&service->no_reader_periods, "state", end_ns));
     for (size_t index = 0; index < world->pod_count; index += 1) {
         struct sim_pod *node = world->pods[index];
+        const bool is_ready = sim_pod_has_process(node) && sim_pod_is_in_service(node);
+        world->run->result.unready_count += node->service_pod != NULL && !is_ready &&
+                                            !node->is_draining && state_of(node) != ABSENT;
         node->final_service_life = node->keeper != NULL && node->is_in_service ? node->life : 0;
     }
 }

@@ -36,6 +36,8 @@ struct sim_service_clients {
     bool (*queries)(void *context, size_t set_index, const struct sim_pod *pod);
     /* Returns true if a write that is sent now would be acknowledged. */
     bool (*accepts_writes)(void *context);
+    /* Returns true if the writes of any clients are meant for this node. */
+    bool (*writes)(void *context, const struct sim_pod *pod);
 };
 /* Copies the struct, and starts the measurement. From now on, a node without a controller counts as a pod too. */
 void sim_service_set_clients(struct sim_world *world, const struct sim_service_clients *clients);
@@ -45,6 +47,8 @@ bool sim_service_is_queried(const struct sim_pod *node);
 /* Returns true if some node answers the queries of each set of clients. If those are or were meant for a reader, it
  * must be a reader. With `is_of_pods`, nodes that never had a pod are ignored. */
 bool sim_service_is_answering(const struct sim_world *world, bool is_of_pods);
+/* Returns true if a Service lists a pod that cannot answer the queries or the writes that are meant for it. */
+bool sim_service_has_dead_endpoint(const struct sim_world *world);
 
 /* Reports that a pod's state, the leader or an answer of the clients may have changed. */
 void sim_service_changed(struct sim_world *world);
@@ -63,7 +67,7 @@ void sim_service_end(struct sim_world *world);
 /* Returns the record of `incomplete`, `no_reader` or `no_leader`. */
 struct sim_outage *sim_service_outage(struct sim_service *service, enum sim_measure measure);
 /* Returns true if a Service sends requests to the node. The final checks run no probes, so there a process stays in
- * service if it was when the scenario returned, and any other enters once it is ready. */
+ * service if it was when the scenario returned, and any other enters once it passes its own probe. */
 bool sim_service_is_routed_to(const struct sim_pod *node);
 
 #endif

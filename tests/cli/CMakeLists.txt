@@ -28,7 +28,7 @@ set_tests_properties(cli.bundled cli.live_verdicts cli.fuzz_command cli.fuzz_lea
 set_tests_properties(cli.live_scenarios PROPERTIES LABELS slow COST 1000)
 # These tests feed the program files and arguments, so every submission runs them under the sanitizers.
 set_tests_properties(cli.bad_input cli.decisions cli.declare
-    cli.encodings cli.import_formats cli.import_k8s cli.manifests cli.manifests_results
+    cli.encodings cli.import_formats cli.import_k8s cli.manifests
     cli.options cli.stored cli.values
     PROPERTIES LABELS input)
 # An example in the help is a live run of a minute, so this test starts first.

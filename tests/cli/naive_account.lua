@@ -15,7 +15,7 @@ local function is_running(node) return node:up() and (node:pod() or {}).state ~=
 local function gets_queries(node)
   local pod = node:pod()
   if pod then return is_running(node) and pod.ready end
-  return is_running(node) and node:ready()
+  return is_running(node) and (node.release ~= "current" or node:ready()) -- Arc does not wait.
 end
 
 local function poll(c, writes)

@@ -8,6 +8,7 @@
 #include "protocol/base/panic.h"
 #include "protocol/observe.h"
 #include "sim/base/json_value.h"
+#include "sim/base/figure.h"
 #include "sim/base/lua/modules_internal.h"
 #include "sim/base/memory.h"
 #include "sim/base/printable.h"
@@ -42,6 +43,14 @@ static int release_facts(lua_State *lua)
     json_t *facts = sim_release_facts();
     sim_lua_push_json(lua, facts);
     json_decref(facts);
+    return 1;
+}
+
+static int figures(lua_State *lua)
+{
+    json_t *rows = sim_figures_json();
+    sim_lua_push_json(lua, rows);
+    json_decref(rows);
     return 1;
 }
 
@@ -86,10 +95,13 @@ void sim_lua_load_module(lua_State *lua, const char *name)
 
 static int load_module(lua_State *lua)
 {
-    static const luaL_Reg native[] = {
-        {"one_line", one_line},         {"release_facts", release_facts},
-        {"ingest_facts", ingest_facts}, {"defects", defects},
-        {"history", history},           {NULL, NULL}};
+    static const luaL_Reg native[] = {{"one_line", one_line},
+                                      {"release_facts", release_facts},
+                                      {"ingest_facts", ingest_facts},
+                                      {"defects", defects},
+                                      {"history", history},
+                                      {"figures", figures},
+                                      {NULL, NULL}};
     sim_lua_load_module(lua, lua_tostring(lua, 1));
     luaL_newlib(lua, native);
     lua_call(lua, 1, 1);

@@ -304,13 +304,11 @@ static const struct cli_option option_rows[] = {
      .help = "allows the two sides to have different seeds"},
     {.prose =
          "\n"
-         "WHAT is visible.p50, visible.p90, visible.p99, visible.max, lag.p50, lag.p90, lag.p99, "
-         "lag.max, stale.max, behind, bytes, missing, lost, no_reader or no_writer. With "
-         "controllers or clients "
-         "it can also be incomplete, no_leader, unregistered or avoidable_loss; `replisim "
-         "describe stale.max` explains one. A limit is refused if a run lacks its metric, as "
+         "WHAT is " CLI_METRICS ". A limit is refused if a run lacks its metric, as "
          "older databases, traces and live runs lack visible. A gate can also allow a percentage "
-         "more of never_visible, refused, late, attacks, wrong_rows, guarantees or checks.\n\n"
+         "more of never_visible, refused, late, attacks, wrong_rows, restarts, unready, guarantees "
+         "or "
+         "checks.\n\n"
          "Runs are paired by scenario, seed and the values of `sweep --vary`. Each figure is "
          "worse, better or the same, or the runs cannot tell. The report also "
          "lists what else differs: "

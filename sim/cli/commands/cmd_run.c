@@ -537,10 +537,7 @@ static const struct cli_option option_rows[] = {
      .help = "fails if a file is lost: no disk has it, or no query will return it"},
     {"--at-most", "WHAT=LIMIT", .limits = &given.sets,
      .help = "fails if WHAT exceeds LIMIT, as in stale.max=10s; repeatable, and the stricter limit "
-             "wins. WHAT is visible.p50, visible.p90, visible.p99, visible.max, lag.p50, lag.p90, "
-             "lag.p99, lag.max, stale.max, behind, bytes, missing, lost, no_reader or no_writer. "
-             "With controllers or clients it can also be incomplete, no_leader, unregistered or "
-             "avoidable_loss. `replisim describe WHAT` explains each"},
+             "wins. WHAT is " CLI_METRICS},
     {"--check-determinism", .flag = &given.is_determinism_checked,
      .help = "runs twice, and prints the first event that differs"},
     {"--check-hashes", .flag = &given.are_hashes_checked,

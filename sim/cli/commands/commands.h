@@ -82,6 +82,12 @@ void cli_complete_described(void);
     {"--compare", .flag = (is_compared), \
      .help = "with --live, fails if the simulation of the same seed differs in verdict, " \
              "lost files, leader or lag"}
+#define CLI_METRICS \
+    "visible.p50, visible.p90, visible.p99, visible.max, lag.p50, lag.p90, lag.p99, lag.max, " \
+    "stale.max, behind, bytes, missing, lost, refused, never_visible, late, no_reader, no_writer, " \
+    "dead_endpoint, no_leader, wrong_rows, restarts, attacks or guarantees. With controllers or " \
+    "clients it can also be incomplete, unready, unregistered or avoidable_loss; `replisim " \
+    "describe WHAT` explains each"
 #define CLI_COMPARE_NEEDS_LIVE "--compare needs --live DRIVER, as in --live replisim --compare"
 #define CLI_NODE_OPTION(...) \
     {"--node", "HOST:PORT", __VA_ARGS__, \

@@ -1,5 +1,13 @@
 -- The fields of results, for `replisim describe` and docs/reference/fields.md. Each section has a title and rows of
 -- the form "names: meaning"; an indented line continues its row.
+local list = require "sim.base.lua.list"
+local outcome = require "reports.run.outcome"
+
+local FIGURES = table.concat(list.map(outcome.DEFINITIONS, function(each)
+  local name = each.name and (" Its name in `--at-most` and `--gate` is `%s`."):format(each.name)
+  return ("outcome.%s: %s%s\n"):format(each.key, each.about, name or "")
+end))
+
 return {
   { "Output files", [[
 index.html: a page that opens offline, from `--out DIR` of `run`, `report`, `explain` and `check`
@@ -33,19 +41,9 @@ verdict, error: `pass`, `fail`, `error`, `measured` (with `--measure-only`), or 
 reason: why the run failed, or why it passed although something went wrong; else null
 outcome: what clients got, with each write counted once; null without a verdict. A figure that was
   not measured is absent, and `lower_bounds` names those that may be higher
-outcome.acknowledged, outcome.refused, outcome.unanswered, outcome.lost, outcome.never_visible:
-  numbers of writes. A write that was refused, and acknowledged after a retry, counts as both
-outcome.p50_s, outcome.p90_s, outcome.max_s, outcome.timed: the time until every pod that gets
-  queries has a write, or null for never; the number of writes behind these quantiles
-outcome.late, outcome.tolerance_s, outcome.slowest_s: the writes that became visible only after
-  `expect.lag_tolerance`; that time; the longest wait that ended
-outcome.incomplete_s, outcome.no_reader_s, outcome.no_writer_s, outcome.behind_s: the metrics of
-  these names. `behind_s` replaces `incomplete_s` in a run without controllers and clients
+]] .. FIGURES .. [[
 outcome.held_up: if writes were late, what limited the copy that the slowest waited for: `{cause,
   limit, slow_disk, failing}` as in `load`, or an empty object
-outcome.wrong_rows_s: how long ready nodes returned deleted or damaged rows; 0 if under 10 s
-outcome.attacks, outcome.attacks_accepted, outcome.attacks_unknown: the requests of `a:send` and
-  `a:replay` that reached a node; those that it served; those without an answer
 outcome.broken, outcome.defects, outcome.is_unfinished: the broken guarantees; the known defects
   behind the reason; without any, whether their search was cut short. Only `run` without `--quiet`
   stores the last two
@@ -146,9 +144,9 @@ writes: numbers of writes: `{acknowledged, refused, unanswered, lost, unflushed,
   and whether `clients` sent them. `refused` counts attempts. Clients still waited for `unanswered`
   writes when the scenario ended. `lost` writes never reached a file, and
   `unflushed` ones were in a buffer or write-ahead log at the end. null in live runs
-availability: the outages `no_reader` and `no_writer` as in `service`, also without controllers;
-  `primaries`; `leaders`; and `no_leader_since_s` if there was no leader at the end. null in live
-  runs
+availability: the outages `no_reader`, `no_writer`, `no_leader` and `dead_endpoint` as in `service`,
+  also without controllers; `primaries`; `leaders`; and `no_leader_since_s` if there was no leader
+  at the end. null in live runs
 primaries: `{from_s, to_s, node}` for each primary writer; in a gap there was none
 load: for each of `windows`, `{window, files, from_s, to_s, files_per_s, bytes_per_s}` of the files
   that were offered, and the next seven rows. null in live runs

@@ -226,7 +226,9 @@ function reference.describe(out, tables)
     { "properties", "releases", "faults", "groups", "config", "codes", "defects" })
   local name = tables.name:lower()
   local function add(more) table.move(more, 1, #more, #entries + 1, entries) end
-  if #entries == 0 and tables.calls then
+  if #entries > 0 then
+    add(find_entries(tables, { "measures" })) -- `late` is both a fault and a metric.
+  elseif tables.calls then
     add(find_entries(tables, { "measures", "events", "observations", "nemesis" }))
     add(calls.find(tables, name))
     add(find_fields(name, false))

@@ -92,10 +92,10 @@ TEST(limit_fails_the_run_exactly_when_clients_suffer, .end = ROWS(limits))
 TEST(limit_without_a_controller_is_reported_as_untested)
 {
     struct script_outcome outcome;
-    const char *const sets[SET_MAX] = {"story=no_controller", LIMIT("no_leader=0")};
+    const char *const sets[SET_MAX] = {"story=no_controller", LIMIT("incomplete=0")};
     run((struct script_options){.seed = 1}, sets, &outcome);
     ck_assert_ptr_null(outcome.result->service);
-    ck_assert_ptr_nonnull(strstr(outcome.result->warnings.texts[0], "no_leader was not tested"));
+    ck_assert_ptr_nonnull(strstr(outcome.result->warnings.texts[0], "incomplete was not tested"));
     script_outcome_clear(&outcome);
 }
 

@@ -4,9 +4,10 @@
 #include <string.h>
 
 #include "sim/base/builder.h"
+#include "sim/base/figure.h"
 #include "sim/tools/search/sweep/db_internal.h"
 
-#define COLUMNS_MAX 24
+#define COLUMNS_MAX 32
 
 struct column {
     const char *name, *type;
@@ -23,12 +24,13 @@ struct lag_table {
 };
 
 /* Rows refer to their measurement window by name, so two windows with the same name count as one. */
-#define WINDOW      "stretch", "TEXT NOT NULL", "window"
-#define NAME(name)  name, "TEXT NOT NULL", name
-#define TEXT(name)  name, "TEXT", name
-#define COUNT(name) name, "INTEGER", name
-#define REAL(name)  name, "REAL", name
-#define NUMBER      "number", "INTEGER NOT NULL", NULL
+#define WINDOW                 "stretch", "TEXT NOT NULL", "window"
+#define NAME(name)             name, "TEXT NOT NULL", name
+#define TEXT(name)             name, "TEXT", name
+#define COUNT(name)            name, "INTEGER", name
+#define REAL(name)             name, "REAL", name
+#define NUMBER                 "number", "INTEGER NOT NULL", NULL
+#define FIGURE(key, type, ...) {key, type, key},
 
 /* The two delays, `visible` and lag, have tables of the same shape. */
 #define TOTAL_COLUMNS                                                                              \
@@ -119,28 +121,7 @@ static const struct lag_table lag_tables[] = {
     {"outcome",
      "outcome",
      NULL,
-     {{COUNT("acknowledged")},
-      {COUNT("refused")},
-      {COUNT("unanswered")},
-      {COUNT("lost")},
-      {COUNT("never_visible")},
-      {COUNT("timed")},
-      {REAL("p50_s")},
-      {REAL("p90_s")},
-      {REAL("max_s")},
-      {REAL("slowest_s")},
-      {COUNT("late")},
-      {REAL("tolerance_s")},
-      {REAL("incomplete_s")},
-      {REAL("behind_s")},
-      {REAL("wrong_rows_s")},
-      {REAL("no_reader_s")},
-      {REAL("no_writer_s")},
-      {COUNT("attacks")},
-      {COUNT("attacks_accepted")},
-      {COUNT("attacks_unknown")},
-      {TEXT("lower_bounds")},
-      {TEXT("broken")}}},
+     {SIM_FIGURE_TABLE(FIGURE){TEXT("lower_bounds")}, {TEXT("broken")}}},
     {"outage",
      "availability",
      "name",
@@ -178,6 +159,15 @@ bool sweep_db_make_lag_tables(struct sweep_db *db)
 {
     struct sim_builder sql = {0};
     for (const struct lag_table *table = lag_tables; table < lag_tables + TABLE_COUNT; table++) {
+        /* An earlier release may have created the table with fewer columns. */
+        const bool exists = sweep_db_has_column(db, "main", table->name, NULL);
+        for (const struct column *column = table->columns; exists && column->name != NULL;
+             column++) {
+            if (!sweep_db_has_column(db, "main", table->name, column->name)) {
+                sim_builder_format(&sql, "ALTER TABLE %s ADD COLUMN %s %s;", table->name,
+                                   column->name, column->type);
+            }
+        }
         sim_builder_format(&sql,
                            "CREATE TABLE IF NOT EXISTS %s (run INTEGER NOT NULL REFERENCES run(id)",
                            table->name);

@@ -91,7 +91,8 @@ static const char *select_column(struct sweep_db *db, const char *table, const c
         return strcmp(column, "sweep") == 0 ? "sweep + ?1" : "run + ?2";
     }
     const bool is_added = strcmp(column, "label") == 0 || strcmp(column, "commit_time") == 0 ||
-                          strcmp(column, "stop") == 0 || strcmp(column, "lost_files") == 0;
+                          strcmp(column, "stop") == 0 || strcmp(column, "lost_files") == 0 ||
+                          strcmp(table, "outcome") == 0;
     return is_added && !sweep_db_has_column(db, "source", table, column) ? "NULL" : column;
 }
 
