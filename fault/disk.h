@@ -180,6 +180,8 @@ void fault_disk_drop(struct fault_disk *disk);
 void fault_disk_set(struct fault_disk *disk, const struct fault_disk_spec *spec,
                     uint64_t medium_free_bytes);
 const struct fault_disk_spec *fault_disk_spec(const struct fault_disk *disk); /* as it was set */
+/* Returns true if a fault can fail or delay a call now. Those of the medium cannot, nor can `stuck` after its time. */
+bool fault_disk_is_hindered(const struct fault_disk *disk);
 /* What of so much free space of the medium the faults leave. */
 uint64_t fault_disk_room(const struct fault_disk *disk, uint64_t medium_free_bytes);
 /* The same, but for is_full: what free_bytes has become. */

@@ -72,7 +72,7 @@ local function sum_scenario_totals(scenarios)
   local totals = {}
   for _, scenario in ipairs(scenarios) do
     for _, key in ipairs(SUMMED) do totals[key] = (totals[key] or 0) + scenario[key] end
-    for _, key in ipairs({ "is_slowest_open", "is_stalest_open" }) do
+    for _, key in ipairs({ "is_slowest_open", "is_stalest_open", "is_refill_max_open" }) do
       totals[key] = totals[key] or scenario[key]
     end
     for _, key in ipairs({ "ready_stalest", "slowest_s", "refill_max" }) do
@@ -95,7 +95,11 @@ local function mark_lower_bounds(scenario)
     local delay, key = figure:match("^(%l+)%.(.*)")
     local samples = ({ lag = scenario, visible = scenario.visible })[delay]
     local marked = samples and samples.lag[key] or scenario[figure] or {}
-    marked.is_lower_bound, scenario.median_run[figure].is_lower_bound = true, true
+    if delay == "refill" then
+      scenario[("is_refill_%s_open"):format(key)] = true
+    else
+      marked.is_lower_bound, scenario.median_run[figure].is_lower_bound = true, true
+    end
   end
   scenario.is_slowest_open = scenario.lag.max.is_lower_bound
   scenario.is_stalest_open = scenario.median_run["stale.max"].is_lower_bound

@@ -1,6 +1,7 @@
 -- A metric of a run is exact, a lower bound, or absent. sim/result/measurement.h decides which when the run ends, and
 -- this module applies that to limits and comparisons.
 local histogram = require "reports.lag.histogram"
+local list = require "sim.base.lua.list"
 local native = require "reports.lag.native"
 
 local measurement = {}
@@ -50,6 +51,22 @@ local function estimate_ceilings(run, samples, count)
     run.ceilings[quantile.figure] =
       share <= 1 and histogram.quantile(samples.lags, share) or math.huge
   end
+end
+
+--- Returns the names of the pooled metrics of refills that are lower bounds, by the rule of `estimate_ceilings`.
+---@param group lag.Group
+---@return string[]
+function measurement.refill_bounds(group)
+  local refills, count = group.refills, 0
+  for _, run in ipairs(group.runs) do
+    count = count + (not run.is_unassisted and run.late_refills or 0)
+  end
+  if count == 0 then return {} end
+  local share = 0.99 + count / histogram.add(histogram.new_pool(), refills.counts, refills.missing)
+  local ceiling = share <= 1 and histogram.quantile(refills, share) or math.huge
+  local is_p99_bound = ceiling > NEGLIGIBLE_FACTOR * (histogram.quantile(refills, 0.99) or 0)
+  return list.map({ is_p99_bound and "refill.p99", refills.missing == 0 and "refill.max" },
+    function(name) return name end)
 end
 
 -- Older versions stopped measuring an outage when the scenario returned.

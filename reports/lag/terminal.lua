@@ -64,7 +64,8 @@ end
 local function print_refills(screen, scenario)
   if scenario.refill_p99 then
     screen.line("  refill       time to refill after a loss: p99 %s, max %s",
-      words.seconds(scenario.refill_p99), words.seconds(scenario.refill_max))
+      words.value(scenario.refill_p99, "seconds", scenario.is_refill_p99_open),
+      words.value(scenario.refill_max, "seconds", scenario.is_refill_max_open))
   end
 end
 

@@ -42,7 +42,7 @@ local function describe_refills(refills)
   if refills.unbounded > 0 then
     return ("%s; %.0f never arrived."):format(text, refills.unbounded)
   end
-  return ("%s; the slowest refill took %s."):format(text, format.seconds(refills.max))
+  return ("%s; the slowest refill took %s."):format(text, lag_sections.quantile(refills, "max"))
 end
 
 --- Says whether a node was behind while it reported ready, and how long refills took.

@@ -44,6 +44,7 @@ local load = {}
 ---@field bytes number
 ---@field seconds number? nil if the cluster never recovered
 ---@field load_ended_s number?
+---@field at_least_s number?
 
 load.HELD_UP = "held up by" -- labels the resource behind late writes, unless it is overloaded
 
@@ -314,9 +315,12 @@ end
 ---@param recovery load.Recovery
 ---@return string
 local function describe_recovery(recovery)
-  local time = recovery.load_ended_s
-    and "was not over when the load ended, after " .. format.seconds(recovery.load_ended_s)
-    or recovery.seconds and "took " .. format.seconds(recovery.seconds) or "never ended"
+  local time = recovery.seconds and "took " .. format.seconds(recovery.seconds) or "never ended"
+  if recovery.load_ended_s then
+    time = "was not over when the load ended, after " .. format.seconds(recovery.load_ended_s)
+  elseif recovery.at_least_s then
+    time = "took at least " .. format.seconds(recovery.at_least_s)
+  end
   return ("%s had to fetch %s; the recovery %s")
     :format(recovery.node, format.bytes(recovery.bytes), time)
 end

@@ -77,7 +77,7 @@ result.load = list(record { window = TEXT, backlog = text("unknown"), files = NU
   zone_bytes_per_s = NUMBER, offered = number(1), bursts = NUMBER, burst = optional(BURST),
   machine = optional(MACHINE), disturbed = boolean(false) })
 result.recovery = optional(record { node = text("?"), bytes = NUMBER, seconds = OPTIONAL_NUMBER,
-  load_ended_s = OPTIONAL_NUMBER })
+  load_ended_s = OPTIONAL_NUMBER, at_least_s = OPTIONAL_NUMBER })
 
 --- Reads the member `guarantees` (guarantees.lua).
 result.guarantees = list(record { name = TEXT, status = TEXT, tolerated = boolean(false),
@@ -97,8 +97,9 @@ end
 ---@return table<string, boolean> by their keys, such as "p99"
 function result.lower_bounds(document, delay)
   local keys, values = {}, TOTALS(document[delay .. "_seconds"])
-  -- Older results do not say whether the final checks ended a fault.
-  keys.max = not document.lower_bounds and values.max < math.huge
+  -- Older results list no bounds of refills. The oldest do not say whether the final checks ended a fault.
+  local measured = record { assisted = boolean(not document.lower_bounds) }(document.measured)
+  keys.max = measured.assisted and values.max < math.huge
     and values.after_story + values.cut_short > 0
   for _, bound in ipairs(map(record { ceiling = number(math.huge) })(document.lower_bounds)) do
     local key = bound.name:match("^" .. delay .. "%.(.*)")

@@ -87,3 +87,10 @@ void sim_attacker_signer_init(struct sim_attacker_signer *signer,
     signer->base.on_signed = notify_checkers;
     signer->base.context = signer;
 }
+
+struct fault_csv_row *sim_attacker_record(const struct sim_attacker *attacker, const char *name,
+                                          struct rp_view target, rp_time_ns until_ns)
+{
+    struct sim_world *world = attacker->world;
+    return sim_faults_add_attack(world->run->faults, name, target, sim_world_now(world), until_ns);
+}

@@ -5,6 +5,7 @@
 
 #include "sim/attack/request_builder.h"
 #include "sim/cluster/pod.h"
+#include "sim/lag/faults.h"
 #include "sim/ports/net/net.h"
 
 struct sim_flood;
@@ -27,6 +28,10 @@ struct sim_attacker *sim_attacker_new(struct sim_world *world, struct sim_pod *m
  * owns it. Errors: RP_ERR_INVALID (all addresses are taken). */
 RP_MUST_USE int sim_attacker_attach(struct sim_attacker *attacker,
                                     struct sim_endpoint **endpoint_out);
+
+/* Adds an attack that begins now to faults.csv, and returns its row (sim/lag/faults.h). `target` may be empty. */
+struct fault_csv_row *sim_attacker_record(const struct sim_attacker *attacker, const char *name,
+                                          struct rp_view target, rp_time_ns until_ns);
 
 /* Signs with the secret of the attacker's member, and informs the checkers that a member has signed. */
 struct sim_attacker_signer {

@@ -35,6 +35,7 @@ struct sim_flood {
     struct sim_flood_spec spec;
     struct sim_attack_request request; /* the most recent request */
     struct json_t *effect;             /* borrowed */
+    struct fault_csv_row *row;         /* borrowed */
     rp_time_ns until_ns, drip_ns;
     sim_event event;
     bool is_stopped;
@@ -86,6 +87,7 @@ static void stop_flood(struct sim_flood *flood)
     }
     *link = flood->next;
     sim_world_cancel(flood->attacker->world, flood->event);
+    sim_faults_end_row(flood->row, sim_world_now(flood->attacker->world));
     for (size_t index = flood->connection_count; index > 0; index -= 1) {
         if (!flood->connections[index - 1].is_left_to_node) {
             close_and_remove_connection(flood, &flood->connections[index - 1]);
@@ -256,6 +258,7 @@ int sim_flood_begin(struct sim_attacker *attacker, struct sim_pod *target,
     flood->effect = sim_effects_expect(sim_world_reach(world), "flood", sim_pod_label(target));
     flood->until_ns = spec->duration_ns == 0 ? RP_TIME_NEVER
                                              : rp_time_add(sim_world_now(world), spec->duration_ns);
+    flood->row = sim_attacker_record(attacker, "flood", sim_pod_label(target), flood->until_ns);
     sim_request_init(&flood->request, attacker, target);
     flood->next = attacker->floods;
     attacker->floods = flood;

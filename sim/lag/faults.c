@@ -23,6 +23,7 @@ static const struct {
 /* A row of faults.csv. */
 struct fault_csv_row {
     enum sim_fault_kind kind;
+    const char *attack; /* static; unless it is NULL, it replaces `kind` */
     uint64_t id;
     struct rp_view node, key, detail;
     rp_time_ns from_ns, to_ns;
@@ -148,11 +149,44 @@ void sim_faults_record(struct sim_faults *faults, const struct sim_fault_record 
     }
 }
 
+struct fault_csv_row *sim_faults_add_attack(struct sim_faults *faults, const char *name,
+                                            struct rp_view node, rp_time_ns from_ns,
+                                            rp_time_ns to_ns)
+{
+    struct fault_csv_row *row = sim_arena_allocate(&faults->arena, sizeof *row);
+    *row = (struct fault_csv_row){.attack = name,
+                                  .node = sim_arena_copy(&faults->arena, node),
+                                  .from_ns = from_ns,
+                                  .to_ns = to_ns};
+    *(faults->last == NULL ? &faults->first : &faults->last->next) = row;
+    return faults->last = row;
+}
+
+void sim_faults_end_row(struct fault_csv_row *row, rp_time_ns now_ns)
+{
+    row->to_ns = row->to_ns < now_ns ? row->to_ns : now_ns;
+}
+
+void sim_faults_set_answer(struct fault_csv_row *row, bool is_accepted)
+{
+    row->detail = rp_view_text(is_accepted ? "accepted" : "refused");
+}
+
+bool sim_faults_has_attack(const struct sim_faults *faults, rp_time_ns now_ns)
+{
+    const struct fault_csv_row *row = faults->first;
+    while (row != NULL && (row->attack == NULL || row->to_ns <= now_ns)) {
+        row = row->next;
+    }
+    return row != NULL;
+}
+
 void sim_faults_end(struct sim_faults *faults, rp_time_ns now_ns)
 {
-    while (faults->open != NULL) {
-        close_fault_interval(&faults->open, now_ns);
+    for (struct fault_csv_row *row = faults->first; row != NULL; row = row->next) {
+        sim_faults_end_row(row, now_ns);
     }
+    faults->open = NULL;
     faults->is_over = true;
 }
 
@@ -160,7 +194,8 @@ int sim_faults_write_csv(const struct sim_faults *faults, FILE *file)
 {
     (void)fputs("fault,node,detail,from_s,to_s\n", file);
     for (const struct fault_csv_row *row = faults->first; row != NULL; row = row->next) {
-        (void)fprintf(file, "%s,", sim_fault_mark(row->kind, false));
+        (void)fprintf(file, "%s,",
+                      row->attack != NULL ? row->attack : sim_fault_mark(row->kind, false));
         sim_csv_write_escaped_bytes(row->node, file);
         (void)fputc(',', file);
         sim_csv_write_escaped_bytes(row->detail, file);

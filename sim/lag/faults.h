@@ -1,4 +1,4 @@
-/* Records when each fault of a scenario began and ended, so that plots of node staleness can show the faults. Slow and
+/* Records when each fault or attack of a scenario began and ended, so that timelines can show them. Slow and
  * lossy links are not listed, and neither are nodes that are down, which staleness.h covers. Times count from the
  * scenario's beginning. */
 #ifndef REPLISIM_SIM_LAG_FAULTS_H
@@ -15,6 +15,16 @@ void sim_faults_free(struct sim_faults *faults);
 
 void sim_faults_record(struct sim_faults *faults, const struct sim_fault_record *record,
                        rp_time_ns now_ns);
+
+/* Adds an attack that lasts until `to_ns` at most, and returns its row, which `faults` owns. `name` must be static. */
+struct fault_csv_row *sim_faults_add_attack(struct sim_faults *faults, const char *name,
+                                            struct rp_view node, rp_time_ns from_ns,
+                                            rp_time_ns to_ns);
+void sim_faults_end_row(struct fault_csv_row *row, rp_time_ns now_ns);
+void sim_faults_set_answer(struct fault_csv_row *row, bool is_accepted);
+/* Returns true if an attack lasts beyond this time. */
+bool sim_faults_has_attack(const struct sim_faults *faults, rp_time_ns now_ns);
+
 /* Ends all faults when the scenario ends. Later records are ignored. */
 void sim_faults_end(struct sim_faults *faults, rp_time_ns now_ns);
 

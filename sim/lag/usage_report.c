@@ -566,15 +566,17 @@ json_t *sim_usage_recovery_json(const struct sim_usage *usage)
     const rp_time_ns gap_ns =
         all->file_count < 2 ? 0 : (all->last_ns - all->first_ns) / (all->file_count - 1);
     const rp_time_ns load_end_ns = all->last_ns + 2 * gap_ns;
+    const rp_time_ns end_ns = usage->samples[usage->sample_count - 1].at_ns;
     const bool has_load_ended = all->last_ns > recovery->from_ns && load_end_ns < recovery->to_ns;
     const double seconds = recovery->to_ns == RP_TIME_NEVER
                                ? INFINITY
                                : lag_seconds(recovery->to_ns - recovery->from_ns);
     return json_pack(
-        "{so so sf so so}", "node", lag_view_json(recovery->node->due->name), "bytes",
+        "{so so sf so so so*}", "node", lag_view_json(recovery->node->due->name), "bytes",
         sim_json_count(recovery->size_bytes), "from_s", scenario_s(usage, recovery->from_ns),
         "seconds", sim_json_real(seconds), "load_ended_s",
-        has_load_ended ? json_real(lag_seconds(all->last_ns - recovery->from_ns)) : json_null());
+        has_load_ended ? json_real(lag_seconds(all->last_ns - recovery->from_ns)) : json_null(),
+        "at_least_s", isinf(seconds) ? json_real(lag_seconds(end_ns - recovery->from_ns)) : NULL);
 }
 
 json_t *sim_usage_limit_json(const struct sim_usage *usage, uint64_t number, rp_time_ns from_ns,

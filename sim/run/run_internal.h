@@ -35,7 +35,7 @@ void sim_run_begin_polling(struct sim_run *run);
 /* Records the state for the next time of sim_world_describe_at, or that the run has ended before that time. */
 void sim_run_describe_next(struct sim_run *run);
 
-/* Returns true if the final checks would end a fault, or start a pod sooner than Kubernetes. */
+/* Returns true if the final checks would end a fault that can delay the cluster, or start a pod sooner than Kubernetes. */
 bool sim_run_needs_assistance(const struct sim_run *run);
 /* Runs the final checks that follow the scenario. */
 void sim_run_close(struct sim_run *run);

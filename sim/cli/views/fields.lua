@@ -131,10 +131,11 @@ visible_seconds: the time from the acknowledgement of a write until a node can r
 cut_short: the samples of `visible_seconds` whose node or rows were removed after they had waited
   longer than `lag_tolerance`, or than all others. They count as `arrived`, so their time is a lower
   bound
-lower_bounds: `{ceiling}` by the name of each metric that is only a lower bound; null is no ceiling
-measured: `{assisted, ready_replicas, cut_short, marks}`: whether the final checks ended a fault or
-  took over an unready pod; which pods `visible` counts; up to 60 stops and faults as `[time_s,
-  kind, pod]`
+lower_bounds: `{ceiling}` by the name of each metric that is only a lower bound; null is no ceiling.
+  Those of refills are `refill.p50` to `refill.max`
+measured: `{assisted, ready_replicas, cut_short, marks}`: whether the final checks ended a fault
+  that can delay the cluster, or took over an unready pod; which pods `visible` counts; up to 60
+  stops and faults as `[time_s, kind, pod]`
 course: `{slot_s, longest_us}` for `visible` and `lag`: the longest wait that began in each of up to
   64 slots of time, in microseconds. 0 means none, and null one that never ended
 visible_parts, visible_stages: like `lag_parts` and `stages`, by the window of the acknowledgement
@@ -176,7 +177,8 @@ zone_bytes_per_s, machine: the traffic that left zones with a `zone_bandwidth`; 
   read, iops, sync, cache}`
 recovery: the longest time from the loss or addition of a node's files until the backlog was back at
   its earlier level: `{node, bytes, from_s, seconds, load_ended_s}`, or null. `seconds` is null if
-  it never was. `load_ended_s` is set if the load ended first, that long after `from_s`
+  it was not by the end of the scenario, and `at_least_s` then has the time so far.
+  `load_ended_s` is set if the load ended first, that long after `from_s`
 refill_seconds: like `lag_seconds`, for the copies that replaced lost ones
 lag_seconds: all copies: `{count, unbounded, p50, p90, p99, max}` and a count for each `end`.
   `unbounded` equals `missing`
@@ -262,7 +264,9 @@ lanes.csv: each node's `state` over time: `down`, `not-ready`, `ready`, or `behi
 usage.csv: `measure`, `kind`, `name`, and the mean `value` from `from_s` to `to_s`. The measures are
   `needed` and `copied` (bytes a second), `backlog` (bytes that running nodes are missing),
   `backlog_copies`, `uncommitted` (files), and `busy` (0 to 1) for the 40 busiest resources
-faults.csv: `fault`, `node`, `detail`, `from_s`, `to_s`. Slow and lossy links are not listed
+faults.csv: `fault`, `node`, `detail`, `from_s`, `to_s`. Slow and lossy links are not listed.
+  Attacks are `send`, `replay`, `flood`, `tamper` and `drop`; the `detail` of an answered request is
+  `accepted` or `refused`
 ]] },
   { "Trace lines", [[
 time_s, time_ns, number: virtual time since `run` began; since the set-up began; line number
@@ -326,7 +330,8 @@ scenarios.load: `{backlog, runs, growing_runs, files_per_s, bytes_per_s, capacit
   most half of the runs), `overloaded` or `unknown`. `capacity` is the estimated multiple of this
   load that the cluster carries. `cause`, `zone_bytes_per_s` and `machine` are as in a result
 scenarios.recovery: `{seconds, runs, unfinished_runs, unfinished_s}`: the median of the runs that
-  recovered under load, as in `lag`; how many did not, and the least time for which they had load
+  recovered under load, as in `lag`; how many did not, and the least time that they had taken
+  when the load or the scenario ended
 studies: with `--vary` or `--by`, for each scenario: `{scenario, params, keys, capacities, choices}`
 capacities: along the key that changes the load, `with` each value of the other: the highest
   `sustained` value, the first `exceeded` one, the `limit`, and an estimate of the highest load as

@@ -76,7 +76,7 @@ local function print_lag(out, result)
   end
   if refills.count > 0 then
     out.raw("  refill       time to refill after a loss: %s",
-      describe_totals(out, delays.lag, refills, {}))
+      describe_totals(out, delays.lag, refills, results.lower_bounds(result, "refill")))
   end
 end
 

@@ -83,7 +83,8 @@ RP_MUST_USE int sim_raft_folder_damage(struct sim_raft_folder *folder,
 /* The next snapshot from a leader is stored as it came, and given to the library damaged. */
 void sim_raft_folder_damage_next(struct sim_raft_folder *folder,
                                  const struct sim_snapshot_damage *damage);
-void sim_raft_folder_mend(struct sim_raft_folder *folder); /* ends both */
+bool sim_raft_folder_is_damaged(const struct sim_raft_folder *folder); /* by either */
+void sim_raft_folder_mend(struct sim_raft_folder *folder);             /* ends both */
 
 /* The term and index of the last entry or snapshot: which of two logs is fresher. */
 struct sim_raft_end {

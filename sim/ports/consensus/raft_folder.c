@@ -315,6 +315,11 @@ void raft_folder_damage_incoming(struct sim_raft_folder *folder, struct raft_buf
     rp_block_release(damaged);
 }
 
+bool sim_raft_folder_is_damaged(const struct sim_raft_folder *folder)
+{
+    return folder->snapshot.damaged != NULL || folder->is_next_damaged;
+}
+
 void sim_raft_folder_mend(struct sim_raft_folder *folder)
 {
     rp_block_release(folder->snapshot.damaged);

@@ -108,6 +108,18 @@ static struct rp_view visible_host(const struct entry *entry, bool is_stale)
     return entry->has_host || is_stale ? entry->host : rp_view_text(NULL);
 }
 
+bool sim_dns_has_stale_entry(const struct sim_dns *dns, rp_time_ns now_ns)
+{
+    for (size_t index = 0; index < dns->entry_count; index += 1) {
+        const struct entry *entry = &dns->entries[index];
+        if (is_entry_stale(dns, now_ns, entry) &&
+            !rp_view_equal(visible_host(entry, true), visible_host(entry, false))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The host that a lookup now sees; empty: none. */
 static struct rp_view seen_host(struct sim_dns *dns, rp_time_ns now_ns, const struct entry *entry)
 {

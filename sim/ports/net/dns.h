@@ -29,6 +29,8 @@ void sim_dns_remove(struct sim_dns *dns, rp_time_ns now_ns, struct rp_view pod_n
  * Such answers are counted in `effect`, which is borrowed or NULL. */
 void sim_dns_set_stale(struct sim_dns *dns, rp_time_ns stale_ns, struct json_t *effect);
 bool sim_dns_is_stale(const struct sim_dns *dns);
+/* Returns true if the lookup of some name would now give an outdated address. */
+bool sim_dns_has_stale_entry(const struct sim_dns *dns, rp_time_ns now_ns);
 
 /* How often an address was given out that was true no longer. */
 uint64_t sim_dns_stale_count(const struct sim_dns *dns);

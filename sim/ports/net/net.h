@@ -226,6 +226,8 @@ bool sim_net_is_blocked(struct sim_net *net, sim_site from, sim_site to);
  * the bandwidth of a link counts only for the second function. */
 bool sim_net_has_fault(const struct sim_net *net, enum sim_net_distance distance);
 bool sim_net_has_slow_link(const struct sim_net *net);
+/* Like sim_net_has_fault, but ignores DNS and attackers. */
+bool sim_net_has_link_fault(const struct sim_net *net, enum sim_net_distance distance);
 
 enum sim_net_inbound { SIM_NET_ANSWERS, SIM_NET_REFUSES, SIM_NET_BLACKHOLE };
 void sim_net_set_inbound(struct sim_net *net, sim_site site, enum sim_net_inbound inbound);

@@ -259,11 +259,16 @@ bool sim_net_has_slow_link(const struct sim_net *net)
 
 bool sim_net_has_fault(const struct sim_net *net, enum sim_net_distance distance)
 {
-    bool has_fault =
-        net->partitions != NULL || net->firewalls != NULL || sim_dns_is_stale(net->spec.dns);
+    bool has_fault = sim_dns_is_stale(net->spec.dns);
     for (const struct sim_net_tap *tap = net->taps; tap != NULL; tap = tap->next) {
         has_fault |= tap->has_interfered;
     }
+    return has_fault || sim_net_has_link_fault(net, distance);
+}
+
+bool sim_net_has_link_fault(const struct sim_net *net, enum sim_net_distance distance)
+{
+    bool has_fault = net->partitions != NULL || net->firewalls != NULL;
     for (const struct net_trouble *each = net->troubles; each != NULL && !has_fault;
          each = each->next) {
         has_fault = !is_at_most_slow(net, each, distance);

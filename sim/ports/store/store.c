@@ -355,6 +355,11 @@ bool sim_store_is_healthy(const struct sim_store *store)
     return fault_disk_is_healthy(&store->faults);
 }
 
+bool sim_store_is_hindered(const struct sim_store *store)
+{
+    return fault_disk_is_hindered(store->fault);
+}
+
 rp_time_ns sim_store_longest_call(const struct sim_store *store)
 {
     return store->longest_call_ns;

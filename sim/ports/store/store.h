@@ -169,7 +169,8 @@ void sim_store_restore(struct sim_store *store, struct sim_store_image *image);
 void sim_store_set_faults(struct sim_store *store, const struct fault_disk_spec *faults);
 /* As they are now: free_bytes is what is left of it. */
 struct fault_disk_spec sim_store_faults(const struct sim_store *store);
-bool sim_store_is_healthy(const struct sim_store *store); /* none is set */
+bool sim_store_is_healthy(const struct sim_store *store);  /* none is set */
+bool sim_store_is_hindered(const struct sim_store *store); /* see fault_disk_is_hindered */
 /* When it was last slow or stuck, by the queue's time. RP_TIME_NEVER: it is now; 0: never. */
 rp_time_ns sim_store_held_up_until(const struct sim_store *store);
 /* Returns the longest time that a call has queued and worked so far, without injected delays. */

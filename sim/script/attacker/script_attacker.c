@@ -20,7 +20,8 @@
 struct exchange {
     struct script *script;
     struct script_task *task;
-    struct json_t *effect; /* borrowed */
+    struct json_t *effect;     /* borrowed */
+    struct fault_csv_row *row; /* borrowed */
     int reference;
     struct sim_endpoint *endpoint; /* the network's; NULL once the exchange is over */
     rp_conn conn;
@@ -71,7 +72,9 @@ static int push_reply(lua_State *lua)
     /* A refused heartbeat gets no answer, and LeaderInfo only redirects the request. */
     const bool is_ok = script_get(lua, lua_gettop(lua), "status") && script_is_text(lua, -1, "ok");
     lua_pop(lua, 1);
-    sim_effect_add_answer(exchange->effect, is_ok || exchange->type == RP_MSG_HEARTBEAT_ACK);
+    const bool is_accepted = is_ok || exchange->type == RP_MSG_HEARTBEAT_ACK;
+    sim_effect_add_answer(exchange->effect, is_accepted);
+    sim_faults_set_answer(exchange->row, is_accepted);
     script_set_text(lua, "type", rp_message_type_name(exchange->type));
     lua_pushvalue(lua, fields);
     lua_setfield(lua, -2, "fields");
@@ -191,6 +194,9 @@ static int begin_exchange(lua_State *lua, struct script_attacker *attacker, stru
     exchange->task = script_running_task(lua);
     exchange->task->call = "a:send"; /* also for a:replay */
     exchange->effect = script_expect_effect(lua, NULL, pod);
+    exchange->row =
+        sim_attacker_record(attacker->self, script_call_method(script_running_call(lua)),
+                            sim_pod_label(pod), script_now(lua));
     rp_frame_reader_init(&exchange->reader, sim_libc_alloc());
     rp_buffer_init(&exchange->payload, sim_libc_alloc(), RP_FRAME_LENGTH_MAX);
     exchange->reference = luaL_ref(lua, LUA_REGISTRYINDEX);

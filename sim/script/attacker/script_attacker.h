@@ -39,7 +39,8 @@ struct script_capture {
 struct script_rule {
     struct script_selector selector;
     struct script_rule *next;
-    struct json_t *effect; /* borrowed */
+    struct json_t *effect;     /* borrowed */
+    struct fault_csv_row *row; /* borrowed */
     int reference;
     bool is_drop, has_match;
     sim_chance chance;

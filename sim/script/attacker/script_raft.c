@@ -257,6 +257,8 @@ static int send_top(lua_State *lua, struct script_attacker *attacker, struct sim
     }
     struct json_t *effect = script_expect_effect(lua, NULL, pod);
     sim_effect_add(sim_pod_is_up(pod) ? effect : NULL);
+    (void)sim_attacker_record(attacker->self, script_call_method(script_running_call(lua)),
+                              sim_pod_label(pod), script_now(lua));
     lua_pushnil(lua);
     return 1;
 }

@@ -277,6 +277,19 @@ static const struct script_option rule_options[] = {
     {0},
 };
 
+/* A blind attacker's rule never acts, so it ends at once. */
+static struct fault_csv_row *record_rule(const struct script_attacker *attacker,
+                                         const struct script_rule *rule)
+{
+    struct sim_world *world = attacker->script->world;
+    const sim_site to = rule->selector.to;
+    const rp_time_ns until_ns = rule->until_ns != 0 ? rule->until_ns : RP_TIME_NEVER;
+    return sim_attacker_record(attacker->self, rule->is_drop ? "drop" : "tamper",
+                               to == SIM_SITE_NONE ? rp_view_text("")
+                                                   : sim_net_site_id(sim_world_net(world), to),
+                               attacker->is_blind ? sim_world_now(world) : until_ns);
+}
+
 /* a:tamper and a:drop. The rule is anchored and takes its place after the others. */
 static int add_rule(lua_State *lua)
 {
@@ -292,6 +305,7 @@ static int add_rule(lua_State *lua)
         script_check_live(lua, "attacker", "consensus");
     }
     rule->effect = script_expect_effect(lua, NULL, NULL);
+    rule->row = record_rule(attacker, rule);
     lua_pushvalue(lua, 3);
     rule->reference = luaL_ref(lua, LUA_REGISTRYINDEX);
     struct script_rule **link = &attacker->rules;
@@ -307,6 +321,7 @@ void script_rules_stop(struct script_attacker *attacker)
     while (attacker->rules != NULL) {
         struct script_rule *rule = attacker->rules;
         attacker->rules = rule->next;
+        sim_faults_end_row(rule->row, sim_world_now(attacker->script->world));
         luaL_unref(attacker->script->lua, LUA_REGISTRYINDEX, rule->reference);
     }
 }
