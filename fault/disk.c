@@ -645,6 +645,14 @@ bool fault_disk_is_delayed(const struct fault_disk_spec *spec)
     return delay_of(spec) != 0 || spec->stuck_ns != 0 || spec->reorder_ns != 0;
 }
 
+bool fault_disk_is_hindered(const struct fault_disk *disk)
+{
+    struct fault_disk_spec spec = disk->spec;
+    spec.stuck_ns = spec.torn = spec.loses_unsynced = spec.lies_about_sync = 0;
+    spec.has_no_timestamps = 0;
+    return !fault_disk_is_healthy(&spec) || disk->stuck_until_ns > now(disk);
+}
+
 void fault_disk_set(struct fault_disk *disk, const struct fault_disk_spec *spec,
                     uint64_t medium_free_bytes)
 {

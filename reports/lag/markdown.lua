@@ -214,6 +214,9 @@ function markdown.file(report, pictures)
   parts[#parts + 1] = select(2, words.verdict(report, report.scenarios))
   parts[#parts + 1] =
     made.sentence and "**Assumed:** " .. answer.assumptions(report, made, grid.code)
+  for _, row in ipairs(words.abouts(report.scenarios)) do
+    parts[#parts + 1] = ("About %s: %s"):format(grid.code(row[1]), grid.code(row[2][1]))
+  end
   for _, picture in ipairs(pictures) do
     list.extend(parts, { ("![%s](%s)"):format(picture.title, picture.file), picture.caption })
   end

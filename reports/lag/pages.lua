@@ -33,6 +33,12 @@ local function common_text(scenarios, text_of)
   return #groups > 1 and "depends on the scenario" or text_of(scenarios[1])
 end
 
+--- Returns nil unless all scenarios have the same `about`.
+local function common_about(scenarios)
+  local groups = list.group(scenarios, function(scenario) return scenario.about or "" end)
+  return #groups == 1 and scenarios[1].about or nil
+end
+
 local function without_varied(config, varied)
   local rest = list.copy(config)
   for _, setting in ipairs(varied) do rest[setting.name] = nil end
@@ -91,7 +97,7 @@ local function write_header(page, report, scenarios, collected, has_effect)
   put(page, {
     verdict = verdict, title = title .. (verdict == "pass" and outcome.reservation(all) or ""),
     reason = reason, remarks = collected, outcome = words.outcome(scenarios, tostring),
-    guarantees = describe_guarantees(scenarios),
+    guarantees = describe_guarantees(scenarios), about = common_about(scenarios),
   }, {
     { "violated", list.map(failures, function(failure) return failure.violated end) },
     { "configuration", { common_text(scenarios, function(scenario)
@@ -261,6 +267,11 @@ local function index_page(report, made, output)
   write_delays(page, report, report.scenarios, made, output, "")
   if made.sentence then write_header(page, report, report.scenarios, report.remarks, true) end
   write_failures(page, report.scenarios)
+  local abouts = words.abouts(report.scenarios)
+  if abouts[1] and not common_about(report.scenarios) then
+    page:put("<h2>About the scenarios</h2>\n")
+    page:rows(abouts)
+  end
   if report.is_study then return page end
   if is_single_run(report) then
     write_scenario_details(page, report, report.scenarios[1], output)

@@ -63,7 +63,8 @@ local SETS = [[
 local GROUPS = [[
   SELECT sweep.id, run.path, run.id, run.scenario, sweep.program,
     CASE ?1 WHEN 'label' THEN coalesce($label, nullif(sweep.program, '')) END,
-    CASE ?1 WHEN 'label' THEN $commit_time END
+    CASE ?1 WHEN 'label' THEN $commit_time END,
+    (SELECT json_extract(result, '$.about') FROM document WHERE document.run = run.id)
   FROM (SELECT coalesce(min(id) FILTER (WHERE end IN ('pass', 'fail')), min(id)) AS id FROM run
     GROUP BY sweep, path) AS first
   JOIN run ON run.id = first.id JOIN sweep ON sweep.id = run.sweep ORDER BY run.id]]
@@ -128,14 +129,15 @@ end
 --- whether --set or --vary gave a value.
 local function read_groups(results, by)
   local plans, groups, first = read_plans(results), {}, nil
-  for sweep, path, run_id, scenario, program, label, commit_time in
-    native.rows("ittttss", with_optional_columns(GROUPS, "sweep"), by) do
+  for sweep, path, run_id, scenario, program, label, commit_time, about in
+    native.rows("ittttsss", with_optional_columns(GROUPS, "sweep"), by) do
     local plan = plans[sweep .. " " .. path] or {}
     local file = plan.file or path
     local group = details.new_group {
       path = printable(file), scenario = printable(scenario), program = printable(program),
       commit_time = printable(commit_time), is_traced = false, place = plan[1] and plan.place,
       settings = settings.read(run_id, file, plan.digest), runs = {}, by_seed = {}, notes = {},
+      about = printable(about),
     }
     read_sets(group, sweep, plan, by, results.digests)
     group.value = printable(label) or results.is_swept[by] and group.typed[by]

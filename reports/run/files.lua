@@ -23,6 +23,7 @@ local files = {}
 ---@class run.History The files that describe a run over time.
 ---@field nodes { name: string, points: timeline.Points, spans: timeline.Span[] }[] with their staleness and states
 ---@field faults run.Fault[]
+---@field attacks run.Fault[] `detail` is "accepted" or "refused" for a request that was answered
 ---@field usage { measure: string, kind: string, name: string, points: timeline.Points }[]
 
 ---@alias run.Stage { key: string, label: string, description: string }
@@ -36,6 +37,7 @@ local files = {}
 ---@field distribution run.Distribution?
 
 local COLUMNS_MAX, MISSING_ROWS_MAX = 32, 200
+local ATTACKS = { send = true, replay = true, flood = true, tamper = true, drop = true }
 local TEXT_COLUMNS = { node = true, path = true, ["end"] = true, state = true, fault = true,
   detail = true, kind = true, measure = true, name = true }
 
@@ -157,13 +159,14 @@ end
 ---@param folder string the folder of a run
 ---@return run.History
 function files.read_history(output, folder)
-  local faults, columns = {}, { "fault", "node", "detail", "from_s", "to_s" }
+  local faults, attacks, columns = {}, {}, { "fault", "node", "detail", "from_s", "to_s" }
   read_rows(output, folder, "faults.csv", columns, function(row)
-    table.insert(faults, { kind = row.fault, node = row.node, detail = row.detail,
-      from_s = row.from_s, to_s = row.to_s })
+    table.insert(ATTACKS[row.fault] and attacks or faults, { kind = row.fault, node = row.node,
+      detail = row.detail, from_s = row.from_s, to_s = row.to_s })
     return is_interval(row)
   end)
-  return { nodes = read_nodes(output, folder), faults = faults, usage = read_usage(output, folder) }
+  return { nodes = read_nodes(output, folder), faults = faults, attacks = attacks,
+    usage = read_usage(output, folder) }
 end
 
 --- Adds the contents of all CSV files to the run, condensed to what fits into plots.

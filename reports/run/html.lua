@@ -103,7 +103,7 @@ function html.verdict(verdict)
 end
 
 ---@alias html.Header { verdict: string, title: string, reason: string?, outcome: html.Row[]?,
---- remarks: remarks.Remarks?, guarantees: string[]? }
+--- remarks: remarks.Remarks?, guarantees: string[]?, about: string? }
 
 --- Begins a page with its verdict, the reason, the outcome, the guarantees, the release and further rows.
 ---@param header html.Header
@@ -129,7 +129,7 @@ function Page:circumstances(header, rows)
     table.insert(rows, { "warning", remarks.warnings(collected, false) })
   end
   table.insert(rows, 1, { "guarantees", header.guarantees or {} })
-  self:rows(list.extend(header.outcome or {}, rows))
+  self:rows(list.extend(list.extend({ { "about", { header.about } } }, header.outcome or {}), rows))
 end
 
 local TITLE_BYTES_MAX = 24 -- A longer title of a column, such as a configuration key, may wrap.

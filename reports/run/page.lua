@@ -28,7 +28,7 @@ local function put_header(page, run, result)
   page:header({
     verdict = is_overloaded and lines[1].label or result.verdict or "error",
     title = (result.scenario or "(no name)") .. (is_pass and reservation or ""),
-    reason = result.reason, remarks = run.remarks,
+    about = result.about, reason = result.reason, remarks = run.remarks,
     outcome = list.extend(outcome.rows(figures), { outcome.defect(result.outcome) }),
     guarantees = guarantees.of_run(result.guarantees),
   }, {

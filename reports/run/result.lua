@@ -118,6 +118,7 @@ function result.read(document, stages)
   for _, stage in ipairs(stages) do slow_copy[stage.key] = OPTIONAL_NUMBER end
   local read = record({
     scenario = OPTIONAL_TEXT, verdict = OPTIONAL_TEXT, reason = OPTIONAL_TEXT,
+    about = OPTIONAL_TEXT,
     error = OPTIONAL_TEXT, fingerprint = text("?"), ["repeat"] = text("(unknown)"),
     nodes = NUMBER, files = NUMBER, bytes_replicated = NUMBER, virtual_seconds = NUMBER,
     without = list(TEXT), reached = list(text("?")), counters = map(map(NUMBER)),

@@ -232,6 +232,32 @@ local function make_event_lanes(result, faults, end_s)
   }, function(lane) return lane.spans[1] end)
 end
 
+local ATTACK_LANES = {
+  accepted = { order = 1, title = "accepted by ", kind = "violation" },
+  refused = { order = 2, title = "refused by ", kind = "accepted" },
+  other = { order = 3, title = "attacks on ", kind = "fault" },
+}
+
+--- Returns a lane for each target and answer. If there are many targets, they share their lanes.
+---@param attacks run.Fault[]
+---@param pods table<string, string|false>
+---@param end_s number
+---@return timeline.Lane[]
+local function make_attack_lanes(attacks, pods, end_s)
+  local is_shared = #list.group(attacks, function(attack) return attack.node end) > LANES_MAX
+  local spans = list.map(attacks, function(attack)
+    local lane = ATTACK_LANES[attack.detail] or ATTACK_LANES.other
+    local target = attack.node == "" and "the network" or pods[attack.node] or attack.node
+    return { from_s = attack.from_s, to_s = attack.to_s, kind = lane.kind, order = lane.order,
+      lane = lane.title .. (is_shared and "nodes" or target), label = "a:" .. attack.kind,
+      text = ("a:%s on %s, at %s"):format(attack.kind, target, format.seconds(attack.from_s)) }
+  end)
+  list.sort_by(spans, function(span) return span.order, span.lane end)
+  return list.map(list.group(spans, function(span) return span.lane end), function(own)
+    return { name = own[1].lane, spans = condense_spans(own, { own[1].kind }, end_s) }
+  end)
+end
+
 --- Sets the time of the last change, and whether anything is marked after the scenario.
 local function find_activity(made, busy)
   local function note(time_s)
@@ -289,6 +315,7 @@ function timeline.condense(history, result, is_healthy)
   if end_s < 1e-9 then return nil end
   local made = { end_s = end_s, active_s = 0, usage = {},
     events = make_event_lanes(result, history.faults, end_s) }
+  list.extend(made.events, make_attack_lanes(history.attacks, result.pods, end_s))
   made.nodes, made.stalest = make_node_lanes(history.nodes, result.pods, end_s)
   local busy = {}
   for _, series in ipairs(history.usage) do

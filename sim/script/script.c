@@ -188,7 +188,7 @@ static int declare(struct script *script, const struct script_options *options,
                  script_declare_world(script, &declaration);
     outcome->scenario = declaration.head.name;
     outcome->params_json = declaration.head.params_json;
-    free(declaration.head.about);
+    outcome->about = declaration.head.about;
     free(declaration.head.source);
     outcome->expect = declaration.expect;
     outcome->expect.may_be_unseen = script->spec.purpose != SIM_PURPOSE_VERDICT;
@@ -234,10 +234,12 @@ static void judge(struct script_outcome *outcome)
 {
     struct sim_result *result = outcome->result;
     free(result->scenario);
+    free(result->about);
     free(result->params_json);
     free(result->config_json);
     json_decref(result->arguments);
     result->scenario = sim_copy_text(outcome->scenario);
+    result->about = outcome->about != NULL ? sim_copy_text(outcome->about) : NULL;
     result->params_json = sim_copy_text(outcome->params_json);
     result->config_json = sim_copy_text(outcome->script->config_json);
     result->release = sim_world_spec(outcome->world)->cluster.release;
@@ -388,6 +390,7 @@ void script_outcome_clear(struct script_outcome *outcome)
     sim_world_free(outcome->world);
     free_run(outcome->script);
     free(outcome->scenario);
+    free(outcome->about);
     free(outcome->params_json);
     json_decref(outcome->arguments);
     json_decref(outcome->logs);

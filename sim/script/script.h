@@ -69,6 +69,7 @@ struct script_outcome {
     bool is_run;                 /* an event ran: else nothing may be written to output files */
     bool is_out_of_memory;       /* The scenario was stopped because an allocation failed. */
     char *scenario;              /* owned; the file's `name`, NULL when it could not be read */
+    char *about;                 /* owned; the file's `about`, or NULL */
     char *params_json;           /* owned; one JSON object in key order, or NULL */
     struct json_t *arguments;    /* owned; the result of script_arguments */
     struct json_t *steps;        /* borrowed from `script`; an array of names, or NULL */

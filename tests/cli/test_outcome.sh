@@ -57,8 +57,10 @@ GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=job.md run_without_plots sweep outcome.l
     --at-most visible.max=10s --junit junit.xml --out sweep
 grep -h '^::error' out.txt err.txt >annotations.txt || fail "no annotation"
 "$program" report sweep/results.db >report.txt
-for file in annotations.txt job.md junit.xml report.txt sweep/index.html sweep/report.md; do
-    has "$file" 'A limit was exceeded' '20 acknowledged, 0 refused, 0 lost, 0 never visible'
+has annotations.txt 'A limit was exceeded' '20 acknowledged, 0 refused, 0 lost, 0 never visible'
+for file in job.md junit.xml report.txt sweep/index.html sweep/report.md; do
+    has "$file" 'A limit was exceeded' '0 in every run: refused, lost, never visible'
+    grep -Eq 'acknowledged +20 +20  1' "$file" || fail "$title: $file has no table: $(cat "$file")"
 done
 sqlite3 sweep/results.db 'SELECT max_s, seed FROM outcome JOIN run ON id = run ORDER BY 1' | tr '|\n' , >stored.txt
 run report sweep/results.db --json

@@ -193,8 +193,8 @@ says 'Queries on reader-1 had duplicate rows for ' "the page of duplicate rows" 
 run run --verbose wrong.lua
 says '^  incomplete  *queries on reader-1 had missing rows for ' "missing rows"
 run sweep --verbose wrong.lua --seeds 1..2 --junit junit.xml --db wrong.db
-says 'incomplete answers at least 1[0-9]' "the sweep of missing rows"
-says 'incomplete answers at least 1[0-9]' "JUnit of missing rows" junit.xml
+says 'incomplete answers +at least 1[0-9]' "the sweep of missing rows"
+says 'incomplete answers +at least 1[0-9]' "JUnit of missing rows" junit.xml
 
 # reported DATABASE METRIC SENTENCE LIMIT: every form of the report has this metric, which is above LIMIT.
 reported()
@@ -212,7 +212,7 @@ reported()
     expect 1 '' "report --at-most $2"
     [ "$(member "scenarios[0].$2.runs")" = 2 ] || fail "$2 in --json: $(cat out.txt)"
 }
-reported wrong.db incomplete 'incomplete answers at least 1[0-9]' 1s
+reported wrong.db incomplete 'incomplete answers +at least 1[0-9]' 1s
 cp wrong.db better.db
 sqlite3 better.db 'UPDATE service SET seconds = 0; DELETE FROM lower_bound'
 run report wrong.db --against better.db --gate incomplete=1s
@@ -220,7 +220,7 @@ expect 0 '' "a gate on incomplete"
 says '^wrong +incomplete .* 0 s +at least 14[0-9.]* s' "a gate on incomplete"
 sqlite3 better.db 'DROP TABLE service; DROP TABLE outcome'
 run report better.db
-says 'incomplete answers 1[0-9]' "a database that has only the documents"
+says 'incomplete answers +1[0-9]' "a database that has only the documents"
 
 # Arc drops the registrations of an isolated writer.
 cat >unregistered.lua <<'END'
@@ -242,9 +242,9 @@ says '^  unregistered 3 acknowledged files were never registered' "unregistered 
 says '3 acknowledged files were never registered' "their page" unregistered/index.html
 says '>files never registered<' "their page" unregistered/index.html
 run sweep --verbose unregistered.lua --seeds 1..2 --junit junit.xml --db unregistered.db
-says '3 never visible' "their sweep"
-says '3 never visible' "their JUnit" junit.xml
-reported unregistered.db unregistered '3 never visible' 2
+says 'never visible +3 ' "their sweep"
+says 'never visible +3 ' "their JUnit" junit.xml
+reported unregistered.db unregistered 'never visible +3 ' 2
 
 # The disk takes 100 s for one write, so the first one is overdue after 10 to 11 s.
 cat >stall.lua <<'END'
@@ -296,20 +296,20 @@ says '^  reason  *The cluster has no leader in the final checks ' "no leader aft
 run sweep --verbose outage.lua refill.lua --seeds 1..2 --junit junit.xml
 precedes '^  visible ' '^  lag ' "a sweep"
 says '^    refill  .* max 2[0-9.]* s \(seed [12]\)$' "a sweep"
-says '^  outages  .* no writer 2[0-9]' "a sweep"
-says '^  visible  *p50 .* max 2[0-9.]* s' "JUnit" junit.xml
-says 'no writer 2[0-9]' "JUnit" junit.xml
+says '^.{15}no writer +2[0-9]' "a sweep"
+says '^ +max +2[0-9.]* s' "JUnit" junit.xml
+says 'no writer +2[0-9]' "JUnit" junit.xml
 run sweep outage.lua --seeds 1..9 --db a.db --json
 slowest=$(sqlite3 a.db "SELECT max(json_extract(result, '\$.visible_seconds.max')) FROM document")
 outage=$(sqlite3 a.db "SELECT max(json_extract(result, '\$.availability.no_writer.seconds')) FROM document")
 [ "$(member 'visible[0].max') $(member 'no_writer[0].max')" = "$slowest $outage" ] || fail "sweep --json: $(cat line.json)"
 [ "$(sqlite3 a.db "SELECT max(max) FROM visible; SELECT sum(acknowledged) FROM writes; SELECT count(*) FROM outage" | xargs)" = \
-    "$slowest 45 18" ] || fail "the tables disagree with the results"
+    "$slowest 45 36" ] || fail "the tables disagree with the results"
 
 # ---- Reports ----
 run report a.db
 precedes '^  visible  ' '^  lag  ' "a report"
-says '^  outages  .* no writer 2[0-9]' "a report"
+says '^.{15}no writer +2[0-9]' "a report"
 run report a.db --json
 [ "$(member 'scenarios[0].visible.samples') $(member 'scenarios[0].no_writer.runs')" = '45 9' ] || fail "--json: $(cat out.txt)"
 says '"visible":\{.*"stages":\{"buffered":' "--json"

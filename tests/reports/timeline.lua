@@ -81,7 +81,7 @@ local function object(members) return setmetatable(members, {}) end
 local function condense(end_s, points, usage, result, spans)
   spans = spans or { { kind = "ready", text = "ready", from_s = 0, to_s = end_s } }
   return timeline.condense({ nodes = { { name = "reader-1", points = points, spans = spans } },
-    faults = {}, usage = usage or {} }, read_result(object(result or {}), {}))
+    faults = {}, attacks = {}, usage = usage or {} }, read_result(object(result or {}), {}))
 end
 
 local function busy(kind, name, share)
@@ -103,7 +103,7 @@ function tests.lag_is_normal_only_without_faults_and_after_catching_up()
   local function is_alarm(from_s, faults)
     local spans = { { kind = "down", from_s = 0, to_s = 2 }, { kind = "behind", from_s = from_s, to_s = 9 } }
     local made = timeline.condense({ nodes = { { name = "reader-1", points = {}, spans = spans } },
-      faults = faults, usage = {} }, read_result(object {}, {}), true)
+      faults = faults, attacks = {}, usage = {} }, read_result(object {}, {}), true)
     return made.nodes[1].spans[2].kind == "behind"
   end
   assert(not is_alarm(8, {}))
@@ -132,6 +132,20 @@ function tests.a_long_curve_is_thinned_and_keeps_its_peak()
   local lane = condense(20000, points, nil, nil, spans).nodes[1]
   assert(#lane.points <= 4000 and #lane.points > 1000 and timeline.highest(lane.points) == 99)
   assert(#lane.spans <= 800 and lane.spans[#lane.spans].to_s == 20000)
+end
+
+function tests.many_attacks_share_lanes_but_keep_their_answers_apart()
+  local attacks = {}
+  for number = 1, 5000 do
+    attacks[number] = { kind = "send", node = "reader-" .. number % 20, from_s = number,
+      to_s = number, detail = number == 2500 and "accepted" or "refused" }
+  end
+  local spans = { { kind = "ready", text = "ready", from_s = 0, to_s = 5000 } }
+  local lanes = timeline.condense({ nodes = { { name = "reader-1", points = {}, spans = spans } },
+    faults = {}, attacks = attacks, usage = {} }, read_result(object {}, {})).events
+  assert(#lanes == 2 and lanes[2].name == "refused by nodes" and #lanes[2].spans <= 400)
+  assert(lanes[1].name == "accepted by nodes" and #lanes[1].spans == 1)
+  assert(lanes[1].spans[1].from_s == 2500 and lanes[1].spans[1].text:find("reader-0", 1, true))
 end
 
 function tests.smoothing_recovers_the_rate_of_whole_files()

@@ -34,6 +34,7 @@ tiny, busy, short_limits: parameters of nemesis/everything.lua: the shares of th
   { "result.json", [[
 version, closing: 1; `full` or `short`
 scenario, seed, params: what ran; `params` has the keys of `--config` as `config.KEY`
+about: the scenario's `about`, or null
 release, releases, config: the cluster's release; all that ran; the keys that were set, without
   secrets
 verdict, error: `pass`, `fail`, `error`, `measured` (with `--measure-only`), or in a live run
