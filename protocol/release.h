@@ -48,8 +48,13 @@ enum rp_replay_memory {
     RP_REPLAY_ALL_BUT_FETCHES,
     RP_REPLAY_EVERY_KIND
 };
-/* wire.md 8.7: the second fetch MAC, that binds addressee and offset. */
-enum rp_fetch_binding { RP_FETCH_BINDING_NONE, RP_FETCH_BINDING_ADDRESSEE };
+/* wire.md 8.7: the second fetch MAC, that binds addressee and offset. With UNANNOUNCED, a node signs and checks it, but
+ * shows that neither in its record nor in its nonces. Only the removal of a defect selects that value. */
+enum rp_fetch_binding {
+    RP_FETCH_BINDING_NONE,
+    RP_FETCH_BINDING_UNANNOUNCED,
+    RP_FETCH_BINDING_ADDRESSEE
+};
 /* The second MAC of a forwarded command, that binds the leader it is meant for. */
 enum rp_forward_binding { RP_FORWARD_BINDING_NONE, RP_FORWARD_BINDING_ADDRESSEE };
 /* Is a command taken that its sender gave up long ago, when the network brings it after all? */

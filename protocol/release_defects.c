@@ -215,16 +215,36 @@ static void replay_only_unflushed_rows(struct rp_ingest_rules *rules)
     rules->replays_flushed_rows = false;
 }
 
+/* Arc's issue 888 */
+static void keep_wal_local(struct rp_ingest_rules *rules)
+{
+    rules->keeps_wal_local = true;
+}
+
 /* 7.4 */
 static void ask_others_after_mismatch(struct rp_traits *traits)
 {
     AT_LEAST(traits->after_mismatch, RP_MISMATCH_ASKS_THREE);
 }
 
-/* wire.md 8.5 */
-static void remember_all_nonces(struct rp_traits *traits)
+/* wire.md 8.5 and 8.7. Another pod has never seen the nonce, so the MAC must also cover the addressee. */
+static void refuse_replays(struct rp_traits *traits)
 {
     AT_LEAST(traits->replay_memory, RP_REPLAY_EVERY_KIND);
+    AT_LEAST(traits->fetch_binding, RP_FETCH_BINDING_UNANNOUNCED);
+    AT_LEAST(traits->forward_binding, RP_FORWARD_BINDING_ADDRESSEE);
+}
+
+/* 11 */
+static void enable_query_gate(struct rp_config *config)
+{
+    config->is_query_gate_on_catchup = true;
+}
+
+/* A log on a reader would double rows. */
+static void enable_wal_on_writers(struct rp_config *config)
+{
+    config->is_wal_enabled |= strcmp(config->role, "writer") == 0;
 }
 
 /* ---- The table --------------------------------------------------------------------------------- */
@@ -325,8 +345,18 @@ static const struct rp_defect DEFECTS[] = {
      "after a wrong checksum a pull asks no other pod, so one corrupt peer uses up all its attempts",
      "reference-mismatch-burns-attempts", "", .fix_traits = ask_others_after_mismatch, .fixed_in = "26.09.3"},
     {"replay-accepted",
-     "a pod does not remember the nonce of every signed request, so it serves a recorded fetch again",
-     "reference-fetch-replay", "", .fix_traits = remember_all_nonces},
+     "not every signed request is remembered or names its addressee, so the same pod or another accepts it again",
+     "reference-fetch-replay", "", .fix_traits = refuse_replays},
+    {"reader-wal-doubles-rows",
+     "a reader with wal.enabled stores the rows that a writer streams to it and also pulls their files, so its "
+     "queries count them twice",
+     "reference-reader-wal-doubles-rows", "", .fix_ingest = keep_wal_local},
+    {"query-gate-off",
+     "a starting pod answers queries before it has its files, unless cluster.query_gate_on_catchup is set",
+     "reference-query-gate-off", "", .fix_config = enable_query_gate},
+    {"wal-off",
+     "a writer acknowledges rows that are only in memory, so a crash loses them unless wal.enabled is set",
+     "reference-wal-off", "", .fix_config = enable_wal_on_writers},
 };
 /* clang-format on */
 
@@ -356,9 +386,9 @@ rp_defect_set rp_defects_needing_control(rp_defect_set defects)
     for (size_t index = 0; index < DEFECT_COUNT; index++) {
         RP_FOR_EACH_RELEASE (release) {
             struct rp_traits traits = *rp_release_traits(release);
-            rp_defects_fix_traits(1U << index, release, &traits);
+            rp_defects_fix_traits(RP_DEFECT_BIT(index), release, &traits);
             if (traits.deletion_memory != rp_release_traits(release)->deletion_memory) {
-                needing |= 1U << index;
+                needing |= RP_DEFECT_BIT(index);
             }
         }
     }
@@ -375,18 +405,31 @@ void rp_defects_fix_ingest(rp_defect_set defects, enum rp_release release,
     }
 }
 
+void rp_defects_fix_config(rp_defect_set defects, enum rp_release release, struct rp_config *config)
+{
+    for (size_t index = 0; index < DEFECT_COUNT && release != RP_RELEASE_CURRENT; index++) {
+        if ((defects >> index & 1) != 0 && DEFECTS[index].fix_config != NULL) {
+            DEFECTS[index].fix_config(config);
+        }
+    }
+}
+
 bool rp_defect_is_in(size_t index, enum rp_release release, rp_version version)
 {
     RP_ASSERT(index < DEFECT_COUNT);
     if (rp_version_precedes(version, DEFECTS[index].features)) {
         return false;
     }
+    if (DEFECTS[index].fix_config != NULL) {
+        return release != RP_RELEASE_CURRENT;
+    }
     const void *usual_traits = rp_release_traits(release);
     const void *usual_rules = rp_release_ingest(release, version);
     struct rp_traits traits;
     struct rp_ingest_rules rules;
-    rp_defects_fix_traits(1U << index, release, memcpy(&traits, usual_traits, sizeof traits));
-    rp_defects_fix_ingest(1U << index, release, memcpy(&rules, usual_rules, sizeof rules));
+    rp_defects_fix_traits(RP_DEFECT_BIT(index), release,
+                          memcpy(&traits, usual_traits, sizeof traits));
+    rp_defects_fix_ingest(RP_DEFECT_BIT(index), release, memcpy(&rules, usual_rules, sizeof rules));
     /* NOLINTBEGIN(bugprone-suspicious-memory-comparison): memcpy has copied the padding too. */
     return memcmp(usual_traits, &traits, sizeof traits) != 0 ||
            memcmp(usual_rules, &rules, sizeof rules) != 0;

@@ -730,7 +730,7 @@ size_t rp_peers_candidates(const struct rp_peers *peers, const struct rp_traits 
     struct candidate_list list = {
         .query = query,
         .prefers_responsive = traits->unresponsive_peers == RP_UNRESPONSIVE_ASKED_LAST,
-        .is_asked_by_name = traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE,
+        .is_asked_by_name = traits->fetch_binding != RP_FETCH_BINDING_NONE,
         .candidates = candidates_out,
         .max = max,
         .by_address = by_address,

@@ -270,7 +270,7 @@ static void on_start(struct rp_fetch_client *client, rp_time_ns now_ns)
 
 static bool wants_binding(const struct rp_fetch_client *client)
 {
-    return client->request.traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE &&
+    return client->request.traits->fetch_binding != RP_FETCH_BINDING_NONE &&
            client->request.addressee.length_bytes > 0;
 }
 

@@ -308,7 +308,7 @@ static bool is_offset_fine(const struct rp_fetch_server *server, int64_t offset)
 static bool needs_binding(const struct rp_fetch_server *server, const struct rp_serve_facts *facts,
                           const struct rp_fetch_file *message)
 {
-    if (server->traits->fetch_binding != RP_FETCH_BINDING_ADDRESSEE) {
+    if (server->traits->fetch_binding == RP_FETCH_BINDING_NONE) {
         return false;
     }
     return message->bound_hmac.length_bytes > 0 || rp_nonce_is_marked(message->nonce) ||

@@ -98,7 +98,7 @@ static bool has_mac(const struct rp_traits *traits, enum rp_auth_kind kind)
     case RP_AUTH_FETCH: return true;
     case RP_AUTH_HEARTBEAT: return traits->heartbeat_auth == RP_HEARTBEAT_SIGNED;
     case RP_AUTH_ANSWER: return signs_messages(traits);
-    case RP_AUTH_BOUND_FETCH: return traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE;
+    case RP_AUTH_BOUND_FETCH: return traits->fetch_binding != RP_FETCH_BINDING_NONE;
     case RP_AUTH_FORWARD: return traits->follower_proposals == RP_FOLLOWER_FORWARDS;
     case RP_AUTH_BOUND_FORWARD: return traits->forward_binding == RP_FORWARD_BINDING_ADDRESSEE;
     case RP_AUTH_BOUND_JOIN:

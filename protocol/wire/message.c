@@ -19,7 +19,7 @@ uint32_t rp_message_features(const struct rp_traits *traits)
     if (traits->heartbeat_auth == RP_HEARTBEAT_SIGNED) {
         features |= RP_HAS_HEARTBEAT_AUTH;
     }
-    if (traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE) {
+    if (traits->fetch_binding != RP_FETCH_BINDING_NONE) {
         features |= RP_HAS_BINDING;
     }
     if (traits->forward_binding == RP_FORWARD_BINDING_ADDRESSEE) {

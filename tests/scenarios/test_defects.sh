@@ -77,6 +77,9 @@ empty-volume-votes 26.09.4 consensus-safe
 file-not-in-journal 27.01.1 nothing-forgotten
 corrupt-peer-asked-again 26.09.1 converges
 replay-accepted 26.09.4 no-replay
+reader-wal-doubles-rows 26.09.4 readable
+query-gate-off 26.09.4 scenario-check
+wal-off 27.01.1 kept
 END
 cut -d ' ' -f 1 rows.txt | uniq | cmp -s - names.txt || fail "the rows are not those of: $(cat names.txt)"
 

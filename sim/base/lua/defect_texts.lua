@@ -250,10 +250,37 @@ return {
     notes = "its issue 999",
   },
   ["replay-accepted"] = {
-    harm = "Whoever records a fetch request can download its file for the next five minutes.",
+    harm = "Whoever records a fetch request can download its file from any pod for five minutes.",
     meanwhile = "Enable TLS between the pods, and let only them reach the coordinator's port.",
     signs = "No error is logged, because the request is valid.",
-    source = "coordinator.go, handleFetchFile",
+    source = "coordinator.go, handleFetchFile; security/auth.go, ComputeFetchHMAC",
     notes = false,
+  },
+  ["reader-wal-doubles-rows"] = {
+    harm = "Queries on a reader with a write-ahead log count the rows of one writer twice.",
+    meanwhile = "Set wal.enabled (ARC_WAL_ENABLED) only on writers, as Arc's chart does. A reader \z
+      that had it keeps its duplicates, so give it an empty volume.",
+    signs = 'The reader logs "Replication receiver started (reader mode)". Its volume has \z
+      Parquet files that GET /api/v1/cluster/files does not list.',
+    source = "coordinator.go, buildReplicationIngestHandler",
+    notes = "the draft release notes of 27.01.1 (issue 888), which remove the stream",
+  },
+  ["query-gate-off"] = {
+    harm = "A new or restarted pod returns incomplete results until it has pulled its files.",
+    meanwhile = "From 26.06.1 on, set cluster.query_gate_on_catchup to true, and make clients \z
+      retry on 503. /ready ignores the gate, so also follow ready-before-catch-up. With older \z
+      versions, keep queries away from a pod until it has its files.",
+    signs = 'Queries get no error. A starting pod does not log "Query catch-up gate enabled".',
+    source = "internal/api/query.go, checkReplicationReady",
+    notes = "the release notes of 26.06.1 (issue 392), as a deliberate default",
+  },
+  ["wal-off"] = {
+    harm = "When a writer crashes, the acknowledged rows in its buffer are lost.",
+    meanwhile = "Set wal.enabled (ARC_WAL_ENABLED) on writers, and keep their volumes. Before \z
+      27.01, a power loss still takes what the log has not synced, and replay-not-registered \z
+      applies. A lower ingest.max_buffer_age_ms leaves fewer rows in memory.",
+    signs = 'A starting writer logs "WAL is DISABLED". The loss itself is not logged.',
+    source = "internal/config/config.go, the default of wal.enabled",
+    notes = "its README, which calls the write-ahead log optional",
   },
 }

@@ -181,7 +181,7 @@ static bool binds_addressee(const struct check_pod *pod, const struct rp_observa
 {
     return rp_view_is(seen->code, "forward")
                ? check_traits(pod)->forward_binding == RP_FORWARD_BINDING_ADDRESSEE
-               : check_traits(pod)->fetch_binding == RP_FETCH_BINDING_ADDRESSEE;
+               : check_traits(pod)->fetch_binding != RP_FETCH_BINDING_NONE;
 }
 
 static bool is_leave(const struct rp_observation *seen)

@@ -264,7 +264,7 @@ static void read_without(const struct script_value *value)
     size_t count = script_take_list(lua, -1, value->what, "{ \"registration-not-retried\" }");
     for (size_t row = 1; row <= count; lua_pop(lua, 1), row += 1) {
         lua_rawgeti(lua, -1, (lua_Integer)row);
-        cluster->without |= 1U << script_take_word(lua, -1, value->what, names);
+        cluster->without |= RP_DEFECT_BIT(script_take_word(lua, -1, value->what, names));
     }
     RP_FOR_EACH_RELEASE (release) {
         rp_defects_fix_traits(cluster->without, release, &cluster->traits[release]);
