@@ -1,5 +1,5 @@
 #!/bin/sh
-# A summary names a known defect of Arc only if a rerun without it removes the harm.
+# A summary names a known defect of Arc only if a rerun without it removes the harm, and further seeds confirm that.
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
@@ -81,4 +81,64 @@ summarize run model-replay --release arc-27.01
 has said.txt 'defect replay-accepted (no fix is released)'
 summarize run reference-body-without-deadline --release 26.09.1
 has said.txt 'defect fetch-without-timeout'
+
+# A new reader becomes ready without its files in some seeds. No writer restarts, but most removals change the timing.
+cat >race.lua <<'END'
+return { name = "race", cluster = { writers = 3, readers = 2 }, closing = "short", run = function(c)
+  c:flush{ files = 50, bytes = "8MiB" }
+  c:settle()
+  local new = c:add{ role = "reader" }
+  c:wait(function() return new:ready() end, "5m", "the new reader is ready")
+  c:sleep("1m")
+end }
+END
+failure_count=0
+for seed in 1 2 3 4 5 6; do
+    run run race.lua --release arc --seed "$seed" --json
+    [ "$code" = 1 ] || continue
+    failure_count=$((failure_count + 1))
+    jq -e '.outcome.defects == ["catch-up-without-leader"]' out.txt >/dev/null ||
+        fail "seed $seed of a reader's race: $(jq -c .outcome.defects out.txt)"
+done
+case $failure_count in 0 | 6) fail "$failure_count of 6 seeds fail, so race.lua has no race" ;; esac
+
+# This check depends only on the exact time, so any removal that changes the timing can end its failure.
+cat >coin.lua <<'END'
+return { name = "coin", shortcuts = true, cluster = { writers = 3, readers = 2 }, closing = "short", run = function(c)
+  c:flush{ files = 5 }
+  c:settle()
+  c:node("writer-2"):stop{}
+  c:node("writer-2"):start{}
+  c:wait(function() return c:node("writer-2"):ready() end, "5m", "the writer is ready")
+  c:check(math.floor(c:now() * 1e9) // 7 % 3 ~= 0, "the coin shows tails")
+end }
+END
+unconfirmed_count=0
+for seed in 1 2 3 4 5 6 7 8 9; do
+    run run coin.lua --release arc-26.09 --seed "$seed" --json
+    jq -e '.outcome.defects == null' out.txt >/dev/null || fail "seed $seed blames $(jq -c .outcome.defects out.txt) for a coin"
+    unconfirmed_count=$((unconfirmed_count + $(jq 'if .outcome.is_unfinished then 1 else 0 end' out.txt)))
+done
+[ "$unconfirmed_count" -gt 0 ] || fail "no seed of coin.lua had a suspect"
+
+# A replay at another pod has the same defect as one at the addressee.
+for scenario in security-replay-other-node security-forward-at-new-leader; do
+    summarize run "$scenario" --release arc-26.09 --set shortcuts=true
+    has said.txt 'defect replay-accepted'
+done
+
+# Harmful settings are named with the key that ends the harm.
+summarize run reference-query-gate-off --release arc-26.09
+has said.txt 'defect query-gate-off' query_gate_on_catchup
+summarize run reference-wal-off --release arc-27.01
+has said.txt 'defect wal-off' wal.enabled
+summarize run reference-reader-wal-doubles-rows --release arc-26.09
+has said.txt 'defect reader-wal-doubles-rows' wal.enabled
+# In this version the log alone would save nothing.
+summarize run reference-wal-off --release 26.06.3
+has said.txt 'defect wal-deleted-at-start, wal-off'
+# The query gate would also hide this harm, but is not its cause.
+summarize run reference-dead-origin-first --release arc-26.09 --set shortcuts=true
+has said.txt 'defect dead-writer-asked-first'
+lacks said.txt query-gate-off
 finish

@@ -46,8 +46,8 @@ outcome: what clients got, with each write counted once; null without a verdict.
 outcome.held_up: if writes were late, what limited the copy that the slowest waited for: `{cause,
   limit, slow_disk, failing}` as in `load`, or an empty object
 outcome.broken, outcome.defects, outcome.is_unfinished: the broken guarantees; the known defects
-  behind the reason; without any, whether their search was cut short. Only `run` without `--quiet`
-  stores the last two
+  behind the reason; without any, whether their search was cut short or confirmed no suspect. Only
+  `run` without `--quiet` stores the last two
 previews: `{release, version, commit, text}` for each release whose model follows a commit of Arc's
   development branch. `text` is also a warning. The JSON of `sweep`, `report`, `matrix`, `shrink`,
   `explain` and `check` has this member too

@@ -14,12 +14,21 @@
 #define IN_TRANSIT_S 10  /* A copy with less lag was merely in transit when the scenario ended. */
 #define STUCK_S      600 /* of real time; only a rerun that hangs takes this long */
 
+#define FURTHER_SEEDS_MAX 40
+#define CHI_SQUARED_MIN   7 /* Four seeds suffice for a harm that occurs in every seed. */
+#define FUTILE_RUNS       5 /* A removal that has not helped is given up after this many harmed runs. */
+
 /* The answer of a rerun about the violation is unclear if the rerun ended early, or had no result. */
 enum answer { ANSWER_UNCLEAR, ANSWER_STAYS, ANSWER_GONE };
 
 struct report {
     enum answer answer;
     uint64_t event_count;
+};
+
+/* Counts the further seeds: all, those harmed with and without a defect, and those whose two runs differ. */
+struct tally {
+    unsigned seed_count, with_count, without_count, changed_count;
 };
 
 struct search {
@@ -163,7 +172,7 @@ static bool may_run(struct search *search)
     return !search->is_unfinished;
 }
 
-static enum answer rerun(struct search *search)
+static enum answer rerun(struct search *search, rp_defect_set removed)
 {
     const struct process_pool_spec spec = {.jobs = 1,
                                            .kill_after_s = STUCK_S,
@@ -173,6 +182,7 @@ static enum answer rerun(struct search *search)
                                            .context = search};
     struct process_pool *pool = process_pool_new(&spec);
     char note[PROCESS_NOTE_BYTES];
+    search->script.removed_defects = removed;
     search->report = (struct report){ANSWER_UNCLEAR, 0};
     if (may_run(search) && process_pool_start(pool, search, note) == 0) {
         while (process_pool_running(pool) > 0 && may_run(search)) {
@@ -185,8 +195,7 @@ static enum answer rerun(struct search *search)
 
 static bool is_gone_without(struct search *search, rp_defect_set defects)
 {
-    search->script.removed_defects = defects;
-    return rerun(search) == ANSWER_GONE;
+    return rerun(search, defects) == ANSWER_GONE;
 }
 
 /* Returns the `count` most common defects of a set. */
@@ -229,8 +238,53 @@ static rp_defect_set find_causes(struct search *search, rp_defect_set candidates
 static bool passes_control(struct search *search, rp_defect_set causes)
 {
     const rp_defect_set doubtful = rp_defects_needing_control(causes);
-    search->script.removed_defects = (causes & ~doubtful) | RP_DEFECTS_CONTROL;
-    return doubtful == 0 || rerun(search) == ANSWER_STAYS;
+    return doubtful == 0 ||
+           rerun(search, (causes & ~doubtful) | RP_DEFECTS_CONTROL) == ANSWER_STAYS;
+}
+
+/* Applies two chi-squared tests. Pearson's is quick for a frequent harm. McNemar's ignores the seeds whose two runs agree,
+ * so it also finds a defect that is one of several causes. */
+static bool is_significant(const struct tally *tally)
+{
+    if (tally->with_count <= tally->without_count) {
+        return false;
+    }
+    const unsigned saved = tally->with_count - tally->without_count;
+    const unsigned harmed = tally->with_count + tally->without_count, runs = 2 * tally->seed_count;
+    return runs * saved * saved >= CHI_SQUARED_MIN * harmed * (runs - harmed) ||
+           saved * saved >= CHI_SQUARED_MIN * tally->changed_count;
+}
+
+/* Returns true if further seeds show that the removal of `defect`, in addition to `others`, makes the harm rarer. */
+static bool is_confirmed(struct search *search, rp_defect_set defect, rp_defect_set others)
+{
+    struct tally tally = {0};
+    for (unsigned tried = 0; tried < FURTHER_SEEDS_MAX && !is_significant(&tally); tried++) {
+        search->script.seed += 1;
+        const enum answer with = rerun(search, others), without = rerun(search, others | defect);
+        if (with != ANSWER_UNCLEAR && without != ANSWER_UNCLEAR) {
+            tally.seed_count += 1;
+            tally.with_count += with == ANSWER_STAYS;
+            tally.without_count += without == ANSWER_STAYS;
+            tally.changed_count += with != without;
+        }
+        if (tally.without_count >= FUTILE_RUNS && tally.without_count >= tally.with_count) {
+            return false;
+        }
+    }
+    return is_significant(&tally);
+}
+
+/* Any removal changes the timing of a run, and can thereby end a harm that it has nothing to do with. */
+static rp_defect_set keep_confirmed(struct search *search, rp_defect_set causes)
+{
+    for (rp_defect_set rest = causes; rest != 0; rest &= rest - 1) {
+        const rp_defect_set defect = first_of(rest, 1);
+        if (!is_confirmed(search, defect, causes & ~defect)) {
+            causes &= ~defect;
+        }
+    }
+    return causes;
 }
 
 static bool has_released_fix(size_t index, enum rp_release release, rp_version version)
@@ -259,12 +313,32 @@ static rp_defect_set defects_of(const json_t *releases, rp_defect_set *fixed)
             const rp_version version =
                 rp_defect_is_in(index, release, oldest) ? oldest : RP_VERSION_LAST;
             if (rp_defect_is_in(index, release, version)) {
-                defects |= 1U << index;
-                *fixed |= has_released_fix(index, release, version) ? 1U << index : 0;
+                defects |= RP_DEFECT_BIT(index);
+                *fixed |= has_released_fix(index, release, version) ? RP_DEFECT_BIT(index) : 0;
             }
         }
     }
     return defects;
+}
+
+/* Returns defects whose removal ends the violation, or 0. Two kinds are included only if the others do not suffice:
+ * harmful defaults, since the query gate also hides the harm of other defects, and removals with side effects. */
+static rp_defect_set find_candidates(struct search *search, rp_defect_set present,
+                                     rp_defect_set fixed)
+{
+    rp_defect_set in_code = present;
+    for (size_t index = 0; rp_defect_at(index) != NULL; index++) {
+        in_code &= ~(rp_defect_at(index)->fix_config != NULL ? RP_DEFECT_BIT(index) : 0);
+    }
+    const rp_defect_set candidates = is_gone_without(search, in_code) ? in_code : present;
+    if (candidates == present && !is_gone_without(search, present)) {
+        return 0;
+    }
+    if (fixed != 0 && is_gone_without(search, fixed)) {
+        return fixed;
+    }
+    const rp_defect_set plain = candidates & ~rp_defects_needing_control(candidates);
+    return is_gone_without(search, plain) ? plain : candidates;
 }
 
 static json_t *names_of(rp_defect_set defects)
@@ -297,7 +371,7 @@ json_t *search_known_defects(const struct script_options *script, const json_t *
                             .place = sim_json_get_text(violation, "place"),
                             .budget = budget};
     RP_ASSERT(script->log == NULL && script->record == NULL && script->world_begins == NULL);
-    rp_defect_set fixed = 0, causes = 0;
+    rp_defect_set fixed = 0;
     const rp_defect_set present = defects_of(json_object_get(run, "releases"), &fixed);
     /* Real processes, replayed decisions and a scenario from a pipe cannot be reproduced from the options alone. */
     if (present == 0 || script->driver != NULL || script->decisions_path != NULL ||
@@ -306,13 +380,15 @@ json_t *search_known_defects(const struct script_options *script, const json_t *
         return NULL;
     }
     search.script.is_lean |= is_judged_by_lean_run(search.property);
-    if (is_gone_without(&search, present)) {
-        causes =
-            find_causes(&search, fixed != 0 && is_gone_without(&search, fixed) ? fixed : present);
-    }
+    const rp_defect_set candidates = find_candidates(&search, present, fixed);
+    const rp_defect_set causes = candidates == 0 ? 0 : find_causes(&search, candidates);
     RP_ASSERT((causes & ~present) == 0);
-    if (causes != 0 && passes_control(&search, causes)) {
-        return json_pack("{so}", "defects", names_of(causes));
+    if (causes == 0 || !passes_control(&search, causes)) {
+        return json_pack("{sb}", "is_unfinished", search.is_unfinished);
     }
-    return json_pack("{sb}", "is_unfinished", search.is_unfinished);
+    const rp_defect_set confirmed = keep_confirmed(&search, causes);
+    if (confirmed == 0 || search.is_unfinished) {
+        return json_pack("{sb}", "is_unfinished", true);
+    }
+    return json_pack("{so}", "defects", names_of(confirmed));
 }

@@ -1,8 +1,8 @@
 /* Finds the known defects of Arc that cause a violation, by repeating the run without them (protocol/release_defects.h).
  *
- * The first rerun lacks all defects. If that helps, they are narrowed down, first among those with a released fix. The
- * evidence is one run: a removal also changes the timing, so a harm that
- * needs a rare order of events can vanish by chance. */
+ * Reruns of the same seed find the suspects: if removing many defects helps, they are narrowed down, first among those
+ * with a released fix. A removal also changes the timing, so each suspect must then make the harm significantly rarer in
+ * the seeds that follow. A harm that occurs in few seeds therefore gets no name. */
 #ifndef REPLISIM_SIM_SEARCH_KNOWN_DEFECT_H
 #define REPLISIM_SIM_SEARCH_KNOWN_DEFECT_H
 
@@ -21,8 +21,8 @@ struct search_budget {
  * and `violations` of its result. The violation has `property`, `place` and perhaps `line`. Each rerun has its own process.
  *
  * Returns NULL if nothing can be tried, and otherwise an object that the caller releases. It has one of these:
- *   defects       the names of the defects without which the violation and its harm disappear; each of them is needed
- *   is_unfinished true if the search was cut short, and false if no named defect explains the violation */
+ *   defects       the names of the defects that the further seeds have confirmed
+ *   is_unfinished true if the search was cut short or confirmed no suspect, and false if no named defect explains the violation */
 json_t *search_known_defects(const struct script_options *script, const json_t *run,
                              const json_t *violation, struct search_budget *budget);
 
