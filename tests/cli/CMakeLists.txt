@@ -40,8 +40,9 @@ add_test(NAME cli.leading_cause_all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_
     ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR} 1)
 add_test(NAME cli.manifests_templates_all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_manifests_templates.sh
     $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR} all)
+add_test(NAME cli.named_defects COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/named_defects.py $<TARGET_FILE:replisim> 1001 20 1)
 set_tests_properties(cli.docs_commands_all cli.check_apply cli.check_edits cli.check_samples cli.fuzz_package
-    cli.capacity_live cli.leading_cause_all cli.manifests_templates_all PROPERTIES LABELS long TIMEOUT 3600)
+    cli.named_defects cli.capacity_live cli.leading_cause_all cli.manifests_templates_all PROPERTIES LABELS long TIMEOUT 3600)
 # determinism.builds compares the program that this test builds.
 set_tests_properties(cli.fuzz_package PROPERTIES FIXTURES_SETUP package)
 
