@@ -27,9 +27,9 @@ local outcome = {}
 outcome.DEFINITIONS = native.figures() ---@type outcome.Definition[]
 
 --- The keys of all figures. Those that rank scenarios come first, from the worst harm down.
-outcome.KEYS = list.map(
-  list.sort_by(native.figures(), function(each) return each.harm == 0 and math.huge or each.harm end),
-  function(each) return each.key end)
+outcome.KEYS = list.map(list.sort_by(native.figures(), function(each)
+  return each.harm == 0 and math.huge or each.harm
+end), function(each) return each.key end)
 
 local IS_QUANTILE = list.set_of("p50_s p90_s max_s")
 
@@ -113,8 +113,8 @@ end
 
 --- Returns the definitions of the figures that a summary shows, in one list for each row.
 local function shown_by_row(figures)
-  return list.group(list.filter(outcome.DEFINITIONS, function(each) return is_shown(each, figures) end),
-    function(each) return each.row end)
+  return list.group(outcome.DEFINITIONS,
+    function(each) return is_shown(each, figures) and each.row end)
 end
 
 local function show_text(definition, figures, value)
@@ -137,16 +137,17 @@ end
 local TABLE_LINE = "%-26s %19s %19s  %s"
 
 --- Returns a line for each figure of a row. Those that are 0 in every run share the last line.
-local function table_lines(row, figures)
+local function table_lines(row, figures, runs)
   local lines, absent = {}, {}
   for _, each in ipairs(row) do
     local figure, label = figures[each.key], show_text(each, figures, "")
     local worst = show_value(each.key, figure.worst, figure.worst_lower_bound)
-    if figure.worst == 0 and figure.median == 0 and not figure.worst_lower_bound then
+    local part = figure.runs < runs and (" (measured in %d of %d runs)"):format(figure.runs, runs)
+    if figure.worst == 0 and figure.median == 0 and not (figure.worst_lower_bound or part) then
       table.insert(absent, label)
     else
-      table.insert(lines, TABLE_LINE:format(label,
-        show_value(each.key, figure.median, figure.lower_bound), worst, figure.seed))
+      local median = show_value(each.key, figure.median, figure.lower_bound)
+      table.insert(lines, TABLE_LINE:format(label, median, worst, figure.seed) .. (part or ""))
     end
   end
   lines[#lines + 1] = absent[1] and "0 in every run: " .. table.concat(absent, ", ")
@@ -165,7 +166,7 @@ function outcome.titled_rows(name, figures, runs)
     title[1] = ("%s; only %d of %d runs measured this"):format(title[1], measured, runs)
   end
   local rows = runs == 1 and outcome.rows(figures) or list.map(shown_by_row(figures),
-    function(row) return { row[1].row, table_lines(row, figures) } end)
+    function(row) return { row[1].row, table_lines(row, figures, measured) } end)
   title[2] = runs > 1 and TABLE_LINE:format("", "median run", "worst run", "seed") or nil
   return rows[1] and list.extend({ { "outcome", title } }, rows) or {}
 end
@@ -196,7 +197,7 @@ function outcome.defect(diagnosis)
   elseif names[1] then
     text = table.concat(names, ", ") .. "; `replisim describe NAME` explains each"
   elseif diagnosis and diagnosis.is_unfinished ~= nil then
-    text = diagnosis.is_unfinished and "(not identified: the reruns were cut short)"
+    text = diagnosis.is_unfinished and "(not identified: the reruns confirmed no defect)"
       or "(no named defect explains this failure)"
   end
   return { "defect", { text } }
@@ -213,7 +214,8 @@ function outcome.reservation(all, unjudged)
     return harmed[1] and harm[2]
   end)
   local parts = { verbs[1] and "writes " .. table.concat(verbs, " or ") }
-  local attacked = list.filter(all, function(each) return outcome.worst(each.attacks_accepted) > 0 end)
+  local attacked =
+    list.filter(all, function(each) return outcome.worst(each.attacks_accepted) > 0 end)
   parts[#parts + 1] = attacked[1] and "attacks were accepted"
   if unjudged then parts[#parts + 1] = "no guarantee was judged" .. unjudged end
   return parts[1] and ", but " .. table.concat(parts, ", and ") or ""

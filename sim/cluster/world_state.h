@@ -99,11 +99,10 @@ struct sim_pod {
     enum sim_pod_state state;
     bool has_twin; /* another pod has or had the same node id */
     bool is_gone, is_bootstrap;
-    bool has_led;    /* one of its processes has been the leader */
-    bool has_failed; /* the last process ended, and the scenario had not killed or stopped it */
-    uint64_t restart_count; /* the starts after such ends, during the scenario */
-    bool is_in_service;     /* the pod's supervisor routes queries to it */
-    bool is_draining;       /* the process is terminating, and was in service when that began */
+    bool has_led;        /* one of its processes has been the leader */
+    bool has_failed;     /* the last process ended, and the scenario had not killed or stopped it */
+    bool is_in_service;  /* the pod's supervisor routes queries to it */
+    bool is_draining;    /* the process is terminating, and was in service when that began */
     bool is_http_closed; /* the process answers neither clients nor probes; only with c:clients */
     bool is_refusing_writes;   /* the last write of a client to this process failed */
     bool is_fenced;            /* the process takes no writes itself; only with c:clients */
@@ -111,6 +110,7 @@ struct sim_pod {
     const char *controller;    /* borrowed: the name of its pod's controller, or NULL */
     struct sim_ingest *ingest; /* the buffers and the write-ahead log, or NULL */
     struct sim_service_pod *service_pod; /* borrowed: the record of its Kubernetes pod, or NULL */
+    uint64_t restart_count;              /* the starts after `has_failed`, during the scenario */
     uint64_t final_service_life; /* the process that was in service when the scenario returned */
     struct sim_pod_answers answers;
     rp_time_ns refusing_until_ns; /* see sim_ledger_refused */

@@ -40,6 +40,7 @@ struct sim_guarantee_report {
     uint64_t start_counts[SIM_START_KIND_COUNT]; /* of the processes that became ready */
     struct sim_exemptions exemptions;            /* of the last judgement, over all clusters */
     rp_time_ns wrong_rows_ns; /* the longest that ready nodes returned deleted or damaged rows */
+    bool are_wrong_rows_open; /* they lasted into final checks that may have ended them */
     double judged_after_s;    /* from the end of the scenario to the first final judgement */
     bool has_no_reader;       /* no reader was ready at that time */
 };

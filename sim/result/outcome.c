@@ -111,7 +111,8 @@ static json_t *measure_outcome(const struct sim_result *result)
     }
     if (result->guarantees.is_complete && !result->is_judged_from_outside) {
         const rp_time_ns wrong_ns = result->guarantees.wrong_rows_ns;
-        const bool is_open = sim_guarantee_violation(result, SIM_NOTHING_ELSE) != NULL;
+        const bool is_open = result->guarantees.are_wrong_rows_open ||
+                             sim_guarantee_violation(result, SIM_NOTHING_ELSE) != NULL;
         add_seconds(outcome, "wrong_rows_s",
                     wrong_ns < SIM_ACCOUNT_NOTICE_NS ? 0 : (double)wrong_ns / 1e9,
                     is_open ? INFINITY : 0);
@@ -147,6 +148,9 @@ struct sim_measurement sim_outcome_measurement(const struct sim_result *result,
     const json_t *added = figure->plus != NULL ? json_object_get(outcome, figure->plus) : NULL;
     const double value = own == NULL ? NAN : json_number_value(own) + json_number_value(added);
     struct sim_measurement found = {value, value, "", result->virtual_seconds};
+    if (measure == SIM_MEASURE_ATTACKS) { /* An attack without an answer may have been accepted. */
+        found.ceiling += (double)sim_json_get_count(outcome, "attacks_unknown");
+    }
     for (size_t index = 0; index < json_array_size(bounds); index += 1) {
         if (strcmp(json_string_value(json_array_get(bounds, index)), figure->key) == 0) {
             found.ceiling = INFINITY;

@@ -86,7 +86,7 @@ run report new.db --against old.db --gate all --gate dead_endpoint=10s --gate re
 lacks out.txt 'worse: dead endpoint'
 run report new.db --at-most dead_endpoint=5s
 expect 1 '' 'a limit of report on an outage'
-run report new.db --at-most refused=0 --at-most attacks=0 --at-most restarts=0
+run report new.db --at-most refused=0 --at-most restarts=0
 expect 0 '' 'limits of report on counts'
 
 title='the table of a sweep'
@@ -143,4 +143,25 @@ for limit in restarts=1 unready=0; do
 done
 run run s.lua --at-most attacks=0 --at-most wrong_rows=0s
 has out.txt 'The limit on attacks was not tested'
+run report new.db --at-most attacks=0
+lacks out.txt 'all limits met'
+
+# ---- Nothing that is unknown counts as met ----
+title='an attack without an answer'
+sed 's/"FetchFile"/"LeaveNotify"/; s/c:clients.*/c:at(1, function() reader:restart() end)/; s/writer:kill()\|writer:start()//' \
+    harm.lua >silent.lua
+run run silent.lua --at-most attacks=0
+has out.txt 'The limit on attacks is undecided'
+
+title='damage that only the final checks reveal'
+scenario 'set:pod(0):corrupt(c:manifest()[1].path)'
+run run s.lua --json
+holds out.txt "$title" '{"incomplete_s", "wrong_rows_s"} <= set(r["outcome"]["lower_bounds"])'
+
+title='a new limit for stored runs'
+run sweep harm.lua --seeds 1..2 --db harm.db --resume --force --at-most refused=99
+expect 0 'stored runs keep their verdicts' "$title"
+sqlite3 harm.db 'UPDATE outcome SET dead_endpoint_s = NULL WHERE run = 1'
+run report harm.db
+has out.txt '(measured in 1 of 2 runs)'
 finish

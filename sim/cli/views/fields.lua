@@ -4,7 +4,8 @@ local list = require "sim.base.lua.list"
 local outcome = require "reports.run.outcome"
 
 local FIGURES = table.concat(list.map(outcome.DEFINITIONS, function(each)
-  local name = each.name and (" Its name in `--at-most` and `--gate` is `%s`."):format(each.name)
+  local name = each.name and (" Limits and gates call it `%s`%s."):format(each.name,
+    each.plus and (", and add `%s` to it"):format(each.plus) or "")
   return ("outcome.%s: %s%s\n"):format(each.key, each.about, name or "")
 end))
 
