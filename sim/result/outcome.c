@@ -98,7 +98,10 @@ static json_t *measure_outcome(const struct sim_result *result)
     add_outage(outcome, "no_reader_s", result, SIM_MEASURE_NO_READER);
     add_outage(outcome, "no_writer_s", result, SIM_MEASURE_NO_WRITER);
     add_outage(outcome, "dead_endpoint_s", result, SIM_MEASURE_DEAD_ENDPOINT);
-    add_outage(outcome, "no_leader_s", result, SIM_MEASURE_NO_LEADER);
+    /* Standalone pods are simulated as a cluster without replication, but need no leader. */
+    if (result->guarantees.reason != SIM_UNJUDGED_TURNED_OFF) {
+        add_outage(outcome, "no_leader_s", result, SIM_MEASURE_NO_LEADER);
+    }
     if (result->availability != NULL) {
         add_count(outcome, "restarts", result->restart_count);
     }

@@ -10,7 +10,11 @@ local SETTINGS = { {}, {}, {}, { replication_enabled = false },
 
 local function pick(items) return items[math.random(#items)] end
 
-local function is_running(node) return node:up() and (node:pod() or {}).state ~= "Terminating" end
+local replaced -- the node that a fault has asked to stop gracefully
+
+local function is_running(node)
+  return node:up() and node ~= replaced and (node:pod() or {}).state ~= "Terminating"
+end
 
 local function gets_queries(node)
   local pod = node:pod()
@@ -50,7 +54,16 @@ local FAULTS = {
   function(c) roll(c, "statefulset", "writer") end,
   function(c) roll(c, "statefulset", "reader") end,
   function(c) roll(c, "deployment", "reader") end,
-  function(_, node) node:replace { start_delay = math.random(2, 20) } end,
+  function(c, node, writes)
+    replaced = node
+    c:go(function() -- Arc's successor is ready at once, which could hide that a write was visible.
+      for _ = 1, 600 do
+        c:sleep(0.1)
+        poll(c, writes)
+      end
+    end)
+    node:replace { start_delay = math.random(2, 20) }
+  end,
   function(c, node)
     node:kill { host = false }
     c:sleep(math.random(2, 30))
@@ -112,7 +125,7 @@ return {
     end)
     c:at(math.random(2, 20) + math.random(), function()
       poll(c, writes) -- Otherwise the fault could hide that a write was visible just before it.
-      pick(FAULTS)(c, pick(c:nodes()))
+      pick(FAULTS)(c, pick(c:nodes()), writes)
     end)
     for _ = 1, WRITE_COUNT do
       c:sleep(3 * math.random())

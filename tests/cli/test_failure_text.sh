@@ -36,7 +36,7 @@ for text in 'one; two' 'the load timed out: twice' 'the rollout of db ends; pod 
         scenario text.lua "$call"
         reason text.lua "A wait timed out at 1.000 s, waiting until: $text."
         has out.txt "\"wait\":\"condition\",\"awaited\":\"$text\",\"missing\":[],\"failing\":[]"
-        ! grep -Eq '"(no_leader|blocking_pod)"' out.txt || fail "$call: the text became a field"
+        ! grep -Eq '"no_leader":\{"voters"|"blocking_pod"' out.txt || fail "$call: the text became a field"
     done
     run_without_plots run text.lua --verbose --out page
     has out.txt "timed out waiting until: $text"

@@ -50,7 +50,8 @@ sweep new --set fault=refuse --set every=3
 gate 1 '^FAIL  worse: refused writes, no writer'
 gate 1 '^FAIL' --gate no_writer=1m --gate refused=5%
 gate 0 '^PASS  worse but allowed: no writer' --gate no_writer=1m --gate refused=90%
-gate 2 'not a percentage' --gate refused=3
+gate 2 'not a percentage' --gate refused=x%
+gate 1 '^FAIL  gate failed: refused' --gate refused=3
 gate 1 '"figure":"refused","unit":"share","before":0.0,[^}]*"verdict":"worse","closed":true' --json
 run_without_plots report new.db --against old.db --gate all --markdown --out page
 for file in out.txt page/report.md page/index.html; do has "$file" 'worse: refused writes, no writer' 'late or never'; done
@@ -80,8 +81,11 @@ visible p50|outcome SET p50_s = 1
 visible p90|outcome SET p90_s = NULL
 longest wait|outcome SET slowest_s = 5
 wrong rows|outcome SET wrong_rows_s = 20
-incomplete answers|service SET seconds = 2 WHERE name = 'incomplete'
-no reader|outage SET seconds = 2 WHERE name = 'no_reader'
+incomplete answers|outcome SET incomplete_s = 2
+no reader|outcome SET no_reader_s = 2
+dead endpoint|outcome SET dead_endpoint_s = 2
+restarts|outcome SET restarts = 1
+unready pods|outcome SET unready = 1
 broken guarantees|guarantee SET status = 'broken' WHERE name = 'kept'
 END
 cp old.db plain.db

@@ -18,6 +18,7 @@ PATH=$PWD/bin:$PATH
 figures()
 {
     "$program" report "$1" --csv | sed 1d | cut -d , -f 2-6 |
+        grep -Ev ',run\.(dead_endpoint|no_leader|refused|never_visible|late|wrong_rows|restarts|guarantees),' |
         grep -Ev ',(run\.)?(lost|visible|no_reader|no_writer|load|recovery)[^,]*,'
 }
 

@@ -64,7 +64,7 @@ grep -q '1 of 2 settings have no curve' page/index.html || fail "the page does n
 run run cut.lua --set kind=link --set tail=1s --at-most incomplete=0s
 grep -q undecided out.txt || fail "a fault that the final checks end within the tolerance: $(cat out.txt err.txt)"
 run sweep cut.lua --set kind=disk --seeds 1..2 --db open.db
-grep -q 'p50 at least .*p90 at least ' out.txt || fail "percentiles of a sweep: $(cat out.txt)"
+[ "$(grep -Ec ' p(50|90) +at least ' out.txt)" -eq 2 ] || fail "percentiles of a sweep: $(cat out.txt)"
 run sweep cut.lua --seeds 1..2 --db exact.db
 run report open.db --against exact.db --gate visible.max=5%
 grep -q 'ry [0-9]* seeds' out.txt || fail "more seeds can confirm a rise to a lower bound: $(cat out.txt)"

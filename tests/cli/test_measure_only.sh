@@ -35,7 +35,7 @@ is_measured()
 run run s.lua --json --measure-only
 holds 'b["verdict"] == "measured" and b["events"] < a["events"]' "the verdict"
 holds 'all(a[key] == b[key] for key in ("lag_seconds", "visible_seconds", "writes", "lost"))' "the lag"
-holds 'b["outcome"] == {k: v for k, v in a["outcome"].items() if k not in ("broken", "wrong_rows_s")}' "the outcome"
+holds 'b["outcome"] == {k: v for k, v in a["outcome"].items() if k not in ("broken", "broken_count", "wrong_rows_s")}' "the outcome"
 holds 'all(each["status"] == "not-judged" for each in b["guarantees"])' "the guarantees"
 
 run_without_plots run s.lua --measure-only --set violates=true --out one
