@@ -75,7 +75,7 @@ end
 
 local function refused_share(run) return run.refused_share end
 
---- What the rows of the outcome have besides their definitions in sim/base/figure.h.
+--- These members complete the definitions in sim/base/figure.h for some rows.
 local PECULIARITIES = {
   lost = { legacy = lost_files, legacy_label = "lost files" },
   never_visible = { legacy = missing_samples },

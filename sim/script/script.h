@@ -22,7 +22,7 @@ struct script_options {
     const char *text;        /* of the file, as sim_text_read gives it; NULL: it is read */
     const char *const *sets; /* each "key=value", as after --set, or with a prefix from above */
     size_t set_count;
-    /* What --manifests supplies, or NULL: an import.Supply (sim/tools/import/manifest/supply.lua), with the further
+    /* The cluster of --manifests, or NULL: an import.Supply (sim/tools/import/manifest/supply.lua), with the further
      * member `options`, the [name, value] pairs that read these manifests. It is never changed. */
     struct json_t *manifests;
     uint64_t seed;

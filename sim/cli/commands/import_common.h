@@ -40,7 +40,7 @@ bool cli_check_release(const char *value);
 /* clang-format on */
 
 struct cli_inputs {
-    bool is_option; /* They are those of --manifests, which can read standard input again. */
+    bool is_option; /* The inputs come from --manifests, which can reread standard input. */
     struct path_list paths;
     struct import_file *files; /* owned; one for each path */
 };

@@ -1,6 +1,6 @@
 -- The hardware on which manifests are simulated, unless the user describes other hardware.
 --
--- It is that of a small production cluster in a cloud: general-purpose block storage at its baseline rate, and the
+-- The values describe a small cluster in a cloud: general-purpose block storage at its baseline rate, and the
 -- network of a small instance. The simulator's own defaults are those of fast hardware, on which a pod catches up ten
 -- times sooner and most findings disappear.
 local hardware = { DISK = "125MB/s", IOPS = 3000, NETWORK = "1Gbit/s", WINDOW = "4MiB" }
