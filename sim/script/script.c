@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "protocol/release_description.h"
 #include "sim/base/arguments.h"
 #include "sim/base/printable.h"
 #include "sim/cluster/world_state.h"
@@ -265,34 +266,65 @@ static void judge(struct script_outcome *outcome)
     sim_result_make_printable(result);
 }
 
-/* Only the run shows whether there were clients, so sim/cli/common/config_gaps.h cannot report these keys. */
-static void warn_of_ingest_keys(const struct script *script, const struct script_options *options)
+size_t script_config_key_index(const char *set)
 {
+    const size_t prefix_bytes = strlen(SCRIPT_SET_CONFIG);
+    const bool is_config = set != NULL && strncmp(set, SCRIPT_SET_CONFIG, prefix_bytes) == 0;
+    const char *name = is_config ? set + prefix_bytes : "";
+    name += strncmp(name, "cluster.", 8) == 0 ? 8 : 0;
+    const struct rp_config_key *key = rp_config_key_find(rp_view_make(name, strcspn(name, "=")));
+    size_t index = 0;
+    while (index < rp_config_key_count() && rp_config_key_at(index) != key) {
+        index += 1;
+    }
+    return index;
+}
+
+static bool is_ignored_by_all(unsigned releases, const char *key)
+{
+    bool is_ignored = releases != 0;
+    RP_FOR_EACH_RELEASE (release) {
+        is_ignored &= (releases >> release & 1) == 0 || rp_release_key_use(release, key).is_ignored;
+    }
+    return is_ignored;
+}
+
+/* Warns about the keys of --config and --vary that had no effect. Only the run shows which releases ran and whether there
+ * were clients, so sim/cli/common/config_gaps.h cannot report them. */
+static void warn_of_ignored_keys(const struct script *script, const struct script_options *options)
+{
+    static const char *const reasons[] = {
+        ", which its release does not use. `replisim describe KEY` says which releases do.",
+        ". Such keys need c:clients and one of Arc's releases."};
     struct sim_world *world = script->world;
-    static const char *const prefixes[] = {SCRIPT_SET_CONFIG "ingest.", SCRIPT_SET_CONFIG "wal.",
-                                           SCRIPT_SET_CONFIG "auth."};
-    const bool has_arc = (sim_world_result(world)->releases & ~(1U << RP_RELEASE_CURRENT)) != 0;
-    if (has_arc && world->clients != NULL && !script->has_buffer_age && script->manifests == NULL) {
+    const unsigned releases = sim_world_result(world)->releases;
+    const bool has_arc_clients =
+        (releases & ~(1U << RP_RELEASE_CURRENT)) != 0 && world->clients != NULL;
+    if (has_arc_clients && !script->has_buffer_age && script->manifests == NULL) {
         sim_world_warn(world, "Arc's image flushes after 100 ms, but this run assumes 5 s. Use "
                               "--manifests, or set ingest.max_buffer_age_ms.");
     }
-    struct sim_builder text = {0};
-    for (size_t index = 0; index < options->set_count && !(has_arc && world->clients != NULL);
-         index += 1) {
-        const char *set = options->sets[index];
-        for (size_t row = 0; row < sizeof prefixes / sizeof prefixes[0]; row += 1) {
-            if (strncmp(set, prefixes[row], strlen(prefixes[row])) == 0) {
-                const char *key = set + strlen(SCRIPT_SET_CONFIG);
-                sim_builder_text(&text, text.length_bytes == 0 ? "This run ignored " : ", ");
-                sim_builder_append(&text, rp_view_make(key, strcspn(key, "=")));
-            }
+    struct sim_builder texts[2] = {{0}};
+    for (size_t index = 0; index < options->set_count; index += 1) {
+        const size_t key = script_config_key_index(options->sets[index]);
+        if (key == rp_config_key_count()) {
+            continue;
+        }
+        const char *name = rp_config_key_at(key)->name;
+        const bool lacks_clients = rp_config_is_of_ingest(key) && !has_arc_clients;
+        if (lacks_clients || is_ignored_by_all(releases, name)) {
+            struct sim_builder *text = &texts[lacks_clients];
+            sim_builder_format(text, "%s%s", text->length_bytes == 0 ? "This run ignored " : ", ",
+                               name);
         }
     }
-    if (text.length_bytes > 0) {
-        sim_builder_text(&text, ". Such keys need c:clients and one of Arc's releases.");
-        sim_world_warn(world, text.bytes);
+    for (size_t row = 0; row < 2; row += 1) {
+        if (texts[row].length_bytes > 0) {
+            sim_builder_text(&texts[row], reasons[row]);
+            sim_world_warn(world, texts[row].bytes);
+        }
+        sim_builder_clear(&texts[row]);
     }
-    sim_builder_clear(&text);
 }
 
 static void run_world(struct script *script, const struct script_options *options,
@@ -330,7 +362,7 @@ static void run_world(struct script *script, const struct script_options *option
         fail_outcome(outcome, script->error);
         return;
     }
-    warn_of_ingest_keys(script, options);
+    warn_of_ignored_keys(script, options);
     outcome->is_run = true;
     outcome->result = sim_world_result(outcome->world);
     judge(outcome);

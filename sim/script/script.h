@@ -99,6 +99,9 @@ RP_MUST_USE int script_read_spec(const struct script_options *options,
  * file). */
 RP_MUST_USE int script_check_config(const char *set, char error_out[SCRIPT_TEXT_MAX]);
 
+/* Returns the index of the configuration key that a set assigns, or rp_config_key_count() if `set` is NULL or assigns none. */
+size_t script_config_key_index(const char *set);
+
 /* Reads a scenario with its default parameters. Errors: RP_ERR_INVALID, with file and line in `error`. */
 RP_MUST_USE int script_read_about(const char *path, struct script_about *about_out);
 

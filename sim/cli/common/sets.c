@@ -284,28 +284,12 @@ struct scenario_summary {
     size_t env_counts[SIM_CONFIG_KEYS_MAX]; /* by key: how many scenarios have it in cluster.env */
 };
 
-/* Returns the index of the configuration key that the setting assigns, or rp_config_key_count() if there is none. */
-static size_t config_key_index(const struct cli_set *set)
-{
-    const size_t prefix_bytes = strlen(SCRIPT_SET_CONFIG);
-    const bool is_config =
-        set->text != NULL && strncmp(set->text, SCRIPT_SET_CONFIG, prefix_bytes) == 0;
-    const char *name = is_config ? set->text + prefix_bytes : "";
-    name += strncmp(name, "cluster.", 8) == 0 ? 8 : 0;
-    const struct rp_config_key *key = rp_config_key_find(rp_view_make(name, strcspn(name, "=")));
-    size_t index = 0;
-    while (index < rp_config_key_count() && rp_config_key_at(index) != key) {
-        index += 1;
-    }
-    return index;
-}
-
 /* Reads the files for their comparison with the scenarios. A key on the command line is a deliberate choice. */
 static void read_gaps(const struct cli_sets *sets, struct cli_config_gaps *gaps)
 {
     for (size_t i = 0; i < sets->entry_count; i++) {
         const struct cli_set *set = &sets->entries[i];
-        const size_t key = config_key_index(set);
+        const size_t key = script_config_key_index(set->text);
         if (set->file_text != NULL) {
             cli_config_gaps_add_file(gaps, set->file_path, set->file_text);
         } else if (key < rp_config_key_count()) {
@@ -372,7 +356,7 @@ static struct scenario_summary summarize_scenarios(const struct cli_sets *sets,
 /* Returns how many scenarios override this --config file key with an environment variable (cluster.env). */
 static size_t count_env_overrides(const struct cli_set *set, const struct scenario_summary *survey)
 {
-    const size_t key = config_key_index(set);
+    const size_t key = script_config_key_index(set->text);
     return set->is_from_file && key < rp_config_key_count() ? survey->env_counts[key] : 0;
 }
 
@@ -459,9 +443,9 @@ bool cli_sets_resolve_for_import(struct cli_sets *sets, struct import_options *o
 
 static bool has_same_key(const struct cli_set *left, const struct cli_set *right)
 {
-    const size_t key = config_key_index(right);
+    const size_t key = script_config_key_index(right->text);
     return key < rp_config_key_count()
-               ? config_key_index(left) == key
+               ? script_config_key_index(left->text) == key
                : left->text != NULL &&
                      strncmp(left->text, right->text, strcspn(right->text, "=") + 1) == 0;
 }
