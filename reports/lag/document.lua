@@ -181,20 +181,6 @@ function document.by_rank(report)
   return violations.by_rank(report.scenarios)
 end
 
---- Returns the changes with the given outcomes, in that order.
----@param report lag.Report
----@param outcomes ("slower"|"faster"|"same"|"cannot tell")[]
----@return table[]
-function document.changes(report, outcomes)
-  local changes = {}
-  for _, wanted in ipairs(outcomes) do
-    for _, change in ipairs(report.changes) do
-      if change.outcome == wanted then changes[#changes + 1] = change end
-    end
-  end
-  return changes
-end
-
 --- Returns the lists of a study's points along a key, in each of which the other key has one value.
 ---@param points lag.Point[]
 ---@param key integer

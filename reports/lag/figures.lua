@@ -1,29 +1,45 @@
--- Defines the rows of a comparison (docs/running.md, "Compare two sweeps"): how each is read from a run, and the least
--- change that matters. comparison.lua tests them.
+-- Defines the rows of a comparison (docs/running.md, "Compare two sweeps"): how each is read from a run, and how much
+-- it may rise. rule.lua judges them.
 local list = require "sim.base.lua.list"
 local measurement = require "reports.lag.measurement"
 local outcome = require "reports.run.outcome"
 
 local figures = {}
 
---- A reader returns the value, or nil if the run lacks it, whether it is a lower bound, and the count behind a share.
----@alias lag.Reader fun(run: lag.Run, part: string): number?, boolean?, number?
+--- A reader returns the value, or nil if the run lacks it, and whether it is a lower bound. For the unit "share", the
+--- value is a count, and the third result is the number of which it is a share.
+---@alias lag.Reader fun(run: lag.Run, part: string?): number?, boolean?, number?
+
+---@class lag.Gate A parsed --gate or --at-most.
+---@field figure string
+---@field unit "seconds"|"bytes"|"count"
+---@field factor number the allowed ratio new / old; if 0, `amount` is the limit
+---@field amount number
+---@field share number? replaces the three members above in "all", and in a percentage that only a row takes
+---@field is_implied boolean? the user has not typed it
+---@field position integer? among the gates
 
 ---@class lag.Figure
 ---@field name string as --gate takes it
 ---@field label string
----@field unit "share"|"seconds"|"failures"
----@field amount number a smaller difference between two runs does not matter
----@field factor number? nor does a smaller ratio; by default figures.FACTOR
+---@field unit "share"|"seconds"|"failures"|"bytes"|"count"
+---@field least lag.Allowance a smaller change does not matter, unless a gate says so
 ---@field read lag.Reader
 ---@field legacy lag.Reader? replaces `read` on both sides if some run has no outcome
 ---@field legacy_label string? replaces `label` then
----@field parts string[]? are tested separately, so that a gain in one cannot hide a loss in another
+---@field parts string[]? each that occurs has its own row, so that a gain in one cannot hide a loss in another
+---@field is_delay boolean? it can be "never"
 ---@field needs_full_run boolean? --measure-only omits it
 ---@field is_optional boolean? the row is omitted if all values are 0
 ---@field is_internal boolean? clients cannot see it, so `--gate all` ignores it
+---@field gate lag.Gate? the gate that names it
+---@field allowance lag.Allowance? that of `gate`
+---@field family "all"|"named"? the gates that can fail it, which share one risk
 
-figures.FACTOR = 1.25
+local FACTOR = 1.25
+
+--- The noise floor of each unit. A percentage of a smaller value means nothing.
+local FLOORS = { seconds = 1e-3, bytes = 1024.0 }
 
 local function of_outcome(key)
   return function(run)
@@ -49,23 +65,15 @@ local function share(counted, all)
     end
     return total
   end
-  return function(run)
-    local count = sum(run, counted)
-    return count and count / math.max(sum(run, all) or 0, 1), false, count
-  end
+  return function(run) return sum(run, counted), false, sum(run, all) end
 end
 
-local function lost_files(run)
-  local writes = of_outcome("acknowledged")(run) or 0
-  return run.values.lost and run.values.lost / math.max(writes, 1)
-end
+local function lost_files(run) return run.values.lost, false, (of_outcome("acknowledged")(run)) end
+local function refused_writes(run) return run.refused_count, false, run.write_count end
+local function missing_copies(run) return run.values.missing, false, run.copies end
 
 local function missing_samples(run)
-  return run.visible and run.values["visible.missing"] / math.max(run.visible.copies, 1)
-end
-
-local function missing_copies(run)
-  return run.values.missing and run.values.missing / math.max(run.copies, 1)
+  return run.values["visible.missing"], false, run.visible and run.visible.copies
 end
 
 local function is_broken(run, name)
@@ -73,57 +81,125 @@ local function is_broken(run, name)
   return item and ({ held = 0, broken = 1 })[item.status]
 end
 
-local function refused_share(run) return run.refused_share end
-
 --- These members complete the definitions in sim/base/figure.h for some rows.
 local PECULIARITIES = {
   lost = { legacy = lost_files, legacy_label = "lost files" },
   never_visible = { legacy = missing_samples },
-  refused = { legacy = refused_share },
+  refused = { legacy = refused_writes },
   no_leader = { is_internal = true, is_optional = true }, -- Clients feel it through late writes.
   wrong_rows = { is_optional = true, needs_full_run = true },
   restarts = { is_optional = true }, unready = { is_optional = true },
 }
 
 local function from_definition(definition)
-  local key, name = definition.key, definition.name
-  local figure = { name = name, label = definition.label, amount = definition.least_change,
-    unit = "failures", read = of_outcome(key) }
+  local key, name, least = definition.key, definition.name, definition.least_change
+  local figure = { name = name, label = definition.label, unit = "failures", read = of_outcome(key),
+    least = { factor = least > 0 and FACTOR or 1 } }
+  figure.least[definition.of and "share" or "amount"] = least
   if definition.of then
     figure.unit, figure.read = "share", share(key .. " " .. (definition.plus or ""), definition.of)
   elseif key:find("_s$") then
     local quantile = name:match("^visible%.(.*)")
     figure.unit, figure.legacy = "seconds", of_metric(name)
     figure.legacy_label = quantile and "per node " .. quantile
+    figure.is_delay = quantile and quantile ~= "max"
   end
   return list.copy(figure, PECULIARITIES[name])
 end
 
---- The shares of writes come first, beginning with those in which any change matters.
+--- The counts of writes come first, beginning with those in which any change matters.
 local compared = list.sort_by(
   list.filter(outcome.DEFINITIONS, function(each) return each.label end),
   function(each) return each.of and each.row ~= "attacks" and each.least_change or math.huge end)
 
 ---@type lag.Figure[]
-figures.ALL = list.extend(list.map(compared, from_definition), {
-  { name = "guarantees", label = "broken guarantees", unit = "failures", amount = 0,
+local ALL = list.extend(list.map(compared, from_definition), {
+  { name = "guarantees", label = "broken guarantees", unit = "failures", least = {},
     parts = { "kept", "readable", "nothing-else", "available" }, read = is_broken,
     needs_full_run = true },
-  { name = "checks", label = "failed checks", unit = "failures", amount = 0,
+  { name = "checks", label = "failed checks", unit = "failures", least = {},
     parts = { "checks", "waits", "limits" },
     read = function(run, part) return run.own_failures and (run.own_failures[part] or 0) end },
-  { name = "lag.p99", label = "lag p99", unit = "seconds", amount = 1e-3, factor = 1.05,
-    read = of_metric("lag.p99"), is_internal = true },
-  { name = "missing", label = "missing copies", unit = "share", amount = 0, read = missing_copies,
+  { name = "lag.p99", label = "lag p99", unit = "seconds", least = { amount = 1e-3, factor = 1.05 },
+    read = of_metric("lag.p99"), is_delay = true, is_internal = true },
+  { name = "missing", label = "missing copies", unit = "share", least = {}, read = missing_copies,
     is_internal = true, is_optional = true },
 })
+
+local function find(items, key, name)
+  return list.filter(items, function(item) return item[key] == name end)[1]
+end
 
 --- Returns the unit of the figure with this name, or "" if there is none.
 ---@param name string
 ---@return string
 function figures.unit(name)
-  return list.map(figures.ALL, function(figure) return figure.name == name and figure.unit end)[1]
-    or ""
+  return (find(ALL, "name", name) or {}).unit or ""
+end
+
+local function allowance_of(gate, figure)
+  if not gate.share then
+    return gate.factor > 0 and { factor = gate.factor, floor = FLOORS[gate.unit] }
+      or { amount = gate.amount, is_sum = gate.unit == "count" }
+  end
+  if figure.unit ~= "seconds" then
+    return { [figure.unit == "share" and "share" or "amount"] = gate.share }
+  end
+  return { amount = figure.least.amount, factor = 1 + gate.share }
+end
+
+--- Returns the row of a gate on a metric, apart from the rows of the outcome.
+---@param gate lag.Gate
+---@return lag.Figure
+function figures.of_gate(gate)
+  local name = gate.figure
+  return { name = name, label = name .. (name:find("^visible%.") and " per node" or ""),
+    unit = gate.unit, read = of_metric(name), is_delay = gate.unit == "seconds",
+    least = { amount = FLOORS[gate.unit], factor = 1.05 },
+    gate = gate, allowance = allowance_of(gate), family = "named" }
+end
+
+--- Adds gates on the samples that never ended, unless `all` covers the writes. The limit on missing copies also
+--- applies to writes that never became visible.
+---@param gates lag.Gate[]
+---@return lag.Gate[]
+function figures.with_implied(gates)
+  local all, named = list.extend({}, gates), find(gates, "figure", "missing")
+  local metrics = list.filter(gates, function(gate) return not gate.share end)
+  local function imply(name)
+    all[#all + 1] = { figure = name, unit = "count", factor = 0, is_implied = true,
+      amount = named and named.amount or 0 }
+  end
+  if metrics[1] and not find(gates, "figure", "all") then
+    if not named then imply("missing") end
+    if list.filter(metrics, function(gate) return gate.figure:find("^visible%.") end)[1] then
+      imply("visible.missing")
+    end
+  end
+  return list.map(all, function(gate, index) return list.copy(gate, { position = index }) end)
+end
+
+--- Returns the rows of a comparison with these gates. A gate sets the allowance of the row with its name. It gets a
+--- row of its own if there is none, if an earlier gate has named that row, or if it is on `visible`, which is per node.
+---@param gates lag.Gate[]
+---@return lag.Figure[]
+function figures.with_gates(gates)
+  local has_all, index_of = find(gates, "figure", "all"), {}
+  local rows = list.map(ALL, function(figure, index)
+    index_of[figure.name] = not figure.name:find("^visible%.") and index
+    return list.copy(figure, { family = has_all and not figure.is_internal and "all" or nil })
+  end)
+  for _, gate in ipairs(gates) do
+    local index = index_of[gate.figure]
+    local row = rows[index]
+    if row then
+      rows[row.gate and #rows + 1 or index] = list.copy(row,
+        { gate = gate, allowance = allowance_of(gate, row), family = row.family or "named" })
+    elseif gate.figure ~= "all" then
+      rows[#rows + 1] = figures.of_gate(gate)
+    end
+  end
+  return rows
 end
 
 return figures

@@ -67,10 +67,8 @@ local function render_summary(report)
   add_warnings(paragraphs, report, true)
   add("**%s**", words.limits(report))
   if report.comparison then
-    add("**Warning:** %s.", words.weak_gates(report.comparison, grid.code))
-    add("%s", words.counted_otherwise(report.changes))
+    add("%s", words.counted_otherwise(report))
     add("What differs: %s", grid.code(words.differences(report)))
-    add("%s", report.comparison.has_metric_gates and words.COMPARED_VALUES)
   end
   add("**Overloaded.** %s", varied_words.overload(report, report.scenarios, grid.code))
   add_conclusions(paragraphs, report)
@@ -91,9 +89,6 @@ local function choose_tables(report)
     return index > 1 and (each.is_notable or index <= UNCHANGED_MAX) and each
   end)
   if report.unmet[1] then parts[#parts + 1] = { grid = tables.unmet_limits(report) } end
-  if report.comparison and report.comparison.has_metric_gates then
-    parts[#parts + 1] = { grid = tables.changes(report) }
-  end
   if report.is_side_by_side then parts[#parts + 1] = { grid = tables.side_by_side(report) } end
   for _, study in ipairs(report.by and {} or report.studies) do
     parts[#parts + 1] =

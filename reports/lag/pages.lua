@@ -223,11 +223,6 @@ local function write_comparisons(page, report, made)
     end
     page:rows { { "reproduce", { each.command }, is_command = true } }
   end
-  if report.comparison and report.comparison.has_metric_gates then
-    page:put("<h2>Gates on single metrics</h2>\n")
-    grid.put(page, tables.changes(report))
-    page:paragraph("soft", words.COMPARED_VALUES)
-  end
 end
 
 local function write_overview(page, report, made, output)

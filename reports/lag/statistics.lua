@@ -14,8 +14,9 @@ statistics.NAN = NAN
 --- A 95 % confidence interval needs at least this many values, and that of an unpaired difference as many on each side.
 statistics.SEEDS_MIN, statistics.UNPAIRED_SEEDS_MIN = 6, 7
 
---- With more values than this, a sum of ranks is close enough to a normal distribution.
-local EXACT_MAX = 60
+--- The test of paired differences adds them up in at most this many blocks, and divides their falls into at most this
+--- many steps. That bounds its cost. A prime number of blocks does not resonate with patterns in the seeds.
+local BLOCKS_MAX, STEPS_MAX = 61, 512
 
 --- Returns the greater of two values, either of which may be unknown.
 ---@param a number?
@@ -31,6 +32,14 @@ end
 ---@return number
 function statistics.subtract(from, amount)
   return from == amount and 0.0 or from - amount
+end
+
+---@param values number[] at least one
+---@return number
+function statistics.mean(values)
+  local sum = 0.0
+  for _, value in ipairs(values) do sum = sum + value end
+  return sum / #values
 end
 
 ---@param values number[]
@@ -89,45 +98,49 @@ local function doubled_ranks(values)
   return ranks
 end
 
---- Returns the probability that a random subset of `ranks` adds up to at most `limit`.
-local function subset_sum_probability(ranks, limit)
+--- Returns the probability that a random subset of `sizes` adds up to at most `limit`.
+local function subset_sum_probability(sizes, limit)
   local ways, probability = {}, 0
   for sum = 0, limit do ways[sum] = sum == 0 and 1.0 or 0.0 end
-  for _, rank in ipairs(ranks) do
-    for sum = limit, rank, -1 do ways[sum] = ways[sum] + ways[sum - rank] end
+  for _, size in ipairs(sizes) do
+    for sum = limit, size, -1 do ways[sum] = ways[sum] + ways[sum - size] end
   end
   for sum = 0, limit do probability = probability + ways[sum] end
-  return probability / 2 ^ #ranks
+  return probability / 2 ^ #sizes
 end
 
---- Returns the two-sided p-value of Wilcoxon's signed-rank test. Differences of 0 are ignored.
----@param differences number[]
----@return number probability
----@return number direction has the sign of the differences with the greater sum of ranks
-function statistics.wilcoxon(differences)
-  local sizes, ranks, positive, all, squares = {}, {}, 0, 0, 0.0
-  for _, difference in ipairs(differences) do
-    if difference ~= 0 then sizes[#sizes + 1] = math.abs(difference) end
+--- Fisher's permutation test: returns the probability that random signs would give the differences a sum as far from 0.
+--- They are rounded against their sum to multiples of a power of two. The result is thus never too low, and never
+--- rises when a difference moves in the direction of the sum.
+---@param differences number[] finite
+---@return number probability two-sided
+---@return integer direction the sign of the sum
+function statistics.sign_flip(differences)
+  local blocks, sum, falls, least_rise = {}, 0.0, 0.0, math.huge
+  for index, difference in ipairs(differences) do
+    local at = (index - 1) % BLOCKS_MAX + 1
+    blocks[at], sum = (blocks[at] or 0.0) + difference, sum + difference
   end
-  local rank_of = doubled_ranks(sizes)
-  for _, difference in ipairs(differences) do
-    local rank = rank_of[math.abs(difference)]
-    if rank then
-      ranks[#ranks + 1], all, squares = rank, all + rank, squares + rank * rank
-      if difference > 0 then positive = positive + rank end
-    end
+  if sum == 0 then return 1.0, 0 end
+  local direction = sum > 0 and 1 or -1
+  for _, block in ipairs(blocks) do
+    falls = falls + math.max(-direction * block, 0)
+    if direction * block > 0 then least_rise = math.min(least_rise, direction * block) end
   end
-  if #ranks > EXACT_MAX then
-    return normal_p_value((positive - all / 2) / math.sqrt(squares / 4)), positive - all / 2
+  local step = falls > 0 and 2 ^ math.ceil(math.log(falls / STEPS_MAX, 2)) or least_rise
+  local sizes, limit = {}, 0
+  for index, block in ipairs(blocks) do
+    local steps = math.floor(math.min(direction * block / step, 2 * STEPS_MAX))
+    sizes[index], limit = math.abs(steps), limit + math.max(-steps, 0)
   end
-  return math.min(1.0, 2 * subset_sum_probability(ranks, math.min(positive, all - positive))),
-    positive - all / 2
+  return math.min(1.0, 2 * subset_sum_probability(sizes, limit)), direction
 end
 
 --- Returns the two-sided p-value of the Mann-Whitney test for two unpaired samples.
 ---@param old number[]
 ---@param new number[]
----@return number
+---@return number probability
+---@return integer direction 1 if the new values tend to be higher, -1 if lower, and otherwise 0
 function statistics.mann_whitney(old, new)
   local both = table.move(new, 1, #new, #old + 1, table.move(old, 1, #old, 1, {}))
   local rank_of, count, sum, squares = doubled_ranks(both), #both, 0, 0.0
@@ -137,20 +150,8 @@ function statistics.mann_whitney(old, new)
     if index > #old then sum = sum + deviation end
   end
   local variance = #old * #new / (count * (count - 1)) * squares
-  return variance > 0 and normal_p_value(sum / math.sqrt(variance)) or 1.0
-end
-
---- Returns a lower bound on the p-value of any samples of these sizes, or 1 if they give no confidence interval.
----@param old_count integer
----@param new_count integer
----@param is_unpaired boolean selects statistics.mann_whitney instead of statistics.wilcoxon
----@return number
-function statistics.least_probability(old_count, new_count, is_unpaired)
-  local count = math.min(old_count, new_count)
-  if count < (is_unpaired and statistics.UNPAIRED_SEEDS_MIN or statistics.SEEDS_MIN) then
-    return 1.0
-  end
-  return is_unpaired and normal_p_value(math.sqrt(old_count + new_count)) or 2.0 ^ (1 - count)
+  if sum == 0 then return 1.0, 0 end
+  return normal_p_value(sum / math.sqrt(variance)), sum > 0 and 1 or -1
 end
 
 --- Corrects p-values for multiple comparisons by Holm's method. Equal p-values stay equal.

@@ -163,36 +163,6 @@ function tables.side_by_side(report)
   })
 end
 
-local TONES = { slower = "bad", faster = "good", ["cannot tell"] = "warn" }
-
-local function verdict_cell(change)
-  local remark = change.closed and ": gate failed" or ""
-  if change.seeds_needed > 0 then remark = ("; try %d seeds"):format(change.seeds_needed) end
-  if change.undecided then remark = ": " .. change.undecided end
-  if change.is_split then remark = " in a typical run" .. remark end
-  return { text = change.verdict .. remark, tone = TONES[change.outcome] }
-end
-
----@param report lag.Report
----@return grid.Grid
-function tables.changes(report)
-  local is_unpaired = report.comparison.is_unpaired
-  local changes = document.changes(report, { "slower", "cannot tell", "faster", "same" })
-  return grid.new("Changes", changes, {
-    left("scenario", member("scenario", name)),
-    left("metric", member("figure", tostring)),
-    left("verdict", verdict_cell),
-    right("before",
-      function(row) return words.value(row.pooled_before, row.gate.unit, row.is_before_bound) end),
-    right("now",
-      function(row) return words.value(row.pooled_now, row.gate.unit, row.is_now_bound) end),
-    right("change", words.pooled_change),
-    right("per run", function(row) return row.is_exact and "" or words.change(row) end),
-    right("limit", member("gate", words.gate)),
-    right(is_unpaired and "seeds" or "pairs", member("pairs", words.count)),
-  })
-end
-
 ---@param report lag.Report
 ---@return grid.Grid
 function tables.unmet_limits(report)

@@ -172,13 +172,9 @@ local function print_comparisons(screen, report)
   if all[1] then screen.line("") end
 end
 
-local function print_changes(screen, report)
-  if report.comparison.has_metric_gates then
-    screen.grid(tables.changes(report))
-    screen.line("\n%s", words.COMPARED_VALUES)
-  end
+local function print_differences(screen, report)
   local wall_time = words.wall_time(report.comparison)
-  local counted_otherwise = words.counted_otherwise(report.changes)
+  local counted_otherwise = words.counted_otherwise(report)
   screen.line("What differs: %s", words.differences(report))
   if counted_otherwise then screen.line("%s", wrap(counted_otherwise)) end
   if wall_time then screen.line("%s", wall_time) end
@@ -212,7 +208,7 @@ function terminal.render(source)
       or wrap(made.sentence))
     print_comparisons(screen, report)
   end
-  if report.comparison then print_changes(screen, report) end
+  if report.comparison then print_differences(screen, report) end
   print_failures_and_limits(screen, report)
   print_studies(screen, report)
   if made.study then print_comparisons(screen, report) end

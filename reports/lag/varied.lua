@@ -1,6 +1,6 @@
 -- Draws the conclusions from runs that differ in the values of one or two keys. Where a key changes the load, they are
 -- the highest load that is sustained and its limit. For any other key, they say which value has the least delay.
-local compare = require "reports.lag.compare"
+local changes = require "reports.lag.changes"
 local document = require "reports.lag.document"
 local list = require "sim.base.lua.list"
 
@@ -223,8 +223,8 @@ local function find_best(all, key, name)
   for index, value in ipairs(values) do at = value < values[at] and index or at end
   local best = points[at]
   local others = list.map(points, function(point) return point ~= best and point end)
-  local changes =
-    compare.with_best(best.group, list.map(others, function(point) return point.group end), figure)
+  local compared =
+    changes.from_best(best.group, list.map(others, function(point) return point.group end), figure)
   local choice = {
     key = name, with = best.values[3 - key], figure = figure, value = best.values[key],
     verdict = "best", others = {},
@@ -235,10 +235,9 @@ local function find_best(all, key, name)
       return #points < #all and not is_sound(point) and point.values[key]
     end),
   }
-  for index, change in ipairs(changes) do
+  for index, change in ipairs(compared) do
     -- The pooled percentile and the single runs may disagree.
-    local outcome = (change.outcome == "faster" or change.is_split) and "cannot tell"
-      or change.outcome
+    local outcome = change.outcome == "faster" and "cannot tell" or change.outcome
     -- Equal lower percentiles say nothing about the tail.
     if outcome == "same" and not figure:find("p99$") then outcome = "cannot tell" end
     if is_plainly_slower(others[index], best) then outcome = "slower" end

@@ -49,14 +49,22 @@ gate 0 '^PASS  no significant change$'
 sweep new --set fault=refuse --set every=3
 gate 1 '^FAIL  worse: refused writes, no writer'
 gate 1 '^FAIL' --gate no_writer=1m --gate refused=5%
-gate 0 '^PASS  worse but allowed: no writer' --gate no_writer=1m --gate refused=90%
+gate 0 '^PASS  worse but allowed: refused writes, no writer$' --gate no_writer=1m --gate refused=90%
 gate 2 'not a percentage' --gate refused=x%
-gate 1 '^FAIL  gate failed: refused' --gate refused=3
+gate 1 '^FAIL  worse: refused writes; .*allowed: no writer' --gate refused=3 --gate no_writer=1m
+grep -Eq '^refused writes +0 in all +[0-9]+ in all +\+3 in all +worse$' out.txt || fail "a named count is no sum: $(cat out.txt)"
+gate 1 '^FAIL  worse: no writer; ' --gate refused=90% --gate no_writer=0s
+gate 1 '^FAIL  worse: refused writes, no writer' --gate visible.p50=1h
+[ "$(grep -Ec '^visible p50 .* \+100 ms|^visible.p50 per node .* \+60 min' out.txt)" -eq 2 ] || fail "a gate on visible replaces a row"
+run report new.db --against old.db --gate lag.p99=1h
+expect 0 '' 'another gate'
+has out.txt 'PASS  worse but not gated: refused writes, no writer'
 gate 1 '"figure":"refused","unit":"share","before":0.0,[^}]*"verdict":"worse","closed":true' --json
 run_without_plots report new.db --against old.db --gate all --markdown --out page
 for file in out.txt page/report.md page/index.html; do has "$file" 'worse: refused writes, no writer' 'late or never'; done
 sweep new --set fault=refuse --set every=15
-gate 0 '^UNDECIDED  cannot tell: refused writes, no writer.*; try 1[0-9][0-9] seeds'
+gate 0 '^UNDECIDED  cannot tell: refused writes; try 1[0-9][0-9] seeds'
+grep -Eq '^reproduce: replisim run a.lua --seed (15|30) ' out.txt || fail "UNDECIDED names no run: $(cat out.txt)"
 sweep often --set fault=refuse --set every=4
 sweep seldom --set fault=refuse --set every=28
 run report often.db --against seldom.db --gate all
@@ -86,7 +94,7 @@ no reader|outcome SET no_reader_s = 2
 dead endpoint|outcome SET dead_endpoint_s = 2
 restarts|outcome SET restarts = 1
 unready pods|outcome SET unready = 1
-broken guarantees|guarantee SET status = 'broken' WHERE name = 'kept'
+broken guarantees .kept.|guarantee SET status = 'broken' WHERE name = 'kept'
 END
 cp old.db plain.db
 cp old.db long.db
@@ -98,14 +106,18 @@ expect 0 '' "the same loss in a shorter scenario"
 cp long.db more.db
 sqlite3 more.db 'UPDATE outcome SET lost = 2'
 run report more.db --against long.db --gate all
-has out.txt 'UNDECIDED  cannot tell: lost writes'
+expect 1 '' "one more lost write in each run"
+for row in 0:1 29:1 30:0; do
+    run report more.db --against long.db --gate "lost=${row%:*}"
+    expect "${row#*:}" '' "30 more lost writes, and --gate lost=${row%:*}"
+done
 sqlite3 long.db 'UPDATE outcome SET lost = 3, timed = 5 * timed'
 run report long.db --against short.db --gate all
-has out.txt 'UNDECIDED  cannot tell: lost writes'
+expect 1 '' "more lost writes, but a smaller share"
 sqlite3 old.db "UPDATE guarantee SET status = 'broken' WHERE name = 'available';
     UPDATE outcome SET attacks = 2, attacks_accepted = 1, behind_s = 0"
 sqlite3 new.db 'UPDATE outcome SET attacks = 2, attacks_accepted = 2, behind_s = 9'
-gate 1 '^FAIL  worse: ready but behind, accepted attacks, broken guarantees$'
+gate 1 '^FAIL  worse: ready but behind, accepted attacks, broken guarantees .kept.; better: broken guarantees .available.$'
 cp plain.db new.db
 gate 0 '^UNDECIDED  cannot tell: ready but behind, accepted attacks'
 
@@ -126,10 +138,29 @@ gate 1 '^FAIL  newly failing: b.*1 scenario added'
 cp new.db old.db
 gate 0 '^UNDECIDED .*1 scenario ended early on both sides'
 ! sed -n '/^b against/,/^$/p' out.txt | grep -w same || fail "a scenario that ended early is the same"
+sweep new b.lua --set fault=refuse
+gate 1 '^FAIL  worse: refused writes, no writer in (a|b), .* in (a|b)'
 cp plain.db new.db
 gate 0 '1 scenario removed'
 sweep new --set fault=error --set every=30
 gate 2 'ended without a result'
+cp new.db old.db
+cp plain.db new.db
+gate 2 'ended without a result'
+sweep old --set fault=error
+gate 0 '^UNDECIDED  nothing was compared; 1 scenario added$'
+sed 's/"a"/"c"/; s/c:sleep(5)/c:nap()/' a.lua >c.lua
+sweep old c.lua
+sed 's/"a"/"c"/' a.lua >c.lua
+sweep new c.lua
+gate 0 '^PASS  no significant change; 1 scenario added$'
+
+# ---- A key that no release of the run uses
+run run a.lua --config cluster.replication_reconciliation_interval_seconds=30 --config wal.enabled=true
+has out.txt 'ignored replication_reconciliation_interval_seconds, which its release' 'ignored wal.enabled. Such keys'
+run run a.lua --config replication_reconciliation_interval_seconds=30 --config wal.enabled=true --release arc-26.09
+lacks out.txt 'ignored'
+
 sweep old --release arc-26.09
 sweep new --release arc-26.09 --set fault=stuck
 gate 1 '^FAIL  worse: .*failed checks'

@@ -49,7 +49,8 @@ run report rescan-incomplete.db --at-most incomplete=10m --at-most stale.max=10m
 grep -q '^all limits met' out.txt || fail "limits above the whole outage: $(cat out.txt)"
 
 run_without_plots report disk-incomplete.db --against disk-incomplete.db --gate incomplete=5% --at-most incomplete=10m --out page
-expect 0 'gate on incomplete of .* is undecided' "two lower bounds"
+expect 0 '' "two lower bounds"
+grep -Eq '^incomplete answers +at least .* at least .* same$' out.txt || fail "two lower bounds: $(cat out.txt)"
 grep -q 'verdict open">undecided' page/index.html || fail "the page of an undecided limit"
 
 # Older sweeps have neither lower bounds nor a record of which pods counted.
@@ -58,7 +59,8 @@ sqlite3 old.db 'DROP TABLE measured; DROP TABLE lower_bound; DROP TABLE course; 
 run report old.db --at-most incomplete=10m
 grep -q 'limit undecided' out.txt || fail "an open outage of an older sweep: $(cat out.txt)"
 run report rescan-incomplete.db --against old.db --gate visible.p50=5% --out page
-expect 0 'may count different pods' "a baseline that counted otherwise"
+expect 0 '' "a baseline that counted otherwise"
+grep -q 'Only one side is known to count' out.txt || fail "a baseline that counted otherwise: $(cat out.txt)"
 grep -q '1 of 2 settings have no curve' page/index.html || fail "the page does not name the absent curve"
 
 run run cut.lua --set kind=link --set tail=1s --at-most incomplete=0s

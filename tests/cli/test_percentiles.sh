@@ -1,5 +1,5 @@
 #!/bin/sh
-# A sweep, a report and a comparison print the same percentiles, and a gate's warning agrees with its verdict.
+# A sweep, a report and the JSON of a comparison have the same percentiles, and a gate's warning agrees with its verdict.
 set -u
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
@@ -27,11 +27,12 @@ same() { if [ -z "$1" ] || [ "$1" != "$2" ]; then fail "$3: '$1' and '$2'"; fi; 
 number='[0-9.]+ m?s'
 # percentiles: prints the p50 and p99 of visible and lag, from a sweep or a report.
 percentiles() { sed -E 's/ \([^)]*\)//g' out.txt | sed -En "s/.* p50 ($number), p99 ($number), max.*/\\1;\\2/p" | tr '\n' ';'; }
-compared()
+# pooled MEMBER: checks that member of `changes` against the quantiles of the report.
+pooled()
 {
-    for metric in visible.p50 visible.p99 lag.p50 lag.p99; do
-        sed -En "s/^one.* $metric +[^0-9]*(try [0-9]+ seeds +)?($number) +($number) .*/\\$1/p" out.txt
-    done | tr '\n' ';'
+    jq -e --arg key "$1" '.scenarios[0] as $s
+        | [.changes[:4][][$key]] == [$s.visible.p50[0], $s.visible.p99[0], $s.lag.p50[0], $s.lag.p99[0]]' out.txt >/dev/null ||
+        fail "$options: $1 differs from the report: $(jq -c .changes out.txt)"
 }
 
 for options in '--seeds 1..7' '--seeds 6' '--seeds 4..7 --set fails=7'; do
@@ -43,9 +44,9 @@ for options in '--seeds 1..7' '--seeds 6' '--seeds 4..7 --set fails=7'; do
     run report a.db
     same "$swept" "$(percentiles)" "$options: the sweep and the report"
     sqlite3 a.db "DELETE FROM run WHERE end = 'error'" # Gates refuse such runs.
-    run report a.db --against a.db --gate visible.p50=5% --gate visible.p99=5% --gate lag.p50=5% --gate lag.p99=5%
-    same "$swept" "$(compared 2)" "$options: the sweep and the comparison's before"
-    same "$swept" "$(compared 3)" "$options: the sweep and the comparison's now"
+    run report a.db --against a.db --gate visible.p50=5% --gate visible.p99=5% --gate lag.p50=5% --gate lag.p99=5% --json
+    pooled pooled_before
+    pooled pooled_now
 done
 
 # One seed dominates the copies, and changes unlike the others.
@@ -53,7 +54,7 @@ sweep one.lua --seeds 1..10 --db old.db
 sweep one.lua --seeds 1..10 --set odd_scale=3 --db odd.db
 run report odd.db --against old.db --gate lag.p50=5%
 expect 0 '' "one slow seed"
-grep -Eq 'lag.p50 +same in a typical run .* \+[0-9]+ % +0 % ' out.txt || fail "one slow seed: $(cat out.txt)"
+grep -Eq '^lag.p50 .* cannot tell$' out.txt || fail "one slow seed: $(cat out.txt)"
 
 # ---- Gates ----
 sweep one.lua two.lua --seeds 1..7 --set scale=3 --db slow.db
@@ -73,16 +74,16 @@ gate()
 }
 one="scenario = 'one'"
 gate 1 '' "$one AND seed <= 6" --gate lag.p99=5%
-gate 0 'too few seeds for the gate on lag.p99 of one to fail; run at least 6 seeds' "$one AND seed <= 5" --gate lag.p99=5%
-has out.txt 'try 6 seeds'
-gate 0 'and for 1 other gate, to fail; run at least 7' "$one AND seed <= 6" --gate lag.p99=5% --gate lag.p50=5%
+gate 0 'too few seeds for the gate on lag.p99 of one to fail; try 30 seeds' "$one AND seed <= 5" --gate lag.p99=5%
+has out.txt 'too few seeds; try 30 seeds'
+gate 0 'too few seeds for the gate' "$one AND seed <= 6" --gate lag.p99=5% --gate lag.p50=5%
 gate 1 '' "$one" --gate lag.p99=5% --gate lag.p50=5%
 # Once one test is significant, Holm's method asks less of the other.
 gate 1 '' "$one OR seed <= 6" --gate lag.p99=5%
 gate 1 'gate on lag.p99 of two to fail' "$one OR seed <= 3" --gate lag.p99=5%
-grep -q '^two.*gate failed' out.txt && fail "the gate of the warning failed: $(cat out.txt)"
+grep -q '^FAIL  worse: [^;]* in two' out.txt && fail "the gate of the warning failed: $(cat out.txt)"
 gate 0 '' "$one" --gate lost=0
-gate 0 'too few.*run at least 7' "$one AND seed <= 6" --gate lag.p99=5% --unpaired
+gate 0 'too few seeds for the gate' "$one AND seed <= 6" --gate lag.p99=5% --unpaired
 gate 1 '' "$one" --gate lag.p99=5% --unpaired
 # Equal runs are the same, but their gate is still too weak.
 keep old.db few.db 'seed <= 2'

@@ -85,22 +85,22 @@ fi
 run report a.db --against a.db --gate lag.p99=5%
 expect 0 '' "against itself"
 says '^PASS  no significant change$' "against itself"
-says 'over all copies of the compared runs' "the two kinds of quantiles"
+says '^one against the baseline, mean of 12 seeds$' "the two kinds of quantiles"
 run sweep one.lua --seeds 1..2 --db few.db
 run report few.db --against few.db --gate lag.p99=5%
-expect 0 'too few seeds for the gate on lag.p99 of one to fail; run at least 6' "too few seeds for a gate"
+expect 0 'too few seeds for the gate on lag.p99 of one to fail; try 30 seeds' "too few seeds for a gate"
 run report b.db --against a.db --gate lag.p99=5%
 expect 2 'no seed in common.*--unpaired' "other seeds"
 run report b.db --against a.db --unpaired --gate lag.p99=5%
 expect 0 '' "other seeds on purpose"
-! grep -q 'slower' out.txt || fail "other seeds are slower: $(cat out.txt)"
+! grep -q 'worse' out.txt || fail "other seeds are slower: $(cat out.txt)"
 cp a.db slow.db
 sqlite3 slow.db 'UPDATE run SET lag_p99 = lag_p99 * 1.2; UPDATE lag SET p99 = p99 * 1.2'
 sqlite3 slow.db "UPDATE run SET lag_max = lag_max * 1.2; UPDATE lag_part SET buckets = (SELECT json_group_array(
     json_array(json_extract(value, '\$[0]') * 1.2, json_extract(value, '\$[1]'))) FROM json_each(buckets))"
 run report slow.db --against a.db --gate lag.p99=5%
 expect 1 '' "20 % slower"
-says '^one +lag.p99 +slower: gate failed .* \+20 % ' "20 % slower; the verdict is also seen on a narrow screen"
+says '^lag p99 +1.14 s +1.37 s +\+57.1 ms +worse$' "20 % slower"
 run report slow.db --against a.db --gate lag.p99=30
 expect 0 'warning: --gate lag.p99=30 allows a regression of 30 s; for 30 % write lag.p99=30%' "a limit without a unit"
 run report slow.db --against a.db --gate lag.p99=30s --gate missing=3
@@ -111,12 +111,12 @@ run report slow.db --against a.db
 expect 0 '' "20 % slower, without a gate"
 run report a.db --against slow.db --gate lag.p99=5%
 expect 0 '' "faster"
-says '^one +lag.p99 +faster ' "faster"
+says '^lag p99 .* better$' "faster"
 cp a.db missing.db
 sqlite3 missing.db 'UPDATE run SET lag_unbounded = 1, lag_max = NULL WHERE seed = 3'
 run report missing.db --against a.db --gate lag.p50=50%
 expect 1 '' "a missing copy"
-says 'missing +more: gate failed .* \+1 ' "a missing copy"
+says '^missing copies +0 in all +1 in all .* worse$' "a missing copy"
 run report missing.db
 says 'max never arrived \(seed 3\)' "a missing copy is infinitely late"
 run report missing.db --out missing
@@ -337,14 +337,16 @@ sqlite3 many.db "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n 
 INSERT INTO run (sweep, path, scenario, seed, end, fingerprint, wall_seconds, lag_count, lag_unbounded, lag_p50, lag_p90, lag_p99, lag_max, repeat)
 SELECT sweep, i || '.lua', 'a scenario with quite a long name, which is number ' || i, 1, end, fingerprint, wall_seconds, lag_count, 0, lag_p50, lag_p90,
 lag_p99, lag_max, repeat FROM run, n WHERE run.id = 1"
-run report many.db --against many.db --gate lag.p50=5% --gate lag.p99=5% --markdown
+cp many.db slower.db
+sqlite3 slower.db 'UPDATE run SET lag_p50 = 2 * lag_p50 WHERE seed = 1'
+run report slower.db --against many.db --gate lag.p50=5% --gate lag.p99=5% --markdown
 expect 0 '' "Markdown"
 size=$(wc -m <out.txt)
-if [ "$size" -le 50000 ] || [ "$size" -gt 65536 ]; then
+if [ "$size" -le 25000 ] || [ "$size" -gt 65536 ]; then
     fail "Markdown: $size characters"
 fi
-says '^\*\*UNDECIDED: no significant change' "Markdown: the answer first"
-says '^The first [0-9]+ of [0-9]+ rows\.$' "Markdown"
+says '^\*\*UNDECIDED: cannot tell: lag.p50 in ' "Markdown: the answer first"
+says '^The first [0-9]+ of [0-9]+ tables' "Markdown"
 says '^replisim run ' "Markdown"
 
 # ---- User text is escaped ----

@@ -214,11 +214,11 @@ reported()
 }
 reported wrong.db incomplete 'incomplete answers +at least 1[0-9]' 1s
 cp wrong.db better.db
-sqlite3 better.db 'UPDATE service SET seconds = 0; DELETE FROM lower_bound'
+sqlite3 better.db "UPDATE outcome SET incomplete_s = 0, lower_bounds = '[]'"
 run report wrong.db --against better.db --gate incomplete=1s
 expect 0 '' "a gate on incomplete"
-says '^wrong +incomplete .* 0 s +at least 14[0-9.]* s' "a gate on incomplete"
-sqlite3 better.db 'DROP TABLE service; DROP TABLE outcome'
+says '^incomplete answers +0 s +at least 14[0-9.]* s' "a gate on incomplete"
+sqlite3 better.db 'DROP TABLE service; DROP TABLE outcome; DELETE FROM lower_bound'
 run report better.db
 says 'incomplete answers +1[0-9]' "a database that has only the documents"
 
@@ -345,7 +345,7 @@ cp a.db lost.db
 sqlite3 lost.db 'UPDATE visible SET missing = 1, max = NULL WHERE run = 3'
 run report lost.db --against a.db --gate visible.p50=5%
 expect 1 '' "a write that never became visible"
-says '^outage +visible.missing +more: gate failed' "a write that never became visible"
+says '^visible.missing per node +0 in all +1 in all .* worse$' "a write that never became visible"
 run report lost.db --against a.db --gate visible.p50=5% --gate missing=1
 expect 0 '' "a write that need not become visible"
 run report lost.db --at-most visible.max=1h

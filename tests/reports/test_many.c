@@ -1,4 +1,5 @@
-/* Tests reports over many runs. many.lua has the tests of the Lua modules, and this file makes their databases. */
+/* Tests reports over many runs. many.lua and rule.lua have the tests of the Lua modules, and
+ * this file makes their databases. */
 #include <lauxlib.h>
 #include <stdlib.h>
 #include <string.h>
@@ -7,6 +8,8 @@
 #include "sim/base/lua/host.h"
 #include "tests/lib/test.h"
 #include "tests/sim/tools/search/sweep_files.h"
+
+#define FOLDER REPLISIM_SOURCE_DIR "/tests/reports/"
 
 static struct sweep_db *current_db;
 
@@ -37,24 +40,48 @@ static int parse_gate(lua_State *lua)
     return 1;
 }
 
-static void call_test(lua_State *lua, void *name)
+struct lua_test {
+    const char *path, *name;
+};
+
+static void load_file(lua_State *lua, const char *path)
 {
-    if (luaL_loadfile(lua, REPLISIM_SOURCE_DIR "/tests/reports/many.lua") != LUA_OK) {
+    if (luaL_loadfile(lua, path) != LUA_OK) {
         (void)lua_error(lua);
     }
+}
+
+static void call_test(lua_State *lua, void *context)
+{
+    const struct lua_test *test = context;
+    load_file(lua, test->path);
     lua_pushcfunction(lua, parse_gate);
-    lua_call(lua, 1, 1);
-    (void)lua_getfield(lua, -1, *(const char **)name);
+    load_file(lua, FOLDER "draws.lua");
+    lua_call(lua, 0, 1);
+    lua_call(lua, 2, 1);
+    (void)lua_getfield(lua, -1, test->name);
     lua_call(lua, 0, 0);
+}
+
+static void run_lua_test_of(const char *path, const char *name)
+{
+    struct sim_builder error = {0};
+    const int status =
+        many_run_lua(open_database, call_test, &(struct lua_test){path, name}, &error);
+    close_database();
+    ck_assert_msg(status == REPORT_OK, "%s", error.bytes);
 }
 
 static void run_lua_test(const char *name)
 {
-    struct sim_builder error = {0};
-    const int status = many_run_lua(open_database, call_test, (void *)&name, &error);
-    close_database();
-    ck_assert_msg(status == REPORT_OK, "%s", error.bytes);
+    run_lua_test_of(FOLDER "many.lua", name);
 }
+
+#define RULE_TEST(name)                                                                            \
+    TEST(name)                                                                                     \
+    {                                                                                              \
+        run_lua_test_of(FOLDER "rule.lua", #name);                                                 \
+    }
 
 #define LUA_TEST(name)                                                                             \
     TEST(name)                                                                                     \
@@ -79,6 +106,18 @@ LUA_TEST(no_run_may_be_above_a_limit)
 LUA_TEST(p_values_are_those_of_the_tables)
 LUA_TEST(an_interval_has_its_confidence)
 LUA_TEST(an_interval_over_copies_allows_for_runs)
+
+/* ---- The rule for comparisons ------------------------------------------------------------------ */
+
+RULE_TEST(a_smaller_allowance_never_passes_more)
+RULE_TEST(more_harm_never_improves_a_verdict)
+RULE_TEST(two_sweeps_are_never_both_worse)
+RULE_TEST(a_sweep_is_the_same_as_itself)
+RULE_TEST(rare_harm_and_never_are_not_overlooked)
+RULE_TEST(noise_passes)
+RULE_TEST(a_longer_time_fails_beside_noise)
+RULE_TEST(a_new_loss_fails_beside_noise)
+RULE_TEST(rare_harm_on_both_sides_seldom_fails)
 
 /* ---- Options ----------------------------------------------------------------------------------- */
 

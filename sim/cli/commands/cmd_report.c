@@ -216,10 +216,10 @@ static int write_report(const json_t *outcome, const char *form)
 {
     json_t *document = json_object_get(outcome, "document");
     const json_t *shown = json_object_get(outcome, "json");
-    json_t *comparison = json_object_get(document, "comparison");
-    if (json_array_size(json_object_get(comparison, "weak_gates")) > 0) {
-        cli_refuse("warning: %s", cli_keep(sim_lua_text("reports.lag.words", "weak_gates",
-                                                        json_incref(comparison))));
+    const char *weak_gates = cli_keep(sim_lua_text(
+        "reports.lag.words", "weak_gates", json_incref(json_object_get(document, "comparisons"))));
+    if (weak_gates[0] != '\0') {
+        cli_refuse("warning: %s", weak_gates);
     }
     if (shown != NULL) {
         (void)json_dumpf(shown, stdout, JSON_COMPACT | JSON_REAL_PRECISION(12));
@@ -295,9 +295,8 @@ static const struct cli_option option_rows[] = {
     {"--against", "FILE", .list = &given.against, .complete = cli_complete_files,
      .help = "compares with these baseline results, seed by seed; repeatable"},
     {"--gate", "WHAT=LIMIT", .take = parse_gate_option, .complete = cli_complete_limits,
-     .help = "`--gate all` fails if any figure of the outcome is worse. Another gate fails if WHAT "
-             "regressed by more than LIMIT, as in lag.p99=5% or no_writer=5s, and overrides that "
-             "figure's default; repeatable. Needs --against"},
+     .help = "`--gate all` fails if any figure of the outcome is worse. Another gate sets by how "
+             "much WHAT may rise, as in lag.p99=5% or no_writer=5s; repeatable. Needs --against"},
     {"--at-most", "WHAT=LIMIT", .take = parse_at_most_option, .complete = cli_complete_limits,
      .help = "fails if WHAT exceeds LIMIT in any run, as in lag.p99=10s; repeatable"},
     {"--unpaired", .flag = &given.is_unpaired,
@@ -307,22 +306,16 @@ static const struct cli_option option_rows[] = {
          "WHAT is " CLI_METRICS ". A limit is refused if a run lacks its metric, as "
          "older databases, traces and live runs lack visible. A gate can also allow a percentage "
          "more of never_visible, refused, late, attacks, wrong_rows, restarts, unready, guarantees "
-         "or "
-         "checks.\n\n"
-         "Runs are paired by scenario, seed and the values of `sweep --vary`. Each figure is "
-         "worse, better or the same, or the runs cannot tell. The report also "
-         "lists what else differs: "
-         "program, release, configuration or parameters. Traces have no seeds, so a folder of "
-         "traces is compared unpaired with the scenario of its name. For a gate on a metric, the "
-         "verdict is \"slower\", "
-         "\"faster\" or \"same\" if the data proves it, and otherwise \"cannot tell\", with an "
-         "estimate of the seeds needed. Differences below 1 ms or 1 KiB count as \"same\". A gate "
-         "fails on \"slower\", or if more copies are missing than before. A gate on visible also "
-         "fails if more writes never became visible; `--gate missing=N` allows N more of each. A "
-         "limit or gate is "
-         "undecided, and does not fail, if a wait or an outage had not ended when measuring "
-         "stopped, or if data never arrived on both sides. A gate then also applies to the next "
-         "lower percentile that is exact.\n\n"
+         "or checks.\n\n"
+         "Runs are paired by scenario, seed and the values of `sweep --vary`. A figure is worse if "
+         "its mean rose by more than its allowance, and chance is excluded. A gate on a count, "
+         "such as lost=3, compares the sums of all runs, and needs no proof. Without `all`, a gate "
+         "also fails if more copies are missing than before, and a gate on visible if more writes "
+         "never became visible; `--gate missing=N` allows N more of each.\n\n"
+         "The report also lists what else differs: program, release, configuration or parameters. "
+         "Traces have no seeds, so a folder of traces is compared unpaired with the scenario of "
+         "its name. A limit is undecided, and does not fail, if a wait or an outage had not ended "
+         "when measuring stopped.\n\n"
          "results:\n"},
     {CLI_OUT_FOLDER, .folder = &given.out,
      .help = "writes DIR/index.html with plots and tables, and DIR/report.md with its pictures; "

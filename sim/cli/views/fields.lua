@@ -319,13 +319,17 @@ run_range: `[median, least, greatest]` of single runs
 worst: `{seed, repeat}` of the run with the slowest copy
 troubles: `{runs, files, seed, repeat}` for `lost`, `failed` and `without_result`
 comparisons: `{scenario, old, seeds, ended_early, rows}` for each table of a comparison. A row is
-  `{figure, unit, before, now, verdict, closed, probability, seeds_needed, repeat}`; `closed` fails
-  its gate. `ended_early` counts the runs that a failed wait ended, on the side with fewer of them
+  `{figure, part, unit, before, now, verdict, closed, probability, seeds_needed, repeat}`; `closed`
+  fails its gate. `before` and `now` are means, and `part` names a guarantee or a kind of check.
+  `ended_early` counts the runs that a failed wait ended, on the side with fewer of them
+tested_before, tested_now, allowance: of a row: `{value, never_count}` as in its table, and by how
+  much the value may rise. With the unit `share`, these are counts
 newly_failing: the scenarios on `current` that fail `--gate all` because a seed failed
-changes: `{scenario, figure, before, now, change, change_is, pairs, verdict, closed, probability,
-  seeds_needed}`; `change_is` is `factor` or `difference`. `before` and `now` are medians of runs
-pooled_before, pooled_now: the values of a change that the report prints: lag and visible over all
-  copies of the compared runs
+changes: for each gate on a metric, or else for p50 and p99 of each delay: `{scenario, figure,
+  before, now, change, change_is, pairs, verdict, closed, probability, seeds_needed}`. The verdict
+  is that of the row. `before`, `now` and `change` are medians of runs; `change_is` is `factor` or
+  `difference`
+pooled_before, pooled_now: of a change: lag and visible over all copies of the compared runs
 differences: `{name, before, now}` for what the two sides ran with
 scenarios.load: `{backlog, runs, growing_runs, files_per_s, bytes_per_s, capacity, limit, busiest}`,
   or null. `backlog` is `sustained`, `full` (steady, but without room), `unclear` (growing in at

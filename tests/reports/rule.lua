@@ -1,0 +1,253 @@
+-- The bodies of the tests in test_many.c that check the rule for comparisons on generated runs: its properties, and how
+-- often it is right. All draws are seeded.
+local comparison = require "reports.lag.comparison"
+local figures = require "reports.lag.figures"
+local list = require "sim.base.lua.list"
+local view = require "reports.lag.comparison_view"
+
+local parse_gate, draws = ...
+local tests = {}
+
+local SEEDS = 30
+local TIMES = { "incomplete", "no_reader", "no_writer", "dead_endpoint" }
+
+--- The key in the outcome of each generated row, and the limits that gates give it, from the smallest.
+local ROWS = {
+  { name = "lost", key = "lost", is_count = true, limits = { { "0", "1", "20", "1000" } } },
+  { name = "refused", key = "refused", is_count = true,
+    limits = { { "0", "5", "500" }, { "0%", "0.2%", "3%", "50%" } } },
+  { name = "no_reader", key = "no_reader_s",
+    limits = { { "0s", "200ms", "5s", "1m" }, { "0%", "10%", "100%", "1000%" } } },
+  { name = "visible.p90", key = "p90_s", has_never = true, limits = {} },
+  { name = "lag.p99", has_never = true, limits = { { "0s", "1s", "1m" }, { "0%", "5%", "300%" } } },
+}
+
+--- Returns a group of runs. `columns` has the values of each key of the outcome, or of each metric, by seed.
+local function new_group(name, columns, bounds)
+  local group = { name = name, scenario = name, runs = {}, by_seed = {} }
+  for seed = 1, #select(2, next(columns)) do
+    local run = { seed = seed, values = {}, ceilings = {}, ["repeat"] = "seed " .. seed,
+      outcome = { timed = { median = 100 } } }
+    for key, values in pairs(columns) do
+      local is_bound = bounds and bounds[seed]
+      run.values[key], run.ceilings[key] = values[seed], is_bound and math.huge or nil
+      run.outcome[key] = { median = values[seed], lower_bound = is_bound }
+    end
+    group.runs[seed], group.by_seed[seed] = run, run
+  end
+  return group
+end
+
+--- Returns the first word of a report, its tables and its headline. Each match is a pair of groups.
+local function report(pairs_of_groups, gates)
+  local matches = list.map(pairs_of_groups, function(pair) return { old = pair[1], new = pair[2] } end)
+  local used = list.filter(figures.with_gates(list.map(gates, parse_gate)),
+    function(figure) return figure.read(matches[#matches].new.runs[1]) end)
+  local made = { comparison = { is_gated = true }, newly_failing = {}, undecided = {}, scenarios = {},
+    comparisons = comparison.tables(comparison.judge(matches, used), true) }
+  for _, each in ipairs(made.comparisons) do
+    for _, row in ipairs(each.rows) do made.has_failed = made.has_failed or row.closed end
+  end
+  local headline, verdict = view.headline(made, tostring)
+  return verdict, made.comparisons, headline
+end
+
+local function column(count, value_of)
+  local values = {}
+  for seed = 1, count do values[seed] = value_of(seed) end
+  return values
+end
+
+---- Properties
+
+--- Draws the values of a row: zeros, ties, rare harm, heavy tails and "never" all occur.
+local function draw_values(row, count, uniform, normal)
+  local rate, scale, spread = uniform() ^ 2 * 1.5, math.exp(1 + 2 * normal()), uniform() ^ 2 * 2
+  local never_rate = row.has_never and math.max(0, uniform() - 0.6) or 0
+  return column(count, function()
+    if uniform() < never_rate then return math.huge end
+    local value = uniform() < rate and scale * math.exp(spread * normal()) or 0
+    return row.is_count and math.floor(value) + 0.0 or value
+  end)
+end
+
+--- Calls `check` with 700 generated pairs of sweeps. `judge` gives the first word and the row of some values.
+local function for_generated_sweeps(state, check)
+  local normal, uniform = draws(state)
+  for round = 1, 700 do
+    local row, count = ROWS[1 + round % #ROWS], ({ 5, 8, 12, 30, 70 })[1 + round // 5 % 5]
+    local old, new = draw_values(row, count, uniform, normal), draw_values(row, count, uniform, normal)
+    local kept_rate = math.max(0, 2 * uniform() - 1)
+    for seed = 1, count do new[seed] = uniform() < kept_rate and old[seed] or new[seed] end
+    local noise = column(count, function() return 10 * math.exp(0.3 * normal()) end)
+    local other_noise = column(count, function() return 10 * math.exp(0.3 * normal()) end)
+    local bounds = column(count, function() return round % 7 == 0 and uniform() < 0.5 end)
+    local function judge(before, now, gates)
+      local key = row.key or row.name
+      local verdict, tables, headline = report({ {
+        new_group("a", { [key] = before, no_writer_s = noise }, bounds),
+        new_group("a", { [key] = now, no_writer_s = other_noise }, bounds) } }, gates)
+      local rows = list.filter(tables[1].rows, function(each) return each.figure == row.name end)
+      return verdict, rows[1], headline
+    end
+    check({ row = row, old = old, new = new, judge = judge, uniform = uniform, round = round })
+  end
+end
+
+local function assert_often(count, least, subject)
+  assert(count >= least, ("only %d generated cases %s"):format(count, subject))
+end
+
+function tests.a_smaller_allowance_never_passes_more()
+  local turns = 0
+  for_generated_sweeps(1, function(case)
+    for _, limits in ipairs(case.row.limits) do
+      local has_passed, has_failed = false, false
+      for _, limit in ipairs(limits) do
+        local gates = { case.row.name .. "=" .. limit, case.round % 2 == 0 and "all" or nil }
+        local is_failed = case.judge(case.old, case.new, gates) == "fail"
+        assert(not (is_failed and has_passed), case.round .. ": " .. gates[1])
+        has_passed, has_failed = has_passed or not is_failed, has_failed or is_failed
+      end
+      turns = turns + (has_passed and has_failed and 1 or 0)
+      local strictest = { "all", case.row.name .. "=" .. limits[1] }
+      assert(case.judge(case.old, case.new, { "all" }) ~= "fail"
+        or case.judge(case.old, case.new, strictest) == "fail", case.round .. ": " .. strictest[2])
+    end
+  end)
+  assert_often(turns, 100, "depend on the allowance")
+end
+
+local function rank(row)
+  return row.closed and 4 or row.verdict == "worse" and 3 or row.is_suspect and 2
+    or row.verdict == "better" and 0 or 1
+end
+
+function tests.more_harm_never_improves_a_verdict()
+  local rises = 0
+  for_generated_sweeps(2, function(case)
+    local gates = { case.row.key and "all" or case.row.name .. "=5%" }
+    local _, row = case.judge(case.old, case.new, gates)
+    for _ = 1, 4 do
+      local rate, size = case.uniform() ^ 3, 1000 ^ case.uniform() / 10
+      for seed, value in ipairs(case.new) do
+        local is_never = case.row.has_never and case.uniform() < 0.2
+        local more = is_never and math.huge or case.row.is_count and math.ceil(size) or size
+        case.new[seed] = case.uniform() < rate and value + more or value
+      end
+      local _, worse = case.judge(case.old, case.new, gates)
+      assert(rank(worse) >= rank(row), ("%d: %s, then %s"):format(case.round, row.verdict, worse.verdict))
+      rises, row = rises + (rank(worse) > rank(row) and 1 or 0), worse
+    end
+  end)
+  assert_often(rises, 200, "became worse")
+end
+
+function tests.two_sweeps_are_never_both_worse()
+  local worse_count = 0
+  for_generated_sweeps(3, function(case)
+    local limits = case.row.limits[1 + case.round % 2] or {}
+    local gates = { "all", limits[1] and case.row.name .. "=" .. limits[1] }
+    local _, forward, headline = case.judge(case.old, case.new, gates)
+    local _, backward = case.judge(case.new, case.old, gates)
+    local is_worse = forward.verdict == "worse"
+    assert(not (is_worse and backward.verdict == "worse"), case.round)
+    assert(not is_worse or headline:find(forward.label, 1, true), headline)
+    assert(backward.verdict ~= "better" or is_worse, case.round .. ": a fall counts more than a rise")
+    worse_count = worse_count + (is_worse and 1 or 0)
+  end)
+  assert_often(worse_count, 70, "are worse")
+end
+
+function tests.a_sweep_is_the_same_as_itself()
+  for_generated_sweeps(4, function(case)
+    for _, limits in ipairs(case.row.limits[1] and case.row.limits or { {} }) do
+      local _, row = case.judge(case.old, case.old,
+        { "all", limits[1] and case.row.name .. "=" .. limits[1] })
+      assert(row.verdict == "same" and not row.is_suspect, case.round .. ": " .. row.verdict)
+    end
+  end)
+end
+
+---- Examples
+
+function tests.rare_harm_and_never_are_not_overlooked()
+  local function only(from, to, value, other)
+    return column(SEEDS, function(seed) return seed >= from and seed <= to and value or other or 0 end)
+  end
+  local never = math.huge
+  for index, case in ipairs {
+    { "lost", only(0, 0, 0), only(1, 5, 1), "fail" },
+    { "lost", only(0, 0, 0), only(1, 4, 1), "undecided" },
+    { "lost", only(30, 30, 9), only(1, 7, 9), "undecided" },
+    { "lost", only(1, 4, 2), only(5, 9, 2), "pass" },
+    { "lost", only(1, 30, 40), only(1, 30, 41), "fail" },
+    { "no_reader_s", only(1, 15, 10), only(8, 22, 300), "fail" },
+    { "p90_s", only(1, 30, 7200), only(1, 30, never), "fail" },
+    { "p90_s", only(1, 30, never), only(1, 30, 7200), "pass" },
+    { "p90_s", only(1, 3, never, 5), only(1, 3, never, 15), "fail" },
+    { "p90_s", only(1, 2, never, 5), only(1, 30, 50), "fail" },
+    { "p90_s", only(1, 3, never, 5), only(4, 7, never, 5), "pass" },
+  } do
+    local key, old, new, expected = table.unpack(case)
+    local verdict, tables =
+      report({ { new_group("a", { [key] = old }), new_group("a", { [key] = new }) } }, { "all" })
+    assert(verdict == expected, ("case %d: %s"):format(index, verdict))
+    assert(verdict == "pass" or tables[1]["repeat"], ("case %d has no command"):format(index))
+  end
+end
+
+---- Rates
+
+--- Counts the first words of 200 reports. Each has 40 times with 30 % of noise, and the scenarios of `make_change`.
+local function count_verdicts(state, make_change)
+  local normal, uniform = draws(state)
+  local counts = { pass = 0, undecided = 0, fail = 0 }
+  local function noisy(factor)
+    return column(SEEDS, function() return factor * math.exp(3 + 0.3 * normal()) end)
+  end
+  local function rare(rate) return column(SEEDS, function() return uniform() < rate and 2 or 0 end) end
+  local function times(name)
+    local columns = { lost = rare(0) }
+    for _, time in ipairs(TIMES) do columns[time .. "_s"] = noisy(1) end
+    return new_group(name, columns)
+  end
+  for _ = 1, 200 do
+    local matches = list.map(make_change(noisy, rare),
+      function(pair) return { new_group("change", pair[1]), new_group("change", pair[2]) } end)
+    for index = 1, 40 // #TIMES do
+      matches[#matches + 1] = { times("noise" .. index), times("noise" .. index) }
+    end
+    local verdict = report(matches, { "all" })
+    counts[verdict] = counts[verdict] + 1
+  end
+  return counts, ("%d PASS, %d UNDECIDED, %d FAIL"):format(counts.pass, counts.undecided, counts.fail)
+end
+
+function tests.noise_passes()
+  local counts, text = count_verdicts(5, function() return {} end)
+  assert(counts.fail <= 10 and counts.pass >= 170, text)
+end
+
+function tests.a_longer_time_fails_beside_noise()
+  local counts, text = count_verdicts(6, function(noisy)
+    return { { { no_reader_s = noisy(1) }, { no_reader_s = noisy(1.5) } } }
+  end)
+  assert(counts.fail >= 170, text)
+end
+
+function tests.a_new_loss_fails_beside_noise()
+  local counts, text = count_verdicts(7, function(_, rare)
+    return { { { lost = rare(0) }, { lost = rare(0.3) } } }
+  end)
+  assert(counts.fail >= 190, text)
+end
+
+function tests.rare_harm_on_both_sides_seldom_fails()
+  local counts, text = count_verdicts(8, function(_, rare)
+    return column(10, function() return { { lost = rare(0.05) }, { lost = rare(0.05) } } end)
+  end)
+  assert(counts.fail <= 20, text)
+end
+
+return tests
