@@ -512,7 +512,7 @@ void sim_pod_clock_right(struct sim_pod *pod)
 
 /* Clocks agree when faults are over, and none is set back for it: a node would refuse, for as long as
  * that takes to pass, every stamp that it may have accepted and forgotten. */
-static int64_t furthest_wall(const struct sim_run *run)
+int64_t sim_run_furthest_wall(const struct sim_run *run)
 {
     int64_t furthest_ns = true_wall(run);
     for (size_t index = 0; index < run->pod_count; index += 1) {
@@ -661,7 +661,7 @@ void sim_pod_heal(struct sim_pod *pod)
     sim_pod_mend_snapshot(pod);
     sim_pod_set_hostile(pod, NULL, 0);
     sim_pod_set_memory_fault(pod, 0, 0);
-    set_wall(pod, furthest_wall(pod->world->run));
+    set_wall(pod, sim_run_furthest_wall(pod->world->run));
     pod->stop_at_event = 0;
     sim_pod_thaw(pod);
 }

@@ -479,6 +479,8 @@ RP_MUST_USE int sim_world_new_pod(struct sim_world *world, const struct sim_add_
                                   struct sim_pod **pod_out);
 void sim_pod_set_http_closed(struct sim_pod *pod, bool is_closed);
 void sim_pod_heal(struct sim_pod *pod); /* ends all faults of this pod */
+/* Returns the time to which sim_pod_heal sets a clock: that of the latest clock, or the true time if that is later. */
+int64_t sim_run_furthest_wall(const struct sim_run *run);
 
 /* Returns the pod's meter in `*slot`, which is created at the first call. */
 static inline struct sim_meter *sim_pod_meter(const struct sim_pod *pod, struct sim_meter **slot,

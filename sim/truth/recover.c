@@ -347,41 +347,24 @@ bool sim_recover_has_fault(const struct sim_world *world, enum sim_net_distance 
     return sim_net_has_fault(world->net, distance);
 }
 
-/* The final checks set every clock to the latest one, or to the true time if that is later. They do not help a process
- * that waits until its correct clock has made up for an earlier skew. */
-static bool is_delayed_by_clock(const struct sim_pod *pod, const struct sim_pod *latest)
+/* The final checks set every clock to the latest one. They do not help a process that waits until its correct clock has
+ * made up for an earlier skew. */
+static bool is_delayed_by_clock(const struct sim_pod *pod)
 {
-    const bool is_behind =
-        sim_clock_off(pod->clock) < 0 || sim_clock_off(pod->clock) < sim_clock_off(latest->clock);
-    return sim_clock_face(pod->clock)->drift_ppm != 0 || !has_same_clock(pod, latest) ||
-           (is_behind && is_set_back(pod));
+    const int64_t latest_ns = sim_run_furthest_wall(pod->world->run);
+    const int64_t behind_s = latest_ns / (int64_t)RP_NS_PER_S - sim_pod_wall_s(pod);
+    return sim_clock_face(pod->clock)->drift_ppm != 0 ||
+           behind_s >= sim_world_traits(pod->world, pod->release)->limits.freshness_s ||
+           (sim_clock_wall(pod->clock) < latest_ns && is_set_back(pod));
 }
 
-static bool is_delayed(const struct sim_pod *pod)
+bool sim_recover_is_delayed(const struct sim_pod *pod)
 {
     const bool has_start_fault =
         sim_raft_folder_is_damaged(pod->folder) || sim_dns_is_stale(pod->world->run->dns);
     return pod->is_frozen || pod->is_hostile || pod->memory_fault.chance != 0 ||
-           sim_store_is_hindered(pod->store) || (!sim_pod_is_up(pod) && has_start_fault);
-}
-
-bool sim_recover_has_delayed_pod(const struct sim_world *world)
-{
-    const struct sim_pod *latest = NULL;
-    for (size_t index = 0; index < world->pod_count; index += 1) {
-        const struct sim_pod *pod = world->pods[index];
-        if (!sim_pod_stays_down(pod) &&
-            (latest == NULL || sim_clock_off(pod->clock) > sim_clock_off(latest->clock))) {
-            latest = pod;
-        }
-    }
-    for (size_t index = 0; latest != NULL && index < world->pod_count; index += 1) {
-        const struct sim_pod *pod = world->pods[index];
-        if (!sim_pod_stays_down(pod) && (is_delayed(pod) || is_delayed_by_clock(pod, latest))) {
-            return true;
-        }
-    }
-    return false;
+           sim_store_is_hindered(pod->store) || is_delayed_by_clock(pod) ||
+           (!sim_pod_is_up(pod) && has_start_fault);
 }
 
 /* With nothing in the way between the two. */

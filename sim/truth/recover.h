@@ -78,8 +78,8 @@ bool sim_recover_is_cut_off(struct sim_world *world, const struct sim_pod *pod,
 
 /* Returns true if a fault is active on the network or on a running node. A limit on bandwidth does not count. */
 bool sim_recover_has_fault(const struct sim_world *world, enum sim_net_distance distance);
-/* Returns true if a pod that runs or is about to start has a fault that can delay it, and that the final checks end. */
-bool sim_recover_has_delayed_pod(const struct sim_world *world);
+/* Returns true if the pod has a fault that can delay it or its start, and that the final checks end. */
+bool sim_recover_is_delayed(const struct sim_pod *pod);
 
 /* False: a fault keeps the pod from the node that leads now. */
 bool sim_recover_reaches_leader(struct sim_world *world, const struct sim_pod *pod);
