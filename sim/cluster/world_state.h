@@ -21,6 +21,7 @@
 #include "sim/ports/consensus/consensus_ideal.h"
 #include "sim/ports/consensus/consensus_raft.h"
 #include "sim/base/alloc.h"
+#include "sim/base/limit.h"
 #include "sim/engine/clock.h"
 #include "sim/engine/fault_record.h"
 #include "sim/lag/copies.h"
@@ -28,6 +29,7 @@
 #include "sim/lag/staleness.h"
 #include "sim/lag/transfers.h"
 #include "sim/lag/usage.h"
+#include "sim/lag/timeline.h"
 #include "sim/ports/net/dns.h"
 #include "sim/ports/net/net.h"
 #include "sim/result/result.h"
@@ -389,12 +391,13 @@ struct sim_world {
     struct sim_nemesis *nemeses; /* oldest first */
     /* The ongoing faults injected by all nemeses, oldest first. */
     struct nemesis_trouble *troubles;
-    struct sim_kubernetes *kubernetes;       /* owned; NULL if the scenario has no controllers */
-    struct sim_service *service;             /* NULL unless the pods' service is being measured */
-    struct sim_availability *availability;   /* NULL unless sim/run is measuring it */
-    rp_time_ns sample_at_ns;                 /* the instant after which its next sample is due */
-    const struct sim_pod *sampled_leader;    /* the leader at its last sample, or NULL */
-    struct sim_service_clients clients_view; /* all zero without clients */
+    struct sim_kubernetes *kubernetes;     /* owned; NULL if the scenario has no controllers */
+    struct sim_service *service;           /* NULL unless the pods' service is being measured */
+    struct sim_availability *availability; /* NULL unless sim/run is measuring it */
+    rp_time_ns sample_at_ns;               /* the instant after which its next sample is due */
+    const struct sim_pod *sampled_leader;  /* the leader at its last sample, or NULL */
+    struct sim_outage outages[SIM_MEASURE_COUNT]; /* of `service` and `availability` */
+    struct sim_service_clients clients_view;      /* all zero without clients */
 };
 
 /* Returns true if the pod has a simulated node or a real process. */

@@ -1,15 +1,14 @@
 /* Measures the outages of the scenario's cluster, other than incomplete answers, and which nodes were its leader and
- * its primary writer: the member `availability` of a result. It needs no Kubernetes controllers, and samples as
- * sim/truth/service.h does. */
-#include "sim/lag/timeline.h"
+ * its primary writer: the member `availability` of a result, and the same members of `service`. It needs no Kubernetes
+ * controllers, and samples as sim/truth/service.h does. Live runs store only `no_reader` and the leaders. */
+#include "sim/base/json_value.h"
 #include "sim/result/measurement.h"
 #include "sim/run/run_internal.h"
 
 struct sim_availability {
     struct sim_world *world;
-    struct sim_outage no_reader, no_writer, dead_endpoint, no_leader;
-    struct sim_lane leaders, primaries, no_writer_periods;
-    rp_time_ns leaderless_ns; /* since when there has been no leader, or RP_TIME_NEVER */
+    struct sim_lane leaders, primaries, no_reader_periods, no_writer_periods;
+    struct sim_lane service_leaders; /* has a gap while the leader is paused */
 };
 
 static bool has_role(const struct sim_pod *pod, const char *role)
@@ -50,21 +49,23 @@ static void record_holder(struct sim_lane *lane, const struct sim_pod *holder, r
 static void sample(struct sim_availability *availability, rp_time_ns true_ns)
 {
     struct sim_world *world = availability->world;
+    struct sim_outage *outages = world->outages;
     const rp_time_ns now_ns = true_ns - world->run->zero_ns;
     world->sample_at_ns = RP_TIME_NEVER;
-    sim_outage_record(&availability->no_reader, !sim_service_is_answering(world, false), now_ns);
-    sim_outage_record(&availability->no_writer, !has_accepting_writer(world, true_ns), now_ns);
-    sim_lane_follow(&availability->no_writer_periods, &availability->no_writer, now_ns);
-    sim_outage_record(&availability->dead_endpoint, sim_service_has_dead_endpoint(world), now_ns);
-    world->sampled_leader = sim_world_leader(world);
-    sim_outage_record(&availability->no_leader,
-                      world->sampled_leader == NULL || world->sampled_leader->is_frozen, now_ns);
-    if (world->sampled_leader != NULL) {
-        availability->leaderless_ns = RP_TIME_NEVER;
-    } else if (availability->leaderless_ns == RP_TIME_NEVER) {
-        availability->leaderless_ns = now_ns;
+    sim_outage_record(&outages[SIM_MEASURE_NO_READER], !sim_service_is_answering(world), now_ns);
+    const struct sim_pod *leader = world->sampled_leader = sim_world_leader(world);
+    const bool has_leader = leader != NULL && !leader->is_frozen;
+    sim_outage_record(&outages[SIM_MEASURE_NO_LEADER], !has_leader, now_ns);
+    if (world->service != NULL) {
+        sim_lane_follow(&availability->no_reader_periods, &outages[SIM_MEASURE_NO_READER], now_ns);
+        record_holder(&availability->service_leaders, has_leader ? leader : NULL, now_ns);
     }
-    record_holder(&availability->leaders, world->sampled_leader, now_ns);
+    sim_outage_record(&outages[SIM_MEASURE_NO_WRITER], !has_accepting_writer(world, true_ns),
+                      now_ns);
+    sim_lane_follow(&availability->no_writer_periods, &outages[SIM_MEASURE_NO_WRITER], now_ns);
+    sim_outage_record(&outages[SIM_MEASURE_DEAD_ENDPOINT], sim_service_has_dead_endpoint(world),
+                      now_ns);
+    record_holder(&availability->leaders, leader, now_ns);
     record_holder(&availability->primaries, sim_world_elected_writer(world), now_ns);
 }
 
@@ -79,69 +80,49 @@ void sim_availability_begin(struct sim_world *world)
 {
     world->availability = sim_world_hold(world, sizeof *world->availability);
     world->availability->world = world;
-    world->availability->leaderless_ns = RP_TIME_NEVER;
     sim_service_changed(world);
-}
-
-/* Returns the record behind sim_measurement_member. */
-static struct sim_outage *outage_of(struct sim_world *world, enum sim_measure measure)
-{
-    if (measure == SIM_MEASURE_NO_WRITER) {
-        return &world->availability->no_writer;
-    }
-    if (measure == SIM_MEASURE_DEAD_ENDPOINT) {
-        return &world->availability->dead_endpoint;
-    }
-    if (measure == SIM_MEASURE_NO_LEADER && world->service == NULL) {
-        return &world->availability->no_leader;
-    }
-    if (measure == SIM_MEASURE_NO_READER && (world->service == NULL || world->kubernetes == NULL)) {
-        return &world->availability->no_reader;
-    }
-    return sim_service_outage(world->service, measure);
 }
 
 void sim_availability_end(struct sim_world *world)
 {
     const struct sim_availability *availability = world->availability;
     struct sim_result *result = &world->run->result;
-    if (availability == NULL) {
+    struct sim_outage *outages = world->outages;
+    const rp_time_ns end_ns = sim_world_now(world);
+    json_t *service = result->service; /* If it is NULL, Jansson only releases the new members. */
+    json_t *members =
+        json_pack("{so so}", "no_reader", sim_outage_json(outages[SIM_MEASURE_NO_READER], end_ns),
+                  "no_leader", sim_outage_json(outages[SIM_MEASURE_NO_LEADER], end_ns));
+    json_object_update(service, members);
+    json_object_set_new(service, "leaders",
+                        sim_lane_json(&availability->service_leaders, "pod", end_ns));
+    json_object_set_new(service, "no_reader_periods",
+                        sim_lane_json(&availability->no_reader_periods, "state", end_ns));
+    if (world->run->live != NULL) {
+        json_decref(members);
+        world->availability = NULL;
         return;
     }
-    const rp_time_ns end_ns = sim_world_now(world);
-    json_t *no_writer = sim_outage_json(availability->no_writer, end_ns);
-    /* With controllers, the Service decides who gets queries. */
-    json_t *no_reader = result->service != NULL && world->kubernetes != NULL
-                            ? json_incref(json_object_get(result->service, "no_reader"))
-                            : sim_outage_json(availability->no_reader, end_ns);
-    if (result->service != NULL) {
-        json_object_set(result->service, "no_writer", no_writer);
-        json_object_set_new(result->service, "no_writer_periods",
-                            sim_lane_json(&availability->no_writer_periods, "state", end_ns));
-    }
-    if (result->service != NULL && result->steps != NULL) {
-        json_object_set(result->service, "steps", result->steps);
-    }
-    json_t *no_leader = result->service != NULL
-                            ? json_incref(json_object_get(result->service, "no_leader"))
-                            : sim_outage_json(availability->no_leader, end_ns);
+    const struct sim_outage *no_leader = &outages[SIM_MEASURE_NO_LEADER];
+    const struct sim_json_member more[] = {
+        {"no_writer", sim_outage_json(outages[SIM_MEASURE_NO_WRITER], end_ns)},
+        {"dead_endpoint", sim_outage_json(outages[SIM_MEASURE_DEAD_ENDPOINT], end_ns)},
+        {"primaries", sim_lane_json(&availability->primaries, "node", end_ns)},
+        {"no_leader_since_s",
+         no_leader->is_ongoing ? json_real((double)no_leader->since_ns / 1e9) : json_null()},
+        {"leaders", sim_lane_json(&availability->leaders, "node", end_ns)},
+        {0},
+    };
+    result->availability = sim_json_set(members, more);
+    json_object_set(service, "no_writer", json_object_get(members, "no_writer"));
+    json_object_set_new(service, "no_writer_periods",
+                        sim_lane_json(&availability->no_writer_periods, "state", end_ns));
+    json_object_set(service, "steps", result->steps); /* NULL adds nothing. */
     for (size_t index = 0; index < world->pod_count; index += 1) {
         result->restart_count += world->pods[index]->restart_count;
     }
-    result->availability = json_pack(
-        "{so so so so so}", "no_reader", no_reader, "no_writer", no_writer, "dead_endpoint",
-        sim_outage_json(availability->dead_endpoint, end_ns), "no_leader", no_leader, "primaries",
-        sim_lane_json(&availability->primaries, "node", end_ns));
-    json_object_set_new(result->availability, "no_leader_since_s",
-                        availability->leaderless_ns == RP_TIME_NEVER
-                            ? json_null()
-                            : json_real((double)availability->leaderless_ns / 1e9));
-    json_object_set_new(result->availability, "leaders",
-                        sim_lane_json(&availability->leaders, "node", end_ns));
     for (enum sim_measure each = SIM_MEASURE_INCOMPLETE; each <= SIM_MEASURE_NO_LEADER; each++) {
-        if (sim_measurement_member(result, each) != NULL) {
-            sim_outage_follow(outage_of(world, each), end_ns);
-        }
+        sim_outage_follow(&outages[each], end_ns);
     }
     sim_service_changed(world);
 }
@@ -155,7 +136,7 @@ void sim_availability_close(struct sim_world *world)
         if (member == NULL || world->availability == NULL) {
             continue;
         }
-        const struct sim_outage *outage = outage_of(world, each);
+        const struct sim_outage *outage = &world->outages[each];
         /* An outage that ends together with the scenario has only become impossible to observe. */
         const bool has_ended_itself =
             !run->result.is_assisted && outage->followed_until_ns > end_ns;

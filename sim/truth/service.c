@@ -31,10 +31,6 @@ struct sim_service {
     rp_time_ns sample_at_ns; /* the instant after which the next sample is due */
     struct sim_service_pod **pods;
     size_t pod_count, pod_max;
-    bool is_leader_known; /* only files have changed since `leader` was determined */
-    const char *leader;
-    struct sim_outage incomplete, no_reader, no_leader;
-    struct sim_lane leaders, no_reader_periods;
 
     struct sim_rows **slots; /* all rows that were seen, by `slot` - 1 */
     size_t slot_count, slot_max;
@@ -259,16 +255,6 @@ static uint64_t record_pod(struct sim_service_pod *pod, rp_time_ns now_ns)
     return pod->is_queried ? wrong_count : 0;
 }
 
-/* Returns the name of the leader's pod, or its label if it has none. Returns NULL if no node leads. */
-static const char *leader_name(struct sim_world *world)
-{
-    const struct sim_pod *leader = sim_world_leader(world);
-    if (leader == NULL || leader->is_frozen) {
-        return NULL;
-    }
-    return leader->service_pod != NULL ? leader->service_pod->name : leader->label;
-}
-
 static void sample(struct sim_service *service, rp_time_ns true_ns)
 {
     struct sim_world *world = service->world;
@@ -291,15 +277,7 @@ static void sample(struct sim_service *service, rp_time_ns true_ns)
     for (size_t index = 0; index < service->pod_count; index += 1) {
         wrong_count += record_pod(service->pods[index], now_ns);
     }
-    service->leader = service->is_leader_known ? service->leader : leader_name(world);
-    service->is_leader_known = true;
-    sim_outage_record(&service->incomplete, wrong_count, now_ns);
-    sim_outage_record(&service->no_reader,
-                      !sim_service_is_answering(world, !sim_service_has_clients(world)), now_ns);
-    sim_lane_follow(&service->no_reader_periods, &service->no_reader, now_ns);
-    sim_outage_record(&service->no_leader, service->leader == NULL, now_ns);
-    sim_lane_extend(&service->leaders,
-                    (struct sim_span){now_ns, service->leader, service->leader == NULL});
+    sim_outage_record(&world->outages[SIM_MEASURE_INCOMPLETE], wrong_count, now_ns);
 }
 
 void sim_service_advance(struct sim_service *service, rp_time_ns now_ns)
@@ -316,7 +294,6 @@ void sim_service_changed(struct sim_world *world)
     world->sample_at_ns = sim_world_true_now(world);
     if (world->service != NULL) {
         world->service->sample_at_ns = sim_world_true_now(world);
-        world->service->is_leader_known = false;
     }
 }
 
@@ -352,8 +329,9 @@ bool sim_service_is_queried(const struct sim_pod *node)
     return set_index < set_count(node->world);
 }
 
-static bool is_set_answered(const struct sim_world *world, size_t set_index, bool is_of_pods)
+static bool is_set_answered(const struct sim_world *world, size_t set_index)
 {
+    const bool is_of_pods = world->service != NULL && !sim_service_has_clients(world);
     bool has_reader = false, has_other_answer = false;
     for (size_t index = world->pod_count; index-- > 0;) {
         const struct sim_pod *node = world->pods[index];
@@ -371,10 +349,10 @@ static bool is_set_answered(const struct sim_world *world, size_t set_index, boo
     return has_other_answer && !has_reader;
 }
 
-bool sim_service_is_answering(const struct sim_world *world, bool is_of_pods)
+bool sim_service_is_answering(const struct sim_world *world)
 {
     size_t set_index = 0;
-    while (set_index < set_count(world) && is_set_answered(world, set_index, is_of_pods)) {
+    while (set_index < set_count(world) && is_set_answered(world, set_index)) {
         set_index += 1;
     }
     return set_index == set_count(world);
@@ -419,6 +397,11 @@ static void begin_measuring(struct sim_world *world)
     world->service = sim_world_hold(world, sizeof *world->service);
     world->service->world = world;
     world->service->alloc = &world->held.alloc;
+    /* Discard the time before the first controller or client, in which the cluster may have had no nodes. */
+    world->outages[SIM_MEASURE_NO_LEADER] = (struct sim_outage){0};
+    if (world->kubernetes != NULL) {
+        world->outages[SIM_MEASURE_NO_READER] = (struct sim_outage){0};
+    }
     const struct sim_version *version;
     for (size_t cursor = 0; (version = sim_truth_next_version(world->truth, &cursor)) != NULL;) {
         if (version->source_count == 0 && version->parts[0]->promised_ns != 0) {
@@ -495,7 +478,8 @@ void sim_service_end(struct sim_world *world)
         return;
     }
     const rp_time_ns end_ns = sim_world_now(world);
-    json_t *pods = json_array(), *incomplete = sim_outage_json(service->incomplete, end_ns);
+    json_t *pods = json_array();
+    json_t *incomplete = sim_outage_json(world->outages[SIM_MEASURE_INCOMPLETE], end_ns);
     const char *worst = NULL;
     rp_time_ns worst_ns = 0;
     for (size_t index = 0; index < service->pod_count; index += 1) {
@@ -512,13 +496,9 @@ void sim_service_end(struct sim_world *world)
         json_array_append_new(pods, row);
     }
     json_object_set_new(incomplete, "pod", sim_json_text(worst));
-    world->run->result.service = json_pack(
-        "{sf so so so so so}", "lag_tolerance_s", seconds(world->spec.lag_tolerance_ns),
-        "incomplete", incomplete, "no_reader", sim_outage_json(service->no_reader, end_ns),
-        "no_leader", sim_outage_json(service->no_leader, end_ns), "pods", pods, "leaders",
-        sim_lane_json(&service->leaders, "pod", end_ns));
-    json_object_set_new(world->run->result.service, "no_reader_periods",
-                        sim_lane_json(&service->no_reader_periods, "state", end_ns));
+    world->run->result.service =
+        json_pack("{sf so so}", "lag_tolerance_s", seconds(world->spec.lag_tolerance_ns),
+                  "incomplete", incomplete, "pods", pods);
     for (size_t index = 0; index < world->pod_count; index += 1) {
         struct sim_pod *node = world->pods[index];
         const bool is_ready = sim_pod_has_process(node) && sim_pod_is_in_service(node);
@@ -526,13 +506,4 @@ void sim_service_end(struct sim_world *world)
                                             !node->is_draining && state_of(node) != ABSENT;
         node->final_service_life = node->keeper != NULL && node->is_in_service ? node->life : 0;
     }
-}
-
-struct sim_outage *sim_service_outage(struct sim_service *service, enum sim_measure measure)
-{
-    if (measure == SIM_MEASURE_INCOMPLETE) {
-        return &service->incomplete;
-    }
-    RP_ASSERT(measure == SIM_MEASURE_NO_READER || measure == SIM_MEASURE_NO_LEADER);
-    return measure == SIM_MEASURE_NO_READER ? &service->no_reader : &service->no_leader;
 }

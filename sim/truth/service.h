@@ -1,4 +1,5 @@
 /* Measures what the clients of a cluster's Kubernetes pods see: the member `service` of a result (docs/results.md).
+ * sim/run/run_availability.c adds the leaders, and the outages other than `incomplete`.
  *
  * The measurement only observes. Changes mark it as stale, and it samples the cluster before the first event of the
  * next instant, so that a state which lasts no time does not count. Functions that take a world do nothing unless it is
@@ -6,7 +7,6 @@
 #ifndef REPLISIM_SIM_TRUTH_SERVICE_H
 #define REPLISIM_SIM_TRUTH_SERVICE_H
 
-#include "sim/base/limit.h"
 #include "sim/cluster/pod.h"
 #include "sim/truth/rows.h"
 
@@ -45,8 +45,8 @@ bool sim_service_has_clients(const struct sim_world *world);
 /* Returns true if queries are meant for the node. Without clients, they are for all nodes but compactors. */
 bool sim_service_is_queried(const struct sim_pod *node);
 /* Returns true if some node answers the queries of each set of clients. If those are or were meant for a reader, it
- * must be a reader. With `is_of_pods`, nodes that never had a pod are ignored. */
-bool sim_service_is_answering(const struct sim_world *world, bool is_of_pods);
+ * must be a reader. With controllers but without clients, nodes that never had a pod are ignored. */
+bool sim_service_is_answering(const struct sim_world *world);
 /* Returns true if a Service lists a pod that cannot answer the queries or the writes that are meant for it. */
 bool sim_service_has_dead_endpoint(const struct sim_world *world);
 
@@ -64,8 +64,6 @@ void sim_service_promised(struct sim_world *world, struct sim_rows *rows);
 void sim_service_advance(struct sim_service *service, rp_time_ns now_ns);
 /* Stores `service` in the result when the scenario returns. Sampling continues until `world->service` is cleared. */
 void sim_service_end(struct sim_world *world);
-/* Returns the record of `incomplete`, `no_reader` or `no_leader`. */
-struct sim_outage *sim_service_outage(struct sim_service *service, enum sim_measure measure);
 /* Returns true if a Service sends requests to the node. The final checks run no probes, so there a process stays in
  * service if it was when the scenario returned, and any other enters once it passes its own probe. */
 bool sim_service_is_routed_to(const struct sim_pod *node);

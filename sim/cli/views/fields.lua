@@ -148,8 +148,8 @@ writes: numbers of writes: `{acknowledged, refused, unanswered, lost, unflushed,
   writes when the scenario ended. `lost` writes never reached a file, and
   `unflushed` ones were in a buffer or write-ahead log at the end. null in live runs
 availability: the outages `no_reader`, `no_writer`, `no_leader` and `dead_endpoint` as in `service`,
-  also without controllers; `primaries`; `leaders`; and `no_leader_since_s` if there was no leader
-  at the end. null in live runs
+  also without controllers; `primaries`; `leaders`; and `no_leader_since_s` if `no_leader` lasted
+  to the end. null in live runs
 primaries: `{from_s, to_s, node}` for each primary writer; in a gap there was none
 load: for each of `windows`, `{window, files, from_s, to_s, files_per_s, bytes_per_s}` of the files
   that were offered, and the next seven rows. null in live runs
