@@ -205,7 +205,16 @@ local function role_spans(terms, result)
   end)
 end
 
-local function make_event_lanes(result, faults, end_s)
+--- An accepted attack is drawn like a violation, and a refused one like a tolerated violation.
+local ANSWER_KINDS = { accepted = "violation", refused = "accepted" }
+
+local function make_event_lanes(result, history, end_s)
+  local function interval(row, kind, preposition)
+    local label = row.kind
+      .. (row.node == "" and "" or preposition .. (result.pods[row.node] or row.node))
+    return { from_s = row.from_s, to_s = row.to_s, kind = kind, label = label,
+      text = label .. (row.detail == "" and "" or ": " .. row.detail) }
+  end
   local function instant(time_s, is_final, kind, label, text)
     return { from_s = time_s, to_s = time_s, is_final = is_final or time_s > end_s, kind = kind,
       label = label, text = ("%s, at %s"):format(text, format.seconds(math.max(time_s, 0))) }
@@ -214,12 +223,12 @@ local function make_event_lanes(result, faults, end_s)
   return list.filter({
     { name = "leader", spans = role_spans(availability.leaders, result) },
     { name = "primary", spans = role_spans(availability.primaries, result) },
-    { name = "faults", spans = condense_spans(list.map(faults, function(fault)
-      local label = fault.kind
-        .. (fault.node == "" and "" or " of " .. (result.pods[fault.node] or fault.node))
-      return { from_s = fault.from_s, to_s = fault.to_s, kind = "fault", label = label,
-        text = label .. (fault.detail == "" and "" or ": " .. fault.detail) }
+    { name = "faults", spans = condense_spans(list.map(history.faults, function(fault)
+      return interval(fault, "fault", " of ")
     end), { "fault" }, end_s) },
+    { name = "attacks", spans = condense_spans(list.map(history.attacks, function(attack)
+      return interval(attack, ANSWER_KINDS[attack.detail] or "fault", " on ")
+    end), { "fault", "accepted", "violation" }, end_s) },
     { name = "lost files", spans = condense_spans(list.map(result.lost.files, function(file)
       return instant(file.time_s, false, "violation", nil, file.path)
     end), { "violation" }, end_s) },
@@ -230,32 +239,6 @@ local function make_event_lanes(result, faults, end_s)
         label, label .. place)
     end), { "accepted", "violation" }, end_s) },
   }, function(lane) return lane.spans[1] end)
-end
-
-local ATTACK_LANES = {
-  accepted = { order = 1, title = "accepted by ", kind = "violation" },
-  refused = { order = 2, title = "refused by ", kind = "accepted" },
-  other = { order = 3, title = "attacks on ", kind = "fault" },
-}
-
---- Returns a lane for each target and answer. If there are many targets, they share their lanes.
----@param attacks run.Fault[]
----@param pods table<string, string|false>
----@param end_s number
----@return timeline.Lane[]
-local function make_attack_lanes(attacks, pods, end_s)
-  local is_shared = #list.group(attacks, function(attack) return attack.node end) > LANES_MAX
-  local spans = list.map(attacks, function(attack)
-    local lane = ATTACK_LANES[attack.detail] or ATTACK_LANES.other
-    local target = attack.node == "" and "the network" or pods[attack.node] or attack.node
-    return { from_s = attack.from_s, to_s = attack.to_s, kind = lane.kind, order = lane.order,
-      lane = lane.title .. (is_shared and "nodes" or target), label = "a:" .. attack.kind,
-      text = ("a:%s on %s, at %s"):format(attack.kind, target, format.seconds(attack.from_s)) }
-  end)
-  list.sort_by(spans, function(span) return span.order, span.lane end)
-  return list.map(list.group(spans, function(span) return span.lane end), function(own)
-    return { name = own[1].lane, spans = condense_spans(own, { own[1].kind }, end_s) }
-  end)
 end
 
 --- Sets the time of the last change, and whether anything is marked after the scenario.
@@ -314,8 +297,7 @@ function timeline.condense(history, result, is_healthy)
   end
   if end_s < 1e-9 then return nil end
   local made = { end_s = end_s, active_s = 0, usage = {},
-    events = make_event_lanes(result, history.faults, end_s) }
-  list.extend(made.events, make_attack_lanes(history.attacks, result.pods, end_s))
+    events = make_event_lanes(result, history, end_s) }
   made.nodes, made.stalest = make_node_lanes(history.nodes, result.pods, end_s)
   local busy = {}
   for _, series in ipairs(history.usage) do

@@ -87,7 +87,7 @@ static void stop_flood(struct sim_flood *flood)
     }
     *link = flood->next;
     sim_world_cancel(flood->attacker->world, flood->event);
-    sim_faults_end_row(flood->row, sim_world_now(flood->attacker->world));
+    sim_faults_end_attack(flood->row, "", sim_world_now(flood->attacker->world));
     for (size_t index = flood->connection_count; index > 0; index -= 1) {
         if (!flood->connections[index - 1].is_left_to_node) {
             close_and_remove_connection(flood, &flood->connections[index - 1]);

@@ -162,14 +162,10 @@ struct fault_csv_row *sim_faults_add_attack(struct sim_faults *faults, const cha
     return faults->last = row;
 }
 
-void sim_faults_end_row(struct fault_csv_row *row, rp_time_ns now_ns)
+void sim_faults_end_attack(struct fault_csv_row *row, const char *answer, rp_time_ns now_ns)
 {
     row->to_ns = row->to_ns < now_ns ? row->to_ns : now_ns;
-}
-
-void sim_faults_set_answer(struct fault_csv_row *row, bool is_accepted)
-{
-    row->detail = rp_view_text(is_accepted ? "accepted" : "refused");
+    row->detail = rp_view_text(answer);
 }
 
 bool sim_faults_has_attack(const struct sim_faults *faults, rp_time_ns now_ns)
@@ -184,7 +180,7 @@ bool sim_faults_has_attack(const struct sim_faults *faults, rp_time_ns now_ns)
 void sim_faults_end(struct sim_faults *faults, rp_time_ns now_ns)
 {
     for (struct fault_csv_row *row = faults->first; row != NULL; row = row->next) {
-        sim_faults_end_row(row, now_ns);
+        row->to_ns = row->to_ns < now_ns ? row->to_ns : now_ns;
     }
     faults->open = NULL;
     faults->is_over = true;

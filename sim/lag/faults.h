@@ -20,8 +20,8 @@ void sim_faults_record(struct sim_faults *faults, const struct sim_fault_record 
 struct fault_csv_row *sim_faults_add_attack(struct sim_faults *faults, const char *name,
                                             struct rp_view node, rp_time_ns from_ns,
                                             rp_time_ns to_ns);
-void sim_faults_end_row(struct fault_csv_row *row, rp_time_ns now_ns);
-void sim_faults_set_answer(struct fault_csv_row *row, bool is_accepted);
+/* Ends an attack, unless it has ended earlier. `answer` is static: "accepted", "refused" or "". */
+void sim_faults_end_attack(struct fault_csv_row *row, const char *answer, rp_time_ns now_ns);
 /* Returns true if an attack lasts beyond this time. */
 bool sim_faults_has_attack(const struct sim_faults *faults, rp_time_ns now_ns);
 

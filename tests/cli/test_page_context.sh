@@ -1,5 +1,5 @@
 #!/bin/sh
-# Pages show the `about` of a scenario as text, and timelines show attacks by target and answer.
+# Pages show the `about` of a scenario as text, and timelines show attacks with target and answer.
 # usage: test_page_context.sh PROGRAM SOURCES
 set -eu
 . "$2/tests/cli/lib.sh"
@@ -53,7 +53,7 @@ grep -q '^About `attack`: `` A <b>replay</b> & `more` \[x\](y)\..*# Next ``$' on
     fail "report.md: $(grep -A 1 About one/report.md)"
 if command -v gnuplot >/dev/null; then
     for page in run/index.html one/scenario-attack.html; do
-        has "$page" '>accepted by writer-1<' '>refused by reader-1<' '>attacks on reader-1<' '>a:replay<' '>a:flood<'
+        has "$page" '>attacks<' 'replay on writer-1: accepted' 'send on reader-1: refused' 'flood on reader-1'
     done
 fi
 

@@ -134,7 +134,7 @@ function tests.a_long_curve_is_thinned_and_keeps_its_peak()
   assert(#lane.spans <= 800 and lane.spans[#lane.spans].to_s == 20000)
 end
 
-function tests.many_attacks_share_lanes_but_keep_their_answers_apart()
+function tests.many_attacks_are_joined_but_keep_their_answers_apart()
   local attacks = {}
   for number = 1, 5000 do
     attacks[number] = { kind = "send", node = "reader-" .. number % 20, from_s = number,
@@ -143,9 +143,11 @@ function tests.many_attacks_share_lanes_but_keep_their_answers_apart()
   local spans = { { kind = "ready", text = "ready", from_s = 0, to_s = 5000 } }
   local lanes = timeline.condense({ nodes = { { name = "reader-1", points = {}, spans = spans } },
     faults = {}, attacks = attacks, usage = {} }, read_result(object {}, {})).events
-  assert(#lanes == 2 and lanes[2].name == "refused by nodes" and #lanes[2].spans <= 400)
-  assert(lanes[1].name == "accepted by nodes" and #lanes[1].spans == 1)
-  assert(lanes[1].spans[1].from_s == 2500 and lanes[1].spans[1].text:find("reader-0", 1, true))
+  assert(#lanes == 1 and lanes[1].name == "attacks" and #lanes[1].spans <= 401)
+  local accepted = table.remove(lanes[1].spans) -- It is drawn last, over the others.
+  assert(accepted.kind == "violation" and accepted.from_s == 2500)
+  assert(accepted.text == "send on reader-0: accepted")
+  for _, span in ipairs(lanes[1].spans) do assert(span.kind == "accepted") end
 end
 
 function tests.smoothing_recovers_the_rate_of_whole_files()

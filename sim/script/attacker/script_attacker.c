@@ -74,7 +74,8 @@ static int push_reply(lua_State *lua)
     lua_pop(lua, 1);
     const bool is_accepted = is_ok || exchange->type == RP_MSG_HEARTBEAT_ACK;
     sim_effect_add_answer(exchange->effect, is_accepted);
-    sim_faults_set_answer(exchange->row, is_accepted);
+    sim_faults_end_attack(exchange->row, is_accepted ? "accepted" : "refused",
+                          sim_world_now(exchange->script->world));
     script_set_text(lua, "type", rp_message_type_name(exchange->type));
     lua_pushvalue(lua, fields);
     lua_setfield(lua, -2, "fields");

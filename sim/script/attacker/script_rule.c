@@ -321,7 +321,7 @@ void script_rules_stop(struct script_attacker *attacker)
     while (attacker->rules != NULL) {
         struct script_rule *rule = attacker->rules;
         attacker->rules = rule->next;
-        sim_faults_end_row(rule->row, sim_world_now(attacker->script->world));
+        sim_faults_end_attack(rule->row, "", sim_world_now(attacker->script->world));
         luaL_unref(attacker->script->lua, LUA_REGISTRYINDEX, rule->reference);
     }
 }
