@@ -8,10 +8,9 @@
 #include <jansson.h>
 
 struct sim_figure {
-    const char *key; /* in JSON and the database; the keys of times end in "_s" */
-    const char *row; /* of a summary, which omits a figure without one */
-    const char
-        *text; /* in that row; "%s" stands for the value, and a second one for the tolerance */
+    const char *key;   /* in JSON and the database; the keys of times end in "_s" */
+    const char *row;   /* of a summary, which omits a figure without one */
+    const char *text;  /* in that row, with "%s" for the value and then the tolerance */
     const char *needs; /* keys that must all be above 0 for a summary to show the figure */
     int harm;          /* ranks scenarios, from 1 for the worst harm; 0 does not rank them */
     const char *name;  /* for --at-most and --gate; sim/base/limit.h explains each name */

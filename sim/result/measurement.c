@@ -103,15 +103,24 @@ struct sim_measurement sim_measurement_of(const struct sim_result *result, enum 
     }
 }
 
+static void add_bound(json_t *bounds, const char *name, struct sim_measurement found)
+{
+    if (found.ceiling > found.value) {
+        json_object_set_new(bounds, name,
+                            json_pack("{so}", "ceiling", sim_json_real(found.ceiling)));
+    }
+}
+
 json_t *sim_measurement_bounds_json(const struct sim_result *result)
 {
+    /* Refills have no limits, so they are not in enum sim_measure. */
+    static const char *const refills[] = {"refill.p50", "refill.p90", "refill.p99", "refill.max"};
     json_t *bounds = json_object();
     for (enum sim_measure measure = 0; measure < SIM_MEASURE_COUNT; measure++) {
-        const struct sim_measurement found = sim_measurement_of(result, measure);
-        if (found.ceiling > found.value) {
-            json_object_set_new(bounds, sim_measure_name(measure),
-                                json_pack("{so}", "ceiling", sim_json_real(found.ceiling)));
-        }
+        add_bound(bounds, sim_measure_name(measure), sim_measurement_of(result, measure));
+    }
+    for (size_t index = 0; index < sizeof refills / sizeof refills[0]; index += 1) {
+        add_bound(bounds, refills[index], read_quantile(result, &result->lag.refills, index));
     }
     return bounds;
 }

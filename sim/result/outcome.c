@@ -81,8 +81,11 @@ static void add_attacks(json_t *outcome, const json_t *effects)
     }
 }
 
-static json_t *measure_outcome(const struct sim_result *result)
+json_t *sim_outcome_json(const struct sim_result *result)
 {
+    if (result->verdict != SIM_VERDICT_PASS && result->verdict != SIM_VERDICT_FAIL) {
+        return json_null();
+    }
     json_t *outcome = json_pack("{s[]}", "lower_bounds");
     add_count(outcome, "lost", result->lost_write_count);
     if (result->writes != NULL) {
@@ -133,19 +136,12 @@ static json_t *measure_outcome(const struct sim_result *result)
     return outcome;
 }
 
-json_t *sim_outcome_json(const struct sim_result *result)
-{
-    const bool has_verdict =
-        result->verdict == SIM_VERDICT_PASS || result->verdict == SIM_VERDICT_FAIL;
-    return has_verdict ? measure_outcome(result) : json_null();
-}
-
 struct sim_measurement sim_outcome_measurement(const struct sim_result *result,
                                                enum sim_measure measure)
 {
     const struct sim_figure *figure = sim_figure_named(sim_measure_name(measure));
     RP_ASSERT(figure != NULL);
-    json_t *outcome = measure_outcome(result);
+    json_t *outcome = sim_outcome_json(result);
     const json_t *bounds = json_object_get(outcome, "lower_bounds");
     const json_t *own = json_object_get(outcome, figure->key);
     const json_t *added = figure->plus != NULL ? json_object_get(outcome, figure->plus) : NULL;
