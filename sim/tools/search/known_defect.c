@@ -15,7 +15,8 @@
 #define STUCK_S      600 /* of real time; only a rerun that hangs takes this long */
 
 #define FURTHER_SEEDS_MAX 40
-#define CHI_SQUARED_MIN   7 /* Four seeds suffice for a harm that occurs in every seed. */
+#define CHI_SQUARED_MIN   7
+#define UNANIMOUS_SEEDS   4 /* These suffice if the removal ends the harm in each of them. */
 #define FUTILE_RUNS       5 /* A removal that has not helped is given up after this many harmed runs. */
 
 /* The answer of a rerun about the violation is unclear if the rerun ended early, or had no result. */
@@ -24,11 +25,6 @@ enum answer { ANSWER_UNCLEAR, ANSWER_STAYS, ANSWER_GONE };
 struct report {
     enum answer answer;
     uint64_t event_count;
-};
-
-/* Counts the further seeds: all, those harmed with and without a defect, and those whose two runs differ. */
-struct tally {
-    unsigned seed_count, with_count, without_count, changed_count;
 };
 
 struct search {
@@ -242,37 +238,27 @@ static bool passes_control(struct search *search, rp_defect_set causes)
            rerun(search, (causes & ~doubtful) | RP_DEFECTS_CONTROL) == ANSWER_STAYS;
 }
 
-/* Applies two chi-squared tests. Pearson's is quick for a frequent harm. McNemar's ignores the seeds whose two runs agree,
- * so it also finds a defect that is one of several causes. */
-static bool is_significant(const struct tally *tally)
-{
-    if (tally->with_count <= tally->without_count) {
-        return false;
-    }
-    const unsigned saved = tally->with_count - tally->without_count;
-    const unsigned harmed = tally->with_count + tally->without_count, runs = 2 * tally->seed_count;
-    return runs * saved * saved >= CHI_SQUARED_MIN * harmed * (runs - harmed) ||
-           saved * saved >= CHI_SQUARED_MIN * tally->changed_count;
-}
-
-/* Returns true if further seeds show that the removal of `defect`, in addition to `others`, makes the harm rarer. */
+/* Returns true if further seeds show that the removal of `defect`, in addition to `others`, makes the harm rarer. McNemar's
+ * chi-squared test ignores the seeds whose two runs agree, so it also finds a defect that is one of several causes. */
 static bool is_confirmed(struct search *search, rp_defect_set defect, rp_defect_set others)
 {
-    struct tally tally = {0};
-    for (unsigned tried = 0; tried < FURTHER_SEEDS_MAX && !is_significant(&tally); tried++) {
+    int better = 0, worse = 0, still_harmed = 0;
+    for (int tried = 1; tried <= FURTHER_SEEDS_MAX; tried++) {
         search->script.seed += 1;
         const enum answer with = rerun(search, others), without = rerun(search, others | defect);
-        if (with != ANSWER_UNCLEAR && without != ANSWER_UNCLEAR) {
-            tally.seed_count += 1;
-            tally.with_count += with == ANSWER_STAYS;
-            tally.without_count += without == ANSWER_STAYS;
-            tally.changed_count += with != without;
+        better += with == ANSWER_STAYS && without == ANSWER_GONE;
+        worse += with == ANSWER_GONE && without == ANSWER_STAYS;
+        still_harmed += without == ANSWER_STAYS;
+        const int saved = better - worse;
+        if ((tried == UNANIMOUS_SEEDS && better == tried) ||
+            (saved > 0 && saved * saved >= CHI_SQUARED_MIN * (better + worse))) {
+            return true;
         }
-        if (tally.without_count >= FUTILE_RUNS && tally.without_count >= tally.with_count) {
-            return false;
+        if (still_harmed >= FUTILE_RUNS && saved <= 0) {
+            break;
         }
     }
-    return is_significant(&tally);
+    return false;
 }
 
 /* Any removal changes the timing of a run, and can thereby end a harm that it has nothing to do with. */
