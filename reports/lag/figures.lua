@@ -86,6 +86,9 @@ local PECULIARITIES = {
   lost = { legacy = lost_files, legacy_label = "lost files" },
   never_visible = { legacy = missing_samples },
   refused = { legacy = refused_writes },
+  -- Gates read these outages from the tables from which limits read them.
+  incomplete = { read = of_metric("incomplete") }, no_reader = { read = of_metric("no_reader") },
+  no_writer = { read = of_metric("no_writer") },
   no_leader = { is_internal = true, is_optional = true }, -- Clients feel it through late writes.
   wrong_rows = { is_optional = true, needs_full_run = true },
   restarts = { is_optional = true }, unready = { is_optional = true },

@@ -89,8 +89,8 @@ visible p50|outcome SET p50_s = 1
 visible p90|outcome SET p90_s = NULL
 longest wait|outcome SET slowest_s = 5
 wrong rows|outcome SET wrong_rows_s = 20
-incomplete answers|outcome SET incomplete_s = 2
-no reader|outcome SET no_reader_s = 2
+incomplete answers|service SET seconds = 2 WHERE name = 'incomplete'
+no reader|outage SET seconds = 2 WHERE name = 'no_reader'
 dead endpoint|outcome SET dead_endpoint_s = 2
 restarts|outcome SET restarts = 1
 unready pods|outcome SET unready = 1

@@ -214,11 +214,11 @@ reported()
 }
 reported wrong.db incomplete 'incomplete answers +at least 1[0-9]' 1s
 cp wrong.db better.db
-sqlite3 better.db "UPDATE outcome SET incomplete_s = 0, lower_bounds = '[]'"
+sqlite3 better.db 'UPDATE service SET seconds = 0; DELETE FROM lower_bound'
 run report wrong.db --against better.db --gate incomplete=1s
 expect 0 '' "a gate on incomplete"
 says '^incomplete answers +0 s +at least 14[0-9.]* s' "a gate on incomplete"
-sqlite3 better.db 'DROP TABLE service; DROP TABLE outcome; DELETE FROM lower_bound'
+sqlite3 better.db 'DROP TABLE service; DROP TABLE outcome'
 run report better.db
 says 'incomplete answers +1[0-9]' "a database that has only the documents"
 

@@ -30,7 +30,8 @@ local function new_group(name, columns, bounds)
       outcome = { timed = { median = 100 } } }
     for key, values in pairs(columns) do
       local is_bound = bounds and bounds[seed]
-      run.values[key], run.ceilings[key] = values[seed], is_bound and math.huge or nil
+      local metric = key:gsub("_s$", "")
+      run.values[metric], run.ceilings[metric] = values[seed], is_bound and math.huge or nil
       run.outcome[key] = { median = values[seed], lower_bound = is_bound }
     end
     group.runs[seed], group.by_seed[seed] = run, run
