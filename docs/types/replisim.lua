@@ -109,7 +109,7 @@
 ---@field cluster? replisim.Scenario.cluster|fun(params: table, drawn: table): any
 ---@field network? replisim.Scenario.network|fun(params: table, drawn: table): any
 ---@field storage? replisim.Scenario.storage|fun(params: table, drawn: table): any
----@field closing? "full"|"short"|fun(params: table, drawn: table): any # "short" skips the rolling restart of the final checks
+---@field closing? "full"|"short"|fun(params: table, drawn: table): any # "short" skips the rolling restart of the final checks. `--set` overrides it
 ---@field limit? replisim.Duration|fun(params: table, drawn: table): any # virtual time that `run` may take
 ---@field shortcuts? boolean|fun(params: table, drawn: table): any # skips events whose outcome is certain. Random delays are then drawn differently, so a seed may give another run. `--set` overrides it, and live runs ignore it
 ---@field expect? replisim.Scenario.expect|fun(params: table, drawn: table): any

@@ -11,7 +11,8 @@
 /* Returns an object with the keys that --set takes without a section. Returns NULL after printing an error. */
 static json_t *read_parameters(const struct path_list *scenarios)
 {
-    json_t *all = json_pack("{sn sn sn sn}", "release", "shortcuts", "fault_at", "judge");
+    json_t *all =
+        json_pack("{sn sn sn sn sn}", "release", "shortcuts", "closing", "fault_at", "judge");
     for (size_t index = 0; all != NULL && index < scenarios->count; index++) {
         struct script_about about;
         if (script_read_about(scenarios->items[index], &about) == 0) {

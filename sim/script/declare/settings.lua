@@ -98,9 +98,9 @@ local function add_set(kept, params, kinds, set)
     kept.fault_at = text
   elseif set == "judge=outside" then
     kept.is_judged_from_outside = true
-  elseif key == "shortcuts" then
+  elseif key == "shortcuts" or key == "closing" then
     kept.sections = kept.sections or {}
-    kept.sections[key] = read_parameter(set, text, false)
+    kept.sections[key] = key == "closing" and text or read_parameter(set, text, false)
   elseif SECTIONS[match(key, "^(%a+)%..")] then
     kept.sections = kept.sections or {}
     kept.sections[key] = read_section_value(key, text)
