@@ -12,6 +12,7 @@ local markdown = {}
 
 local BYTES_MAX = 60000 -- GitHub accepts a comment of 65,536 characters.
 local LINES_MAX = 40 -- that are not blank or folded
+local FAILURES_MAX = 10 -- The comment on a change describes this many outside its details.
 
 --- Puts every word that could be markup, a link or an @mention into a code span.
 local function prose(text)
@@ -42,9 +43,13 @@ local function add_rows(blocks, rows)
   return blocks
 end
 
-local function folded(title, blocks)
+local function fold(title, blocks)
   return blocks[1] and ("<details><summary>%s</summary>\n\n%s\n\n</details>"):format(title,
     table.concat(blocks, "\n\n"))
+end
+
+local function entitle(title, blocks)
+  return blocks[1] and ("#### %s\n\n%s"):format(title, table.concat(blocks, "\n\n"))
 end
 
 local function render_finding(check, finding, number)
@@ -64,35 +69,37 @@ local function render_table(operations)
   return grid.markdown(operations, #operations.rows):sub(1, -2)
 end
 
---- Returns the folded sections. None contains another.
-local function list_sections(check)
-  local sections = { (folded(upgrade.TITLE, add_rows({}, upgrade.details(check)))) }
-  sections[#sections + 1] = folded("Cautions", add_rows({}, summary.build(check, 0).cautions))
+--- Returns the sections of the details, each made by `section`.
+local function list_sections(check, section)
+  local sections = { (section(upgrade.TITLE, add_rows({}, upgrade.details(check)))) }
+  sections[#sections + 1] = section("Cautions", add_rows({}, summary.build(check, 0).cautions))
   for _, part in ipairs((answer.parts(check))) do
-    sections[#sections + 1] = folded(markup.escape(part.title), list.map(part.numbers,
+    sections[#sections + 1] = section(markup.escape(part.title), list.map(part.numbers,
       function(number) return render_finding(check, check.findings[number], number) end))
-    sections[#sections + 1] = folded(wording.ROLLOUT, add_rows({}, part.rollout))
+    sections[#sections + 1] = section(wording.ROLLOUT, add_rows({}, part.rollout))
   end
   local items = list.map(check.not_judged, function(item)
     return ("- %s: %s"):format(grid.code(item.name), prose(answer.item_text(item)))
   end)
   sections[#sections + 1] =
-    folded(answer.NOT_JUDGED, add_rows(items, { answer.accept(check, answer.open_items(check)) }))
+    section(answer.NOT_JUDGED, add_rows(items, { answer.accept(check, answer.open_items(check)) }))
   local blocks = { comparison.table(check) and render_table((wording.table(check))) }
   add_rows(blocks, wording.conditions(check))
   add_rows(blocks, wording.footnotes(check))
   add_rows(blocks, wording.warnings(check))
   add_rows(blocks, { { "assumed", check.assumed }, { "ignored", wording.notes(check, "ignored") },
     { "internal", { (wording.internal(check)) } } })
-  sections[#sections + 1] = folded("What was simulated, assumed and ignored", blocks)
+  sections[#sections + 1] = section("What was simulated, assumed and ignored", blocks)
   return sections
+end
+
+local function render_title(check)
+  return ("### replisim check: %s, %s"):format(answer.verdict(check):upper(), answer.counts(check))
 end
 
 local function render_summary(check, short)
   local reason, operations, legend = answer.reason(check), comparison.table(check)
-  local title = ("### replisim check: %s, %s"):format(answer.verdict(check):upper(),
-    answer.counts(check))
-  local blocks = add_rows({ title, reason and prose(reason) }, short.head)
+  local blocks = add_rows({ reason and prose(reason) }, short.head)
   blocks[#blocks + 1] = short.entries[1] and table.concat(list.map(short.entries, function(entry)
     return ("- %s **%s:** %s"):format(prose(entry.harm), (entry.label:gsub("^.", string.upper)),
       prose(entry.remedy))
@@ -109,16 +116,47 @@ local function render_summary(check, short)
   return table.concat(blocks, "\n\n")
 end
 
----@param check table the result of report.document
----@return string
-function markdown.render(check)
-  local sections, is_cut = list_sections(check), false
-  local text = summary.fit(check, function(short)
-    local shown = render_summary(check, short)
-    return shown,
-      select(2, shown:gsub("[^\n]+", "")) + #sections <= LINES_MAX and #shown < BYTES_MAX
-  end)
-  if #text > BYTES_MAX then text, is_cut = text:sub(1, BYTES_MAX):match("^(.*)\n\n"), true end
+local function render_failure(check, entry)
+  local texts = list.extend({ entry.harm }, (list.head(wording.extent(check, entry.finding)[2][2], 2)))
+  local command = entry.finding.reproduce
+  return ("- %s **%s:** %s%s"):format(prose(table.concat(texts, " ")),
+    entry.label:gsub("^.", string.upper), prose(entry.remedy),
+    command and " Reproduce: " .. grid.code(command) or "")
+end
+
+--- Returns what the reviewer of a change must read: the edits, each failure, and what was accepted.
+local function render_change(check)
+  local short, has_failed = summary.build(check, math.huge), check.verdict ~= "pass"
+  local blocks = { render_title(check) }
+  local function add_labelled(...)
+    for _, label in ipairs { ... } do
+      local texts = {}
+      for _, row in ipairs(list.extend(list.extend({}, short.head), short.notes)) do
+        list.extend(texts, row[1] == label and row[2] or {})
+      end
+      add_rows(blocks, { { label, { texts[1] and table.concat(texts, "; ") } } })
+    end
+  end
+  add_labelled("changed", "accepted")
+  if not has_failed then return table.concat(blocks, "\n\n") end
+  local reason = answer.reason(check)
+  local failures = list.head(list.map(short.entries,
+    function(entry) return entry.finding.is_failing and render_failure(check, entry) end), FAILURES_MAX)
+  blocks[#blocks + 1] = reason and prose(reason)
+  blocks[#blocks + 1] = failures[1] and table.concat(failures, "\n")
+  local items = check.is_strict and answer.open_items(check) or {}
+  local texts = list.map(items, function(item) return item.name .. ": " .. answer.item_text(item) end)
+  add_rows(blocks, list.extend({ { "not judged", (list.head(texts, FAILURES_MAX)) } }, wording.errors(check)))
+  add_labelled("version", "warning")
+  local accept = answer.accept_all(check, items)
+  accept[1] = check.is_action and "to accept this, add a line to the description" or accept[1]
+  return table.concat(add_rows(blocks, { accept }), "\n\n")
+end
+
+--- Appends as many sections as fit into a comment.
+local function append_sections(text, sections)
+  local is_cut = #text > BYTES_MAX
+  if is_cut then text = text:sub(1, BYTES_MAX):match("^(.*)\n\n") end
   for _, section in ipairs(sections) do
     is_cut = is_cut or #text + #section > BYTES_MAX
     if is_cut then
@@ -128,6 +166,24 @@ function markdown.render(check)
     text = text .. "\n\n" .. section
   end
   return text .. "\n"
+end
+
+---@param check table the result of report.document
+---@return string
+function markdown.render(check)
+  if check.change then
+    local sections = list.extend({ render_summary(check, summary.build(check, 0)) },
+      list_sections(check, entitle))
+    return append_sections(render_change(check)
+      .. "\n\n<details><summary>All operations, findings and assumptions</summary>", sections)
+      .. "\n</details>\n"
+  end
+  local sections = list_sections(check, fold)
+  return append_sections(summary.fit(check, function(short)
+    local shown = render_title(check) .. "\n\n" .. render_summary(check, short)
+    return shown,
+      select(2, shown:gsub("[^\n]+", "")) + #sections <= LINES_MAX and #shown < BYTES_MAX
+  end), sections)
 end
 
 return markdown

@@ -73,7 +73,7 @@ function answer.of(report, quote)
   end
   local scenarios = list.map(first.indexes, function(index) return report.scenarios[index] end)
   local made = report.comparison and answer.of_scenario(scenarios[1]) or overlay(scenarios)
-  made.sentence, made.verdict = comparison_view.headline(report, quote)
+  made.sentence, made.verdict = comparison_view.headline(report, quote), report.verdict
   if not report.comparison then
     local has_several =
       list.group(report.comparisons, function(each) return each.old .. each.new end)[2]

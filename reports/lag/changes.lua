@@ -64,8 +64,7 @@ local function describe(test, scenario, is_gated)
     change = typical_change(test, before, now, is_factor),
     change_is = is_factor and "factor" or "difference",
     verdict = gate.unit ~= "seconds" and ({ slower = "more", faster = "less" })[outcome] or outcome,
-    closed = is_gated and outcome == "slower",
-    probability = test.is_sum and 0.0 or test.probability,
+    closed = is_gated and outcome == "slower", probability = test.probability,
     seeds_needed = outcome == "cannot tell" and test.seeds_needed or 0,
     undecided = outcome == "cannot tell" and find_doubt(test) or nil }
 end

@@ -4,7 +4,6 @@ local guarantees = require "reports.run.guarantees"
 local list = require "sim.base.lua.list"
 local native = require "reports.lag.native"
 local rule = require "reports.lag.rule"
-local settings = require "reports.lag.settings"
 
 local comparison = {}
 
@@ -14,6 +13,7 @@ local comparison = {}
 ---@field old_name string
 ---@field new_name string?
 ---@field indexes integer[] the scenarios that a chart overlays
+---@field is_one_sided boolean? the same scenario runs on the manifests of only one side
 
 ---@class lag.Row
 ---@field verdict "worse"|"cannot tell"|"better"|"same"|"not compared"
@@ -150,7 +150,7 @@ local function describe_sample(test, sample)
   return shown, sample.mean / (test.figure.unit == "share" and math.max(sample.total, 1) or 1)
 end
 
-local function new_row(test)
+local function new_row(test, sides)
   local figure, gate = test.figure, test.figure.gate
   local is_named = gate and not gate.is_implied
   local is_absent = not (test.old.values[1] or test.new.values[1])
@@ -161,8 +161,10 @@ local function new_row(test)
     is_gated = figure.family ~= nil, closed = figure.family ~= nil and test.is_exceeded == true,
     is_sum = test.is_sum, allowance = test.allowed, is_weak = test.is_weak,
     probability = test.probability, seeds_needed = test.seeds_needed,
-    is_suspect = test.is_suspect or test.pairs == 0 and (is_named or not test.new.values[1]),
-    ["repeat"] = find_example(test) }
+    is_suspect = test.is_suspect, ["repeat"] = find_example(test) }
+  if test.pairs == 0 and sides.old[1] and sides.new[1] and (is_named or not test.new.values[1]) then
+    row.is_suspect, row["repeat"] = true, sides.new[1]["repeat"]
+  end
   row.tested_before, row.before = describe_sample(test, test.old)
   row.tested_now, row.now = describe_sample(test, test.new)
   return row
@@ -181,7 +183,7 @@ end
 function comparison.tables(judged, is_gated)
   return list.sort_by(list.map(judged, function(sides)
     local match = sides.match
-    local rows = list.map(sides.tests, new_row)
+    local rows = list.map(sides.tests, function(test) return new_row(test, sides) end)
     local lead = list.sort_by(list.extend({}, rows),
       function(row) return gravity(row, is_gated) end)[1] or {}
     local rank = gravity(lead, is_gated)
@@ -190,22 +192,6 @@ function comparison.tables(judged, is_gated)
       ended_early = sides.early_count, is_counted_otherwise = sides.is_counted_otherwise,
       is_notable = rank < 5, ["repeat"] = rank < 4 and lead["repeat"] or nil }
   end), function(each) return each.gravity end)
-end
-
---- `current` has no known defects. Returns the groups on it that have a failed run, unless their baseline had one too.
---- A new mistake in manifests also counts, since the row of failed checks would miss it if another one was corrected.
----@param groups lag.Group[]
----@return string[] names
-function comparison.newly_failing(groups)
-  local function has_failed(group)
-    return count_runs(group.runs, function(run) return run.is_failed end) > 0
-  end
-  return list.map(groups, function(group)
-    local had_failed = group.baseline and has_failed(group.baseline)
-    local is_current = settings.value(group, "release") == "current"
-    local is_new = is_current and has_failed(group) and not had_failed
-    return (is_new or settings.has_new_mistake(group)) and group.name
-  end)
 end
 
 return comparison

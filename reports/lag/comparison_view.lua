@@ -9,70 +9,103 @@ local view = {}
 local NAMES_MAX, SCENARIOS_MAX = 5, 3
 local TONES = { worse = "bad", better = "good", ["cannot tell"] = "warn" }
 
-local function join(names, limit)
-  local shown, rest = list.head(names, limit or NAMES_MAX)
+local function join(names)
+  local shown, rest = list.head(names, NAMES_MAX)
   return shown[1]
     and table.concat(shown, ", ") .. (rest > 0 and (" and %d more"):format(rest) or "")
 end
 
 local function label(row) return row.label .. (row.part and (" (%s)"):format(row.part) or "") end
 
---- Names the rows that `applies` selects, with their scenario if there are several.
-local function name_rows(comparisons, quote, applies)
-  return join(list.map(comparisons, function(each)
-    local names = join(list.map(each.rows, function(row) return applies(row) and label(row) end))
-    return names and names .. (comparisons[2] and " in " .. quote(each.scenario) or "")
+local function is_gated(report) return (report.comparison or {}).is_gated end
+
+--- Returns the rows that can fail a gate, or all rows if there are no gates.
+local function deciding_rows(report)
+  local rows = {}
+  for _, each in ipairs(report.comparisons) do list.extend(rows, each.rows) end
+  return list.filter(rows, function(row) return row.is_gated or not is_gated(report) end)
+end
+
+local function count_with(items, key)
+  return #list.filter(items, function(item) return item[key] end)
+end
+
+local function count_early(report)
+  return #list.filter(report.comparisons, function(each) return each.ended_early > 0 end)
+end
+
+--- Returns the verdict of the gates, or nil if there are none.
+---@param report lag.Report|table also before document.load
+---@return "fail"|"undecided"|"measured only"|"pass"|nil
+function view.verdict(report)
+  if not is_gated(report) then return nil end
+  if report.has_failed then return "fail" end
+  local rows = deciding_rows(report)
+  local open_count = count_with(rows, "is_suspect") + count_with(rows, "is_weak")
+    + count_with(report.limits, "undecided") + count_early(report)
+  if open_count > 0 or report.comparison.is_empty or words.unfinished(report) then
+    return "undecided"
+  end
+  for _, scenario in ipairs(report.scenarios) do
+    if guarantees.has_measure_only(scenario.guarantees) then return "measured only" end
+  end
+  return "pass"
+end
+
+--- Returns the words under which the headline names a row, if it does.
+local function kind_of(row, has_gates)
+  if row.is_accepted then return nil end
+  if row.closed or row.verdict == "worse" and not has_gates then return "worse" end
+  if row.is_suspect and (row.is_gated or not has_gates) then
+    return row.verdict == "not compared" and row.verdict or "cannot tell"
+  end
+  if row.verdict == "worse" then
+    return row.is_gated and "worse but allowed" or "worse but not gated"
+  end
+  return row.verdict == "better" and "better" or nil
+end
+
+--- Returns a clause for each scenario that has rows of this kind.
+local function name_rows(report, kind, quote)
+  local clauses, rest = list.head(list.map(report.comparisons, function(each)
+    local names = join(list.map(each.rows,
+      function(row) return kind_of(row, is_gated(report)) == kind and label(row) end))
+    local place = report.comparisons[2] and " in " .. quote(each.scenario) or ""
+    return names and ("%s%s: %s"):format(kind, place, names)
   end), SCENARIOS_MAX)
+  clauses[#clauses + 1] = rest > 0 and kind .. " in " .. words.counted(rest, "more scenario") or nil
+  return clauses
 end
 
 --- Names the rows that changed, the worse ones first, and counts the scenarios that were not compared in full.
 ---@param report lag.Report
 ---@param quote lag.Quote
----@return string headline
----@return string? verdict that of the gates, if there are any
+---@return string
 function view.headline(report, quote)
-  local facts, parts = report.comparison or {}, {}
+  local facts, parts = report.comparison or {}, name_rows(report, "worse", quote)
   local function add(template, text) parts[#parts + 1] = text and template:format(text) or nil end
-  local function add_rows(template, applies)
-    add(template, name_rows(report.comparisons, quote, applies))
-  end
   local function add_count(template, count)
     add(template, (count or 0) > 0 and words.counted(count, "scenario"))
   end
-  local function decides(row) return row.is_gated or not facts.is_gated end
-  local function is_open(row) return row.is_suspect and decides(row) end
-  local seeds_needed, early_count, has_open, has_few = 0, 0, facts.is_empty, false
-  for _, each in ipairs(report.comparisons) do
-    for _, row in ipairs(list.filter(each.rows, decides)) do
-      seeds_needed = math.max(seeds_needed, row.seeds_needed or 0)
-      has_open, has_few = has_open or row.is_suspect, has_few or row.is_weak
-    end
-    early_count = early_count + math.min(each.ended_early, 1)
-  end
-  local function is_worse(row) return row.verdict == "worse" and not is_open(row) end
-  add_rows("worse: %s", function(row) return row.closed or is_worse(row) and not facts.is_gated end)
   add("newly failing: %s", join(list.map(report.newly_failing, quote)))
-  local is_decided = parts[1] ~= nil
-  add_rows("cannot tell: %s", is_open)
-  add_rows("worse but allowed: %s",
-    function(row) return is_worse(row) and row.is_gated and not row.closed end)
-  add_rows("worse but not gated: %s", function(row) return is_worse(row) and not decides(row) end)
-  add_rows("better: %s", function(row) return row.verdict == "better" end)
+  add("not compared: %s", join(list.map(report.not_compared, quote)))
+  local rows, seeds_needed = parts[1] and {} or deciding_rows(report), 0
+  for _, row in ipairs(rows) do seeds_needed = math.max(seeds_needed, row.seeds_needed or 0) end
+  list.extend(parts, name_rows(report, "cannot tell", quote))
+  list.extend(parts, name_rows(report, "not compared", quote))
+  add("accepted: %s", report.accepted[1] and quote(table.concat(report.accepted, ", ")))
+  for _, kind in ipairs { "worse but allowed", "worse but not gated", "better" } do
+    list.extend(parts, name_rows(report, kind, quote))
+  end
   parts[1] = parts[1] or facts.is_empty and "nothing was compared" or "no significant change"
-  add(has_few and "too few seeds; try %d seeds" or "try %d seeds",
-    seeds_needed > 0 and not is_decided and seeds_needed)
+  add("%s", count_with(rows, "is_weak") > 0 and "too few seeds")
+  add("try %d seeds", seeds_needed > 0 and seeds_needed)
   add_count("%s added", facts.only_new)
   add_count("%s removed", facts.only_old)
-  add_count("%s ended early on both sides", early_count)
+  add_count("%s ended early on both sides", count_early(report))
   add("%s", words.unfinished(report) and "a sweep has not finished")
   add("only the window %s", report.window and quote(report.window))
-  if not facts.is_gated then return table.concat(parts, "; ") end
-  local is_undecided = has_open or has_few or early_count > 0 or report.undecided[1]
-  local verdict = (is_undecided or words.unfinished(report)) and "undecided"
-  for _, scenario in ipairs(report.scenarios) do
-    verdict = verdict or guarantees.has_measure_only(scenario.guarantees) and "measured only"
-  end
-  return table.concat(parts, "; "), report.has_failed and "fail" or verdict or "pass"
+  return table.concat(parts, "; ")
 end
 
 local function show_amount(row, value, is_bound)
@@ -93,10 +126,11 @@ end
 local function verdict_cell(row)
   local remark = row.verdict == "worse" and row.is_gated and not row.closed
     and (row.is_suspect and ", may exceed its allowance" or " but allowed")
-  return { text = row.verdict .. (remark or ""), tone = TONES[row.verdict] }
+  return { text = row.verdict .. (row.is_accepted and ", accepted" or remark or ""),
+    tone = TONES[row.verdict] }
 end
 
-local function columns(is_gated)
+local function columns(has_gates)
   return list.filter({
     { text = "figure", cell_of = label },
     { text = "before", is_number = true,
@@ -107,20 +141,36 @@ local function columns(is_gated)
       return row.is_gated and row.allowance and "+" .. show_amount(row, row.allowance) or "-"
     end },
     { text = "verdict", cell_of = verdict_cell },
-  }, function(column) return is_gated or not column.needs_gates end)
+  }, function(column) return has_gates or not column.needs_gates end)
 end
 
 --- Returns the tables, the gravest first. `command` reproduces the run in which the gravest row rose most.
 ---@param report lag.Report
 ---@return { heading: string, grid: grid.Grid, command: string?, is_notable: boolean }[]
 function view.tables(report)
-  local used = columns(report.comparison and report.comparison.is_gated)
+  local used = columns(is_gated(report))
   return list.map(report.comparisons, function(each)
     local heading = ("%s against %s, mean of %s"):format(each.scenario, each.old,
       words.counted(each.seeds, "seed"))
     return { heading = heading, grid = grid.new(heading, each.rows, used),
       command = each["repeat"], is_notable = each.is_notable }
   end)
+end
+
+--- Returns a sentence for each scenario that fails its gate or leaves it undecided, with a command that shows why.
+---@param report lag.Report
+---@return { scenario: string, text: string, command: string? }[]
+function view.findings(report)
+  return list.extend(list.extend({}, report.problems), list.map(report.comparisons, function(each)
+    local texts = list.map(each.rows, function(row)
+      return (row.closed or row.is_suspect and row.is_gated) and ("%s from %s to %s%s"):format(
+        label(row), show_side(row, row.tested_before), show_side(row, row.tested_now),
+        row.closed and "" or " (not proven)")
+    end)
+    return texts[1] and { scenario = each.scenario, command = each["repeat"],
+      text = ("%s, in the mean of %s"):format(table.concat(texts, "; "),
+        words.counted(each.seeds, "run")) }
+  end))
 end
 
 return view

@@ -2,6 +2,7 @@
 local answer = require "reports.lag.answer"
 local comparison_view = require "reports.lag.comparison_view"
 local document = require "reports.lag.document"
+local format = require "sim.base.lua.format"
 local grid = require "reports.lag.grid"
 local list = require "sim.base.lua.list"
 local remarks = require "reports.run.remarks"
@@ -19,6 +20,7 @@ local INLINE_MAX = 1000 -- the limit for a command or a reason inside a sentence
 local WARNINGS_MAX = 6000 -- character limit for the warnings above the verdict, and separately for those below
 local CONCLUSIONS_MAX = 12000 -- characters for the conclusions of studies
 local UNCHANGED_MAX = 6 -- Further tables of a comparison are shown only if they have a change.
+local FINDINGS_MAX, IDS_MAX = 10, 100 -- scenarios that a verdict describes; rows that it offers to accept
 local HEADINGS_MAX = 4000 -- characters reserved for the text between tables
 
 local function add_warnings(paragraphs, report, is_first)
@@ -70,6 +72,7 @@ local function render_summary(report)
     add("%s", words.counted_otherwise(report))
     add("What differs: %s", grid.code(words.differences(report)))
   end
+  add("%s", report.comparisons[1] and not report.comparison and words.POOLED)
   add("**Overloaded.** %s", varied_words.overload(report, report.scenarios, grid.code))
   add_conclusions(paragraphs, report)
   if not (report.comparisons[1] or report.is_study) then
@@ -191,11 +194,37 @@ local function render(report, opening)
   return text .. render_first_tables_only(parts, room) .. command
 end
 
+--- Returns what a reviewer needs to act on the verdict of the gates. The GitHub action names the edits itself.
+local function render_verdict(report, made)
+  local findings, rest = list.head(comparison_view.findings(report), FINDINGS_MAX)
+  local lines = list.map(findings, function(each)
+    local command = inline(each.command, "")
+    return ("- %s: %s.%s"):format(grid.code(each.scenario), each.text,
+      command ~= "" and " Reproduce: " .. command or "")
+  end)
+  lines[#lines + 1] = rest > 0 and ("- The details have %d more."):format(rest) or nil
+  local ids = table.concat(list.head(report.failing, IDS_MAX), ",")
+  local accept = report.is_action
+    and "To accept this, add a line to the description:\n```text\nreplisim-accept: " .. ids
+    or "To accept this, add an option:\n```text\n--accept " .. format.shell_word(ids)
+  return table.concat(list.map({
+    ("**%s: %s**"):format(made.verdict:upper(), made.sentence),
+    not report.is_action and "What differs: " .. grid.code(words.differences(report)),
+    lines[1] ~= nil and table.concat(lines, "\n"),
+    report.unmet[1] ~= nil and grid.markdown(tables.unmet_limits(report), FINDINGS_MAX),
+    ids ~= "" and accept .. "\n```",
+  }, function(text) return text or nil end), "\n\n")
+end
+
 ---@param source table the document of report.lua
 ---@return string
 function markdown.render(source)
   local report = document.load(source)
-  return render(report, render_opening(report, answer.of(report, grid.code), "**%s**"))
+  local made = answer.of(report, grid.code)
+  if not made.verdict then return render(report, render_opening(report, made, "**%s**")) end
+  local opening = render_verdict(report, made)
+    .. "\n\n<details><summary>All figures, and the failures that both sides have</summary>\n"
+  return render(report, opening .. render_opening(report, made, "")) .. "\n</details>\n"
 end
 
 --- Returns report.md, which begins like the page.

@@ -216,6 +216,7 @@ end
 
 --- Adds the tables that the top of the page does not have.
 local function write_comparisons(page, report, made)
+  page:paragraph("soft", report.comparisons[1] and words.POOLED)
   for index, each in ipairs(comparison_view.tables(report)) do
     if index > 1 or made.study then
       page:put("<h2>%s</h2>\n", each.heading)

@@ -308,8 +308,8 @@ local function sort_groups(results)
   end)
 end
 
---- Reads all databases. A run that several hold counts once, and their order does not matter. Only a baseline may
---- consist of runs without a result.
+--- Reads all databases. A run that several hold counts once, and their order does not matter. Only a side of a
+--- comparison may consist of runs without a result.
 ---@param paths string[]
 ---@param request lag.Request
 ---@param depth lag.Depth
@@ -318,7 +318,7 @@ function read.results(paths, request, depth)
   local results = { groups = {}, by_key = {}, runs = {}, windows = {}, varied = {}, is_swept = {},
     digests = {}, is_unfinished = false, is_traced = false }
   for _, path in ipairs(paths) do read_database(results, path, request, depth) end
-  if #results.runs == 0 and not (paths == request.against and results.groups[1]) then
+  if #results.runs == 0 and not (request.against[1] and results.groups[1]) then
     native.refuse(paths[1] .. ": no run has finished with a result yet")
   end
   if request.by then check_by(results, request.by) end

@@ -32,7 +32,7 @@ local rule = {}
 
 local RISK = 0.05 -- This is the probability that chance alone "proves" some change in a family of tests.
 local NEAR_RISK = 0.08 -- Before the correction, seven rises against one fall reach this.
-local NEW_HARM_RUNS = 5
+local NEW_HARM_RUNS, NEW_HARM_FACTOR = 5, 2
 local NEVER = 1e18 -- This stands for math.huge in differences.
 local SEEDS_ADVISED, SEEDS_ADVISED_MAX = 30, 1000
 
@@ -68,6 +68,12 @@ local function differences(test, least)
   end)
 end
 
+--- Counts the runs with harm that the baseline lacks: any that matters, or else far more than its worst run has.
+local function count_new_harm(old, new, least)
+  local level = old.greatest <= least and least or NEW_HARM_FACTOR * old.greatest
+  return #list.filter(new.values, function(value) return value > level end)
+end
+
 --- Adds the evidence that does not depend on other tests.
 ---@param test lag.Test
 function rule.test(test)
@@ -78,11 +84,7 @@ function rule.test(test)
   test.differing, test.own_probability, test.direction, test.new_harm = 0, 1.0, 0, 0
   if test.pairs == 0 then return end
   local least = allowed_rise(list.copy(test.figure.least, { factor = 1 }), old)
-  local function count_harm(sample)
-    return #list.filter(sample.values, function(value) return value > least end)
-  end
-  local old_harm, new_harm = count_harm(old), count_harm(new)
-  if math.min(old_harm, new_harm) == 0 then test.new_harm = new_harm - old_harm end
+  test.new_harm = count_new_harm(old, new, least) - count_new_harm(new, old, least)
   if test.is_unpaired then
     test.own_probability, test.direction = statistics.mann_whitney(old.values, new.values)
     test.differing = test.direction ~= 0 and test.pairs or 0
@@ -129,6 +131,7 @@ local function set_verdict(test, family_size)
   local may_gain = not (new.is_bound or test.may_be_understated)
   local has_few = test.pairs < fewest_seeds(test) or 2.0 ^ (1 - test.pairs) * family_size >= RISK
   test.allowed, test.is_sum = allowed_rise(allowance, old), allowance.is_sum
+  test.probability = test.is_sum and 0.0 or test.probability
   test.is_exceeded, test.is_relieved = is_exceeded, is_relieved and may_gain
   test.is_weak = has_few and not (test.is_sum or is_exceeded)
   local is_unknown = test.may_be_understated or test.is_weak and test.differing > 0

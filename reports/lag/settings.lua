@@ -81,6 +81,12 @@ function settings.has_new_mistake(group)
   return false
 end
 
+--- Returns true if both groups ran the same text of a scenario and its modules.
+---@param old lag.Group
+---@param new lag.Group
+---@return boolean
+function settings.is_same_file(old, new) return find(old, "file") == find(new, "file") end
+
 --- Returns the value of a parameter, of a configuration key, or of "release", "nodes", "replisim" or "manifests".
 ---@param group lag.Group
 ---@param name string

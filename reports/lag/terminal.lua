@@ -4,6 +4,7 @@ local clients = require "reports.run.clients"
 local comparison_view = require "reports.lag.comparison_view"
 local delays = require "reports.run.delays"
 local document = require "reports.lag.document"
+local format = require "sim.base.lua.format"
 local grid = require "reports.lag.grid"
 local list = require "sim.base.lua.list"
 local outcome = require "reports.run.outcome"
@@ -169,7 +170,13 @@ local function print_comparisons(screen, report)
     end
   end
   if omitted > 0 then screen.line("\nNo change in %d more; --json lists all.", omitted) end
-  if all[1] then screen.line("") end
+  for _, each in ipairs(report.problems) do
+    screen.line("\n%s: %s\nreproduce: %s", each.scenario, each.text, each.command or "not known")
+  end
+  if report.failing[1] then
+    screen.line("accept:    --accept %s", format.shell_word(table.concat(report.failing, ",")))
+  end
+  if all[1] then screen.line("%s", report.comparison and "" or wrap(words.POOLED) .. "\n") end
 end
 
 local function print_differences(screen, report)

@@ -119,7 +119,7 @@ sqlite3 old.db "UPDATE guarantee SET status = 'broken' WHERE name = 'available';
 sqlite3 new.db 'UPDATE outcome SET attacks = 2, attacks_accepted = 2, behind_s = 9'
 gate 1 '^FAIL  worse: ready but behind, accepted attacks, broken guarantees .kept.; better: broken guarantees .available.$'
 cp plain.db new.db
-gate 0 '^UNDECIDED  cannot tell: ready but behind, accepted attacks'
+gate 0 '^UNDECIDED  not compared: ready but behind, accepted attacks'
 
 # ---- A baseline without an outcome is compared in what it has
 cp plain.db old.db
@@ -139,7 +139,7 @@ cp new.db old.db
 gate 0 '^UNDECIDED .*1 scenario ended early on both sides'
 ! sed -n '/^b against/,/^$/p' out.txt | grep -w same || fail "a scenario that ended early is the same"
 sweep new b.lua --set fault=refuse
-gate 1 '^FAIL  worse: refused writes, no writer in (a|b), .* in (a|b)'
+gate 1 '^FAIL  worse in (a|b): refused writes, no writer; worse in (a|b): '
 cp plain.db new.db
 gate 0 '1 scenario removed'
 sweep new --set fault=error --set every=30

@@ -74,14 +74,14 @@ gate()
 }
 one="scenario = 'one'"
 gate 1 '' "$one AND seed <= 6" --gate lag.p99=5%
-gate 0 'too few seeds for the gate on lag.p99 of one to fail; try 30 seeds' "$one AND seed <= 5" --gate lag.p99=5%
+gate 0 'too few seeds for the gate on lag.p99 of one to fail reliably; try 30 seeds' "$one AND seed <= 5" --gate lag.p99=5%
 has out.txt 'too few seeds; try 30 seeds'
 gate 0 'too few seeds for the gate' "$one AND seed <= 6" --gate lag.p99=5% --gate lag.p50=5%
 gate 1 '' "$one" --gate lag.p99=5% --gate lag.p50=5%
 # Once one test is significant, Holm's method asks less of the other.
 gate 1 '' "$one OR seed <= 6" --gate lag.p99=5%
 gate 1 'gate on lag.p99 of two to fail' "$one OR seed <= 3" --gate lag.p99=5%
-grep -q '^FAIL  worse: [^;]* in two' out.txt && fail "the gate of the warning failed: $(cat out.txt)"
+grep -q '^FAIL .*worse in two' out.txt && fail "the gate of the warning failed: $(cat out.txt)"
 gate 0 '' "$one" --gate lost=0
 gate 0 'too few seeds for the gate' "$one AND seed <= 6" --gate lag.p99=5% --unpaired
 gate 1 '' "$one" --gate lag.p99=5% --unpaired

@@ -88,7 +88,7 @@ says '^PASS  no significant change$' "against itself"
 says '^one against the baseline, mean of 12 seeds$' "the two kinds of quantiles"
 run sweep one.lua --seeds 1..2 --db few.db
 run report few.db --against few.db --gate lag.p99=5%
-expect 0 'too few seeds for the gate on lag.p99 of one to fail; try 30 seeds' "too few seeds for a gate"
+expect 0 'too few seeds for the gate on lag.p99 of one to fail reliably; try 30 seeds' "too few seeds for a gate"
 run report b.db --against a.db --gate lag.p99=5%
 expect 2 'no seed in common.*--unpaired' "other seeds"
 run report b.db --against a.db --unpaired --gate lag.p99=5%
@@ -345,7 +345,7 @@ size=$(wc -m <out.txt)
 if [ "$size" -le 25000 ] || [ "$size" -gt 65536 ]; then
     fail "Markdown: $size characters"
 fi
-says '^\*\*UNDECIDED: cannot tell: lag.p50 in ' "Markdown: the answer first"
+says '^\*\*UNDECIDED: cannot tell in ' "Markdown: the answer first"
 says '^The first [0-9]+ of [0-9]+ tables' "Markdown"
 says '^replisim run ' "Markdown"
 

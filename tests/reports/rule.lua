@@ -2,6 +2,7 @@
 -- often it is right. All draws are seeded.
 local comparison = require "reports.lag.comparison"
 local figures = require "reports.lag.figures"
+local gate = require "reports.lag.gate"
 local list = require "sim.base.lua.list"
 local view = require "reports.lag.comparison_view"
 
@@ -44,13 +45,11 @@ local function report(pairs_of_groups, gates)
   local matches = list.map(pairs_of_groups, function(pair) return { old = pair[1], new = pair[2] } end)
   local used = list.filter(figures.with_gates(list.map(gates, parse_gate)),
     function(figure) return figure.read(matches[#matches].new.runs[1]) end)
-  local made = { comparison = { is_gated = true }, newly_failing = {}, undecided = {}, scenarios = {},
+  local made = { comparison = { is_gated = true }, limits = {}, scenarios = {},
     comparisons = comparison.tables(comparison.judge(matches, used), true) }
-  for _, each in ipairs(made.comparisons) do
-    for _, row in ipairs(each.rows) do made.has_failed = made.has_failed or row.closed end
-  end
-  local headline, verdict = view.headline(made, tostring)
-  return verdict, made.comparisons, headline
+  gate.apply(made, {}, {})
+  made.has_failed = made.failing[1]
+  return view.verdict(made), made.comparisons, view.headline(made, tostring)
 end
 
 local function column(count, value_of)
@@ -181,6 +180,9 @@ function tests.rare_harm_and_never_are_not_overlooked()
     { "lost", only(0, 0, 0), only(1, 5, 1), "fail" },
     { "lost", only(0, 0, 0), only(1, 4, 1), "undecided" },
     { "lost", only(30, 30, 9), only(1, 7, 9), "undecided" },
+    { "lost", only(30, 30, 1), only(1, 5, 20), "fail" },
+    { "lost", only(30, 30, 1), only(1, 4, 20), "undecided" },
+    { "p90_s", only(1, 30, 5), only(1, 4, never, 5), "undecided" },
     { "lost", only(1, 4, 2), only(5, 9, 2), "pass" },
     { "lost", only(1, 30, 40), only(1, 30, 41), "fail" },
     { "no_reader_s", only(1, 15, 10), only(8, 22, 300), "fail" },

@@ -192,8 +192,9 @@ static void report_in_all_formats(void)
 {
     static const char *const modules[] = {"reports.lag.terminal", "reports.lag.markdown",
                                           "reports.lag.csv", "reports.lag.openmetrics"};
-    json_t *request = json_pack("{s[s] s[] s[] s[] si ss sb}", "paths", "b.db", "against", "gates",
-                                "limits", "fresh_s", 1, "form", "json", "has_pages", true);
+    json_t *request =
+        json_pack("{s[s] s[] s[] s[] s[] si ss sb}", "paths", "b.db", "accepts", "against", "gates",
+                  "limits", "fresh_s", 1, "form", "json", "has_pages", true);
     json_t *outcome = NULL;
     struct sim_builder error = {0};
     const int status = many_report_make(request, open_database, &outcome, &error);

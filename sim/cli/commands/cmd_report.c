@@ -14,7 +14,7 @@
 #define GATES_MAX 32
 
 static struct {
-    struct cli_words paths, against;
+    struct cli_words paths, against, accepts;
     json_t *gates, *limits;        /* arrays, or NULL if the option was not given */
     const char *window, *by, *out; /* may be NULL */
     const char *form;              /* NULL for the terminal */
@@ -81,6 +81,9 @@ static bool check_options(void)
         return cli_refuse("--gate and --unpaired need results to compare with: --against FILE; for "
                           "an absolute limit, use --at-most");
     }
+    if (given.accepts.count > 0 && given.gates == NULL) {
+        return cli_refuse("--accept needs a gate, such as --gate all");
+    }
     return given.out == NULL || cli_folder_check(given.out, CLI_NAMES_REPORT);
 }
 
@@ -139,8 +142,9 @@ static json_t *paths_to_json(const struct cli_words *paths)
 static json_t *request_to_json(const char *form)
 {
     const bool has_window = given.window != NULL && given.window[0] != '\0';
-    return json_pack("{so so so so so? so? sf sb ss sb}", "paths", paths_to_json(&given.paths),
-                     "against", paths_to_json(&given.against), "gates",
+    return json_pack("{so so so so so so? so? sf sb ss sb}", "paths", paths_to_json(&given.paths),
+                     "accepts", paths_to_json(&given.accepts), "against",
+                     paths_to_json(&given.against), "gates",
                      given.gates != NULL ? json_incref(given.gates) : json_array(), "limits",
                      given.limits != NULL ? json_incref(given.limits) : json_array(), "window",
                      json_string_nocheck(has_window ? given.window : NULL), "by",
@@ -204,6 +208,7 @@ static void print_report(json_t *document, const char *form)
                         json_pack("{ss ss ss ss}", "plain", cli_colour(stdout, CLI_PLAIN), "good",
                                   cli_colour(stdout, CLI_GREEN), "bad", cli_colour(stdout, CLI_RED),
                                   "warn", cli_colour(stdout, CLI_YELLOW)));
+    json_object_set_new(document, "is_action", json_boolean(getenv("REPLISIM_ACTION") != NULL));
     char *module = sim_format("reports.lag.%s", form);
     char *text = sim_lua_text(module, "render", json_incref(document));
     (void)fputs(text, stdout);
@@ -297,6 +302,9 @@ static const struct cli_option option_rows[] = {
     {"--gate", "WHAT=LIMIT", .take = parse_gate_option, .complete = cli_complete_limits,
      .help = "`--gate all` fails if any figure of the outcome is worse. Another gate sets by how "
              "much WHAT may rise, as in lag.p99=5% or no_writer=5s; repeatable. Needs --against"},
+    {"--accept", "SCENARIO/ROW", .list = &given.accepts,
+     .help = "accepts a row that fails its gate, as in rollout/no_writer; repeatable, or separated "
+             "by commas. A failed gate prints the names"},
     {"--at-most", "WHAT=LIMIT", .take = parse_at_most_option, .complete = cli_complete_limits,
      .help = "fails if WHAT exceeds LIMIT in any run, as in lag.p99=10s; repeatable"},
     {"--unpaired", .flag = &given.is_unpaired,

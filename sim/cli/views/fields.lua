@@ -324,7 +324,10 @@ comparisons: `{scenario, old, seeds, ended_early, rows}` for each table of a com
   `ended_early` counts the runs that a failed wait ended, on the side with fewer of them
 tested_before, tested_now, allowance: of a row: `{value, never_count}` as in its table, and by how
   much the value may rise. With the unit `share`, these are counts
-newly_failing: the scenarios on `current` that fail `--gate all` because a seed failed
+newly_failing, not_compared: the scenarios that fail `--gate all` because a seed newly fails on
+  `current` or the manifests have a new mistake; because they run on only one side's manifests
+verdict, failing, accepted: of the gates: `pass`, `undecided`, `measured only`, `fail` or null; the
+  names for `--accept` of what fails them; those that `--accept` has accepted
 changes: for each gate on a metric, or else for p50 and p99 of each delay: `{scenario, figure,
   before, now, change, change_is, pairs, verdict, closed, probability, seeds_needed}`. The verdict
   is that of the row. `before`, `now` and `change` are medians of runs; `change_is` is `factor` or
@@ -355,6 +358,7 @@ scenarios.lower_bounds: the names of the metrics whose values are only lower bou
 ]] },
   { "sweep --json", [[
 summary, runs, ends, exit_code, stop: true on the last line; totals; why the sweep ended
+manifests_digest: with `--manifests`, a digest of what is simulated of them, even with `--budget 0`
 outcome: `{scenario, path, runs, figures}`, the worst harm first. Each figure of a run's `outcome`
   is `{median, lower_bound, worst, worst_lower_bound, seed, runs}`, and null means never
 leaderless: the runs that ended unable to elect a leader, so that only safety was required
