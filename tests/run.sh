@@ -72,6 +72,7 @@ case $needs in
 *slow*)
     setup_packages chromium fish zsh
     setup_conda_tool "$root/build/kubectl" kubectl kubernetes-client=1.34
+    setup_conda_tool "$root/build/helm" helm kubernetes-helm=4
     ;;
 bench) setup_packages g++ libns3-dev python3-simpy3 time ;;
 esac

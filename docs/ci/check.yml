@@ -1,15 +1,19 @@
-# Checks a Helm chart on each pull request, and keeps one comment with the result up to date. Copy this file to
-# .github/workflows/ in the chart's repository, and replace OWNER/replisim and COMMIT with your copy of replisim.
-# The base branch must already have the chart. .github/actions/check/action.yml describes all inputs.
+# Checks a Helm chart on each pull request, runs the scenarios in scenarios/ on it, and keeps one comment with the result
+# up to date. Copy this file to .github/workflows/ in the chart's repository, and replace OWNER/replisim and COMMIT with
+# your copy of replisim. The base branch must already have the chart. Without scenarios, remove the inputs `scenarios`.
+# .github/actions/check/action.yml describes all inputs.
 name: replisim check
 on:
   pull_request:
     # A line "replisim-accept: ID,ID" in the description accepts findings, so an edit repeats the check.
     types: [opened, synchronize, reopened, edited]
-  # The action builds replisim and caches it. Pull requests share only a cache that the default branch has saved.
+  # A merge queue waits for each required check. The job is skipped there, which counts as a success, because the queue
+  # does not know what a description has accepted.
+  merge_group:
+  # The action caches replisim and the baseline's sweep. Pull requests share only a cache that their base branch has saved.
   push:
     branches: [main]
-  # Pull requests get a light check, which can miss harm. The whole check runs each night.
+  # Pull requests get a light check and shortened scenarios, which can miss harm. Both run in full each night.
   schedule:
     - cron: "17 3 * * *"
 
@@ -28,9 +32,9 @@ env:
 
 jobs:
   check:
-    if: github.event_name != 'schedule'
+    if: github.event_name == 'pull_request' || github.event_name == 'push'
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 75
     steps:
       - uses: actions/checkout@v7
         with:
@@ -50,20 +54,37 @@ jobs:
         with:
           manifests: rendered.yaml
           from: base.yaml
+          scenarios: scenarios
           options: ${{ env.LOAD }} --fail-on manifests --strict --light
-          # To skip the build, name the tarball of a release, and remove the trigger `push`:
+          # To skip the build, name the tarball of a release:
           # tarball: https://github.com/OWNER/replisim/releases/download/v0.3.0/replisim-0.3.0-linux-x86_64.tar.gz
           # sha256: CHECKSUM
 
   nightly:
     if: github.event_name == 'schedule'
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 300
     steps:
       - uses: actions/checkout@v7
-      - run: helm template arc chart --values prod.yaml >rendered.yaml
+        with:
+          fetch-depth: 0
+      - run: |
+          yesterday=$(git rev-list -1 --first-parent --before='25 hours ago' HEAD)
+          git worktree add --detach "$RUNNER_TEMP/base" "${yesterday:-HEAD}"
+          helm template arc "$RUNNER_TEMP/base/chart" --values "$RUNNER_TEMP/base/prod.yaml" >base.yaml
+          helm template arc chart --values prod.yaml >rendered.yaml
       - uses: OWNER/replisim/.github/actions/check@COMMIT
         with:
           manifests: rendered.yaml
           options: ${{ env.LOAD }} --fail-on manifests
           budget: 100m
+      # This judges the changes of the last day again, without shortcuts. It also finds harm that was accepted.
+      - uses: OWNER/replisim/.github/actions/check@COMMIT
+        if: ${{ !cancelled() }}
+        with:
+          name: day
+          manifests: rendered.yaml
+          from: base.yaml
+          scenarios: scenarios
+          options: ${{ env.LOAD }} --fail-on manifests
+          budget: 60m

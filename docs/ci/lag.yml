@@ -1,5 +1,6 @@
-# Fails a pull request that makes any scenario worse for clients than it is on the base branch, and keeps one comment
-# with the comparison up to date. Each branch supplies its own inputs, so an upgrade is compared too:
+# For teams without Kubernetes manifests; the others use check.yml. Fails a pull request that makes any scenario worse
+# for clients than it is on the base branch, and keeps one comment with the comparison up to date. Each branch supplies
+# its own inputs, so an upgrade is compared too:
 #
 #   scenarios/    the scenarios
 #   arc-release   one line with the release to simulate, such as 26.09.4
@@ -9,14 +10,23 @@
 name: lag
 on:
   pull_request:
+  # A merge queue waits for each required check. The job is skipped there, which counts as a success.
+  merge_group:
 
 permissions:
   contents: read
   pull-requests: write
 
+# Cancel the job of an older commit, so that it cannot overwrite the comment.
+concurrency:
+  group: replisim-lag-${{ github.ref }}
+  cancel-in-progress: true
+
 jobs:
   lag:
+    if: github.event_name == 'pull_request'
     runs-on: ubuntu-latest
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
         with:
@@ -46,7 +56,9 @@ jobs:
           git worktree add --detach "$RUNNER_TEMP/base" HEAD^1
           cd "$RUNNER_TEMP/base"
           sweep "base branch" "$GITHUB_WORKSPACE/main.db"
+      # This step runs even after a failed one, so that the comment loses its old verdict.
       - name: compare
+        if: ${{ !cancelled() }}
         env: { GH_TOKEN: "${{ github.token }}", PULL: "${{ github.event.number }}" }
         run: |
           export MARKER='<!-- replisim-lag -->'

@@ -1,5 +1,5 @@
 # Runs the scenarios of a repository with new seeds every night, and fails if any run does. A scenario that names no
-# release runs replisim's own implementation, not Arc. For pull requests, use lag.yml. Copy this file to
+# release runs replisim's own implementation, not Arc. For pull requests, use check.yml. Copy this file to
 # .github/workflows/. The program comes from the image that docs/ci/Dockerfile builds.
 name: scenarios
 on:
@@ -9,6 +9,8 @@ on:
 
 permissions:
   contents: read
+
+concurrency: replisim-scenarios
 
 jobs:
   sweep:

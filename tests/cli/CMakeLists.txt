@@ -11,7 +11,7 @@ set_tests_properties(cli.check_clients cli.check_delivery cli.check_fields cli.c
     cli.check_output cli.check_placement cli.check_problems cli.check_services cli.check_sizes cli.check_upgrade
     cli.check_answer cli.check_change cli.shrink cli.sweep cli.explore cli.explain cli.loss cli.report
     cli.each_step cli.explain_necessary cli.explain_story cli.shrink_cluster cli.import_setup
-    cli.action cli.install cli.recipes cli.ci cli.deploy cli.api_page cli.docs_commands cli.complete cli.describe cli.config cli.lag cli.matrix
+    cli.action cli.pull_requests cli.install cli.recipes cli.ci cli.deploy cli.api_page cli.docs_commands cli.complete cli.describe cli.config cli.lag cli.matrix
     cli.capacity cli.capacity_advice cli.capacity_limits cli.capacity_machine cli.check_load cli.reworded
     cli.lag_answer cli.check_progress cli.check_properties cli.leading_cause cli.naive_account
     cli.manifests_templates cli.lower_bounds_faults

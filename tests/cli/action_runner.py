@@ -8,6 +8,7 @@ import hashlib
 import http.server
 import json
 import os
+import pathlib
 import re
 import shutil
 import socketserver
@@ -22,6 +23,7 @@ import yaml  # type: ignore[import]
 BOT = "github-actions[bot]"
 PAGE_SIZE = 2
 comments: list[dict[str, Any]] = []
+cache: dict[str, bytes] = {}
 
 
 class Api(http.server.BaseHTTPRequestHandler):
@@ -62,6 +64,21 @@ def add_comment(author: str, body: str) -> None:
     comments.append({"id": len(comments), "user": {"login": author}, "body": body})
 
 
+def read_outputs() -> dict[str, str]:
+    with open(os.environ["GITHUB_OUTPUT"], encoding="utf-8") as file:
+        return dict(line.rstrip("\n").split("=", 1) for line in file)
+
+
+def use_cache(step: dict[str, Any]) -> None:
+    """Restores or saves the baseline's sweep. As at GitHub, an entry is never replaced."""
+    outputs = read_outputs()
+    key, path = outputs["baseline-key"], pathlib.Path(outputs["baseline"])
+    if "/restore@" in step["uses"] and key in cache:
+        path.write_bytes(cache[key])
+    elif "/save@" in step["uses"] and "has-baseline" in outputs:
+        cache.setdefault(key, path.read_bytes())
+
+
 def run_action(skipped: tuple[str, ...] = ("build",), **inputs: str) -> dict[str, int]:
     """Returns the exit code of each shell step."""
     with open(os.environ["GITHUB_ACTION_PATH"] + "/action.yml", encoding="utf-8") as file:
@@ -72,7 +89,10 @@ def run_action(skipped: tuple[str, ...] = ("build",), **inputs: str) -> dict[str
                "inputs.token": inputs.get("token", "writable")}
     shutil.rmtree("replisim-" + values["inputs.name"], ignore_errors=True)
     codes = {}
+    pathlib.Path(os.environ["GITHUB_OUTPUT"]).write_text("", encoding="utf-8")
     for step in action["runs"]["steps"]:
+        if "scenarios" in inputs and "baseline-key" in step.get("with", {}).get("key", ""):
+            use_cache(step)
         name = step.get("run", "").rpartition(" ")[2]
         if name and name not in skipped and (name != "unpack" or "tarball" in inputs):
             assert "${{" not in step["run"], "a shell would read an input as code"
@@ -121,6 +141,16 @@ def main() -> None:
                     "<details><details></details>\n\n", "<details><!-- </details> -->\n\n"):
         assert run_action(manifests=odd, options=options, body=opening + accepting)["check"] == 1, opening
         assert "of the description accepts nothing" in comments[3]["body"], opening
+
+    for prose in ("Bumps the upstream action to v2.", "Does replisim accept this?", "See replisim-action."):
+        run_action(manifests=odd, options=options, body=prose)
+        assert "accepts nothing" not in comments[3]["body"], prose
+    for attempt in ("replisim accept: a/b", "replsim-acept: a/b", "Replisim accept a/b"):
+        run_action(manifests=odd, options=options, body=attempt)
+        assert "accepts nothing" in comments[3]["body"], attempt
+
+    run_action(("build", "check", "comment"), manifests=odd)
+    assert "NO VERDICT" in comments[3]["body"] and "FAIL" not in comments[3]["body"], comments
 
     assert run_action(manifests=odd, options="--seeds 1000", budget="1ms")["check"] == 3
     assert len(comments) == 4 and "replisim check: INCOMPLETE" in comments[3]["body"], comments

@@ -8,14 +8,17 @@ inputs:
   from:
     description: The rendered manifests of the base branch, in the same form. Only what the pull request makes worse then fails.
     default: ""
+  scenarios:
+    description: A folder of scenarios. With `from`, the pull request's scenarios run on both sides' manifests, and none may become worse. This needs jq.
+    default: ""
   options:
-    description: Options of `replisim check`, such as `--data 500GiB`. They are split at white space, and cannot be quoted.
+    description: Options of `replisim check`, such as `--data 500GiB`. They are split at white space, and cannot be quoted. Those that say how to read manifests apply to the scenarios too.
     default: ""
   baseline:
     description: The check.json of an earlier run, instead of `from`. While this file does not exist, every finding counts as new.
     default: ""
   budget:
-    description: The check stops after this time, and reports what it has found. Keep it below the time limit of the job.
+    description: The check stops after this time, and reports what it has found. So does each of the two sweeps. Keep their sum below the time limit of the job.
     default: 20m
   name:
     description: Tells several checks of one pull request apart. The comment, the artifact and its directory are replisim-NAME.
@@ -35,10 +38,10 @@ inputs:
 
 outputs:
   exit-code:
-    description: The exit code of `replisim check`; empty if it did not run.
+    description: The exit code of `replisim check`, or that of the scenarios if it is graver; empty if nothing ran.
     value: ${{ steps.check.outputs.exit-code }}
   directory:
-    description: The directory with check.json, junit.xml, index.html and the patches.
+    description: The directory with check.json, junit.xml, index.html, the patches, and the databases of the sweeps.
     value: ${{ steps.check.outputs.directory }}
 
 runs:
@@ -48,6 +51,16 @@ runs:
       shell: bash
       env:
         INPUT_NAME: ${{ inputs.name }}
+        INPUT_MANIFESTS: ${{ inputs.manifests }}
+        INPUT_FROM: ${{ inputs.from }}
+        INPUT_SCENARIOS: ${{ inputs.scenarios }}
+        INPUT_OPTIONS: ${{ inputs.options }}
+        INPUT_SHA256: ${{ inputs.sha256 }}
+        INPUT_COMMENT: ${{ inputs.comment }}
+        GH_TOKEN: ${{ inputs.token }}
+        GH_ENTERPRISE_TOKEN: ${{ inputs.token }}
+        PULL_NUMBER: ${{ github.event.pull_request.number }}
+        PULL_COMMIT: ${{ github.event.pull_request.head.sha }}
       run: bash "$GITHUB_ACTION_PATH/steps.sh" prepare
     - if: inputs.tarball != ''
       shell: bash
@@ -70,12 +83,19 @@ runs:
       with:
         path: ${{ steps.prepare.outputs.program }}
         key: ${{ steps.prepare.outputs.key }}
+    - id: baseline
+      if: inputs.scenarios != ''
+      uses: actions/cache/restore@v5
+      with:
+        path: ${{ steps.prepare.outputs.baseline }}
+        key: ${{ steps.prepare.outputs.baseline-key }}
     - id: check
       shell: bash
       env:
         INPUT_NAME: ${{ inputs.name }}
         INPUT_MANIFESTS: ${{ inputs.manifests }}
         INPUT_FROM: ${{ inputs.from }}
+        INPUT_SCENARIOS: ${{ inputs.scenarios }}
         INPUT_OPTIONS: ${{ inputs.options }}
         PULL_BODY: ${{ github.event.pull_request.body }}
         INPUT_BUDGET: ${{ inputs.budget }}
@@ -91,7 +111,12 @@ runs:
         PULL_NUMBER: ${{ github.event.pull_request.number }}
         PULL_COMMIT: ${{ github.event.pull_request.head.sha }}
       run: bash "$GITHUB_ACTION_PATH/steps.sh" comment
-    # The directory has only what the check wrote. The manifests stay out of it, because they may have Secrets.
+    - if: ${{ !cancelled() && steps.check.outputs.has-baseline && steps.baseline.outputs.cache-hit != 'true' }}
+      uses: actions/cache/save@v5
+      with:
+        path: ${{ steps.prepare.outputs.baseline }}
+        key: ${{ steps.prepare.outputs.baseline-key }}
+    # The directory has only what replisim wrote. The manifests stay out of it, because they may have Secrets.
     - if: ${{ !cancelled() && steps.check.outputs.directory }}
       uses: actions/upload-artifact@v7
       continue-on-error: true # A failed upload must not change the verdict.

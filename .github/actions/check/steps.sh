@@ -16,14 +16,35 @@ fi
 result=$RUNNER_TEMP/$name.md
 errors=$RUNNER_TEMP/$name.errors
 summary=${GITHUB_STEP_SUMMARY:-/dev/null}
+event=${GITHUB_EVENT_NAME:-pull_request}
+
+# shellcheck source=.github/actions/check/scenarios.sh
+. "$root/.github/actions/check/scenarios.sh"
+
+# read_paths ARRAY PREFIX LINES: appends each line as a path that cannot be mistaken for an option.
+read_paths()
+{
+    local -n paths=$1
+    local line
+    while IFS= read -r line; do
+        [ -z "$line" ] || paths+=("$2${line/#-/./-}")
+    done <<<"$3"
+}
 
 # The checkout of an action has no .git, and a branch or a tag can move, so the contents of the sources name the cache.
+# The comment loses its old verdict at once, because a job that is cancelled or runs out of time cannot replace it.
 prepare()
 {
-    rm -f "$result" "$errors"
+    rm -f "$result" "$errors" "$baseline"
     local hash
     hash=$(cd "$root" && find "${sources[@]}" -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum)
     printf 'program=%s\nkey=replisim-%s-%s\n' "$program" "$(uname -m)" "${hash%% *}" >>"$GITHUB_OUTPUT"
+    if [ -n "${INPUT_SCENARIOS:-}" ]; then
+        printf 'baseline=%s\nbaseline-key=replisim-sweep-%s\n' "$baseline" "$(digest_baseline "$hash")" >>"$GITHUB_OUTPUT"
+    fi
+    if [ "${INPUT_COMMENT:-}" = true ] && [ -n "${PULL_NUMBER:-}" ]; then
+        printf '### replisim check: NO VERDICT YET\n\nThe job is running, or has ended early.\n' | post only-edit || true
+    fi
 }
 
 # Unpacks the tarball after verifying its checksum.
@@ -80,15 +101,17 @@ hides_next_line()
     [[ -n $awaited || $depth -gt 0 || ${paragraph,,} =~ $link|$tag ]]
 }
 
-# Adds the acceptances of the pull request's description to `arguments`, and the numbers of invalid lines to `ignored`.
+# Adds the names that the pull request's description accepts to `accepted`, and the numbers of invalid lines to `ignored`.
 # Anybody who can edit the description writes this text, so only visible lines that consist of names count.
 read_description()
 {
-    local accepting='^replisim-accept: *[A-Za-z0-9/._, -]+$' similar='replisim[-_]a|re[a-z]*m[-_: ]*ac' before='' number=0 line
+    local accepting='^replisim-accept: *[A-Za-z0-9/._, -]+$' before='' number=0 line names
+    local similar='re?pl[a-z]*m([-_]ac+e?p|[: ]+ac+e?p+t?( *:| +[a-z0-9._-]+/))'
     while IFS= read -r line; do
         line=${line%$'\r'} number=$((number + 1))
         if [[ $line =~ $accepting ]] && ! hides_next_line "$before"; then
-            arguments+=("--accept=${line#*:}")
+            IFS=', ' read -r -a names <<<"${line#*:}"
+            accepted+=("${names[@]}")
         elif [[ ${line,,} =~ $similar ]]; then
             ignored+=("$number")
         fi
@@ -98,19 +121,16 @@ read_description()
 
 check()
 {
-    local arguments=() options=() ignored=() line code=0
+    local arguments=() options=() accepted=() ignored=() line code=0
+    local operations=$RUNNER_TEMP/$name.check.md
     # A directory of the repository would be uploaded with the results.
     if [ -e "$name" ] || [ -L "$name" ]; then
         echo "$name already exists; give the action another name" | tee "$errors" >&2
         describe >>"$summary"
         exit 2
     fi
-    while IFS= read -r line; do
-        [ -z "$line" ] || arguments+=("${line/#-/./-}")
-    done <<<"$INPUT_MANIFESTS"
-    while IFS= read -r line; do
-        [ -z "$line" ] || arguments+=("--from=${line/#-/./-}")
-    done <<<"${INPUT_FROM:-}"
+    read_paths arguments '' "$INPUT_MANIFESTS"
+    read_paths arguments --from= "${INPUT_FROM:-}"
     if [ -e "$INPUT_BASELINE" ]; then
         arguments+=("--baseline=$INPUT_BASELINE")
     elif [ -n "$INPUT_BASELINE" ]; then
@@ -122,30 +142,45 @@ check()
         options+=("--budget=$INPUT_BUDGET")
     fi
     mkdir "$name"
+    echo "directory=$name" >>"$GITHUB_OUTPUT"
+    echo "The step ended early." >"$errors"
     # This makes the answer give the line for the description instead of the option --accept.
-    [[ ${GITHUB_EVENT_NAME:-pull_request} != pull_request* ]] || export REPLISIM_ACTION=true
-    "$program/bin/replisim" check "${arguments[@]}" --out "$name" --junit "$name/junit.xml" --markdown "${options[@]}" \
-        </dev/null 2>&1 >"$result" | tee "$errors" >&2 || code=$?
-    # replisim adds only a result to the summary, and a pull request from a fork gets no comment.
-    [ -s "$result" ] || describe >>"$summary"
-    if [ -s "$result" ] && [ ${#ignored[@]} -gt 0 ]; then
+    [[ $event != pull_request* ]] || export REPLISIM_ACTION=true
+    [ -z "${INPUT_SCENARIOS:-}" ] || judge_scenarios
+    GITHUB_STEP_SUMMARY='' "$program/bin/replisim" check "${arguments[@]}" "${accepted[@]/#/--accept=}" --out "$name" \
+        --junit "$name/junit.xml" --markdown "${options[@]}" </dev/null 2>&1 >"$operations" | tee "$errors" >&2 || code=$?
+    [ -s "$operations" ] || describe >"$operations"
+    if [ -n "${INPUT_SCENARIOS:-}" ]; then
+        add_scenarios "$operations" >"$result"
+    else
+        cp "$operations" "$result"
+    fi
+    if [ ${#ignored[@]} -gt 0 ]; then
         line="Line ${ignored[0]} of the description accepts nothing. Write \`replisim-accept: ID\` on a line of its own,"
         line+=" without markup or remarks, and outside comments and folded sections."
         echo "::warning::$line"
-        printf '\n**Warning:** %s\n' "$line" | tee -a "$summary" >>"$result"
+        printf '\n**Warning:** %s\n' "$line" >>"$result"
     fi
-    printf 'exit-code=%s\ndirectory=%s\n' "$code" "$name" >>"$GITHUB_OUTPUT"
+    # A pull request from a fork gets no comment.
+    cat "$result" >>"$summary"
+    echo "exit-code=$code" >>"$GITHUB_OUTPUT"
     return "$code"
 }
 
-# Prints the result, or else why there is none. Indentation keeps the error from being read as Markdown.
+# Prints the end of a log. Indentation keeps it from being read as Markdown.
+quote_log()
+{
+    tail -n 20 "$1" | tr -d '\r' | cut -b 1-1000 | sed 's/^/    /'
+}
+
+# Prints the result, or else why there is none.
 describe()
 {
     if [ -s "$result" ]; then
         cat "$result"
     elif [ -e "$errors" ]; then
         printf '### replisim check: ERROR\n\nThe manifests were not checked.\n\n'
-        tail -n 20 "$errors" | tr -d '\r' | cut -b 1-1000 | sed 's/^/    /'
+        quote_log "$errors"
     else
         printf '### replisim check: ERROR\n\nThe manifests were not checked, because replisim could not be installed.\n'
     fi
@@ -158,11 +193,12 @@ link_to_run()
         "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID"
 }
 
-# Edits the comment that has this check's marker and the token's author, or else adds one. Anybody can post the marker.
+# post [only-edit]: replaces the comment that has this check's marker and the token's author with standard input, or
+# else adds one. Anybody can post the marker.
 post()
 {
     local marker="<!-- $name -->" issues=repos/$GITHUB_REPOSITORY/issues body=$RUNNER_TEMP/$name.comment ids
-    { echo "$marker" && describe && link_to_run; } >"$body"
+    { echo "$marker" && cat && link_to_run; } >"$body"
     export GH_HOST=${GITHUB_SERVER_URL#*://} MARKER=$marker AUTHOR
     AUTHOR=$(gh api graphql -f 'query={ viewer { login } }' --jq .data.viewer.login) || return
     # The two APIs may differ in whether an app's name ends in [bot].
@@ -171,7 +207,7 @@ post()
         | select(.body // "" | startswith(env.MARKER)) | .id') || return
     if [ -n "$ids" ]; then
         gh api --silent --method PATCH "$issues/comments/${ids%%$'\n'*}" --field "body=@$body"
-    else
+    elif [ $# -eq 0 ]; then
         gh api --silent --method POST "$issues/$PULL_NUMBER/comments" --field "body=@$body"
     fi
 }
@@ -179,7 +215,7 @@ post()
 # The token of a pull request from a fork cannot write, which must not change the verdict.
 comment()
 {
-    post || echo "::warning::The comment could not be written. It needs gh, and a token with pull-requests: write," \
+    describe | post || echo "::warning::The comment could not be written. It needs gh, and a token with pull-requests: write," \
         "which forks do not get. The summary of the job has the result."
 }
 
