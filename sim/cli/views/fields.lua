@@ -470,10 +470,11 @@ missing_safeguards: by workload, the names of the basic remedies that apply to i
 at_most, baseline: `{measure, amount, text}`; `{path, inherited, conflicts}`, with the options that
   it supplied, and those with which it was not made
 symptoms.baseline: `{status, seeds, before, after, grown_by}`; findings have that of their first
-  symptom. `status` is `new` or `grown`, which fail; `listed`; `shared` if the baseline's manifests
-  show it with other seeds; `rare` if too few seeds show it; or `unknown` if an older baseline could
-  not list it. `before` and `after` have the `failures` in that many further `seeds`, and the
-  largest `seconds` and `files`; `grown_by` names one of the three
+  symptom. `status` is `new`, `grown`, or `unsure` if another failure ended the comparison, which
+  all fail; `listed`; `shared` if the baseline's manifests show it with other seeds; `rare` if too
+  few seeds show it; or `unknown` if an older baseline could not list it. `before` and `after` have
+  the `failures` in that many further `seeds`, and the mean `seconds`, `bytes` and `files`;
+  `grown_by` names one of the four
 violations: internal properties: `{property, rank, runs, detail, reproduce}`. For Arc, check.json
   has all of them only with `--json`, `--verbose` or `--exact`
 findings: `{symptoms, full_ids, is_accepted, id, kind, operation, workload, sentence, failed_seeds,

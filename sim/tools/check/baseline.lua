@@ -16,6 +16,7 @@ local baseline = {}
 ---| "shared" # the baseline does not list it, but its manifests show it with other seeds
 ---| "rare" # too few seeds show it to blame the change
 ---| "unknown" # an older baseline could not have listed it; only --strict fails on it
+---| "unsure" # the old manifests show it too, and another failure ended the comparison before it was decided
 ---| "grown"
 ---| "new"
 
@@ -166,14 +167,16 @@ local function conclude(known, comparison)
     end
     return is_clear and "new" or "unknown"
   end
-  if comparison.grown_by or comparison.is_open then return "new" end
-  return comparison.before.failures > 0 and "shared" or "rare"
+  if not comparison.has_failed_before then
+    return (comparison.grown_by or comparison.is_open) and "new" or "rare"
+  end
+  return comparison.grown_by and "grown" or comparison.is_open and "unsure" or "shared"
 end
 
 local function set_status(context, known, symptom, status)
   symptom.baseline = symptom.baseline or {}
   symptom.baseline.status = status
-  symptom.is_accepted = status ~= "new" and status ~= "grown"
+  symptom.is_accepted = status ~= "new" and status ~= "grown" and status ~= "unsure"
     and not (status == "unknown" and context.is_strict)
   if status == "listed" then
     local entry = known.listed[find_id(known, symptom)]

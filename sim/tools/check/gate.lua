@@ -267,7 +267,8 @@ local function has_more_pods(model, other)
 end
 
 --- Accepts the failures of the rollout that are at most twice as large as those of the old manifests in a restart or,
---- if pods are added, in scaling. Compares the others with a restart, unless the release changes.
+--- if pods are added, in scaling. Compares the others with a restart, unless the release changes. The size of "visible"
+--- omits rows that never arrive, so it is accepted only after a comparison.
 local function accept_rollout(between, old, rolled, old_outcomes)
   local open = list.filter(list_failures(rolled), function(symptom) return symptom.seed end)
   if not open[1] then return end
@@ -278,15 +279,14 @@ local function accept_rollout(between, old, rolled, old_outcomes)
     return not old.is_light and find_named(old_outcomes, name)
       or find_named(explore.run(only, assert(operations.plan(only)), "old manifests"), name)
   end)
-  local unlike = list.filter(open, function(symptom)
+  local keeps_release = release_change.classify(between) == "none"
+  baseline.compare_with(between, usual[1], rolled[1], list.filter(open, function(symptom)
     symptom.is_accepted = list.filter(list_failures(usual),
       function(other) return gate.is_like(symptom, other) end)[1] ~= nil
     symptom.is_unconfirmed = between.runner.is_cut_short
-    return not symptom.is_accepted
-  end)
-  if release_change.classify(between) == "none" then
-    baseline.compare_with(between, usual[1], rolled[1], unlike)
-  end
+    if not symptom.is_accepted then return keeps_release end
+    return symptom.kind == "visible" and symptom.operation == rolled[1].name
+  end))
   if has_more_pods(between.target, old.model) or has_more_pods(old.model, between.target) then
     for _, symptom in ipairs(list.filter(open, function(each) return each.is_accepted end)) do
       symptom.is_accepted, symptom.is_usual, symptom.baseline = false, true, nil

@@ -24,8 +24,9 @@ local compare = {}
 ---@field old_amounts? preflight.Amounts stands for every run from before the change, if there is no `old_text`
 ---@field is_listed boolean the symptom is known to have failed before the change
 ---@field variants? integer both scenarios scale this many workloads, one for each seed in turn
----@field seeds? integer compare.run sets this number and the following fields
----@field before? preflight.Amounts the number of failures, and the largest sizes
+---@field seeds? integer those of the test that decided; compare.run sets this number and the following fields
+---@field before? preflight.Amounts the number of failures in these seeds, and the mean sizes
+---@field has_failed_before? boolean some run from before the change fails by the symptom
 ---@field after? preflight.Amounts
 ---@field grown_by? "failures"|"seconds"|"bytes"|"files" absent unless the symptom is clearly worse
 ---@field is_open? boolean more seeds might have shown that it is worse
@@ -36,6 +37,7 @@ local SEEDS_PER_LEAD = 24 -- A further round needs one more worse seed than bett
 local SUSPECT_FACTOR, CLEAR_FACTOR = 1.5, 2
 local MISSING_FILES_MIN = 10 -- Timing alone changes the missing rows by the size of this many stored files.
 local NONE = { failures = 0, seconds = 0, files = 0, bytes = 0 }
+local PERCENTILES = { "p50", "p90", "p99", "max" }
 
 --- Returns the id of a simulated symptom without its workload, since the timing often decides which pod shows it.
 ---@param id string
@@ -55,14 +57,15 @@ local function exceeds(context, symptom, measure, new, old)
   return new > SUSPECT_FACTOR * old and new > old + margins[measure]
 end
 
---- Returns true if the means of two checks differ by enough to be worth a comparison.
+--- Returns true if the means of two checks differ by enough to be worth a comparison. The mean of "visible" omits rows
+--- that never arrive, so that symptom is always compared.
 ---@param context preflight.Context
 ---@param symptom preflight.Symptom
 ---@param old_mean preflight.Amounts
 ---@return boolean
 function compare.is_suspect(context, symptom, old_mean)
   local mean = assert(symptom.mean)
-  return #list.filter(list_measures(old_mean), function(measure)
+  return symptom.kind == "visible" or #list.filter(list_measures(old_mean), function(measure)
     return mean[measure] > SUSPECT_FACTOR * old_mean[measure]
       and (measure == "failures"
         or exceeds(context, symptom, measure, symptom.largest[measure], old_mean[measure]))
@@ -78,6 +81,7 @@ local function measure_run(context, operation, result)
   local is_long = outcome.incomplete_s > (operation.limits.incomplete or math.huge)
   local amounts = { [operation.name .. "/incomplete"] =
     list.copy(NONE, { seconds = outcome.incomplete_s, failures = is_long and 1 or 0 }) }
+  amounts[operation.name .. "/visible"] = list.copy(NONE, outcome.visible_s)
   for _, symptom in ipairs(outcome.symptoms) do
     local harm = compare.harm_of(symptom.id)
     amounts[harm] = amounts[harm] or list.copy(NONE)
@@ -109,14 +113,24 @@ local function run_round(context, comparisons, count, runs)
 end
 
 local function summarize(series)
-  local summary = list.copy(NONE)
-  for _, amounts in ipairs(series) do
-    summary.failures = summary.failures + amounts.failures
-    summary.seconds = math.max(summary.seconds, amounts.seconds)
-    summary.files = math.max(summary.files, amounts.files)
-    summary.bytes = amounts.bytes and math.max(summary.bytes, amounts.bytes)
+  local summary = {}
+  for measure in pairs(NONE) do
+    local sum = 0
+    for _, amounts in ipairs(series) do sum = sum + (amounts[measure] or 0) end
+    summary[measure] = measure == "failures" and sum or sum / #series
   end
   return summary
+end
+
+--- Rows that never arrive hide the delay of the others, so "visible" uses the highest percentile that both runs have.
+local function align_delays(symptom, old, new)
+  for index = symptom.percentile_index or 0, 1, -1 do
+    local key = PERCENTILES[index]
+    if old[key] and new[key] then
+      return list.copy(old, { seconds = old[key] }), list.copy(new, { seconds = new[key] })
+    end
+  end
+  return old, new
 end
 
 --- Returns whether the measure has clearly grown, and whether more seeds could show that.
@@ -139,28 +153,33 @@ local function evaluate(context, comparison, count, runs)
     local old, new = comparison.old_text and runs[comparison.old_text][index],
       runs[comparison.new_text][index]
     comparison.has_error = comparison.has_error or old == false
-    before[index] = comparison.old_amounts or old and old[harm] or NONE
     -- An error after the change counts as the worst run, so that it cannot excuse the symptom.
-    after[index] = not new and symptom.largest or new[harm] or NONE
+    before[index], after[index] = align_delays(symptom,
+      comparison.old_amounts or old and old[harm] or NONE,
+      not new and symptom.largest or new[harm] or NONE)
   end
   comparison.seeds, comparison.before, comparison.after = count, summarize(before), summarize(after)
+  comparison.has_failed_before, comparison.grown_by = comparison.before.failures > 0, nil
+  -- Sizes within the limit may grow, as long as failures remain the exception.
+  local is_frequent = comparison.after.failures * SEEDS_PER_LEAD > count
   for _, measure in ipairs(list_measures(comparison.old_amounts or NONE)) do
-    local is_clear, is_possible = test(context, symptom, measure, before, after)
-    -- One workload that always fails must not hide that another one has begun to.
-    for variant = 1, comparison.variants or 0 do
-      local function own(run, index) return index % comparison.variants == variant - 1 and run end
-      local is_worse, may_be_worse =
-        test(context, symptom, measure, list.map(before, own), list.map(after, own))
-      is_clear, is_possible = is_clear or is_worse, is_possible or may_be_worse
+    -- Variant 0 has all seeds. One workload that always fails must not hide that another one has begun to.
+    for variant = 0, comparison.variants or 0 do
+      local function own(run, index)
+        return (variant == 0 or index % comparison.variants == variant - 1) and run
+      end
+      local old, new = list.map(before, own), list.map(after, own)
+      local is_clear, is_possible = test(context, symptom, measure, old, new)
+      if is_clear and is_frequent and not comparison.grown_by then
+        comparison.grown_by, comparison.seeds = measure, #new
+        comparison.before, comparison.after = summarize(old), summarize(new)
+      end
+      is_open = is_open or is_possible
     end
-    -- Sizes within the limit may grow, as long as failures remain the exception.
-    is_clear = is_clear and comparison.after.failures * SEEDS_PER_LEAD > count
-    comparison.grown_by = comparison.grown_by or is_clear and measure or nil
-    is_open = is_open or is_possible
   end
   if not comparison.old_text then return count < ROUNDS[2] end
   comparison.is_open = is_open and count < ROUNDS[#ROUNDS]
-  local is_unexplained = not comparison.is_listed and comparison.before.failures == 0
+  local is_unexplained = not (comparison.is_listed or comparison.has_failed_before)
   return not (comparison.grown_by or comparison.has_error)
     and (is_open or is_unexplained and count == ROUNDS[1])
 end

@@ -42,6 +42,7 @@ local judge = {}
 ---@field is_after_start? boolean the rows are "lost" because their writer still used its first log file
 ---@field is_gated? boolean the query gate causes most of a "no_reader" outage
 ---@field limit_s? number the limit on `seconds`
+---@field percentile_index? integer of "visible": its percentile among p50, p90, p99 and max
 ---@field failed_seeds integer[] the seeds in which it fails the check, or in which it occurs if it is no failure
 ---@field small_failed_seeds? integer[] likewise among the runs with less data, if the operation had any
 ---@field seed? integer the worst run; absent if the manifests alone show the symptom
@@ -356,7 +357,7 @@ local function find_invisible(run, add, limits)
     local key, share = table.unpack(PERCENTILES[index])
     local seconds, limit_s = run.result.visible_seconds[key], limits["visible." .. key]
     if run.exceeds["visible." .. key] then
-      return add("visible", true, { seconds = seconds, limit_s = limit_s },
+      return add("visible", true, { seconds = seconds, limit_s = limit_s, percentile_index = index },
         ("%s acknowledged writes %s (visible.%s)"):format(share, seconds
           and ("take %s or more to become visible"):format(format.rough_seconds(seconds))
           or "never become visible on a pod that clients query", key))
