@@ -82,13 +82,14 @@ function answer.counts(check)
   return table.concat(texts, ", ") .. (upgrade.one_way(check) and "; the upgrade is one-way" or "")
 end
 
---- Returns the set of what fails the check: the names of parts, and "strict".
+--- Returns the set of what fails the check: the names of parts, "strict", and "change" for what a change brings.
 local function failing_parts(check)
   local fails = { strict = check.is_strict and answer.open_items(check)[1] and true or nil }
   for _, finding in ipairs(check.findings) do
     for _, symptom in ipairs(wording.symptoms(check, finding)) do
       local is_unknown = symptom.baseline and symptom.baseline.status == "unknown"
-      if symptom.is_failing then fails[is_unknown and "strict" or finding.part] = true end
+      local cause = finding.part == "release" and symptom.is_from_change and "change" or finding.part
+      if symptom.is_failing then fails[is_unknown and "strict" or cause] = true end
     end
   end
   return fails
@@ -110,8 +111,13 @@ function answer.reason(check)
   elseif check.verdict == "pass" then
     return parts.release.numbers[1]
       and "The findings in the release pass because of --fail-on manifests."
+  elseif (check.change or {}).worse_removed then
+    return "The new version removes worse harm than it brings, so consider accepting its findings. \z
+      This no longer happens: " .. check.change.worse_removed
   elseif fails.manifests then
     return nil
+  elseif fails.change then
+    return "The change brings a finding in the release, which --fail-on does not excuse."
   elseif fails.undecided then
     return "An undecided finding fails like one in your manifests."
   elseif fails.release then
@@ -207,7 +213,8 @@ local function advise(check)
   if check.change and check.verdict == "pass" then
     return check.change.is_simulated and #check.seeds < DEFAULT_SEEDS and advise_after_pass(check)
       or "To judge the manifests as a whole, check them without --from."
-  elseif check.change and (fails.manifests or fails.undecided and not check.no_fixes) then
+  elseif fails.change
+    or check.change and (fails.manifests or fails.undecided and not check.no_fixes) then
     return "Undo the edits that cause the findings, or follow their advice. To merge a reviewed \z
       change, " .. accept
   end

@@ -400,6 +400,8 @@ not_judged: `{name, text, advice, file, line, is_accepted, digest, losses}`; `na
   `--accept`. A baseline accepts an item while its `digest` stays and its `losses` do not grow
 change: with `--from`: `{edits, other_edit_count, is_simulated, restarted, defects_gone,
   defects_added}`, and `release`, `release_title` and `counts` of the old manifests
+worse_removed: of the change: describes old harm that a new version ends, if all new harm is milder
+is_from_change: of a symptom: the change since `--from` brings it, so `--fail-on` does not excuse it
 harmless: of the change: the number of its other edits by their harmless kind
 volumes, has_network_claims: the value of `--volumes`; some claim is assumed to outlive its Node
 is_reviewed: of a finding: `--accept` names it

@@ -5,6 +5,7 @@
 local baseline = require "sim.tools.check.baseline"
 local edits = require "sim.tools.check.model.edits"
 local explore = require "sim.tools.check.runs.explore"
+local harm = require "reports.check.harm"
 local harmless = require "sim.tools.check.model.harmless"
 local items = require "sim.tools.check.model.items"
 local judge = require "sim.tools.check.runs.judge"
@@ -37,6 +38,8 @@ local gate = {}
 ---@field restarted string[] the workloads whose pod template changes
 ---@field defects_gone string[]
 ---@field defects_added string[]
+---@field restart? preflight.Outcome a rolling restart of the old manifests, if the rollout has failures
+---@field worse_removed? string the sentence of an old failure that the new version ends, if all it brings are milder
 
 ---@class preflight.Context
 ---@field change? preflight.Gate with --from
@@ -55,6 +58,7 @@ local gate = {}
 ---@class preflight.Symptom
 ---@field undo? preflight.Edit[] the edits that cause it; no remedy is then searched for
 ---@field is_usual? boolean the old manifests do such harm too, so it passes if a defect explains it
+---@field is_from_change? boolean the change brings this failure, so it fails even if its part is "release"
 
 local UNDONE_MAX = 100 -- Each edit that is undone costs an import.
 local OUTAGES = list.set_of "no_reader no_writer no_leader"
@@ -268,7 +272,7 @@ end
 
 --- Accepts the failures of the rollout that are at most twice as large as those of the old manifests in a restart or,
 --- if pods are added, in scaling. Compares the others with a restart, unless the release changes. The size of "visible"
---- omits rows that never arrive, so it is accepted only after a comparison.
+--- omits rows that never arrive, so it is accepted only after a comparison. Returns the outcome of the restart.
 local function accept_rollout(between, old, rolled, old_outcomes)
   local open = list.filter(list_failures(rolled), function(symptom) return symptom.seed end)
   if not open[1] then return end
@@ -292,6 +296,7 @@ local function accept_rollout(between, old, rolled, old_outcomes)
       symptom.is_accepted, symptom.is_usual, symptom.baseline = false, true, nil
     end
   end
+  return usual[1]
 end
 
 --- Fails the tolerated outages that the change makes much longer: the old manifests show that they are avoidable.
@@ -324,7 +329,7 @@ local function compare_manifests(context, old, plan, is_simulated)
   if release_change.classify(between) == "none" then
     for _, outcome in ipairs(outcomes) do fail_longer_outages(context, outcome) end
   end
-  accept_rollout(between, old, rolled, old_outcomes)
+  context.change.restart = accept_rollout(between, old, rolled, old_outcomes)
   return list.extend(rolled, outcomes)
 end
 
@@ -357,6 +362,39 @@ local function find_causes(change, symptom)
   return #candidates == 1 and candidates[1] or {}
 end
 
+--- Returns the sentence of the worst old failure that is gone, if it is worse than each of the open failures.
+local function find_worse_removed(outcomes, open)
+  local all = list.copy(open)
+  for _, outcome in ipairs(outcomes) do
+    local is_resolved = list.set_of(table.concat(outcome.resolved or {}, " "))
+    list.extend(all, list.filter(list_failures { outcome.before }, function(old)
+      local remains = list.filter(outcome.symptoms, function(new) return gate.is_like(old, new) end)
+      return is_resolved[old.id] and old.seed and not remains[1]
+    end))
+  end
+  local worst = harm.worst(all)
+  local rivals = list.filter(open, function(each) return each == worst or not each.seed end)
+  return open[1] and not rivals[1] and assert(worst).sentence
+end
+
+--- Marks the failures that the change brings: the old manifests do clearly better, or lack the defect that causes them.
+local function blame_change(context, outcomes)
+  local change = context.change
+  -- --fail-on would excuse these failures of the rollout, and accept_rollout has not compared them.
+  baseline.compare_with(change.rollout, change.restart, outcomes[1],
+    list.filter(context.fail_on == "manifests" and outcomes[1].symptoms or {},
+      function(each) return each.part == "release" and not (each.is_accepted or each.baseline) end))
+  local has_new_release = release_change.classify(change.rollout) ~= "none"
+  local is_added = list.set_of(table.concat(change.defects_added, " "))
+  local open = list.filter(list_failures(outcomes), function(each) return not each.is_accepted end)
+  for _, symptom in ipairs(open) do
+    local is_worse = symptom.baseline and (has_new_release or symptom.baseline.seeds)
+    local added = list.filter(symptom.defects or {}, function(each) return is_added[each.name] end)
+    symptom.is_from_change = (is_worse or added[1]) and true or nil
+  end
+  change.worse_removed = has_new_release and find_worse_removed(outcomes, open) or nil
+end
+
 --- Returns the findings. The advice for a mistake of the change is to undo it. Any other fix is only advice too,
 --- because its patches would be for a cluster that already runs the new manifests.
 ---@param context preflight.Context
@@ -384,6 +422,7 @@ function gate.list_findings(context, outcomes)
       first.undo = find_causes(change, first)
     end
   end
+  blame_change(context, outcomes)
   return list.sort_by(findings, function(finding)
     return finding.symptoms[1].is_accepted and 1 or 0, finding.part == "release" and 1 or 0
   end)

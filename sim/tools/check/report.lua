@@ -91,7 +91,7 @@ end
 
 local function describe_change(change)
   return pick(change, "other_edit_count harmless is_simulated restarted alters_sidecar \z
-    defects_gone defects_added",
+    defects_gone defects_added worse_removed",
     pick(change.rollout.model, "release release_title counts",
       { edits = describe_edits(change.edits) }))
 end
@@ -99,7 +99,7 @@ end
 local function describe_symptom(source, symptom)
   return pick(symptom, "id kind operation is_failure workload scaled pod seconds files bytes \z
     failed_seeds small_failed_seeds is_small_only has_doubled_rows is_closed_gate is_orphan \z
-    is_from_buffer is_gated is_after_start sentence part mean typical baseline", {
+    is_from_buffer is_gated is_after_start is_from_change sentence part mean typical baseline", {
     is_accepted = symptom.is_accepted or false,
     is_failing = verdict.is_failing(source.context, symptom) })
 end

@@ -12,7 +12,7 @@ verdict.STOPPED = "the check was stopped"
 ---@return boolean
 function verdict.is_failing(context, symptom)
   return symptom.is_failure and not symptom.is_accepted
-    and not (context.fail_on == "manifests" and symptom.part == "release")
+    and (symptom.is_from_change or context.fail_on ~= "manifests" or symptom.part ~= "release")
 end
 
 local function fails_for_certain(context, outcome)
