@@ -406,7 +406,7 @@ harmless: of the change: the number of its other edits by their harmless kind
 volumes, has_network_claims: the value of `--volumes`; some claim is assumed to outlive its Node
 is_reviewed: of a finding: `--accept` names it
 edits, undo: `{kind, name, path, action, before, after, file, line}`: the edits that matter; those
-  that cause a finding. `action` is `added`, `removed` or `changed`. Most values are withheld
+  that cause a finding. `action` is `added`, `removed` or `changed`. No secret is shown
 depends_on, before: of an operation: the items of `not_judged` that could overturn its verdict; its
   metrics with the manifests of `--from`
 placement: `nodes` are `{name, zone, pods}`, with several pods only if they are forced together.

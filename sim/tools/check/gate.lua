@@ -149,6 +149,23 @@ local function list_differences(left, right)
   return keys
 end
 
+--- Sets `before` and `after` of an edit to the values of the known settings that it changes, as the pods get them.
+local function show_settings(edit, old, new, undone)
+  for _, workload in ipairs(new.workloads) do
+    local was = (find_named(old.workloads, workload.name) or workload).shown_settings
+    local without = (find_named(undone.workloads, workload.name) or workload).shown_settings
+    local now, before, after = workload.shown_settings, {}, {}
+    for name in pairs(list_differences(now, without)) do
+      local label = edit.path:find(name, 1, true) and "" or name .. "="
+      before[#before + 1] = was[name] ~= now[name] and label .. (was[name] or "(unset)") or nil
+      after[#after + 1] = was[name] ~= now[name] and label .. (now[name] or "(unset)") or nil
+    end
+    if after[1] then
+      edit.before, edit.after = table.concat(before, " "), table.concat(after, " ")
+    end
+  end
+end
+
 --- Finds out what each edit affects, by undoing it. Those that are not known to be harmless come first.
 local function trace_edits(context, old_model, all, changed)
   local traced = list.filter(all, function(edit)
@@ -162,6 +179,7 @@ local function trace_edits(context, old_model, all, changed)
   for _, edit in ipairs((list.head(traced, UNDONE_MAX))) do
     local model = native.import(edits.undo(context.model, edit), true)
     local undone = list_facts(context, old_model, model)
+    if model and not edit.after then show_settings(edit, old_model, context.model, model) end
     edit.affects = list_differences(facts, undone)
     edit.is_read = next(edit.affects) ~= nil
     for key in pairs(edit.affects) do

@@ -21,7 +21,8 @@ local function only_name(member) return { name = member.name } end
 local PUBLIC_SETTINGS = value.set_of [[
   ARC_CLUSTER_ENABLED ARC_CLUSTER_ROLE ARC_CLUSTER_SEEDS ARC_CLUSTER_RAFT_BOOTSTRAP ARC_SERVER_PORT
   ARC_CLUSTER_COORDINATOR_ADDR ARC_CLUSTER_ADVERTISE_ADDR ARC_STORAGE_LOCAL_PATH
-  ARC_CLUSTER_CONTROL_ADDR ARC_CLUSTER_RAFT_BIND_ADDR]]
+  ARC_CLUSTER_CONTROL_ADDR ARC_CLUSTER_RAFT_BIND_ADDR ARC_DATABASE_MEMORY_LIMIT
+  ARC_COMPACTION_HOURLY_MIN_AGE_HOURS]]
 
 --- Adds the line of each key below `member` to `lines`. A list element has the line of its first key.
 local function add_lines(document, member, prefix, lines)
@@ -70,8 +71,14 @@ local function name_source(setting)
   return setting.is_variable and "variable" or "file"
 end
 
+--- Returns the value of a known setting for printing. Other characters could be those of a URL with a password.
+local function show(setting, is_public)
+  return is_public and not setting.is_secret and setting.text:match("^[%w_.,:/ -]+$") or "(hidden)"
+end
+
+--- Returns the members `settings` and `shown_settings` of a workload.
 local function describe_settings(setup)
-  local settings = value.new_map()
+  local settings, shown = value.new_map(), value.new_map()
   for variable, setting in pairs(setup.settings) do
     local lua = cluster.setting_as_lua(setting)
     local is_public = not setting.is_secret and (lua or PUBLIC_SETTINGS[variable])
@@ -80,8 +87,12 @@ local function describe_settings(setup)
     value.put(settings, variable, { text = text, number = number,
       flag = text and is_true(setup, text, setting.key), identity = setting.text,
       source = name_source(setting), is_secret = not is_public, pair = lua })
+    value.put(shown, variable, show(setting, is_public))
   end
-  return settings
+  for _, setting in ipairs(setup.ignored) do
+    if setting.is_public then value.put(shown, setting.variable, show(setting, true)) end
+  end
+  return settings, shown
 end
 
 local function describe_ignored(setup)
@@ -119,6 +130,7 @@ end
 ---@return preflight.Workload
 function model.describe_workload(controller)
   local setup = controller.setup
+  local settings, shown_settings = describe_settings(setup)
   local path = setup.settings.ARC_STORAGE_LOCAL_PATH
   if setup:knows_data_directory() and not (path and path.is_secret) then
     controller.volume.directory = setup:data_directory()
@@ -138,7 +150,8 @@ function model.describe_workload(controller)
     replicas = controller.replicas, role = controller.new_pod.role, node_ids = controller.node_ids,
     pods = list.map(setup.nodes,
       function(node) return { name = node.name, id = node.id, role = node.role } end),
-    pairs = controller.arguments, config = setup.lua_config, settings = describe_settings(setup),
+    pairs = controller.arguments, config = setup.lua_config, settings = settings,
+    shown_settings = shown_settings,
     is_on_delete = controller.is_on_delete, replacement_s = controller.replacement_s,
     partition = controller.partition or 0, volume = controller.volume,
     placement = controller.placement, pre_stop_s = controller.pre_stop_s,

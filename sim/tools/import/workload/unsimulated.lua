@@ -115,6 +115,8 @@ end
 local function judge(setup, setting, known, is_referenced)
   local variable, name = setting.variable, setting.name or setting.variable
   local row = find_row(variable)
+  -- A glob could match the name of a credential, so only the keys that a row spells out are public.
+  setting.is_public = row and row.effect and value.set_of(row[1])[variable:match("^ARC_(.*)")]
   local effect = RUNTIME[variable] and "It changes how the node's program runs."
     or row and row.effect and not matches_any(setting.text, row.unless) and row.effect
   if not (row and row.effect) and not effect and not is_referenced[variable] then
