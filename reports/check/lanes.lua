@@ -235,7 +235,7 @@ local function put_run(page, title, service, picture, symptom)
     put_lane(page, pod.title .. (pod.queried and "" or " (not queried)"), pod.lane, picture,
       list.filter(periods, function(part) return part.name == pod.name end))
   end
-  put_lane(page, "leadership", leadership_lane(service), picture)
+  if service.leaders then put_lane(page, "leadership", leadership_lane(service), picture) end
   put_axis(page, picture.end_s)
   page:put('</div>\n<p class="step-list">')
   for index, group in ipairs(picture.step_groups) do

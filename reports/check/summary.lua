@@ -28,6 +28,8 @@ local summary = {}
 
 --- The labels of findings that have neither a fix nor a defect, by their part.
 local LABELS = { manifests = "advice", undecided = "undecided", release = "unexplained" }
+local NO_CLUSTER = "There is no cluster, because ARC_CLUSTER_ENABLED is off. Each pod has only its \z
+  own files, so leadership and the registration of files are not judged."
 local NAMES_MAX = 6
 --- A summary that is too long leaves these things to the details, in turn. It keeps every finding and fix.
 local ITEM_TEXTS, ADVICE, CONDITIONS, CAUTIONS = 1, 2, 3, 4
@@ -217,6 +219,7 @@ local function list_head(check, entries)
   local steps = list_steps(check, entries)
   local excess = filter(check.not_judged, function(item) return item.name == "true-load" end)[1]
   local rows = list.extend({ { "load", { excess and excess.text } },
+    { "cluster", { check.is_standalone and NO_CLUSTER or nil } },
     { "worst", { describe_worst(check, entries) } } }, change.rows(check))
   return list.extend(rows, {
     { "one-way", { (upgrade.one_way(check)) } }, { "upgrade", { (upgrade.summary(check)) } },

@@ -394,6 +394,7 @@ load: `{data_bytes, file_bytes, file_count, ingest_every_s, ingest_bytes, disk_b
   network_bytes_per_s, disk_iops, cache_bytes, window_bytes, writes_per_s, measurements, defaults,
   texts}` from the options, and `{new_files_per_s, new_file_bytes, has_merges, merged_by,
   unmerged_files, walk_s}` from those and the manifests
+is_standalone: clustering is off, so no operation has time without a leader or unregistered files
 limits_s: the limits by measure. Those of an operation add its unavoidable downtime
 is_exact, is_strict, fail_on: `--exact` and `--strict` were given; `all` or `manifests`
 not_judged: `{name, text, advice, file, line, is_accepted, digest, losses}`; `name` is the value for

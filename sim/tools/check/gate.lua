@@ -151,6 +151,7 @@ end
 
 --- Sets `before` and `after` of an edit to the values of the known settings that it changes, as the pods get them.
 local function show_settings(edit, old, new, undone)
+  if edit.after or edit.kind == "Secret" then return end
   for _, workload in ipairs(new.workloads) do
     local was = (find_named(old.workloads, workload.name) or workload).shown_settings
     local without = (find_named(undone.workloads, workload.name) or workload).shown_settings
@@ -179,7 +180,7 @@ local function trace_edits(context, old_model, all, changed)
   for _, edit in ipairs((list.head(traced, UNDONE_MAX))) do
     local model = native.import(edits.undo(context.model, edit), true)
     local undone = list_facts(context, old_model, model)
-    if model and not edit.after then show_settings(edit, old_model, context.model, model) end
+    if model then show_settings(edit, old_model, context.model, model) end
     edit.affects = list_differences(facts, undone)
     edit.is_read = next(edit.affects) ~= nil
     for key in pairs(edit.affects) do
@@ -324,6 +325,7 @@ local function fail_longer_outages(context, outcome)
   for _, symptom in ipairs(outcome.symptoms) do
     local is_tolerated = OUTAGES[symptom.kind]
       and not (symptom.is_failure or symptom.is_unconfirmed or context.limits[symptom.kind])
+      and not (symptom.kind == "no_leader" and before.operation.is_standalone)
     if is_tolerated and symptom.mean.seconds > 2 * before[symptom.kind .. "_s"] + MARGIN_S then
       symptom.is_failure, symptom.is_regression, outcome.verdict = true, true, "fail"
       if #symptom.failed_seeds > #outcome.failed_seeds then

@@ -274,7 +274,7 @@ end
 --- Returns what --json and the views have in common.
 local function describe(source)
   local context = source.context
-  return printable(pick(context.model, "release release_title is_arc counts", {
+  return printable(pick(context.model, "release release_title is_arc is_standalone counts", {
     version = stored.VERSION,
     verdict = source.verdict, stopped_by = source.stopped_by,
     work = pick(context.runner, "runs events"),

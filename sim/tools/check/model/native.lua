@@ -94,6 +94,7 @@ local releases = require "sim.base.lua.releases"
 ---@field is_on_delete boolean
 ---@field partition integer a rollout leaves the pods below this ordinal as they are
 ---@field is_replicating boolean
+---@field is_standalone? boolean clustering is off
 ---@field replacement_s integer how long replacing one pod may take, according to its fields
 ---@field pre_stop_s integer
 ---@field sidecars {name: string}[] those that cannot touch the node
@@ -117,6 +118,7 @@ local releases = require "sim.base.lua.releases"
 ---@field release string such as "arc-26.09"
 ---@field release_title string such as "Arc 26.09.4"
 ---@field is_arc boolean
+---@field is_standalone boolean clustering is off in all workloads
 ---@field counts {writers: integer, readers: integer, compactors: integer}
 ---@field declared_counts? table<string, integer> likewise, if an autoscaler may shrink a workload to `counts`
 ---@field pod_count integer the sum of `counts`
@@ -178,7 +180,7 @@ end
 ---@param document table
 ---@return preflight.Model
 function native.complete_model(document)
-  local model, titles = { is_arc = false }, {}
+  local model, titles = { is_arc = false, is_standalone = true }, {}
   for key, value in pairs(document) do model[key] = value end
   model.objects = document.objects
   model.pod_count = model.counts.writers + model.counts.readers + model.counts.compactors
@@ -187,6 +189,7 @@ function native.complete_model(document)
     workload.release_title = title
     if not titles[title] then titles[title], titles[#titles + 1] = true, title end
     model.is_arc = model.is_arc or workload.release ~= "current"
+    model.is_standalone = model.is_standalone and workload.is_standalone or false
   end
   model.release, model.release_title = model.workloads[1].release, table.concat(titles, " and ")
   model.problems = problems.list(model, native.line_of)

@@ -1,8 +1,8 @@
 -- Judges the runs of an operation by what users notice.
 local format = require "sim.base.lua.format"
 local harm = require "reports.check.harm"
+local list = require "sim.base.lua.list"
 local loss = require "sim.tools.check.model.loss"
-local map = require("sim.base.lua.list").map
 local patch = require "sim.tools.check.model.patch"
 local service_limit = require "sim.result.service_limit"
 local words = require "reports.lag.words"
@@ -153,7 +153,7 @@ local function title_of(context, pod)
 end
 
 --- Returns the run of a result, and sets `title` and `subject` in each pod of its `service`.
-local function read_run(context, result, limits)
+local function read_run(context, result, operation)
   local run = { service = result.service, exceeds = {}, pods = {},
     model = context.model, workloads = context.model.workloads }
   run.result, run.stranded = loss.separate_stranded(result)
@@ -172,9 +172,15 @@ local function read_run(context, result, limits)
     -- How long the final checks wait for a stuck cluster says nothing about the manifests.
     local outage = result.service[measure]
     local own_s = outage.seconds - (outage.after_s or 0)
-    if not run.exceeds[measure] or own_s > (limits[measure] or 0) then
+    if not run.exceeds[measure] or own_s > (operation.limits[measure] or 0) then
       outage.seconds, outage.after_s = own_s, 0
     end
+  end
+  -- Standalone pods have no leader and no file manifest; only their simulation does. The scenario of an older baseline
+  -- may still fail by these measures.
+  if operation.is_standalone and not (run.exceeds.no_leader or run.exceeds.unregistered) then
+    run.service = list.copy(run.service, { no_leader = { seconds = 0 }, leaders = false,
+      unregistered = { count = 0, bytes = 0 }, unregistered_times = {} })
   end
   return run
 end
@@ -292,7 +298,7 @@ end
 --- failure is that of the workload with the worst pod.
 local function find_incomplete(run, add, limit_s)
   local outage, total_s = run.service.incomplete, {}
-  local pods = map(run.service.pods, function(pod) return pod.queried and pod end)
+  local pods = list.map(run.service.pods, function(pod) return pod.queried and pod end)
   for _, pod in ipairs(pods) do
     total_s[pod.controller] = (total_s[pod.controller] or 0) + pod.incomplete_s
   end
@@ -491,7 +497,7 @@ end
 
 --- An operation does not pass if a run has locked a pod out, or if a trial has not reached its end.
 local function qualify_pass(outcome)
-  local function count(key) return #map(outcome.milestones, function(run) return run[key] end) end
+  local function count(key) return #list.map(outcome.milestones, function(run) return run[key] end) end
   if count("locked_out_s") > 0 then
     outcome.verdict = "one_way"
   elseif outcome.operation.is_trial and count("still_open_s") < #outcome.seeds then
@@ -516,7 +522,7 @@ function judge.judge(context, operation, results)
     local seed = result.seed or context.seeds[index]
     outcome.seeds[index] = seed
     local run = result.verdict ~= "error" and result.service
-      and read_run(context, result, operation.limits)
+      and read_run(context, result, operation)
     outcome.milestones[#outcome.milestones + 1] = run and read_milestones(run, seed) or nil
     local is_exempt = run and (operation.is_trial
       or (operation.draft or {}).may_lock_out and result.metrics.locked_out_at)

@@ -28,6 +28,7 @@ local operations = {}
 ---@field reads_all_data? boolean a pod may copy or verify all files, so the operation takes longer with more data
 ---@field is_upgrade? boolean it applies the manifests of --to
 ---@field is_light? boolean it has less data and fewer new files than the load
+---@field is_standalone? boolean clustering is off throughout
 ---@field is_trial? boolean see preflight.Draft
 ---@field skipped? string why the operation does not apply to these manifests
 
@@ -286,6 +287,12 @@ local function fences_writes(context, row)
   return false
 end
 
+--- Returns true if clustering is off in all pods of the operation, or of every operation.
+local function is_standalone(context, row)
+  local target = (not row or row.is_upgrade) and context.target or context.model
+  return context.model.is_standalone and target.is_standalone
+end
+
 --- Returns the seconds that --at-most or the defaults allow, by measure.
 ---@param context preflight.Context
 ---@param row? table an element of OPERATIONS; by default all of them
@@ -296,6 +303,7 @@ function operations.base_limits(context, row)
   for kind, limit in pairs(context.limits) do
     if limits[kind] or OPTIONAL_LIMITS_S[kind] then limits[kind] = limit.amount end
   end
+  if is_standalone(context, row) then limits.no_leader = nil end
   return limits
 end
 
@@ -469,6 +477,8 @@ function operations.plan(context)
         operation.limits = limit_outages(context, row)
         operation.file_limits = limit_files(context, row)
       end
+      operation.is_standalone = is_standalone(context, row)
+      if operation.is_standalone then operation.file_limits.unregistered = nil end
       operation.reads_all_data = draft and may_read_all_data(context, row, draft)
       operation.is_light = context.is_light and not row.is_upgrade
       operation.text, operation.skipped = draft and scenario.write(context, operation, draft), why

@@ -151,7 +151,7 @@ function model.describe_workload(controller)
     pods = list.map(setup.nodes,
       function(node) return { name = node.name, id = node.id, role = node.role } end),
     pairs = controller.arguments, config = setup.lua_config, settings = settings,
-    shown_settings = shown_settings,
+    shown_settings = shown_settings, is_standalone = setup.is_standalone,
     is_on_delete = controller.is_on_delete, replacement_s = controller.replacement_s,
     partition = controller.partition or 0, volume = controller.volume,
     placement = controller.placement, pre_stop_s = controller.pre_stop_s,
