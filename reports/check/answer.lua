@@ -88,8 +88,8 @@ local function failing_parts(check)
   for _, finding in ipairs(check.findings) do
     for _, symptom in ipairs(wording.symptoms(check, finding)) do
       local is_unknown = symptom.baseline and symptom.baseline.status == "unknown"
-      local cause = finding.part == "release" and symptom.is_from_change and "change" or finding.part
-      if symptom.is_failing then fails[is_unknown and "strict" or cause] = true end
+      local part = finding.part == "release" and symptom.is_from_change and "change" or finding.part
+      if symptom.is_failing then fails[is_unknown and "strict" or part] = true end
     end
   end
   return fails
@@ -112,8 +112,8 @@ function answer.reason(check)
     return parts.release.numbers[1]
       and "The findings in the release pass because of --fail-on manifests."
   elseif (check.change or {}).worse_removed then
-    return "The new version removes worse harm than it brings, so consider accepting its findings. \z
-      This no longer happens: " .. check.change.worse_removed
+    return "The new version removes worse harm than it brings, so consider accepting its \z
+      findings. This no longer happens: " .. check.change.worse_removed
   elseif fails.manifests then
     return nil
   elseif fails.change then

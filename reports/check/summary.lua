@@ -28,8 +28,8 @@ local summary = {}
 
 --- The labels of findings that have neither a fix nor a defect, by their part.
 local LABELS = { manifests = "advice", undecided = "undecided", release = "unexplained" }
-local NO_CLUSTER = "There is no cluster, because ARC_CLUSTER_ENABLED is off. Each pod has only its \z
-  own files, so leadership and the registration of files are not judged."
+local NO_CLUSTER = "There is no cluster, because ARC_CLUSTER_ENABLED is off. Each pod has only \z
+  its own files, so leadership and the registration of files are not judged."
 local NAMES_MAX = 6
 --- A summary that is too long leaves these things to the details, in turn. It keeps every finding and fix.
 local ITEM_TEXTS, ADVICE, CONDITIONS, CAUTIONS = 1, 2, 3, 4

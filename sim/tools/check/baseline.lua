@@ -26,6 +26,7 @@ local baseline = {}
 ---@field before? preflight.Amounts
 ---@field after? preflight.Amounts
 ---@field grown_by? string
+---@field percentile? string
 
 -- The versions that wrote incomplete baselines had these operations, kinds of symptom and codes of problems.
 local OLD_OPERATIONS = list.set_of [[
@@ -203,7 +204,7 @@ local function record_comparison(context, known, comparison)
       not run. Make a new baseline from the manifests before the change."):format(symptom.id))
   else
     result = { seeds = comparison.seeds, before = comparison.before, after = comparison.after,
-      grown_by = comparison.grown_by }
+      grown_by = comparison.grown_by, percentile = comparison.percentile }
     result.before.failures = math.floor(result.before.failures + 0.5)
     if not (comparison.old_text or comparison.is_listed) then result = {} end
     symptom.is_regression = comparison.old_text and comparison.grown_by
@@ -220,6 +221,9 @@ local function would_show(context, known, outcome, id)
   if id:find(safeguards.ID_PART, 1, true) then return false end
   if not old or outcome.name == "start" and kind ~= "no_room" then return true end
   if (context.baseline or {}).conflicts then return false end
+  if outcome.operation.is_standalone and (kind == "unregistered" or kind == "no_leader") then
+    return false
+  end
   local limits, size = outcome.operation.limits, old.symptoms[id]
   for measure, limit_s in pairs(old.limits_s) do
     if measure:match("^[^.]*") == kind and (limits[measure] or math.huge) > limit_s then

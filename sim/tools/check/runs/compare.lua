@@ -26,6 +26,7 @@ local compare = {}
 ---@field variants? integer both scenarios scale this many workloads, one for each seed in turn
 ---@field seeds? integer those of the test that decided; compare.run sets this number and the following fields
 ---@field before? preflight.Amounts the number of failures in these seeds, and the mean sizes
+---@field percentile? string that of "visible" whose `seconds` have grown
 ---@field has_failed_before? boolean some run from before the change fails by the symptom
 ---@field after? preflight.Amounts
 ---@field grown_by? "failures"|"seconds"|"bytes"|"files" absent unless the symptom is clearly worse
@@ -37,7 +38,6 @@ local SEEDS_PER_LEAD = 24 -- A further round needs one more worse seed than bett
 local SUSPECT_FACTOR, CLEAR_FACTOR = 1.5, 2
 local MISSING_FILES_MIN = 10 -- Timing alone changes the missing rows by the size of this many stored files.
 local NONE = { failures = 0, seconds = 0, files = 0, bytes = 0 }
-local PERCENTILES = { "p50", "p90", "p99", "max" }
 
 --- Returns the id of a simulated symptom without its workload, since the timing often decides which pod shows it.
 ---@param id string
@@ -54,7 +54,7 @@ local function exceeds(context, symptom, measure, new, old)
   local files = symptom.kind == "incomplete" and MISSING_FILES_MIN or 0
   local margins = { seconds = (symptom.limit_s or 0) / 2, failures = 0, files = files,
     bytes = files * context.load.file_bytes }
-  return new > SUSPECT_FACTOR * old and new > old + margins[measure]
+  return new > SUSPECT_FACTOR * old and new > old + (margins[measure] or margins.seconds)
 end
 
 --- Returns true if the means of two checks differ by enough to be worth a comparison. The mean of "visible" omits rows
@@ -112,25 +112,14 @@ local function run_round(context, comparisons, count, runs)
   end)
 end
 
-local function summarize(series)
+local function summarize(series, percentile)
   local summary = {}
   for measure in pairs(NONE) do
-    local sum = 0
-    for _, amounts in ipairs(series) do sum = sum + (amounts[measure] or 0) end
+    local sum, key = 0, measure == "seconds" and percentile or measure
+    for _, amounts in ipairs(series) do sum = sum + (amounts[key] or 0) end
     summary[measure] = measure == "failures" and sum or sum / #series
   end
   return summary
-end
-
---- Rows that never arrive hide the delay of the others, so "visible" uses the highest percentile that both runs have.
-local function align_delays(symptom, old, new)
-  for index = symptom.percentile_index or 0, 1, -1 do
-    local key = PERCENTILES[index]
-    if old[key] and new[key] then
-      return list.copy(old, { seconds = old[key] }), list.copy(new, { seconds = new[key] })
-    end
-  end
-  return old, new
 end
 
 --- Returns whether the measure has clearly grown, and whether more seeds could show that.
@@ -142,7 +131,8 @@ local function test(context, symptom, measure, before, after)
   local factor = #before < ROUNDS[3] and SUSPECT_FACTOR or CLEAR_FACTOR
   -- The first round is too short to clear a symptom, unless more seeds got better than worse.
   return found.is_clear, #before == ROUNDS[1] and found.wins > 0 and lead >= 0
-    or lead * SEEDS_PER_LEAD >= #before and found.first_sum >= factor * found.second_sum
+    or lead * SEEDS_PER_LEAD >= math.max(#before, 1)
+      and found.first_sum >= factor * found.second_sum
 end
 
 --- Sets the results of a comparison. Returns true if it needs another round.
@@ -153,26 +143,31 @@ local function evaluate(context, comparison, count, runs)
     local old, new = comparison.old_text and runs[comparison.old_text][index],
       runs[comparison.new_text][index]
     comparison.has_error = comparison.has_error or old == false
+    before[index] = comparison.old_amounts or old and old[harm] or NONE
     -- An error after the change counts as the worst run, so that it cannot excuse the symptom.
-    before[index], after[index] = align_delays(symptom,
-      comparison.old_amounts or old and old[harm] or NONE,
-      not new and symptom.largest or new[harm] or NONE)
+    after[index] = not new and symptom.largest or new[harm] or NONE
   end
   comparison.seeds, comparison.before, comparison.after = count, summarize(before), summarize(after)
   comparison.has_failed_before, comparison.grown_by = comparison.before.failures > 0, nil
   -- Sizes within the limit may grow, as long as failures remain the exception.
   local is_frequent = comparison.after.failures * SEEDS_PER_LEAD > count
-  for _, measure in ipairs(list_measures(comparison.old_amounts or NONE)) do
+  -- A few rows that arrive very late or never can hide that most rows have become slower.
+  local delays = comparison.old_text and symptom.percentile
+    and { symptom.percentile, "p90", "p50", "failures" }
+  for _, measure in ipairs(delays or list_measures(comparison.old_amounts or NONE)) do
     -- Variant 0 has all seeds. One workload that always fails must not hide that another one has begun to.
     for variant = 0, comparison.variants or 0 do
       local function own(run, index)
-        return (variant == 0 or index % comparison.variants == variant - 1) and run
+        local is_measured = before[index][measure] and after[index][measure]
+        return is_measured and (variant == 0 or index % comparison.variants == variant - 1) and run
       end
       local old, new = list.map(before, own), list.map(after, own)
       local is_clear, is_possible = test(context, symptom, measure, old, new)
       if is_clear and is_frequent and not comparison.grown_by then
-        comparison.grown_by, comparison.seeds = measure, #new
-        comparison.before, comparison.after = summarize(old), summarize(new)
+        comparison.grown_by, comparison.seeds = NONE[measure] and measure or "seconds", #new
+        comparison.percentile = not NONE[measure] and measure or nil
+        comparison.before = summarize(old, comparison.percentile)
+        comparison.after = summarize(new, comparison.percentile)
       end
       is_open = is_open or is_possible
     end

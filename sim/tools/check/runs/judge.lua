@@ -1,8 +1,8 @@
 -- Judges the runs of an operation by what users notice.
 local format = require "sim.base.lua.format"
 local harm = require "reports.check.harm"
-local list = require "sim.base.lua.list"
 local loss = require "sim.tools.check.model.loss"
+local map = require("sim.base.lua.list").map
 local patch = require "sim.tools.check.model.patch"
 local service_limit = require "sim.result.service_limit"
 local words = require "reports.lag.words"
@@ -42,7 +42,7 @@ local judge = {}
 ---@field is_after_start? boolean the rows are "lost" because their writer still used its first log file
 ---@field is_gated? boolean the query gate causes most of a "no_reader" outage
 ---@field limit_s? number the limit on `seconds`
----@field percentile_index? integer of "visible": its percentile among p50, p90, p99 and max
+---@field percentile? string of "visible", such as "p99"
 ---@field failed_seeds integer[] the seeds in which it fails the check, or in which it occurs if it is no failure
 ---@field small_failed_seeds? integer[] likewise among the runs with less data, if the operation had any
 ---@field seed? integer the worst run; absent if the manifests alone show the symptom
@@ -179,8 +179,8 @@ local function read_run(context, result, operation)
   -- Standalone pods have no leader and no file manifest; only their simulation does. The scenario of an older baseline
   -- may still fail by these measures.
   if operation.is_standalone and not (run.exceeds.no_leader or run.exceeds.unregistered) then
-    run.service = list.copy(run.service, { no_leader = { seconds = 0 }, leaders = false,
-      unregistered = { count = 0, bytes = 0 }, unregistered_times = {} })
+    run.service.no_leader, run.service.leaders = { seconds = 0 }, false
+    run.service.unregistered, run.service.unregistered_times = { count = 0, bytes = 0 }, {}
   end
   return run
 end
@@ -298,7 +298,7 @@ end
 --- failure is that of the workload with the worst pod.
 local function find_incomplete(run, add, limit_s)
   local outage, total_s = run.service.incomplete, {}
-  local pods = list.map(run.service.pods, function(pod) return pod.queried and pod end)
+  local pods = map(run.service.pods, function(pod) return pod.queried and pod end)
   for _, pod in ipairs(pods) do
     total_s[pod.controller] = (total_s[pod.controller] or 0) + pod.incomplete_s
   end
@@ -363,7 +363,7 @@ local function find_invisible(run, add, limits)
     local key, share = table.unpack(PERCENTILES[index])
     local seconds, limit_s = run.result.visible_seconds[key], limits["visible." .. key]
     if run.exceeds["visible." .. key] then
-      return add("visible", true, { seconds = seconds, limit_s = limit_s, percentile_index = index },
+      return add("visible", true, { seconds = seconds, limit_s = limit_s, percentile = key },
         ("%s acknowledged writes %s (visible.%s)"):format(share, seconds
           and ("take %s or more to become visible"):format(format.rough_seconds(seconds))
           or "never become visible on a pod that clients query", key))
@@ -497,7 +497,7 @@ end
 
 --- An operation does not pass if a run has locked a pod out, or if a trial has not reached its end.
 local function qualify_pass(outcome)
-  local function count(key) return #list.map(outcome.milestones, function(run) return run[key] end) end
+  local function count(key) return #map(outcome.milestones, function(run) return run[key] end) end
   if count("locked_out_s") > 0 then
     outcome.verdict = "one_way"
   elseif outcome.operation.is_trial and count("still_open_s") < #outcome.seeds then
