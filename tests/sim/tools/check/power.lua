@@ -53,7 +53,7 @@ local function is_caught(old_text, new_text, seeds, draft)
     { name = "one", symptoms = { new }, operation = { name = "one", text = new_text, limits = {} } }
   outcome.operation.draft, known.workloads, context.model.workloads = draft, {}, {}
   baseline.accept(context, known, { outcome })
-  return new and not new.is_accepted
+  return new and not new.is_accepted, new and new.baseline
 end
 
 local lines = list.map(ROWS, function(row)
@@ -74,6 +74,9 @@ end)
 -- Scaling one workload always failed, and now the other mostly does. The total has not doubled.
 local seeds, draft = {}, { scaled = { "reader", "writer" } }
 for seed = 1, 60 do seeds[seed] = seed end
-assert(is_caught("old even 0", "new even 70", seeds, draft))
+local is_failing, evidence = is_caught("old even 0", "new even 70", seeds, draft)
+assert(is_failing and evidence.status == "grown")
+-- The evidence is that of the workload whose test decided.
+assert(evidence.before.failures == 0 and evidence.after.failures > evidence.seeds / 3)
 assert(not is_caught("old even 0", "new even 0", seeds, draft))
 return table.concat(lines)
