@@ -134,7 +134,7 @@ local function render_change(check)
       for _, row in ipairs(list.extend(list.extend({}, short.head), short.notes)) do
         list.extend(texts, row[1] == label and row[2] or {})
       end
-      add_rows(blocks, { { label, { texts[1] and table.concat(texts, "; ") } } })
+      add_rows(blocks, { { label, { texts[1] and (table.concat(texts, "; "):gsub("%.;", ";")) } } })
     end
   end
   add_labelled("changed", "accepted")
@@ -147,7 +147,7 @@ local function render_change(check)
   local items = check.is_strict and answer.open_items(check) or {}
   local texts = list.map(items, function(item) return item.name .. ": " .. answer.item_text(item) end)
   add_rows(blocks, list.extend({ { "not judged", (list.head(texts, FAILURES_MAX)) } }, wording.errors(check)))
-  add_labelled("version", "warning")
+  add_labelled("version")
   local accept = answer.accept_all(check, items)
   accept[1] = check.is_action and "to accept this, add a line to the description" or accept[1]
   return table.concat(add_rows(blocks, { accept }), "\n\n")

@@ -37,8 +37,9 @@ def write(path: str, text: str) -> None:
 def make_repository(program: str) -> None:
     example = subprocess.run([program, "check", "--example"], check=True, capture_output=True, text=True).stdout
     example = example.replace('"5000"', "{{ .Values.age | quote }}").replace("arc-reader", "{{ .Values.reader }}")
+    example = example.replace("Seconds: 45", "Seconds: {{ .Values.grace }}")
     write("chart/Chart.yaml", "apiVersion: v2\nname: arc\nversion: 1.0.0\n")
-    write("chart/values.yaml", "age: 1000\nreader: arc-reader\nteam: storage\n")
+    write("chart/values.yaml", "age: 5000\ngrace: 45\nreader: arc-reader\nteam: storage\n")
     write("chart/templates/arc.yaml", example.replace("    metadata:\n", "    metadata:\n      annotations: {team: {{ .Values.team }} }\n"))
     write("prod.yaml", "")
     write("scenarios/load.lua", SCENARIO % ("load", ""))
@@ -96,20 +97,20 @@ def check_harmless(sources: str) -> None:
     code, lines = run_job(sources, {"scenarios/more.lua": SCENARIO % ("more", "")})
     assert code == 0 and query("new", "SELECT DISTINCT scenario FROM run") == [("more",)], lines
 
-    code, lines = run_job(sources, {"prod.yaml": "age: 1010\n"})
+    code, lines = run_job(sources, {"prod.yaml": "grace: 50\n"})
     assert code == 0 and len(lines) <= 8 and has(lines, r"Scenarios: \*\*PASS"), lines
 
 
 def check_harm(sources: str) -> None:
-    slower = {"prod.yaml": "age: 2500\n", "scenarios/named.lua": ""}
+    slower = {"prod.yaml": "age: 8000\n", "scenarios/named.lua": ""}
     code, lines = run_job(sources, slower)
     assert code == 1 and lines[0] == "### replisim: FAIL" and len(lines) <= 20, lines
     assert lines[1].startswith("replisim check: PASS") and has(lines, "Changed:.*BUFFER_AGE"), lines
-    assert has(lines, r"^- `load`: visible p50 from \d+ ms to 1\.\d+ s.* Reproduce: `replisim run scenarios/load.lua "), lines
-    accepting = next(line for line in lines if line.startswith("replisim-accept: load/visible.p50,"))
-    assert run_job(sources, slower, "replisim-accept: load/visible.p50")[0] == 1
+    assert has(lines, r"^- `load`: visible p90 from [\d.]+ s to [\d.]+ s.* Reproduce: `replisim run scenarios/load.lua "), lines
+    accepting = next(line for line in lines if line.startswith("replisim-accept: load/visible.p90,"))
+    assert run_job(sources, slower, "replisim-accept: load/visible.p90")[0] == 1
     code, lines = run_job(sources, slower, accepting)
-    assert code == 0 and has(lines, "accepted: `load/visible.p50") and "matches nothing" not in comments[0]["body"], lines
+    assert code == 0 and has(lines, "accepted: `load/visible.p90") and "matches nothing" not in comments[0]["body"], lines
 
     code, lines = run_job(sources, {"prod.yaml": "reader: arc-query-node\n"})
     assert code == 1 and has(lines, "^- `named`: it runs only on the old manifests"), lines
@@ -134,17 +135,28 @@ def check_cache(sources: str) -> None:
         database.execute("UPDATE run SET wall_seconds = 777")
     database.close()
     cache[key] = pathlib.Path("cached.db").read_bytes()
-    assert run_job(sources, {"prod.yaml": "age: 2500\n"})[0] == 1
+    assert run_job(sources, {"prod.yaml": "age: 8000\n"})[0] == 1
     assert list(cache) == [key] and query("old", "SELECT DISTINCT wall_seconds FROM run") == [(777,)]
 
     # A cache with another sweep would hide the harm.
     cache[key] = pathlib.Path("replisim-check/new.db").read_bytes()
-    assert run_job(sources, {"prod.yaml": "age: 2500\n"})[0] == 1
+    assert run_job(sources, {"prod.yaml": "age: 8000\n"})[0] == 1
 
     closing = "SELECT DISTINCT json_extract(result, '$.closing') FROM document"
     assert query("new", closing) == [("short",)]
     assert run_job(sources, {"scenarios/more.lua": SCENARIO % ("more", "")}, event="schedule")[0] == 0
     assert query("new", closing) == [("full",)]
+
+
+def check_manual(sources: str) -> None:
+    """Runs the manual's commands for other CI systems."""
+    manual = pathlib.Path(f"{sources}/docs/running.md").read_text(encoding="utf-8")
+    commands = re.findall(r"```text\n(replisim check new.yaml .*?)```", manual, flags=re.S)[0].replace("--data 100GiB", LOAD)
+    env = os.environ | {"PATH": os.environ["RUNNER_TEMP"] + "/replisim-program/bin:" + os.environ["PATH"]}
+    for values, code in (("team: other", 0), ("age: 8000", 1)):
+        run_job(sources, {"prod.yaml": values, "scenarios/named.lua": ""})
+        shutil.copy("rendered.yaml", "new.yaml")
+        assert subprocess.run(["sh", "-ec", commands], env=env, check=False).returncode == code, values
 
 
 def main() -> None:
@@ -155,7 +167,7 @@ def main() -> None:
     os.mkdir("repository")
     os.chdir("repository")
     make_repository(program)
-    for check in (check_harmless, check_harm, check_broken_steps, check_cache):
+    for check in (check_harmless, check_harm, check_broken_steps, check_cache, check_manual):
         check(sources)
 
 

@@ -64,7 +64,11 @@ sweep_baseline()
 list_edits()
 {
     local status path
-    git diff -z --relative --no-renames --name-status 'HEAD^1' HEAD -- "$folder" >"$work/diff" || edited=("$folder")
+    if ! git diff -z --relative --no-renames --name-status 'HEAD^1' HEAD -- "$folder" >"$work/diff" 2>/dev/null; then
+        echo "their edits are unknown without fetch-depth: 2" >"$work/edits"
+        edited=("$folder")
+        return
+    fi
     while IFS= read -r -d '' status && IFS= read -r -d '' path; do
         # shellcheck disable=SC2016 # Markdown
         printf '%s `%s`\n' "$([ "$status" = D ] && echo removed || echo edited)" "${path//[^A-Za-z0-9\/._ -]/?}"
