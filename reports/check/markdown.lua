@@ -117,7 +117,8 @@ local function render_summary(check, short)
 end
 
 local function render_failure(check, entry)
-  local texts = list.extend({ entry.harm }, (list.head(wording.extent(check, entry.finding)[2][2], 2)))
+  local _, evidence = table.unpack(wording.extent(check, entry.finding))
+  local texts = list.extend({ entry.harm }, (list.head(evidence[2], 2)))
   local command = entry.finding.reproduce
   return ("- %s **%s:** %s%s"):format(prose(table.concat(texts, " ")),
     entry.label:gsub("^.", string.upper), prose(entry.remedy),
@@ -140,13 +141,14 @@ local function render_change(check)
   add_labelled("changed", "accepted")
   if not has_failed then return table.concat(blocks, "\n\n") end
   local reason = answer.reason(check)
-  local failures = list.head(list.map(short.entries,
-    function(entry) return entry.finding.is_failing and render_failure(check, entry) end), FAILURES_MAX)
+  local failures = list.map(short.entries,
+    function(entry) return entry.finding.is_failing and render_failure(check, entry) end)
   blocks[#blocks + 1] = reason and prose(reason)
-  blocks[#blocks + 1] = failures[1] and table.concat(failures, "\n")
+  blocks[#blocks + 1] = failures[1] and table.concat(list.head(failures, FAILURES_MAX), "\n")
   local items = check.is_strict and answer.open_items(check) or {}
-  local texts = list.map(items, function(item) return item.name .. ": " .. answer.item_text(item) end)
-  add_rows(blocks, list.extend({ { "not judged", (list.head(texts, FAILURES_MAX)) } }, wording.errors(check)))
+  local texts = list.map(list.head(items, FAILURES_MAX),
+    function(item) return item.name .. ": " .. answer.item_text(item) end)
+  add_rows(blocks, list.extend({ { "not judged", texts } }, wording.errors(check)))
   add_labelled("version")
   local accept = answer.accept_all(check, items)
   accept[1] = check.is_action and "to accept this, add a line to the description" or accept[1]
