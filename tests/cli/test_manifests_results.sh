@@ -58,6 +58,17 @@ says 'newly failing: s' 'arc-writer no_shared_secret: not set -> a mistake'
 run report writers.db --against secretless.db --gate all
 expect 0 '' 'one mistake fewer'
 
+title='a scenario that runs on only one side'
+cp arc.db unrun.db
+sqlite3 unrun.db "UPDATE run SET end = 'error'"
+for gate in all lost=0; do
+    run report arc.db --against unrun.db --gate $gate
+    expect 1 '' "$title"
+    says 'not compared: s' 'it runs only on the new manifests' 'accept s/not-compared'
+    run report arc.db --against unrun.db --gate $gate --accept s/not-compared
+    expect 0 '' "$title"
+done
+
 title='--resume and merge'
 sweep equal --db arc.db --resume
 expect 0 '' 'resuming after an annotation'
