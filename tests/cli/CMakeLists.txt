@@ -18,7 +18,7 @@ set_tests_properties(cli.check_clients cli.check_delivery cli.check_fields cli.c
     PROPERTIES LABELS slow)
 # These tests start real nodes or fuzzers, and mostly wait for real time to pass.
 set_tests_properties(cli.arc_mock cli.calibrate cli.conform cli.conform_listen cli.conform_tls cli.fuzz cli.fuzz_listen
-    cli.conform_optional cli.fuzz_client cli.fuzz_protocol
+    cli.conform_optional cli.fuzz_client cli.fuzz_findings cli.fuzz_protocol
     cli.node cli.node_drill cli.node_force cli.node_operations cli.node_stale cli.node_trace cli.node_unwritable
     cli.stored_forgotten cli.stored_fuzz cli.stored_killed cli.stored_nodes cli.stuck cli.traces
     PROPERTIES LABELS heavy)

@@ -1,6 +1,7 @@
 #include "sim/tools/search/fuzz.h"
 
 #include <errno.h>
+#include <glob.h>
 #include <limits.h>
 #include <poll.h>
 #include <signal.h>
@@ -76,12 +77,31 @@ static void parse_stack_line(struct fuzz_run *run, const char *line)
     }
 }
 
+/* Keeps the beginning and the end of a long exchange. */
+static void add_exchange_line(struct fuzz_report *report, const char *text)
+{
+    const size_t cut = FUZZ_EXCHANGE_LINES / 3, size = sizeof report->exchange[0];
+    if (report->exchange_count == FUZZ_EXCHANGE_LINES) {
+        report->exchange_count -= 1;
+        memmove(report->exchange[cut], report->exchange[cut + 1],
+                (report->exchange_count - cut) * size);
+        (void)snprintf(report->exchange[cut], size, "(steps skipped)");
+    }
+    (void)snprintf(report->exchange[report->exchange_count++], size, "%.383s", text);
+}
+
 static void parse_libfuzzer_line(struct fuzz_run *run, const char *line)
 {
     static const char *const causes[] = {
         "assertion failed:", "runtime error:", "ERROR: AddressSanitizer:", "ERROR: LeakSanitizer:",
         "ERROR: libFuzzer:"};
     static const char written[] = "Test unit written to ";
+    if (strncmp(line, "exchange: ", strlen("exchange: ")) == 0) {
+        add_exchange_line(&run->report, line + strlen("exchange: "));
+        return;
+    }
+    (void)sscanf(line, "expected: %255[^\n]", run->report.expected);
+    (void)sscanf(line, "observed: %255[^\n]", run->report.observed);
     if (line[0] == '#' && line[1] >= '0' && line[1] <= '9' && strstr(line, "cov: ") != NULL) {
         parse_number_after_label(line, "#", &run->executions);
         parse_number_after_label(line, "cov: ", &run->edges);
@@ -320,10 +340,36 @@ enum fuzz_result fuzz_prepare(struct fuzz_run *run, const char *installed, const
     return FUZZ_NOT_INSTALLED;
 }
 
+/* Returns the sanitizer option that selects an installed symbolizer, or "". Debian's sanitizers try only the path of
+ * their own version. */
+static const char *symbolizer_option(struct fuzz_run *run)
+{
+    const char *path = getenv("PATH"), *option = "";
+    const char *at = FORMAT(run, "%s:/usr/bin", path != NULL ? path : "");
+    for (; *at != '\0' && *option == '\0'; at += strspn(at, ":")) {
+        const int length = (int)strcspn(at, ":");
+        glob_t found = {0};
+        if (glob(FORMAT(run, "%.*s/llvm-symbolizer*", length, at), 0, NULL, &found) == 0 ||
+            glob(FORMAT(run, "%.*s/addr2line", length, at), 0, NULL, &found) == 0) {
+            option = FORMAT(run, "external_symbolizer_path=\"%s\"", found.gl_pathv[0]);
+        }
+        globfree(&found);
+        at += length;
+    }
+    return option;
+}
+
+/* Adds options to the user's UBSAN_OPTIONS. AddressSanitizer reads that variable too. */
+static const char *sanitizer_variable(struct fuzz_run *run, const char *options)
+{
+    const char *own = getenv("UBSAN_OPTIONS");
+    return FORMAT(run, "UBSAN_OPTIONS=%s:print_stacktrace=1:%s", own != NULL ? own : "", options);
+}
+
 /* Runs the target once more, and returns whether it fails. `trial` gets what it prints. */
 static bool fails_with(const char *const *arguments, const char *variable, struct fuzz_run *trial)
 {
-    const char *const environment[] = {variable, "UBSAN_OPTIONS=print_stacktrace=1", NULL};
+    const char *const environment[] = {variable, NULL};
     struct child_process child = {.spec = {.arguments = arguments, .environment = environment},
                                   .on_line = parse_libfuzzer_line};
     *trial = (struct fuzz_run){0};
@@ -332,27 +378,52 @@ static bool fails_with(const char *const *arguments, const char *variable, struc
     return has_run && trial->cause[0] != '\0';
 }
 
-/* Replaces the failing input by ever shorter ones, and describes the failure of the last. libFuzzer's own loop over
- * these steps would pass our paths to a shell without quotes. */
+/* Compares two error lines without the process ID, and up to the first value or address. */
+static bool is_same_cause(const char *first, const char *second)
+{
+    first += strspn(first, "=0123456789");
+    second += strspn(second, "=0123456789");
+    size_t length = 0;
+    while (first[length] != '\0' &&
+           (first[length] != ' ' || strchr("(-0123456789", first[length + 1]) == NULL)) {
+        length++;
+    }
+    return strncmp(first, second, length) == 0;
+}
+
+/* Replaces the failing input by ever shorter ones that, run alone, fail with the same cause and stack. libFuzzer's own
+ * loop over these steps would pass our paths to a shell without quotes. */
 static void minimise(struct fuzz_run *run)
 {
-    struct fuzz_run trial;
+    struct fuzz_run original, shorter, trial;
+    const char *candidate = FORMAT(run, "%s.tmp", run->written);
     const char *const step[] = {
         run->binary,         "-minimize_crash_internal_step=1",
         "-max_total_time=1", "-timeout=5",
-        "-runs=20000",       FORMAT(run, "-exact_artifact_path=%s", run->written),
+        "-runs=20000",       FORMAT(run, "-exact_artifact_path=%s", candidate),
         run->written,        NULL};
+    const char *const check[] = {run->binary, "-timeout=5", candidate, NULL};
     const char *const replay[] = {run->binary, "-timeout=5", run->written, NULL};
+    /* Offsets in the binary identify a stack, and are much faster to print than names. */
+    const char *offsets = sanitizer_variable(run, "symbolize=0:stack_trace_format='    #%n %o'");
+    const char *names =
+        sanitizer_variable(run, FORMAT(run, "malloc_context_size=8:%s", symbolizer_option(run)));
     const time_t until_s = time(NULL) + MINIMISE_S;
-    while (time(NULL) < until_s && fails_with(step, "ASAN_OPTIONS=symbolize=0", &trial)) {
-        memcpy(run->input, trial.input, sizeof run->input);
-    }
     run->passes_alone =
-        !fails_with(replay, "ASAN_OPTIONS=allow_addr2line=1:malloc_context_size=8", &trial);
-    if (!run->passes_alone) {
+        !fails_with(replay, offsets, &original) || !is_same_cause(run->cause, original.cause);
+    while (!run->passes_alone && time(NULL) < until_s && fails_with(step, offsets, &shorter)) {
+        if (fails_with(check, offsets, &trial) && is_same_cause(run->cause, trial.cause) &&
+            memcmp(original.stack, trial.stack, sizeof trial.stack) == 0 &&
+            rename(candidate, run->written) == 0) {
+            memcpy(run->input, shorter.input, sizeof run->input);
+        }
+    }
+    (void)unlink(candidate);
+    if (!run->passes_alone && fails_with(replay, names, &trial)) {
         memcpy(run->cause, trial.cause, sizeof run->cause);
         memcpy(run->stack, trial.stack, sizeof run->stack);
         run->stack_count = trial.stack_count;
+        run->report = trial.report;
     }
 }
 
@@ -366,21 +437,23 @@ enum fuzz_result fuzz_run(struct fuzz_run *run)
     const char *dictionary = FORMAT(run, "%s/tests/fuzz/%s.dict", run->data, run->target);
     const char *seeds = FORMAT(run, "%s/tests/fuzz/corpus/%s", run->data, run->target);
     /* An input that needs more time or memory than this is a finding. */
-    const char *arguments[12] = {run->binary,
+    const char *arguments[13] = {run->binary,
                                  seconds,
                                  prefix,
                                  "-print_final_stats=1",
+                                 "-print_funcs=0",
                                  "-timeout=25",
                                  "-malloc_limit_mb=1024",
                                  "-rss_limit_mb=2048"};
-    size_t count = 7;
+    size_t count = 8;
     arguments[count++] = FORMAT(run, "-seed=%u", (unsigned)run->seed);
     if (access(dictionary, R_OK) == 0) {
         arguments[count++] = FORMAT(run, "-dict=%s", dictionary);
     }
     arguments[count++] = run->corpus;
     arguments[count] = path_is_folder(seeds) ? seeds : NULL;
-    struct child_process child = {.spec = {.arguments = arguments},
+    const char *const environment[] = {sanitizer_variable(run, symbolizer_option(run)), NULL};
+    struct child_process child = {.spec = {.arguments = arguments, .environment = environment},
                                   .on_line = parse_libfuzzer_line};
     if (!run_child_to_exit(run, &child)) {
         return FUZZ_NOT_RUN;
@@ -401,7 +474,11 @@ json_t *fuzz_finding_json(const struct fuzz_run *run)
     if (run->cause[0] == '\0') {
         return NULL;
     }
-    json_t *stack = json_array();
+    const struct fuzz_report *report = &run->report;
+    json_t *stack = json_array(), *exchange = json_array();
+    for (size_t i = 0; i < report->exchange_count; i++) {
+        json_array_append_new(exchange, sim_json_text(report->exchange[i]));
+    }
     for (size_t i = 0; i < run->stack_count; i++) {
         json_array_append_new(stack, sim_json_text(run->stack[i]));
     }
@@ -410,11 +487,14 @@ json_t *fuzz_finding_json(const struct fuzz_run *run)
     sim_builder_text(&line, " ");
     sim_shell_quote(&line, rp_view_text(run->written));
     const bool is_written = run->written[0] != '\0';
-    json_t *finding = json_pack("{sb so so so so so}", "passes_alone", run->passes_alone, "cause",
-                                sim_json_text(run->cause), "stack", stack, "input_base64",
-                                sim_json_text(run->input[0] != '\0' ? run->input : NULL), "file",
-                                sim_json_text(is_written ? run->written : NULL), "replay",
-                                sim_json_text(is_written ? line.bytes : NULL));
+    json_t *finding =
+        json_pack("{sb so so so so so so so so}", "passes_alone", run->passes_alone, "cause",
+                  sim_json_text(run->cause), "stack", stack, "input_base64",
+                  sim_json_text(run->input[0] != '\0' ? run->input : NULL), "file",
+                  sim_json_text(is_written ? run->written : NULL), "replay",
+                  sim_json_text(is_written ? line.bytes : NULL), "exchange", exchange, "expected",
+                  sim_json_text(report->expected[0] != '\0' ? report->expected : NULL), "observed",
+                  sim_json_text(report->observed[0] != '\0' ? report->observed : NULL));
     sim_builder_clear(&line);
     return finding;
 }

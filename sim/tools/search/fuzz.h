@@ -5,14 +5,22 @@
 #include "sim/base/builder.h"
 #include "sim/base/process/path.h"
 
-#define FUZZ_TAIL_LINES  12
-#define FUZZ_STACK_LINES 20
+#define FUZZ_TAIL_LINES     12
+#define FUZZ_STACK_LINES    20
+#define FUZZ_EXCHANGE_LINES 30
 
 struct fuzz_target {
     const char *name, *about;
 };
 /* The list ends with a NULL name. */
 extern const struct fuzz_target fuzz_targets[];
+
+/* What a target prints about a failure (tests/fuzz/exchange.h). */
+struct fuzz_report {
+    char expected[256], observed[256];
+    char exchange[FUZZ_EXCHANGE_LINES][384];
+    size_t exchange_count;
+};
 
 struct fuzz_run {
     /* The caller sets these members. */
@@ -37,8 +45,9 @@ struct fuzz_run {
     char input[512];   /* that input in Base64, if it is short */
     char stack[FUZZ_STACK_LINES][256];
     size_t stack_count;
+    struct fuzz_report report;
     bool has_finished; /* libFuzzer printed its final statistics */
-    bool passes_alone; /* a replay of the failing input passed */
+    bool passes_alone; /* a replay of the failing input passed, or failed differently */
 
     /* After a failure, `error` has a message, and the ring `tail` has the last lines of the failed process. */
     struct sim_builder error;
@@ -61,8 +70,8 @@ enum fuzz_result fuzz_prepare(struct fuzz_run *run, const char *installed, const
                               const char *source, const char *corpus);
 /* Searches, and minimises a failing input. */
 enum fuzz_result fuzz_run(struct fuzz_run *run);
-/* Returns `{cause, stack, input_base64, file, replay, passes_alone}`, which the caller releases, or NULL if nothing
- * was found. */
+/* Returns `{cause, stack, input_base64, file, replay, passes_alone, exchange, expected, observed}`, which the caller
+ * releases, or NULL if nothing was found. Only a broken rule has the last two. */
 struct json_t *fuzz_finding_json(const struct fuzz_run *run);
 
 #endif
