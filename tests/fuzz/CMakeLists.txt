@@ -64,3 +64,9 @@ foreach(target ${fuzz_targets})
     add_dependencies(fuzz_targets fuzz_${target})
     set_tests_properties(fuzz.${target} PROPERTIES LABELS fuzz)
 endforeach()
+
+# A replay of one file prints the exchange, which shows that these seeds transfer more than 2^32 bytes.
+add_test(NAME fuzz.large_client COMMAND fuzz_fetch_client ${CMAKE_CURRENT_SOURCE_DIR}/corpus/fetch_client/seed_large_body_4)
+add_test(NAME fuzz.large_server COMMAND fuzz_fetch_server ${CMAKE_CURRENT_SOURCE_DIR}/corpus/fetch_server/seed_large_8GiB)
+set_tests_properties(fuzz.large_client fuzz.large_server PROPERTIES LABELS fuzz
+    PASS_REGULAR_EXPRESSION "finishes with (ok|served) .no error., and reports 858993[0-9][0-9][0-9][0-9] ")

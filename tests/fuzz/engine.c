@@ -1,6 +1,7 @@
 /* Default settings of libFuzzer and the sanitizers for every target. Command-line flags and
  * ASAN_OPTIONS override them. */
 #include <sanitizer/asan_interface.h>
+#include <sys/stat.h>
 
 #include "tests/fuzz/input.h"
 
@@ -9,6 +10,8 @@
 #define ROUND_COUNT      1024u
 #define WHOLE_COUNT      32u
 #define SIMPLIFIED_COUNT 832u
+
+bool fuzz_is_replay;
 
 int LLVMFuzzerInitialize(int *argc, char ***argv);
 size_t LLVMFuzzerCustomMutator(uint8_t *data, size_t size, size_t size_max, unsigned seed);
@@ -30,6 +33,8 @@ int LLVMFuzzerInitialize(int *argc, char ***argv)
     static char length_flag[] = "-len_control=100";
     static char schedule_flag[] = "-entropic=" FUZZ_ENTROPIC;
     static char **arguments;
+    struct stat status;
+    fuzz_is_replay = *argc > 1 && stat((*argv)[*argc - 1], &status) == 0 && S_ISREG(status.st_mode);
     arguments = calloc((size_t)*argc + 3, sizeof *arguments);
     RP_ASSERT(arguments != NULL);
     arguments[0] = (*argv)[0];
@@ -63,6 +68,7 @@ size_t LLVMFuzzerCustomMutator(uint8_t *data, size_t size, size_t size_max, unsi
 {
     static unsigned mutant_count;
     (void)seed;
+    fuzz_is_replay = false; /* Minimising also names a file, but runs mutants of it. */
     unsigned place = mutant_count++ % ROUND_COUNT;
     if (place < WHOLE_COUNT) {
         return LLVMFuzzerMutate(data, size, size_max);

@@ -7,7 +7,8 @@
 #include "protocol/wire/frame.h"
 #include "protocol/wire/hasher.h"
 #include "protocol/wire/message.h"
-#include "tests/fuzz/input.h"
+#include "tests/fuzz/computed_chunk.h"
+#include "tests/fuzz/exchange.h"
 #include "tests/fuzz/mac_rules.h"
 #include "tests/lib/hash_view.h"
 
@@ -18,19 +19,29 @@
 #define BODY_MAX      ((size_t)300)
 #define OUT_BYTES_MAX ((size_t)1 << 22)
 
+/* A large file is a small one with filler at the end of the prefix and in the body. The filler is only counted, because
+ * hashing 4 GiB takes seconds. */
+struct counting_hash {
+    struct rp_hash hash; /* must be the first member */
+    struct rp_hash *real;
+    uint64_t computed_bytes;
+};
+
 struct session {
     struct fuzz_memory *memory;
     struct fuzz_input *input;
     const struct rp_traits *traits;
     struct rp_auth *auth;
     struct rp_hasher *hasher;
-    struct rp_hash *hash;
+    struct counting_hash hash;
     struct rp_fetch_client *client;
     struct rp_fetch_request request;
     char sha256[RP_SHA256_HEX];
     uint8_t content[BODY_MAX]; /* what the right file holds */
     struct rp_buffer script;   /* what the server sends */
     size_t script_at;
+    int64_t prefix_filler_bytes, body_filler_bytes;
+    uint64_t filler_unsent_bytes, filler_sunk_bytes; /* of the body */
     size_t body_end;   /* the position in `script` after the file's last byte */
     bool is_ack_wrong; /* it is a refusal, or announces something that was not requested */
     bool is_disturbed; /* by an invalid request or answer, an error, a cancellation or a timeout */
@@ -44,6 +55,57 @@ struct session {
     size_t finish_count;
     struct rp_fetch_action finish;
 };
+
+static void print_members(const struct session *session, const char *condition)
+{
+    FUZZ_PRINT_MEMBER(is_disturbed);
+    FUZZ_PRINT_MEMBER(is_ack_wrong);
+    FUZZ_PRINT_MEMBER(is_up);
+    FUZZ_PRINT_MEMBER(is_paused);
+    FUZZ_PRINT_MEMBER(is_ended);
+    FUZZ_PRINT_MEMBER(is_offered);
+    FUZZ_PRINT_MEMBER(is_append);
+    FUZZ_PRINT_MEMBER(has_connected);
+    FUZZ_PRINT_MEMBER(has_closed);
+    FUZZ_PRINT_MEMBER(has_ack);
+    FUZZ_PRINT_MEMBER(finish_count);
+}
+
+/* ---- Large files ----------------------------------------------------------------------------- */
+
+static void begin_hash(struct rp_hash *hash)
+{
+    struct counting_hash *counting = (struct counting_hash *)hash;
+    counting->computed_bytes = 0;
+    rp_hash_begin(counting->real);
+}
+
+static void update_hash(struct rp_hash *hash, struct rp_chunk chunk)
+{
+    struct counting_hash *counting = (struct counting_hash *)hash;
+    if (is_computed(chunk)) {
+        counting->computed_bytes += chunk.length_bytes;
+    } else {
+        rp_hash_update(counting->real, chunk);
+    }
+}
+
+static void finish_hash(struct rp_hash *hash, char hex_out[RP_SHA256_HEX])
+{
+    rp_hash_finish(((struct counting_hash *)hash)->real, hex_out);
+}
+
+/* An input that begins with "GiB" selects the two sizes of filler with its next two bytes. */
+static void take_filler(struct session *session)
+{
+    static const int64_t SIZES[] = {0, 2 * GIB, 4 * GIB - 8, 4 * GIB, 8 * GIB, (GIB << 23) + 1};
+    struct fuzz_input *input = session->input;
+    if (fuzz_left(input) >= 3 && memcmp(input->at, "GiB", 3) == 0) {
+        input->at += 3;
+        session->prefix_filler_bytes = SIZES[fuzz_below(input, sizeof SIZES / sizeof SIZES[0])];
+        session->body_filler_bytes = SIZES[fuzz_below(input, sizeof SIZES / sizeof SIZES[0])];
+    }
+}
 
 /* ---- The request ----------------------------------------------------------------------------- */
 
@@ -65,12 +127,12 @@ static void make_request(struct session *session)
     struct rp_fetch_request *request = &session->request;
     size_t size_bytes = fuzz_byte(input) % BODY_MAX;
     for (size_t i = 0; i < BODY_MAX; i++) {
-        session->content[i] = (uint8_t)(i * 31 % 251);
+        session->content[i] = content_at(i);
     }
     hash_of(rp_view_make(session->content, size_bytes), session->sha256);
     request->traits = session->traits;
     request->auth = session->auth;
-    request->hash = session->hash;
+    request->hash = &session->hash.hash;
     request->node_id = rp_view_text("reader");
     request->cluster = rp_view_text("cluster");
     request->path = rp_view_text("cpu/a.parquet");
@@ -95,6 +157,17 @@ static void make_request(struct session *session)
     if ((flags & 16) != 0) {
         request->byte_offset = fuzz_integer(input);
     }
+    if ((flags & (2 | 16)) != 0) {
+        session->prefix_filler_bytes = session->body_filler_bytes = 0;
+    }
+    request->size_bytes += session->prefix_filler_bytes + session->body_filler_bytes;
+    request->byte_offset += session->prefix_filler_bytes;
+    request->is_prefix_hashed |= session->prefix_filler_bytes > 0;
+    session->filler_unsent_bytes = (uint64_t)session->body_filler_bytes;
+    FUZZ_NARRATE("the client (%s) wants a file of %" PRId64 " bytes from offset %" PRId64
+                 ", with the hash %s",
+                 fuzz_release_name(session->traits), request->size_bytes, request->byte_offset,
+                 FUZZ_TEXT(request->sha256));
     const bool can_resume = has_offsets(session) && request->byte_offset < request->size_bytes;
     session->is_disturbed =
         (flags & (2 | 4 | 16)) != 0 || (request->byte_offset > 0 && !can_resume);
@@ -104,11 +177,11 @@ static void make_request(struct session *session)
 static void begin_prefix(struct session *session)
 {
     const struct rp_fetch_request *request = &session->request;
-    if (request->is_prefix_hashed && request->byte_offset > 0 &&
-        (uint64_t)request->byte_offset <= BODY_MAX) {
-        struct rp_view prefix = rp_view_make(session->content, (size_t)request->byte_offset);
-        rp_hash_begin(session->hash);
-        hash_view(session->hash, prefix);
+    const uint64_t offset = (uint64_t)(request->byte_offset - session->prefix_filler_bytes);
+    if (request->is_prefix_hashed && request->byte_offset > 0 && offset <= BODY_MAX) {
+        struct rp_view prefix = rp_view_make(session->content, (size_t)offset);
+        rp_hash_begin(request->hash);
+        hash_view(request->hash, prefix);
         RP_ASSERT(rp_buffer_append(&session->sunk, prefix) == 0);
     } else {
         session->request.is_prefix_hashed = false;
@@ -175,17 +248,19 @@ static void make_script(struct session *session)
         script_ack(session);
     }
     size_t header_bytes = session->script.length_bytes;
-    size_t from =
-        session->request.byte_offset > 0 && (uint64_t)session->request.byte_offset < BODY_MAX
-            ? (size_t)session->request.byte_offset
-            : 0;
+    FUZZ_NARRATE("the server will answer with %zu bytes and a body: %s", header_bytes,
+                 FUZZ_TEXT(rp_buffer_view(&session->script)));
+    const size_t offset = (size_t)(session->request.byte_offset - session->prefix_filler_bytes);
+    size_t from = offset < BODY_MAX ? offset : 0;
     size_t length = BODY_MAX - from; /* more than the file has: the rest is never looked at */
     struct rp_view body = rp_view_make(session->content + from, length);
     RP_ASSERT(rp_buffer_append(&session->script, body) == 0);
-    session->body_end = header_bytes + (size_t)session->request.size_bytes - from;
+    session->body_end = header_bytes + (size_t)session->request.size_bytes - from -
+                        (size_t)(session->prefix_filler_bytes + session->body_filler_bytes);
     if ((flags & 2) != 0) {
         size_t place = header_bytes + fuzz_byte(input) % length;
         session->script.bytes[place] ^= fuzz_byte(input);
+        FUZZ_NARRATE("byte %zu of the body may be corrupted", place - header_bytes);
         session->is_disturbed |= place < session->body_end;
     }
     if ((flags & 4) != 0) {
@@ -195,6 +270,49 @@ static void make_script(struct session *session)
 }
 
 /* ---- Actions --------------------------------------------------------------------------------- */
+
+static void narrate_event(const struct rp_fetch_event *event)
+{
+    const char *error = rp_strerror(event->error);
+    switch (event->kind) {
+    case RP_FETCH_EV_START: FUZZ_NARRATE("the fetch is started"); break;
+    case RP_FETCH_EV_CONNECTED: FUZZ_NARRATE("connecting ends: %s", error); break;
+    case RP_FETCH_EV_SENT:
+        FUZZ_NARRATE("the connection takes %zu bytes", event->taken_bytes);
+        break;
+    case RP_FETCH_EV_WRITABLE: FUZZ_NARRATE("the connection becomes writable"); break;
+    case RP_FETCH_EV_RECEIVED: FUZZ_NARRATE("%zu bytes arrive", event->chunk.length_bytes); break;
+    case RP_FETCH_EV_ENDED: FUZZ_NARRATE("the server's stream ends: %s", error); break;
+    case RP_FETCH_EV_SUNK:
+        FUZZ_NARRATE("the store takes %zu bytes: %s", event->taken_bytes, error);
+        break;
+    case RP_FETCH_EV_TIMER:
+        FUZZ_NARRATE("the timer fires at %.3f s", (double)event->now_ns / 1e9);
+        break;
+    case RP_FETCH_EV_CANCEL: FUZZ_NARRATE("the fetch is cancelled"); break;
+    }
+}
+
+static void narrate_action(const struct rp_fetch_action *action)
+{
+    const size_t length = action->chunk.length_bytes;
+    switch (action->kind) {
+    case RP_FETCH_DO_CONNECT: FUZZ_NARRATE("  the client connects"); break;
+    case RP_FETCH_DO_SEND:
+        FUZZ_NARRATE("  the client sends %zu bytes: %s", length,
+                     FUZZ_TEXT(rp_chunk_view(action->chunk)));
+        break;
+    case RP_FETCH_DO_REPORT_ACK: FUZZ_NARRATE("  the client has read the ack"); break;
+    case RP_FETCH_DO_APPEND: FUZZ_NARRATE("  the client stores %zu bytes", length); break;
+    case RP_FETCH_DO_RESUME: FUZZ_NARRATE("  the client resumes receiving"); break;
+    case RP_FETCH_DO_CLOSE: FUZZ_NARRATE("  the client closes the connection"); break;
+    case RP_FETCH_DO_FINISH:
+        FUZZ_NARRATE("  the client finishes with %s (%s), and reports %" PRIu64 " stored bytes",
+                     rp_fetch_class_name(action->class), rp_strerror(action->error),
+                     action->sunk_bytes);
+        break;
+    }
+}
 
 static void note_finish(struct session *session, const struct rp_fetch_action *action)
 {
@@ -256,14 +374,17 @@ static void step(struct session *session, struct rp_fetch_event event)
     event.now_ns = session->now_ns;
     session->is_disturbed |=
         session->finish_count == 0 && (event.error != 0 || event.kind == RP_FETCH_EV_CANCEL);
+    narrate_event(&event);
     rp_fetch_client_step(session->client, &event);
     while (rp_fetch_client_next(session->client, &action)) {
+        narrate_action(&action);
         note_action(session, &action);
     }
     if (session->finish_count == 0 && session->traits == rp_release_traits(RP_RELEASE_CURRENT)) {
-        FUZZ_CHECK(
-            rp_fetch_client_deadline(session->client) ==
-                (session->has_ack ? session->request.fetch_timeout_ns : session->phase_deadline_ns),
+        const rp_time_ns deadline_ns =
+            session->has_ack ? session->request.fetch_timeout_ns : session->phase_deadline_ns;
+        FUZZ_EXPECT(
+            rp_fetch_client_deadline(session->client), ==, deadline_ns,
             "each phase must get exactly its timeout, and the body the rest of the fetch timeout");
     }
 }
@@ -305,7 +426,11 @@ static void answer_append(struct session *session)
     struct rp_block *block = session->append.block;
     event.error = share >= 250 ? RP_ERR_NO_SPACE : 0;
     event.taken_bytes = share < 200 ? whole : 1 + (whole - 1) * (255 - share) / 256;
-    if (event.error == 0) {
+    if (event.error == 0 && is_computed(session->append)) {
+        FUZZ_EXPECT(session->append.offset_bytes, ==, session->filler_sunk_bytes,
+                    "the client must store the body in order");
+        session->filler_sunk_bytes += event.taken_bytes;
+    } else if (event.error == 0) {
         struct rp_view taken =
             rp_view_make(rp_chunk_view(session->append).bytes, event.taken_bytes);
         RP_ASSERT(rp_buffer_append(&session->sunk, taken) == 0);
@@ -315,10 +440,29 @@ static void answer_append(struct session *session)
     rp_block_release(block);
 }
 
+static void answer_filler(struct session *session, size_t choice)
+{
+    const size_t left = session->filler_unsent_bytes, length = left - (choice % 2) * (left / 2);
+    struct rp_chunk chunk =
+        computed_chunk(session->memory, (size_t)session->body_filler_bytes - left, length);
+    session->filler_unsent_bytes -= length;
+    step(session, (struct rp_fetch_event){.kind = RP_FETCH_EV_RECEIVED, .chunk = chunk});
+    rp_block_release(chunk.block);
+}
+
 static void answer_bytes(struct session *session)
 {
     size_t left = session->script.length_bytes - session->script_at;
     const size_t choice = fuzz_byte(session->input);
+    if (session->filler_unsent_bytes > 0 && session->has_ack) {
+        answer_filler(session, choice);
+        return;
+    }
+    /* The surplus after the file must not overtake the filler. */
+    if (session->filler_unsent_bytes > 0 && session->script_at < session->body_end &&
+        session->body_end < session->script.length_bytes) {
+        left = session->body_end - session->script_at;
+    }
     const size_t length = choice < 192 && 1 + 2 * choice < left ? 1 + 2 * choice : left;
     struct rp_chunk chunk = fuzz_chunk(
         session->memory, rp_view_make(session->script.bytes + session->script_at, length));
@@ -330,7 +474,9 @@ static void answer_bytes(struct session *session)
 
 static bool can_receive(const struct session *session)
 {
-    return session->is_up && !session->is_ended && !session->is_paused;
+    const bool has_bytes = session->script_at < session->script.length_bytes ||
+                           (session->filler_unsent_bytes > 0 && session->has_ack);
+    return session->is_up && !session->is_ended && !session->is_paused && has_bytes;
 }
 
 /* The next thing that somebody waits for; false when nobody waits for anything but time. */
@@ -345,7 +491,7 @@ static bool answer_next(struct session *session)
     } else if (session->wants_room) {
         session->wants_room = false;
         step(session, (struct rp_fetch_event){.kind = RP_FETCH_EV_WRITABLE});
-    } else if (can_receive(session) && session->script_at < session->script.length_bytes) {
+    } else if (can_receive(session)) {
         answer_bytes(session);
     } else {
         return false;
@@ -367,14 +513,15 @@ static void disturb(struct session *session, uint8_t choice)
     case 0: session->now_ns += RP_NS_PER_S; break;
     case 1: session->now_ns = rp_fetch_client_deadline(session->client); break;
     case 2:
-        session->is_disturbed |= session->script_at < session->body_end;
+        session->is_disturbed |=
+            session->script_at < session->body_end || session->filler_unsent_bytes > 0;
         end_stream(session, 0);
         return;
     case 3: end_stream(session, RP_ERR_RESET); return;
     case 4: step(session, (struct rp_fetch_event){.kind = RP_FETCH_EV_CANCEL}); return;
     case 5: step(session, (struct rp_fetch_event){.kind = RP_FETCH_EV_START}); return;
     case 6: /* bytes before the request is out */
-        if (can_receive(session) && session->script_at < session->script.length_bytes) {
+        if (can_receive(session)) {
             answer_bytes(session);
         }
         return;
@@ -398,7 +545,10 @@ static void run(struct session *session)
     session->input->at = session->input->end; /* from here on, everything is taken whole */
     for (int i = 0; i < LAST_STEP_MAX && session->finish_count == 0 && !session->is_disturbed;
          i++) {
-        FUZZ_CHECK(answer_next(session), "the client must not stall in an undisturbed fetch");
+        if (!answer_next(session)) {
+            FUZZ_EXPECT(session->finish_count, ==, 1,
+                        "the client must not stall in an undisturbed fetch");
+        }
     }
     /* Nobody answers any more. Where a release sets the body no bound, the stream's end does. */
     for (int i = 0; i < TIMER_MAX && session->finish_count == 0; i++) {
@@ -424,20 +574,21 @@ static void check_fields(const struct session *session, const struct rp_fetch_fi
 {
     const struct rp_fetch_request *request = &session->request;
     char mac[RP_SHA256_HEX];
-    FUZZ_CHECK(rp_view_equal(fetch->path, request->path) &&
-                   fetch->byte_offset == request->byte_offset,
-               "the request must name the wanted path and offset");
-    FUZZ_CHECK(rp_view_equal(fetch->node_id, request->node_id) &&
-                   rp_view_equal(fetch->nonce, request->nonce) && fetch->timestamp == NOW_UNIX_S,
-               "the request must have the client's ID, its nonce and the current time");
+    FUZZ_EXPECT_TEXT(fetch->path, request->path, "the request must name the wanted path");
+    FUZZ_EXPECT(fetch->byte_offset, ==, request->byte_offset,
+                "the request must name the wanted offset");
+    FUZZ_EXPECT_TEXT(fetch->node_id, request->node_id, "the request must have the client's ID");
+    FUZZ_EXPECT_TEXT(fetch->nonce, request->nonce, "the request must have the client's nonce");
+    FUZZ_EXPECT(fetch->timestamp, ==, NOW_UNIX_S, "the request must have the current time");
     compute_fetch_mac(session->traits, fetch, false, mac);
-    FUZZ_CHECK(is_same_mac(session->traits, fetch->hmac, mac),
-               "the request must have the right MAC");
+    FUZZ_CHECK_TEXT(is_same_mac(session->traits, fetch->hmac, mac), fetch->hmac,
+                    rp_view_make(mac, sizeof mac), "the request must have the right MAC");
     if (session->traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE &&
         request->addressee.length_bytes > 0) {
         compute_fetch_mac(session->traits, fetch, true, mac);
-        FUZZ_CHECK(is_same_mac(session->traits, fetch->bound_hmac, mac),
-                   "a request with an addressee must have the right second MAC");
+        FUZZ_CHECK_TEXT(is_same_mac(session->traits, fetch->bound_hmac, mac), fetch->bound_hmac,
+                        rp_view_make(mac, sizeof mac),
+                        "a request with an addressee must have the right second MAC");
     }
 }
 
@@ -453,11 +604,10 @@ static void check_request(const struct session *session)
     rp_frame_reader_init(&reader, &session->memory->alloc);
     rp_arena_init(&arena, &session->memory->alloc);
     if (rp_frame_reader_take(&reader, &sent, &frame, &is_out_of_memory) == RP_FRAME_READY) {
-        FUZZ_CHECK(sent.length_bytes == 0, "the client must send only one frame");
-        FUZZ_CHECK(
-            rp_message_decode(session->traits, frame.type, frame.payload, &arena, &message) == 0,
-            "the request must be a valid message");
-        FUZZ_CHECK(message.type == RP_MSG_FETCH_FILE, "the client must send a fetch request");
+        FUZZ_EXPECT(sent.length_bytes, ==, 0, "the client must send only one frame");
+        FUZZ_EXPECT(rp_message_decode(session->traits, frame.type, frame.payload, &arena, &message),
+                    ==, 0, "the request must be a valid message");
+        FUZZ_EXPECT(message.type, ==, RP_MSG_FETCH_FILE, "the client must send a fetch request");
         check_fields(session, &message.as.fetch_file);
     } else {
         FUZZ_CHECK(session->is_disturbed, "an undisturbed client must send a complete request");
@@ -470,31 +620,37 @@ static void check_end(struct session *session)
 {
     const struct rp_fetch_action *finish = &session->finish;
     const struct rp_fetch_request *request = &session->request;
-    FUZZ_CHECK(session->finish_count == 1, "every fetch must end");
-    FUZZ_CHECK(session->is_disturbed || finish->outcome == RP_FETCH_OK,
-               "a valid fetch that nothing disturbs must deliver the file");
+    FUZZ_EXPECT(session->finish_count, ==, 1, "every fetch must end");
+    FUZZ_CHECK_TEXT(session->is_disturbed || finish->outcome == RP_FETCH_OK,
+                    rp_view_text(rp_fetch_class_name(finish->class)), rp_view_text("ok"),
+                    "a valid fetch that nothing disturbs must deliver the file");
+    const uint64_t stored_bytes = session->sunk.length_bytes + session->filler_sunk_bytes +
+                                  (uint64_t)session->prefix_filler_bytes;
     uint64_t prefix = request->is_prefix_hashed ? (uint64_t)request->byte_offset : 0;
-    FUZZ_CHECK(session->sunk.length_bytes == prefix + finish->sunk_bytes,
-               "the client must report how many bytes it stored");
+    FUZZ_EXPECT(finish->sunk_bytes, ==, stored_bytes - prefix,
+                "the client must report how many bytes it stored");
     FUZZ_CHECK(rp_fetch_class_name(finish->class) != NULL, "the result must have a name");
-    FUZZ_CHECK(finish->outcome <= RP_FETCH_CANCELLED, "the outcome must be a known one");
-    FUZZ_CHECK(rp_fetch_client_deadline(session->client) == RP_TIME_NEVER,
-               "a finished fetch must not have a deadline");
+    FUZZ_EXPECT(finish->outcome, <=, RP_FETCH_CANCELLED, "the outcome must be a known one");
+    FUZZ_EXPECT(rp_fetch_client_deadline(session->client), ==, RP_TIME_NEVER,
+                "a finished fetch must not have a deadline");
     FUZZ_CHECK(finish->class != RP_FETCH_CLASS_BAD_ARGUMENTS || !session->has_connected,
                "the client must not connect with invalid arguments");
     /* Never more than was announced, which is what was asked for. */
-    FUZZ_CHECK(finish->sunk_bytes == 0 ||
-                   finish->sunk_bytes <= (uint64_t)(request->size_bytes - request->byte_offset),
-               "the client must not store more bytes than it requested");
+    if (finish->sunk_bytes > 0) {
+        FUZZ_EXPECT(finish->sunk_bytes, <=, (uint64_t)(request->size_bytes - request->byte_offset),
+                    "the client must not store more bytes than it requested");
+    }
     if (finish->outcome == RP_FETCH_OK) {
         FUZZ_CHECK(!session->is_ack_wrong,
                    "a refusal, or an ack with another size, hash or offset, must fail the fetch");
         char hex[RP_SHA256_HEX];
         hash_of(rp_buffer_view(&session->sunk), hex);
-        FUZZ_CHECK(rp_view_equal(rp_view_make(hex, sizeof hex), request->sha256),
-                   "a delivered file must have the requested hash");
-        FUZZ_CHECK((int64_t)session->sunk.length_bytes == request->size_bytes,
-                   "a delivered file must have the requested size");
+        FUZZ_EXPECT_TEXT(rp_view_make(hex, sizeof hex), request->sha256,
+                         "a delivered file must have the requested hash");
+        FUZZ_EXPECT(session->hash.computed_bytes, ==, session->filler_sunk_bytes,
+                    "the client must hash every byte that it stores");
+        FUZZ_EXPECT((int64_t)stored_bytes, ==, request->size_bytes,
+                    "a delivered file must have the requested size");
         FUZZ_CHECK(session->has_ack && rp_fetch_client_ack(session->client)->is_ok,
                    "a fetch must succeed only after an ack with the status ok");
     }
@@ -513,6 +669,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     memset(&session, 0, sizeof session);
     session.memory = &memory;
     session.input = &input;
+    take_filler(&session);
     session.traits = fuzz_traits(&input);
     rp_buffer_init(&session.script, &memory.alloc, OUT_BYTES_MAX);
     rp_buffer_init(&session.sent, &memory.alloc, OUT_BYTES_MAX);
@@ -521,7 +678,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
               0);
     RP_ASSERT(rp_hasher_new(&memory.alloc, &session.hasher) == 0);
     const struct rp_hash_port port = rp_hasher_port(session.hasher);
-    RP_ASSERT(port.open(port.state, &session.hash) == 0);
+    RP_ASSERT(port.open(port.state, &session.hash.real) == 0);
+    static const struct rp_hash_calls CALLS = {begin_hash, update_hash, finish_hash, NULL};
+    session.hash.hash.calls = &CALLS;
     make_request(&session);
     begin_prefix(&session);
     make_script(&session);
@@ -532,7 +691,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     rp_block_release(session.is_append ? session.append.block : NULL);
     rp_fetch_client_free(session.client);
     rp_auth_free(session.auth);
-    rp_hash_close(session.hash);
+    rp_hash_close(session.hash.real);
     rp_hasher_free(session.hasher);
     rp_buffer_clear(&session.script);
     rp_buffer_clear(&session.sent);

@@ -8,7 +8,8 @@
 #include <strings.h>
 
 #include "protocol/wire/frame.h"
-#include "tests/fuzz/input.h"
+#include "tests/fuzz/computed_chunk.h"
+#include "tests/fuzz/exchange.h"
 #include "tests/fuzz/mac_rules.h"
 
 #define STEP_MAX       256
@@ -19,11 +20,15 @@
 #define SERVE_TIMEOUT  (3 * RP_NS_PER_S)
 #define FILE_COUNT     4
 #define OWN_PATH_COUNT 6
+#define ENTRY_COUNT    8 /* An input selects a large file by spelling out its path. */
 
 static const struct {
     const char *path;
     int64_t size_bytes;
-} FILES[FILE_COUNT] = {{"cpu/a.parquet", 700}, {"cpu/empty", 0}, {"cpu/big", 600000}, {"odd", -5}};
+} FILES[ENTRY_COUNT] = {{"cpu/a.parquet", 700},  {"cpu/empty", 0},
+                        {"cpu/big", 600000},     {"odd", -5},
+                        {"2GiB", 2 * GIB + 700}, {"4GiB", 4 * GIB},
+                        {"8GiB", 8 * GIB + 700}, {"8PiB", (GIB << 23) + 701}};
 static const char *const OTHER_PATHS[OWN_PATH_COUNT - FILE_COUNT] = {"cpu/unknown", "../cpu/a"};
 static const char HASH[] = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
 static const char MARKED_NONCE[] =
@@ -35,20 +40,19 @@ struct session {
     const struct rp_traits *traits;
     struct rp_auth *auth;
     struct rp_fetch_server *server;
-    struct rp_file_entry entries[FILE_COUNT];
+    struct rp_file_entry entries[ENTRY_COUNT];
     struct rp_fetch_file message;
     bool is_authentic, is_replayed; /* as this side sees it */
     bool is_node_ready;             /* it has consensus, a manifest and a store */
-    bool is_disturbed; /* by a fault of the store, a reset, a cancellation or a timeout */
-    struct rp_buffer sent;
-    size_t ack_bytes; /* of `sent`, before any body byte */
+    bool is_disturbed;     /* by a fault of the store, a reset, a cancellation or a timeout */
+    struct rp_buffer sent; /* the ack */
     uint64_t body_bytes;
     rp_time_ns now_ns;
     rp_time_ns body_deadline_ns; /* 0 until the ack is sent */
     /* What the server asked for and has not been told. */
     bool wants_stat, wants_open, wants_read, wants_room;
     uint64_t object_bytes, read_offset;
-    size_t read_bytes;
+    size_t read_bytes, read_bytes_max;
     struct rp_chunk offered; /* by DO_SEND, owned reference */
     bool is_offered, is_body;
     size_t open_count, close_count;
@@ -57,16 +61,30 @@ struct session {
     struct rp_serve_action finish;
 };
 
-static uint8_t content_at(uint64_t offset)
+static void print_members(const struct session *session, const char *condition)
 {
-    return (uint8_t)(offset * 31 % 251);
+    FUZZ_PRINT_MEMBER(is_authentic);
+    FUZZ_PRINT_MEMBER(is_replayed);
+    FUZZ_PRINT_MEMBER(is_node_ready);
+    FUZZ_PRINT_MEMBER(is_disturbed);
+    FUZZ_PRINT_MEMBER(is_offered);
+    FUZZ_PRINT_MEMBER(is_body);
+    FUZZ_PRINT_MEMBER(open_count);
+    FUZZ_PRINT_MEMBER(close_count);
+    FUZZ_PRINT_MEMBER(has_begun);
+    FUZZ_PRINT_MEMBER(has_accepted);
+    FUZZ_PRINT_MEMBER(has_refused);
+    FUZZ_PRINT_MEMBER(has_closed);
+    FUZZ_PRINT_MEMBER(finish_count);
+    FUZZ_PRINT_MEMBER(finish.outcome);
+    FUZZ_PRINT_MEMBER(finish.refusal);
 }
 
 /* ---- What the node knows --------------------------------------------------------------------- */
 
 static const struct rp_file_entry *listed_entry(const struct session *session, struct rp_view path)
 {
-    for (size_t i = 0; i < FILE_COUNT; i++) {
+    for (size_t i = 0; i < ENTRY_COUNT; i++) {
         if (rp_view_equal(session->entries[i].path, path)) {
             return &session->entries[i];
         }
@@ -88,10 +106,10 @@ static bool remember_nonce(void *context, struct rp_view node_id, struct rp_view
     struct session *session = context;
     FUZZ_CHECK(session->is_authentic,
                "a request with a wrong MAC or an expired timestamp must not use up a nonce");
-    FUZZ_CHECK(rp_view_equal(node_id, session->message.node_id) &&
-                   rp_view_equal(nonce, session->message.nonce) &&
-                   timestamp_unix_s == session->message.timestamp,
-               "the server must remember the sender, nonce and timestamp of the request");
+    FUZZ_EXPECT_TEXT(node_id, session->message.node_id, "the server must remember the sender");
+    FUZZ_EXPECT_TEXT(nonce, session->message.nonce, "the server must remember the nonce");
+    FUZZ_EXPECT(timestamp_unix_s, ==, session->message.timestamp,
+                "the server must remember the timestamp");
     return !session->is_replayed;
 }
 
@@ -198,7 +216,8 @@ static void judge(struct session *session, uint8_t flags, char macs[2][RP_SHA256
 {
     const struct rp_traits *traits = session->traits;
     const struct rp_fetch_file *message = &session->message;
-    bool is_signed = set_mac(session, false, flags, macs[0]);
+    const bool has_first_mac = set_mac(session, false, flags, macs[0]);
+    bool is_signed = has_first_mac;
     if (traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE) {
         const bool is_bound = set_mac(session, true, flags, macs[1]);
         const bool needs_binding = message->bound_hmac.length_bytes > 0 ||
@@ -209,21 +228,98 @@ static void judge(struct session *session, uint8_t flags, char macs[2][RP_SHA256
     const bool is_signable =
         traits->mac_fields == RP_MAC_FIELDS_ANY ||
         !(has_nul(message->nonce) || has_nul(message->node_id) || has_nul(message->path));
+    FUZZ_NARRATE("\"%s\" asks the server (%s) for \"%s\" from offset %" PRId64
+                 ", with the nonce \"%s\"",
+                 FUZZ_TEXT(message->node_id), fuzz_release_name(traits), FUZZ_TEXT(message->path),
+                 message->byte_offset, FUZZ_TEXT(message->nonce));
+    FUZZ_NARRATE("the request has %s, and the timestamp %" PRId64 " at the time %d",
+                 !has_first_mac ? "a wrong MAC"
+                 : is_signed    ? "the right MACs"
+                                : "a wrong or missing second MAC",
+                 message->timestamp, NOW_UNIX_S);
     session->is_authentic =
         is_signed && is_signable && is_fresh(traits, message->timestamp, NOW_UNIX_S);
 }
 
 /* ---- Actions --------------------------------------------------------------------------------- */
 
+static void narrate_event(const struct rp_serve_event *event)
+{
+    const char *error = rp_strerror(event->error);
+    switch (event->kind) {
+    case RP_SERVE_EV_START: FUZZ_NARRATE("the server is started"); break;
+    case RP_SERVE_EV_REGISTERED: FUZZ_NARRATE("the file is registered"); break;
+    case RP_SERVE_EV_STATED:
+        FUZZ_NARRATE("the file is %s: %s", event->is_present ? "present" : "missing", error);
+        break;
+    case RP_SERVE_EV_OPENED:
+        FUZZ_NARRATE("the store opens a file of %" PRIu64 " bytes%s%s%s: %s", event->size_bytes,
+                     event->is_other_version ? ", another version" : "",
+                     event->is_unregistered ? ", unregistered" : "",
+                     event->is_busy ? ", and the node is busy" : "", error);
+        break;
+    case RP_SERVE_EV_READ_DONE:
+        FUZZ_NARRATE("the store returns %zu bytes: %s", event->chunk.length_bytes, error);
+        break;
+    case RP_SERVE_EV_SENT:
+        FUZZ_NARRATE("the connection takes %zu bytes", event->taken_bytes);
+        break;
+    case RP_SERVE_EV_WRITABLE: FUZZ_NARRATE("the connection becomes writable"); break;
+    case RP_SERVE_EV_ENDED: FUZZ_NARRATE("the client's stream ends: %s", error); break;
+    case RP_SERVE_EV_TIMER:
+        FUZZ_NARRATE("the timer fires at %.3f s", (double)event->now_ns / 1e9);
+        break;
+    case RP_SERVE_EV_CANCEL: FUZZ_NARRATE("the fetch is cancelled"); break;
+    }
+}
+
+#define REFUSAL_NAME(name, text) #name,
+
+static void narrate_action(const struct rp_serve_action *action)
+{
+    static const char *const REFUSALS[] = {RP_SERVE_REFUSAL_TABLE(REFUSAL_NAME)};
+    static const char *const OUTCOMES[] = {"served",    "refused",   "cut short", "peer gone",
+                                           "timed out", "cancelled", "no memory"};
+    switch (action->kind) {
+    case RP_SERVE_DO_REPORT_ACCEPTED: FUZZ_NARRATE("  the server authenticates the request"); break;
+    case RP_SERVE_DO_REPORT_REFUSED:
+        FUZZ_NARRATE("  the server refuses: %s", action->refusal < RP_SERVE_REFUSAL_COUNT
+                                                     ? REFUSALS[action->refusal]
+                                                     : "unknown");
+        break;
+    case RP_SERVE_DO_REPORT_BEGIN: FUZZ_NARRATE("  the server begins to serve"); break;
+    case RP_SERVE_DO_STAT: FUZZ_NARRATE("  the server looks for the file"); break;
+    case RP_SERVE_DO_OPEN: FUZZ_NARRATE("  the server opens the file"); break;
+    case RP_SERVE_DO_READ:
+        FUZZ_NARRATE("  the server reads %zu bytes at offset %" PRIu64, action->length_bytes,
+                     action->offset_bytes);
+        break;
+    case RP_SERVE_DO_CANCEL_STORE: FUZZ_NARRATE("  the server cancels its store call"); break;
+    case RP_SERVE_DO_READ_CLOSE: FUZZ_NARRATE("  the server closes the file"); break;
+    case RP_SERVE_DO_SEND:
+        FUZZ_NARRATE("  the server sends %zu bytes: %s", action->chunk.length_bytes,
+                     action->body_bytes > 0 || is_computed(action->chunk)
+                         ? "body"
+                         : FUZZ_TEXT(rp_chunk_view(action->chunk)));
+        break;
+    case RP_SERVE_DO_CLOSE: FUZZ_NARRATE("  the server closes the connection"); break;
+    case RP_SERVE_DO_FINISH:
+        FUZZ_NARRATE("  the server finishes with %s (%s), and reports %" PRIu64 " body bytes",
+                     action->outcome <= RP_SERVE_NO_MEMORY ? OUTCOMES[action->outcome] : "unknown",
+                     rp_strerror(action->error), action->body_bytes);
+        break;
+    }
+}
+
 static void note_send(struct session *session, const struct rp_serve_action *action)
 {
     FUZZ_CHECK(!session->is_offered && !session->has_closed,
                "the server must send one chunk at a time, and none after closing");
-    FUZZ_CHECK(action->chunk.length_bytes > 0, "the server must not send an empty chunk");
+    FUZZ_EXPECT(action->chunk.length_bytes, >, 0, "the server must not send an empty chunk");
     session->is_offered = true;
     session->is_body = action->body_bytes > 0;
-    FUZZ_CHECK(!session->is_body || action->body_bytes == action->chunk.length_bytes,
-               "a chunk must not mix ack and body");
+    FUZZ_EXPECT(action->body_bytes, ==, session->is_body ? action->chunk.length_bytes : 0,
+                "a chunk must not mix ack and body");
     FUZZ_CHECK(!session->is_body || session->has_begun, "only an accepted fetch may have a body");
     rp_block_retain(action->chunk.block);
     session->offered = action->chunk;
@@ -233,11 +329,13 @@ static void note_read(struct session *session, const struct rp_serve_action *act
 {
     FUZZ_CHECK(session->open_count > session->close_count,
                "the server must read only from an open file");
-    FUZZ_CHECK(action->length_bytes > 0 && action->length_bytes <= RP_BODY_CHUNK_BYTES,
-               "a read must ask for at least one byte and at most one chunk");
+    FUZZ_EXPECT(action->length_bytes, >, 0, "a read must ask for at least one byte");
+    FUZZ_EXPECT(action->length_bytes, <=, RP_BODY_CHUNK_BYTES,
+                "a read must ask for at most one chunk");
     session->wants_read = true;
     session->read_offset = action->offset_bytes;
     session->read_bytes = action->length_bytes;
+    session->read_bytes_max = action->left_bytes;
 }
 
 static bool is_store_busy(const struct session *session)
@@ -254,8 +352,9 @@ static void note_action(struct session *session, const struct rp_serve_action *a
                "the server must make one store call at a time");
     FUZZ_CHECK(!is_store_call || (session->is_authentic && !session->is_replayed),
                "a forged, expired or replayed request must not reach the store");
-    FUZZ_CHECK(!is_store_call || rp_view_equal(action->path, session->message.path),
-               "the server must read only the requested file");
+    FUZZ_CHECK_TEXT(!is_store_call || rp_view_equal(action->path, session->message.path),
+                    action->path, session->message.path,
+                    "the server must read only the requested file");
     FUZZ_CHECK(!session->has_closed || action->kind == RP_SERVE_DO_FINISH,
                "the server must finish directly after closing");
     switch (action->kind) {
@@ -300,19 +399,22 @@ static void step(struct session *session, struct rp_serve_event event)
     struct rp_serve_action action;
     event.now_ns = session->now_ns;
     session->is_disturbed |= event.error != 0 || event.kind == RP_SERVE_EV_CANCEL;
+    narrate_event(&event);
     rp_fetch_server_step(session->server, &event);
     while (rp_fetch_server_next(session->server, &action)) {
+        narrate_action(&action);
         note_action(session, &action);
     }
     bool is_over = session->finish_count > 0;
-    FUZZ_CHECK(is_over == (rp_fetch_server_deadline(session->server) == RP_TIME_NEVER),
-               "the server must have a deadline exactly until it finishes");
+    FUZZ_EXPECT(rp_fetch_server_deadline(session->server) == RP_TIME_NEVER, ==, is_over,
+                "the server must have a deadline exactly until it finishes");
     if (session->body_deadline_ns == 0 && session->has_begun && is_store_busy(session)) {
         session->body_deadline_ns = session->now_ns + SERVE_TIMEOUT;
     }
-    FUZZ_CHECK(is_over || session->body_deadline_ns == 0 ||
-                   rp_fetch_server_deadline(session->server) == session->body_deadline_ns,
-               "the whole body must get exactly the serve timeout");
+    if (!is_over && session->body_deadline_ns != 0) {
+        FUZZ_EXPECT(rp_fetch_server_deadline(session->server), ==, session->body_deadline_ns,
+                    "the whole body must get exactly the serve timeout");
+    }
 }
 
 /* ---- Answers --------------------------------------------------------------------------------- */
@@ -360,12 +462,21 @@ static void answer_read(struct session *session)
     session->is_disturbed |= cut >= 200;
     length = cut < 200 ? length : length * (255 - cut) / 256;
     struct rp_block *block;
-    uint8_t *bytes;
-    RP_ASSERT(rp_block_new(&session->memory->alloc, length, &block, &bytes) == 0);
-    for (size_t i = 0; i < length; i++) {
-        bytes[i] = content_at(session->read_offset + i);
+    if (session->object_bytes >= GIB) {
+        /* A read may return more than was asked for. This one leaves 300 bytes for the next. */
+        if (cut < 200 && cut % 2 == 0 && left > length + 300 && session->read_bytes_max > length) {
+            length = left - 300 < session->read_bytes_max ? left - 300 : session->read_bytes_max;
+        }
+        event.chunk = computed_chunk(session->memory, session->read_offset, length);
+        block = event.chunk.block;
+    } else {
+        uint8_t *bytes;
+        RP_ASSERT(rp_block_new(&session->memory->alloc, length, &block, &bytes) == 0);
+        for (size_t i = 0; i < length; i++) {
+            bytes[i] = content_at(session->read_offset + i);
+        }
+        event.chunk = rp_chunk_of(block);
     }
-    event.chunk = rp_chunk_of(block);
     session->wants_read = false;
     step(session, event);
     rp_block_release(block);
@@ -373,11 +484,22 @@ static void answer_read(struct session *session)
 
 static void take_sent(struct session *session, size_t taken)
 {
-    struct rp_view view = rp_view_make(rp_chunk_view(session->offered).bytes, taken);
-    RP_ASSERT(rp_buffer_append(&session->sent, view) == 0);
-    session->body_bytes += session->is_body ? taken : 0;
-    session->ack_bytes += session->is_body ? 0 : taken;
-    RP_ASSERT(session->sent.length_bytes == session->ack_bytes + session->body_bytes);
+    if (!session->is_body) {
+        FUZZ_EXPECT(session->body_bytes, ==, 0,
+                    "a body may only follow a complete ack with the status ok");
+        RP_ASSERT(rp_buffer_append(&session->sent,
+                                   rp_chunk_view(rp_chunk_slice(session->offered, 0, taken))) == 0);
+        return;
+    }
+    /* The first byte of a computed chunk determines the others. */
+    const size_t length = is_computed(session->offered) && taken > 0 ? 1 : taken;
+    const uint8_t *sent = rp_chunk_view(rp_chunk_slice(session->offered, 0, length)).bytes;
+    const uint64_t offset = (uint64_t)requested_offset(session) + session->body_bytes;
+    for (size_t i = 0; i < length; i++) {
+        FUZZ_EXPECT(sent[i], ==, content_at(offset + i),
+                    "the body must be the file's bytes from the requested offset");
+    }
+    session->body_bytes += taken;
 }
 
 static void answer_send(struct session *session)
@@ -457,14 +579,17 @@ static void run(struct session *session)
     /* Let an undisturbed exchange finish, however many steps the input has used. */
     session->input->at = session->input->end;
     for (int i = 0; i < STEP_MAX && session->finish_count == 0 && !session->is_disturbed; i++) {
-        FUZZ_CHECK(answer_next(session), "the server must not stall in an undisturbed fetch");
+        if (!answer_next(session)) {
+            FUZZ_EXPECT(session->finish_count, ==, 1,
+                        "the server must not stall in an undisturbed fetch");
+        }
     }
     /* Nobody answers any more: time alone ends it, in a few steps. */
     for (int i = 0; i < TIMER_MAX && session->finish_count == 0; i++) {
         session->now_ns = rp_fetch_server_deadline(session->server);
         step(session, (struct rp_serve_event){.kind = RP_SERVE_EV_TIMER});
     }
-    FUZZ_CHECK(session->finish_count == 1, "timeouts must end every session");
+    FUZZ_EXPECT(session->finish_count, ==, 1, "timeouts must end every session");
 }
 
 /* ---- What came of it ------------------------------------------------------------------------- */
@@ -482,34 +607,39 @@ static bool is_known_code(struct rp_view code)
 }
 
 /* wire.md 7: the code decides what the client tries next. */
-static bool is_right_code(const struct session *session, struct rp_view code)
+static void check_code(const struct session *session, struct rp_view code)
 {
+    const char *expected = "bad_offset";
+    bool is_right = rp_view_is(code, expected);
     if (!session->is_authentic || session->is_replayed) {
-        return rp_view_is(code, "auth");
+        expected = "auth";
+        is_right = rp_view_is(code, expected);
+    } else if (!session->is_node_ready || session->is_disturbed) {
+        expected = "any code but auth";
+        is_right = !rp_view_is(code, "auth");
+    } else if (listed_entry(session, session->message.path) == NULL) {
+        expected = "manifest or invalid_path";
+        is_right = rp_view_is(code, "manifest") || rp_view_is(code, "invalid_path");
     }
-    if (!session->is_node_ready || session->is_disturbed) {
-        return !rp_view_is(code, "auth");
-    }
-    if (listed_entry(session, session->message.path) == NULL) {
-        return rp_view_is(code, "manifest") || rp_view_is(code, "invalid_path");
-    }
-    return rp_view_is(code, "bad_offset");
+    FUZZ_CHECK_TEXT(is_right, code, rp_view_text(expected),
+                    "the code of a refusal must name its cause");
 }
 
 static void check_ack(const struct session *session, const struct rp_fetch_file_ack *ack)
 {
     bool has_codes = session->traits->wire_fields != RP_WIRE_PLAIN;
-    FUZZ_CHECK(rp_view_equal(ack->status, rp_view_text(session->has_refused ? "error" : "ok")),
-               "the status of the ack must match the server's decision");
+    FUZZ_EXPECT_TEXT(ack->status, rp_view_text(session->has_refused ? "error" : "ok"),
+                     "the status of the ack must match the server's decision");
     if (session->has_refused) {
-        FUZZ_CHECK(session->body_bytes == 0,
-                   "a body may only follow a complete ack with the status ok");
-        FUZZ_CHECK(is_known_code(ack->code) == has_codes,
-                   "a refusal must have a known code exactly if the release has codes");
-        FUZZ_CHECK(!has_codes || is_right_code(session, ack->code),
-                   "the code of a refusal must name its cause");
-        FUZZ_CHECK(ack->size_bytes == 0 && ack->sha256.length_bytes == 0,
-                   "a refusal must not reveal a size or a hash");
+        FUZZ_EXPECT(session->body_bytes, ==, 0,
+                    "a body may only follow a complete ack with the status ok");
+        FUZZ_EXPECT(is_known_code(ack->code), ==, has_codes,
+                    "a refusal must have a known code exactly if the release has codes");
+        if (has_codes) {
+            check_code(session, ack->code);
+        }
+        FUZZ_EXPECT(ack->size_bytes, ==, 0, "a refusal must not reveal a size");
+        FUZZ_EXPECT_TEXT(ack->sha256, rp_view_text(""), "a refusal must not reveal a hash");
         return;
     }
     const struct rp_file_entry *entry = listed_entry(session, session->message.path);
@@ -517,27 +647,18 @@ static void check_ack(const struct session *session, const struct rp_fetch_file_
     FUZZ_CHECK(entry != NULL, "a path that is not in the manifest must be refused");
     FUZZ_CHECK(session->is_node_ready, "a node without a manifest or a store must refuse");
     FUZZ_CHECK(is_offset_valid(session, entry), "an offset outside the file must be refused");
-    FUZZ_CHECK(ack->byte_offset == offset, "the ack must repeat the requested offset");
-    FUZZ_CHECK(rp_view_equal(ack->sha256, entry->sha256),
-               "the ack must have the hash from the manifest");
-    FUZZ_CHECK(ack->size_bytes == entry->size_bytes - offset,
-               "the ack must announce the size from the offset to the end of the file");
+    FUZZ_EXPECT(ack->byte_offset, ==, offset, "the ack must repeat the requested offset");
+    FUZZ_EXPECT_TEXT(ack->sha256, entry->sha256, "the ack must have the hash from the manifest");
+    FUZZ_EXPECT(ack->size_bytes, ==, entry->size_bytes - offset,
+                "the ack must announce the size from the offset to the end of the file");
     bool is_announced = session->traits->serve_length == RP_SERVE_ANNOUNCED;
     if (is_announced) {
-        FUZZ_CHECK(session->body_bytes <= (uint64_t)ack->size_bytes,
-                   "the body must not be longer than announced");
-        FUZZ_CHECK(session->finish.outcome != RP_SERVE_SERVED ||
-                       session->body_bytes == (uint64_t)ack->size_bytes,
-                   "a served body must have the announced size");
-    }
-}
-
-static void check_body(const struct session *session)
-{
-    uint64_t offset = (uint64_t)requested_offset(session);
-    for (size_t i = 0; i < session->body_bytes; i++) {
-        FUZZ_CHECK(session->sent.bytes[session->ack_bytes + i] == content_at(offset + i),
-                   "the body must be the file's bytes from the requested offset");
+        FUZZ_EXPECT(session->body_bytes, <=, (uint64_t)ack->size_bytes,
+                    "the body must not be longer than announced");
+        if (session->finish.outcome == RP_SERVE_SERVED) {
+            FUZZ_EXPECT(session->body_bytes, ==, (uint64_t)ack->size_bytes,
+                        "a served body must have the announced size");
+        }
     }
 }
 
@@ -548,23 +669,21 @@ static void check_sent(const struct session *session)
     struct rp_arena arena;
     struct rp_message message;
     bool is_out_of_memory = false;
-    struct rp_view sent = rp_view_make(session->sent.bytes, session->ack_bytes);
+    struct rp_view sent = rp_buffer_view(&session->sent);
     rp_frame_reader_init(&reader, &session->memory->alloc);
     rp_arena_init(&arena, &session->memory->alloc);
     if (rp_frame_reader_take(&reader, &sent, &frame, &is_out_of_memory) == RP_FRAME_READY) {
-        FUZZ_CHECK(sent.length_bytes == 0, "the server must send only one frame");
-        FUZZ_CHECK(
-            rp_message_decode(session->traits, frame.type, frame.payload, &arena, &message) == 0,
-            "the server's answer must be a valid message");
-        FUZZ_CHECK(message.type == RP_MSG_FETCH_FILE_ACK,
-                   "the server's answer must be a fetch ack");
+        FUZZ_EXPECT(sent.length_bytes, ==, 0, "the server must send only one frame");
+        FUZZ_EXPECT(rp_message_decode(session->traits, frame.type, frame.payload, &arena, &message),
+                    ==, 0, "the server's answer must be a valid message");
+        FUZZ_EXPECT(message.type, ==, RP_MSG_FETCH_FILE_ACK,
+                    "the server's answer must be a fetch ack");
         check_ack(session, &message.as.fetch_file_ack);
     } else {
         FUZZ_CHECK(session->is_disturbed, "an undisturbed request must get a complete ack");
-        FUZZ_CHECK(session->body_bytes == 0,
-                   "a body may only follow a complete ack with the status ok");
+        FUZZ_EXPECT(session->body_bytes, ==, 0,
+                    "a body may only follow a complete ack with the status ok");
     }
-    check_body(session);
     rp_arena_clear(&arena);
     rp_frame_reader_clear(&reader);
 }
@@ -578,29 +697,30 @@ static void check_success(const struct session *session)
     FUZZ_CHECK(!is_allowed || session->has_accepted,
                "a new request with the right MACs and timestamp must pass authentication");
     if (is_allowed && is_valid && session->is_node_ready && !session->is_disturbed) {
-        FUZZ_CHECK(session->finish.outcome == RP_SERVE_SERVED,
-                   "a valid request that nothing disturbs must be served");
-        FUZZ_CHECK(session->body_bytes == (uint64_t)(entry->size_bytes - requested_offset(session)),
-                   "the server must send all bytes from the offset to the end of the file");
+        FUZZ_EXPECT(session->finish.outcome, ==, RP_SERVE_SERVED,
+                    "a valid request that nothing disturbs must be served");
+        FUZZ_EXPECT(session->body_bytes, ==,
+                    (uint64_t)(entry->size_bytes - requested_offset(session)),
+                    "the server must send all bytes from the offset to the end of the file");
     }
 }
 
 static void check_end(const struct session *session)
 {
     check_success(session);
-    FUZZ_CHECK(session->finish.body_bytes == session->body_bytes,
-               "the server must report how many body bytes it sent");
+    FUZZ_EXPECT(session->finish.body_bytes, ==, session->body_bytes,
+                "the server must report how many body bytes it sent");
     FUZZ_CHECK((session->finish.refusal != RP_SERVE_REFUSED_NOT) == session->has_refused,
                "the result must name a refusal exactly if there was one");
     FUZZ_CHECK(session->is_authentic || session->has_refused,
                "a request with a wrong MAC or an expired timestamp must be refused");
     FUZZ_CHECK(session->finish.outcome != RP_SERVE_SERVED || session->has_begun,
                "a fetch that never began must not count as served");
-    FUZZ_CHECK(session->open_count == session->close_count,
-               "the server must close each opened file once");
-    FUZZ_CHECK(session->finish.outcome <= RP_SERVE_NO_MEMORY, "the outcome must be a known one");
-    FUZZ_CHECK(session->finish.refusal < RP_SERVE_REFUSAL_COUNT,
-               "the reason of a refusal must be a known one");
+    FUZZ_EXPECT(session->close_count, ==, session->open_count,
+                "the server must close each opened file once");
+    FUZZ_EXPECT(session->finish.outcome, <=, RP_SERVE_NO_MEMORY, "the outcome must be a known one");
+    FUZZ_EXPECT(session->finish.refusal, <, RP_SERVE_REFUSAL_COUNT,
+                "the reason of a refusal must be a known one");
     check_sent(session);
 }
 
@@ -628,6 +748,12 @@ static void open_session(struct session *session)
                                    .find_entry = find_entry};
     session->is_authentic = session->is_authentic && facts.auth != NULL;
     session->is_node_ready = facts.has_consensus && facts.has_fsm && facts.has_backend;
+    const struct rp_file_entry *entry = listed_entry(session, session->message.path);
+    FUZZ_NARRATE("the nonce is %s; the node has %s secret and is %s; the manifest lists %" PRId64
+                 " bytes%s",
+                 session->is_replayed ? "replayed" : "new", facts.auth != NULL ? "a" : "no",
+                 session->is_node_ready ? "ready" : "not ready",
+                 entry != NULL ? entry->size_bytes : 0, entry != NULL ? "" : " (no entry)");
     step(session, (struct rp_serve_event){
                       .kind = RP_SERVE_EV_START, .message = &session->message, .facts = &facts});
     FUZZ_CHECK(session->has_refused || session->is_authentic,
@@ -636,7 +762,7 @@ static void open_session(struct session *session)
 
 static void make_entries(struct session *session)
 {
-    for (size_t i = 0; i < FILE_COUNT; i++) {
+    for (size_t i = 0; i < ENTRY_COUNT; i++) {
         session->entries[i] = (struct rp_file_entry){.reference_count = REFERENCES,
                                                      .path = rp_view_text(FILES[i].path),
                                                      .sha256 = rp_view_text(HASH),
@@ -673,9 +799,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     rp_auth_free(session.auth);
     rp_buffer_clear(&session.sent);
     rp_arena_clear(&arena);
-    for (size_t i = 0; i < FILE_COUNT; i++) {
-        FUZZ_CHECK(session.entries[i].reference_count == REFERENCES,
-                   "the server must release its manifest entry once");
+    for (size_t i = 0; i < ENTRY_COUNT; i++) {
+        FUZZ_EXPECT(session.entries[i].reference_count, ==, REFERENCES,
+                    "the server must release its manifest entry once");
     }
     fuzz_memory_check(&memory);
     return 0;

@@ -9,6 +9,7 @@
 #ifndef REPLISIM_TESTS_FUZZ_INPUT_H
 #define REPLISIM_TESTS_FUZZ_INPUT_H
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "protocol/base/chunk.h"
@@ -21,6 +22,18 @@
 /* Checks a rule of the protocol. `rule` is a sentence, which a failure prints after "assertion failed: ". RP_ASSERT
  * is for a target's own setup. */
 #define FUZZ_CHECK(condition, rule) ((condition) ? (void)0 : rp_panic(__FILE__, __LINE__, rule))
+
+/* Checks a rule about two numbers, and prints both if it is broken. A failure evaluates them again. */
+#define FUZZ_EXPECT(actual, relation, expected, rule)                                              \
+    ((actual)relation(expected)                                                                    \
+         ? (void)0                                                                                 \
+         : FUZZ_FAIL(rule, "expected: %s %lld (%s)\nobserved: %lld (%s)\n", #relation,             \
+                     (long long)(expected), #expected, (long long)(actual), #actual))
+#define FUZZ_FAIL(rule, ...)                                                                       \
+    ((void)fprintf(stderr, __VA_ARGS__), rp_panic(__FILE__, __LINE__, rule))
+
+/* True if the input is a file that was named on the command line. */
+extern bool fuzz_is_replay;
 
 /* libFuzzer's entry, or that of replay_main.c. Always 0. */
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -180,7 +193,7 @@ static inline void fuzz_memory_init(struct fuzz_memory *memory)
 
 static inline void fuzz_memory_check(const struct fuzz_memory *memory)
 {
-    FUZZ_CHECK(memory->live_count == 0, "all allocated memory must be released");
+    FUZZ_EXPECT(memory->live_count, ==, 0, "all allocated memory must be released");
 }
 
 /* A block of exactly these bytes, so that reading past them is seen. The caller releases it. */

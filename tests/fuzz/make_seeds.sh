@@ -135,6 +135,24 @@ c'"''''"'
 d = 0x1f'
 put config saved '\357\273\277[cluster]\r\nrole\t=\t"reader"' ''
 
+# ---- fetch_client: "GiB", the filler of the prefix and of the body; release, size, flags of request, script and ack
+for filler in 1 2 3 4 5; do
+    put fetch_client "large_offset_$filler" "GiB\\00$filler\\000\\000\\020\\001" ''
+    put fetch_client "large_body_$filler" "GiB\\000\\00$filler\\000\\020" ''
+done
+put fetch_client large_resume 'GiB\002\000\000\020\010\010' ''
+put fetch_client large_both 'GiB\003\003\001\020' ''
+put fetch_client ack_size_wraps '\000\020\000\000\004\360\000\000\000\001\000\000\000\020' ''
+put fetch_client ack_offset_wraps '\000\020\000\000\010\360\000\000\000\001\000\000\000\000' ''
+
+# ---- fetch_server: release, form, path, sender, skew; then the offset
+for size in 2GiB 4GiB 8GiB 8PiB; do
+    put fetch_server "large_$size" '\000\000\006\004' $size
+done
+put fetch_server large_arc '\001\000\006\004' 8GiB
+put fetch_server large_offset '\000\000\006\0048GiB\000\000\360\000\000\000\001\000\000\000\005' ''
+put fetch_server offset_wraps '\000\000\000\000\000\360\000\000\000\001\000\000\000\005' ''
+
 # ---- http: a request
 put http get 'GET /readyz HTTP/1.1\r\nHost: a\r\n\r\n' ''
 put http flush 'POST /flush/a%%20b HTTP/1.1\r\nContent-Length: 12\r\nExpect: 100-continue\r\n' "Authorization: \

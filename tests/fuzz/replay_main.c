@@ -8,6 +8,8 @@
 
 #define FILE_BYTES_MAX ((size_t)1 << 26)
 
+bool fuzz_is_replay;
+
 static bool replay_file(const char *path)
 {
     FILE *file = fopen(path, "rb");
@@ -38,6 +40,7 @@ static bool replay_path(const char *path, size_t *count)
 {
     struct dirent **items;
     int found = scandir(path, &items, NULL, alphasort);
+    fuzz_is_replay = found < 0;
     if (found < 0) {
         *count += 1;
         return replay_file(path);
