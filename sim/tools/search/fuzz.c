@@ -59,9 +59,9 @@ static void parse_number_after_label(const char *line, const char *label,
  * stack. The frames of libFuzzer and libc say nothing. */
 static void parse_stack_line(struct fuzz_run *run, const char *line)
 {
-    static const char *const ignored[] = {"fuzzer::",   "__sanitizer_", "libc.so",
-                                          "sysdeps/",   "libc-start",   "nptl/",
-                                          " in abort ", " in main ",    " in _start "};
+    static const char *const ignored[] = {"fuzzer::",    "__sanitizer_", "libc.so",    "sysdeps/",
+                                          "libc-start",  "nptl/",        " in abort ", " in main ",
+                                          " in _start ", " in __GI_"};
     const char *name = strstr(line, " in "), *text = line + strspn(line, " ");
     bool is_kept = strncmp(line, "    #", strlen("    #")) == 0 || strstr(line, " here:") != NULL;
     for (size_t i = 0; i < sizeof ignored / sizeof ignored[0]; i++) {
