@@ -16,7 +16,7 @@ title='a budget never passes'
 check sound.yaml --seeds 1000 --budget 1s --junit junit.xml
 expect 3 '^checking: replisim, ' "$title"
 has out.txt 'INCOMPLETE' '--budget stopped the check'
-has junit.xml '<error message="The answer is incomplete'
+has junit.xml '<error message="The answer is incomplete' '">The answer is incomplete'
 holds '.stopped_by == "budget" and all(.operations[]; .verdict == "skipped")'
 run check sound.yaml --baseline out/check.json
 expect 2 'was stopped, and is incomplete' "$title"

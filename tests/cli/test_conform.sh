@@ -98,7 +98,7 @@ has failed mac-heartbeat
 has failed deadline-frame
 has skipped fetch-body
 grep -q 'the node answered with HeartbeatAck' out.txt || fail "what it did is not told: $(cat out.txt)"
-grep -q 'frame-empty: .*<failure type="conform" message="the node answered' false.xml || fail "JUnit: $(cat false.xml)"
+grep -q 'frame-empty: .*<failure type="conform" message="the node answered[^>]*>the node answered' false.xml || fail "JUnit: $(cat false.xml)"
 
 # ---- Usage errors ----
 run conform --list

@@ -161,7 +161,7 @@ expect 1 '' "the first failure of three scenarios"
 [ "$(grep -c '<testcase name="fails"' j.xml)" -eq 1 ] || fail "JUnit tells a scenario twice: $(cat j.xml)"
 [ "$(grep -c '<testcase ' j.xml)" -eq 3 ] || fail "JUnit without what was not reached: $(cat j.xml)"
 run sweep good --seeds 1..1 --reach -q --junit j.xml
-grep -q '<error .* type="under_floor"/>' j.xml || fail "JUnit hides the verdict of --reach: $(cat j.xml)"
+grep -q '<error .* type="under_floor">The runs reached' j.xml || fail "JUnit hides the verdict of --reach: $(cat j.xml)"
 expect 1 '' "floors of two runs"
 grep -Eq '^    faults +kill +0 of [1-9]' out.txt || fail "rows below their floor: $(cat out.txt)"
 
@@ -306,7 +306,7 @@ no_result()
     shift
     run sweep "$@" --junit j.xml
     expect 3 '' "$name"
-    grep -q '<error .* type="no_runs"/>' j.xml || fail "$name: JUnit hides that nothing ran: $(cat j.xml)"
+    grep -q '<error .* type="no_runs">No run finished' j.xml || fail "$name: JUnit hides that nothing ran: $(cat j.xml)"
     grep -q '^NO RESULT  ' out.txt && grep -q '^  runs  *none has finished' out.txt &&
         grep -q '^  not run: the time budget ran out$' out.txt || fail "$name: $(cat out.txt)"
 }

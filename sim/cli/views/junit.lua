@@ -153,13 +153,15 @@ function junit.sweep(out, sweep)
   if sweep.problem then
     suite.errors = suite.errors + 1
     table.insert(suite.cases, 1, tag('<testcase name="sweep" classname="replisim">\z
-      <error message="%s" type="%s"/></testcase>', PROBLEMS[sweep.problem], sweep.problem))
+      <error message="%s" type="%s">%s</error></testcase>',
+      PROBLEMS[sweep.problem], sweep.problem, PROBLEMS[sweep.problem]))
   end
   print_suite(out, suite)
 end
 
 local CONFORM_OUTCOMES = {
-  held = "", failed = '<failure type="conform" message="%s"/>', skipped = '<skipped message="%s"/>',
+  held = "", failed = '<failure type="conform" message="%s">%s</failure>',
+  skipped = '<skipped message="%s"/>',
   weak = "<system-out>known weakness: %s</system-out>",
   known = "<system-out>in the baseline: %s</system-out>",
   differs = "<system-out>allowed difference: %s</system-out>",
@@ -174,7 +176,7 @@ function junit.conform(out, report)
     seconds = seconds + item.seconds
     return tag('<testcase classname="wire.md %s" time="%.3f" name="%s: %s">',
         item.section, item.seconds, item.name, item.claim)
-      .. tag(CONFORM_OUTCOMES[item.verdict], item.note) .. "</testcase>"
+      .. tag(CONFORM_OUTCOMES[item.verdict], item.note, item.note) .. "</testcase>"
   end)
   print_suite(out, {
     name = "replisim conform, release " .. report.release, failures = report.failed, errors = 0,
@@ -196,8 +198,8 @@ function junit.fuzz(out, report)
     counts[element], seconds = counts[element] + 1, math.max(seconds, part.seconds)
     local details =
       terminal.render { view = "fuzz.part_details", has_colour = false, document = part }
-    local message =
-      part.verdict ~= "pass" and tag(' message="%s"', details:match("[^\n]+") or part.verdict)
+    if details == "" and part.verdict ~= "pass" then details = part.verdict .. "\n" end
+    local message = part.verdict ~= "pass" and tag(' message="%s"', details:match("[^\n]+"))
     return tag('<testcase name="%s" classname="replisim.fuzz" time="%.3f"><%s%s>%s</%s></testcase>',
       part.name, part.seconds, element, markup.raw(message or ""),
       markup.raw(text(details .. table.concat(part.notes or {}, "\n"))), element)
@@ -214,7 +216,8 @@ local function describe_operation(check, operation, findings)
     return tag("<system-out>one-way: %s</system-out>", assert(upgrade.one_way(check)))
   end
   if operation.verdict == "error" then
-    return tag('<error message="%s">%s</error>', operation.reason, operation.reproduce or "")
+    return tag('<error message="%s">%s&#10;%s</error>', operation.reason, operation.reason,
+      operation.reproduce or "")
   end
   local first, has_fix, failures, others = nil, false, "", ""
   for _, symptom in ipairs(operation.symptoms) do
@@ -244,7 +247,8 @@ local function describe_item(check, item)
     fail = '<failure message="%s" type="not_judged">%s</failure>',
   })[verdict]
   return tag('<testcase name="%s" classname="replisim.check.not_judged">', item.name)
-    .. tag(content, message, answer.accept(check, { item })[2][1]) .. "</testcase>", verdict
+    .. tag(content, message, message .. "\n" .. answer.accept(check, { item })[2][1])
+    .. "</testcase>", verdict
 end
 
 --- Prints a check of manifests, with one test case for each operation, and for each item that was not judged.
@@ -265,9 +269,10 @@ function junit.check(out, check)
     cases[#cases + 1], counts[verdict] = case, (counts[verdict] or 0) + 1
   end
   if check.stopped_by then
+    local reason = assert(answer.reason(check))
     counts.error = counts.error + 1
     cases[#cases + 1] = tag('<testcase name="complete" classname="replisim.check">\z
-      <error message="%s"/></testcase>', assert(answer.reason(check)))
+      <error message="%s">%s</error></testcase>', reason, reason)
   end
   local warnings = { (upgrade.one_way(check)) }
   for _, texts in ipairs { wording.previews(check)[2], wording.notes(check, "warnings") } do
