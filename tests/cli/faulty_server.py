@@ -108,6 +108,12 @@ def send_body(link: socket.socket, offset: int) -> None:
         os.lseek(shared, offset, os.SEEK_SET)
         while piece := os.read(shared, 65536):
             link.sendall(piece)
+    elif has("rare-damage") and len(nonces) % 20 == 0:
+        link.sendall(bytes(len(CONTENT) - offset))
+    elif has("drops-unsent") and 10000 < len(CONTENT) - offset < 300000:
+        link.sendall(CONTENT[offset:])
+        time.sleep(0.2)
+        link.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
     elif has("no-seek"):
         link.sendall(CONTENT[:len(CONTENT) - offset])
     elif has("partial-write"):
@@ -149,6 +155,9 @@ def serve(link: socket.socket) -> None:
     code, text = check(fetch)
     offset = fetch["byte_offset"]
     leak(code, fetch["path"])
+    if has("logs"):
+        print("request at offset", offset, flush=True)
+    time.sleep(0.2 if has("very-slow") else 0.01 * has("slow"))
     if has("crash") and offset < 0:
         print("negative offset", flush=True)
         os._exit(7)

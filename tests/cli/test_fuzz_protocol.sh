@@ -53,12 +53,28 @@ run fuzz --budget 1 --jobs 1 --seed 7 --json
 expect 0 '' 'all parts'
 expect_json '.verdict == "pass" and ([.parts[] | select(.verdict == "pass" and .cases > 0)] | length) == 9' 'all parts'
 
+# A timeout that its input does not reproduce is ignored. One that recurs is a finding, which --corpus keeps.
+timeout='echo input >fuzz-frame-timeout-1; echo "ERROR: libFuzzer: timeout"
+    echo "Test unit written to fuzz-frame-timeout-1"; exit 70'
+stand_in frame "[ -e suspended ] || { touch suspended; $timeout; }; echo 'stat::number_of_executed_units: 5'"
+run fuzz frame --corpus kept
+expect 0 '' 'a suspended target'
+[ ! -e fuzz-frame-timeout-1 ] || fail "a suspended target leaves a finding"
+stand_in frame "$timeout"
+run fuzz frame --corpus kept
+expect 1 '' 'a timeout that recurs'
+cmp fuzz-frame-timeout-1 kept/fuzz-frame-timeout-1 || fail "the corpus lacks the finding"
+
+# The parent of a target is the process of its part.
+# shellcheck disable=SC2016 # the stand-in expands it
+stand_in frame 'kill -KILL $PPID'
 stand_in auth 'exit 0'
 stand_in path 'echo "path.c:1: assertion failed: a <rule>"; exit 1'
 run fuzz --budget 10m --jobs 1 --json --junit found.xml
 expect 1 '' 'a finding'
-expect_json '[.parts[].verdict] == ["stopped", "stopped", "pass", "pass", "incomplete", "pass", "pass", "pass", "fail"]' \
+expect_json '[.parts[].verdict] == ["stopped", "stopped", "pass", "pass", "incomplete", "pass", "pass", "incomplete", "fail"]' \
     'a finding'
+expect_json '.parts[7].exit | contains("signal 9")' 'a part that is killed'
 grep -q 'a &lt;rule&gt;' found.xml || fail "a finding: $(cat found.xml)"
 expect_no_remains 'a finding'
 
@@ -84,6 +100,25 @@ expect_json '[.parts[].name] == ["server"]' 'a replay'
 echo '{"replisim_fuzz": 1, "side": "server", "steps": ["dance"]}' >case.json
 run fuzz --replay case.json
 expect 2 'unknown step' 'an unknown step'
+
+# In a checkout, the program that the build has made does the work.
+mkdir checkout
+echo '{"version": 6, "configurePresets": [{"name": "release", "generator": "Ninja", "binaryDir": "build/release"}]}' \
+    >checkout/CMakePresets.json
+printf '#!/bin/sh\necho "built: $*"\n' >checkout/program
+cat >checkout/CMakeLists.txt <<'CMAKE'
+cmake_minimum_required(VERSION 3.25)
+project(checkout NONE)
+add_custom_target(replisim install -D ../../program sim/cli/replisim)
+CMAKE
+run fuzz --source checkout --budget 1
+expect 0 'building the nodes .* first build' 'a checkout'
+grep -q '^\[./.\]' err.txt || fail "a build without progress: $(cat err.txt)"
+grep -qx 'built: fuzz --source checkout --budget 1' out.txt || fail "the old program runs: $(cat out.txt)"
+rm checkout/program
+run fuzz --source checkout --replay case.json
+expect 2 'the build failed' 'a replay in a broken checkout'
+! grep -q 'first build' err.txt || fail "a second build is called the first"
 
 code=0
 prlimit --nofile=64 "$program" fuzz >out.txt 2>err.txt || code=$?

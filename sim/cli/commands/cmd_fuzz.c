@@ -1,11 +1,13 @@
 /* replisim fuzz: finds the target and its corpus, installed or in a checkout, and prints what sim/tools/search/fuzz.c found.
  * With --peer, it fuzzes a running node (sim/tools/peer/fuzz), and writes each finding to a file.
  * With neither, fuzz_suite.c runs both. */
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <string.h>
 #include <sys/resource.h>
 
 #include "protocol/base/nearest.h"
+#include "protocol/base/table.h"
 #include "sim/base/arguments.h"
 #include "sim/base/json_value.h"
 #include "sim/base/printable.h"
@@ -23,6 +25,7 @@ static struct {
     double seconds; /* 0 if not given */
     uint64_t seed, case_count_max;
     uint32_t jobs; /* 0 if not given */
+    char **arguments;
     bool is_list, is_steps, keeps_going, is_strict, is_json;
 } given = {.seed = 1, .case_count_max = UINT64_MAX};
 
@@ -30,10 +33,22 @@ static struct {
 
 static double began_s;
 
-static void print_building(const struct fuzz_run *run)
+static void print_building(const char *what, const char *folder, bool is_first)
 {
-    cli_refuse("building %s in %s/build/fuzz; the first build takes a minute or two",
-               given.target != NULL ? given.target : "the targets", run->data);
+    what = what != NULL ? what : given.target;
+    cli_refuse("building %s in %s%s", what != NULL ? what : "the targets", folder,
+               is_first ? "; the first build takes a few minutes" : "");
+}
+
+/* Shows Ninja's progress, such as "[12/340] Building ...". A log gets a line every 10 s. */
+static void print_build_line(struct fuzz_run *run, const char *line)
+{
+    static double due_s;
+    (void)run;
+    if (line[0] == '[' && (cli_has_terminal() || cli_watch_now() >= due_s)) {
+        due_s = cli_watch_now() + 10;
+        fprintf(stderr, "%.79s%s", line, cli_has_terminal() ? "\x1b[K\r" : "\n");
+    }
 }
 
 /* A log gets a line after a second, every 10 s in the first minute, and then every minute. libFuzzer reports its count
@@ -75,7 +90,8 @@ static void print_outcome(const struct fuzz_run *run)
 static int fuzz(struct fuzz_run *run)
 {
     began_s = cli_watch_now();
-    enum fuzz_result result = fuzz_run(run);
+    run->on_progress = print_progress;
+    enum fuzz_result result = fuzz_search(run);
     fputs(cli_has_terminal() ? "\x1b[K" : "", stderr);
     if (result != FUZZ_NOT_RUN) {
         print_verdict(run, result);
@@ -160,6 +176,27 @@ static json_t *read_finding(const char *path)
     return NULL;
 }
 
+/* Returns the findings that earlier runs have kept in --corpus. Exits after printing an error if one is invalid. */
+static json_t *read_kept_findings(void)
+{
+    json_t *findings = json_array();
+    struct path_list paths = {0};
+    if (given.corpus != NULL && given.replay == NULL) {
+        const char *folder = cli_keep(sim_format("%s/%s", given.corpus, tested_side()));
+        if (!cli_folder_make(folder) || !path_list_folder(folder, &paths)) {
+            exit(cli_error("replisim fuzz: --corpus: cannot use %s", folder));
+        }
+    }
+    for (size_t index = 0; index < paths.count; index++) {
+        if (fnmatch("*.json", paths.items[index], 0) == 0 &&
+            json_array_append_new(findings, read_finding(paths.items[index])) != 0) {
+            exit(CLI_EXIT_WRONG);
+        }
+    }
+    path_list_clear(&paths);
+    return findings;
+}
+
 /* Adds the ids of a list of findings, or the texts of a list, to a set. Returns false if one is missing. */
 static bool add_names(json_t *set, json_t *list)
 {
@@ -222,6 +259,7 @@ static json_t *command_line(const char *last[][2], size_t last_count)
         {"--sha256", cli_peer.sha256},
         {"--size", cli_peer.size},
         {"--unregistered", given.unregistered},
+        {"--corpus", given.corpus},
         {"--pid", cli_peer.pid != 0 ? cli_keep(sim_format("%" PRIu32, cli_peer.pid)) : NULL},
         {"--start-timeout", cli_peer.start_timeout},
         {"--fetch-timeout", cli_peer.fetch_timeout},
@@ -318,6 +356,13 @@ static void save_finding(json_t *findings, size_t index, json_t *needs)
         path = cli_keep(sim_format("%s%sfuzz-%s-%s-%s%s.json", given.out ? given.out : "",
                                    given.out ? "/" : "", tested_side(), seed, number, suffix));
     }
+    if (given.replay == NULL && given.corpus != NULL) {
+        /* The name depends on the steps, so a finding that recurs is kept once. */
+        const char *steps = cli_keep(json_dumps(json_object_get(finding, "steps"), 0));
+        (void)write_finding(cli_keep(sim_format("%s/%s/%016" PRIx64 ".json", given.corpus,
+                                                tested_side(), rp_table_hash(rp_view_text(steps)))),
+                            finding, needs);
+    }
     if (given.replay != NULL || write_finding(path, finding, needs)) {
         const char *replay[][2] = {{"--replay", path}};
         json_object_set_new(finding, "file", sim_json_text(path));
@@ -374,7 +419,8 @@ static int fuzz_node(json_t *finding, json_t *baseline, json_t **report_out)
                            json_pack("{sb sO* sb so*}", "is_strict", given.is_strict, "baseline",
                                      baseline, "replays_leak", is_leak(finding), "pid",
                                      cli_peer.pid != 0 ? json_integer(cli_peer.pid) : NULL));
-    json_object_update_new(limits, json_pack("{sO*}", "finding", finding));
+    json_object_update_new(limits,
+                           json_pack("{sO* so}", "finding", finding, "kept", read_kept_findings()));
     cli_watch_begin(0);
     json_t *result =
         cli_peer_call(cli_peer.listen != NULL || cli_peer.is_client ? "fuzz.puller" : "fuzz.server",
@@ -411,8 +457,8 @@ static int fuzz_peer(void)
         return cli_error("replisim fuzz: --client takes %s",
                          given.target != NULL ? "its command after `--`" : "no --unregistered");
     }
-    if (given.target != NULL || given.is_list || given.corpus != NULL || given.source != NULL) {
-        return cli_error("replisim fuzz: %s takes no target, --list, --corpus or --source",
+    if (given.target != NULL || given.is_list || given.source != NULL) {
+        return cli_error("replisim fuzz: %s takes no target, --list or --source",
                          cli_peer.is_client ? "--client" : "--peer");
     }
     if (cli_peer.file != NULL && given.unregistered != NULL &&
@@ -573,7 +619,9 @@ static int fuzz_protocol(void)
     const struct cli_fuzz_suite suite = {.target = {.out = given.out,
                                                     .seconds = given.seconds,
                                                     .seed = (uint32_t)(given.seed % INT32_MAX) + 1,
-                                                    .on_build = print_building},
+                                                    .on_build = print_building,
+                                                    .on_build_line = print_build_line},
+                                         .arguments = given.arguments,
                                          .source = given.source,
                                          .corpus = given.corpus,
                                          .only_side = given.replay != NULL ? replayed_side() : NULL,
@@ -640,6 +688,7 @@ static bool take_target(const char *word)
 /* Returns false after printing an error if an option of --peer is given without it. */
 static bool parse_arguments(const struct cli_command *command, int argc, char **argv)
 {
+    given.arguments = argv - 1; /* `argv` is that of main, without the program. */
     if (!cli_parse(command, argc, argv)) {
         return false;
     }
@@ -665,7 +714,7 @@ static int fuzz_command(void)
                            .out = given.out,
                            .seconds = given.seconds > 0 ? given.seconds : DEFAULT_SECONDS,
                            .on_build = print_building,
-                           .on_progress = print_progress};
+                           .on_build_line = print_build_line};
     if (!cli_check_wire(cli_peer.release)) {
         return CLI_EXIT_WRONG;
     }
@@ -700,17 +749,19 @@ static int fuzz_command(void)
 static const struct cli_option option_rows[] = {
     {"--list", .flag = &given.is_list, .help = "lists the targets"},
     {CLI_BUDGET, .alias = "--time", .seconds = &given.seconds,
-     .help = "searches for this much real time; default 60s. The cases in progress, a client's "
-             "fixed cases "
-             "and the confirmation of a suspicion may take 40 s more, or 120 s with --listen or "
-             "for a leak (docs/fuzzing.md)"},
+     .help =
+         "searches for this much real time; default 60s. The cases in progress, the fixed cases "
+         "and the confirmation of a suspicion may take 40 s more, or 120 s with --listen or "
+         "for a leak (docs/fuzzing.md)"},
     {CLI_OUT_FOLDER, .folder = &given.out,
      .help = "folder for the files of findings; default: the current folder"},
     {"--corpus", "DIR", .folder = &given.corpus,
      .help = "folder of the corpus; default: ~/.cache/replisim/corpus/TARGET (or below "
              "XDG_CACHE_HOME), and in a checkout build/fuzz/corpus/TARGET. Without a target, each "
-             "gets a folder in DIR"},
-    {"--source", "DIR", .folder = &given.source, .help = "builds the target from this checkout"},
+             "gets a folder in DIR. Findings are kept in DIR, also those of a node or a client, "
+             "and later runs replay them first"},
+    {"--source", "DIR", .folder = &given.source,
+     .help = "builds the target and the nodes from this checkout"},
     CLI_HEADING("the whole protocol:"),
     {"--jobs", "N", .alias = "-j", .count = &given.jobs, .min = 1, .max = JOBS_MAX,
      .help =
@@ -761,8 +812,8 @@ const struct cli_command cli_fuzz_command = {
         "assertions, hangs and memory errors:\n\n"
         "  replisim fuzz frame\n\n"
         "The packages include the targets, as does an installation of the CMake preset `package`. "
-        "In a checkout, or with --source, the target is first built with clang, which takes a "
-        "minute. Inputs that reach new code are saved in the corpus, even after Ctrl-C, and the "
+        "In a checkout, or with --source, the targets and the nodes are first built, which needs "
+        "clang. Inputs that reach new code are saved in the corpus, even after Ctrl-C, and the "
         "next run continues from them. A failing input is written to fuzz-TARGET-... in the "
         "folder of --out.\n\n"
         "With --peer it tests a running node of any implementation (docs/fuzzing.md). With "

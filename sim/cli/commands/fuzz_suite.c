@@ -2,7 +2,11 @@
  * CPUs. Turns that are left over go to the first targets again. */
 #include "sim/cli/commands/fuzz_suite.h"
 
+#include <errno.h>
 #include <math.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <unistd.h>
 
 #include "sim/base/json_value.h"
 #include "sim/base/process/pool.h"
@@ -59,9 +63,29 @@ static int prepare_target(struct runner *runner, struct part *part)
     return CLI_EXIT_PASS;
 }
 
+/* In a checkout, builds replisim and continues in that program, so that both the nodes and the tester's model have the
+ * current code. Returns an exit code if this process continues. */
+static int switch_to_checkout(const struct cli_fuzz_suite *suite)
+{
+    static const char marker[] = "REPLISIM_FUZZ_IS_BUILT";
+    struct fuzz_run run = suite->target;
+    const char *program = NULL, *installed = cli_helper_path("fuzz_fetch_server");
+    if (getenv(marker) != NULL ||
+        !fuzz_find_checkout(&run, installed, cli_data_path("."), suite->source)) {
+        return CLI_EXIT_PASS;
+    }
+    const enum fuzz_result result = fuzz_build_program(&run, suite->source, &program);
+    if (result != FUZZ_DONE) {
+        return cli_fuzz_exit_code(&run, result);
+    }
+    sim_must_succeed(setenv(marker, "1", 1));
+    (void)execv(program, suite->arguments);
+    return cli_error("replisim fuzz: cannot start %s: %s", program, strerror(errno));
+}
+
 static json_t *test_target(struct fuzz_run *run)
 {
-    const enum fuzz_result result = fuzz_run(run);
+    const enum fuzz_result result = fuzz_search(run);
     json_t *finding = fuzz_finding_json(run);
     if (finding == NULL && cli_fuzz_exit_code(run, result) != CLI_EXIT_PASS) {
         return NULL;
@@ -85,13 +109,30 @@ static bool has_verdict(const json_t *result, const char *verdict)
     return strcmp(sim_json_get_text(result, "verdict"), verdict) == 0;
 }
 
+/* Returns the result of a part whose process has left none. The tester of a node runs the protocol's decoder and state
+ * machines, so its crash is a finding. */
+static json_t *describe_end(const struct part *part, const struct process_ended *ended)
+{
+    const int number = ended->signal;
+    const bool is_crash =
+        part->is_node && (number == SIGSEGV || number == SIGBUS || number == SIGABRT ||
+                          number == SIGILL || number == SIGFPE);
+    const char *how =
+        cli_keep(number != 0 ? sim_format("The tester was killed by signal %d (%s).", number,
+                                          strsignal(number))
+                             : sim_format("The tester exited with code %d.", ended->code));
+    return is_crash
+               ? json_pack("{ss s[{ss s[]}]}", "verdict", "fail", "findings", "cause", how, "stack")
+               : json_pack("{ss ss}", "verdict", "incomplete", "exit", how);
+}
+
 /* A part with several turns keeps its worst result, and the sums of their cases and times. */
 static bool on_part_ended(void *context, const struct process_ended *ended)
 {
     struct runner *runner = context;
     const struct part *part = ended->job;
     json_t *result = json_loads(ended->output, JSON_ALLOW_NUL, NULL);
-    result = result != NULL ? result : json_pack("{ss}", "verdict", "incomplete");
+    result = result != NULL ? result : describe_end(part, ended);
     const bool is_failed = has_verdict(result, "fail"), is_passed = has_verdict(result, "pass");
     const uint64_t cases =
         sim_json_get_count(part->result, "cases") + sim_json_get_count(result, "cases");
@@ -163,7 +204,7 @@ int cli_fuzz_suite_run(const struct cli_fuzz_suite *suite, json_t **parts_out)
     static struct runner runner;
     struct sim_builder error = {0};
     json_t *list = json_array();
-    int code = CLI_EXIT_PASS;
+    int code = switch_to_checkout(suite);
     runner.suite = suite;
     for (size_t index = 0; index < PART_COUNT && code == CLI_EXIT_PASS; index += 1) {
         if (suite->only_side == NULL || strcmp(suite->only_side, NAMES[index]) == 0) {

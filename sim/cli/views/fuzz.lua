@@ -50,6 +50,22 @@ local function print_differences(out, differences)
   end
 end
 
+local UNTESTED = {
+  fixed_cases = "some fixed cases were skipped", time_limits = "time limits were skipped",
+  fix = "a replay does not prove a fix",
+}
+
+-- Returns what a PASS of these reports does not cover, for the line of the verdict.
+local function describe_untested(verdict, reports)
+  local text, seen = "", {}
+  for _, report in ipairs(verdict == "pass" and reports or {}) do
+    for _, name in ipairs(report.untested or {}) do
+      if not seen[name] then text, seen[name] = text .. "; " .. UNTESTED[name], true end
+    end
+  end
+  return text
+end
+
 local function describe_verdict(report)
   local worst = report.findings[1]
   return ("%s in %s %s %s%s"):format(
@@ -66,7 +82,7 @@ end
 function fuzz.summary(out, report)
   local verdict = VERDICTS[report.verdict]
   out.write(out.paint(verdict[1], verdict[2]) .. "  ")
-  out.line("%s", describe_verdict(report))
+  out.line("%s%s", describe_verdict(report), describe_untested(report.verdict, { report }))
   out.line("  release   %s", report.release)
   out.line("  cases     %d in %s with seed %s, %.0f requests a second", report.cases,
     format.seconds(report.seconds), report.seed, report.requests / math.max(report.seconds, 0.001))
@@ -122,6 +138,7 @@ function fuzz.part_details(out, part)
   if part.fails_for_skipped then
     out.line("The node does not answer: %s", table.concat(part.skipped, ", "))
   end
+  if part.exit then out.line("%s", part.exit) end
   for line in (part.error or ""):gmatch("[^\n]+") do out.line("  %s", line) end
 end
 
@@ -133,10 +150,11 @@ function fuzz.protocol(out, report)
       function(part) return part.verdict == verdict and part.name end)
   end
   local failed, absent = parts_with("fail"), parts_with("not installed")
-  out.raw("%s  %s; %d of %s passed, with seed %s",
+  out.raw("%s  %s; %d of %s passed, with seed %s%s",
     out.paint(table.unpack(VERDICTS[report.verdict])),
     failed[1] and "a finding in " .. table.concat(failed, ", ") or "no finding",
-    #parts_with("pass"), terminal.count(#report.parts, "part"), report.seed)
+    #parts_with("pass"), terminal.count(#report.parts, "part"), report.seed,
+    describe_untested(report.verdict, report.parts))
   for _, part in ipairs(report.parts) do
     out.raw("  %-13s %s%s", part.name, part.verdict, part.cases == 0 and ""
       or ("  %s in %s"):format(terminal.count(part.cases, "case"), format.seconds(part.seconds)))
@@ -151,7 +169,7 @@ function fuzz.protocol(out, report)
     end
   end
   for _, part in ipairs(report.parts) do
-    local has_error = part.verdict == "incomplete" and part.error
+    local has_error = part.verdict == "incomplete" and (part.error or part.exit)
     if part.verdict == "fail" or has_error or part.name == absent[1] then
       out.raw("\n%s:", part.name == absent[1] and "not installed" or part.name)
       fuzz.part_details(out, part)

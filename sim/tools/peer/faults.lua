@@ -103,7 +103,7 @@ end
 ---@return boolean
 function faults.is_certain(name)
   local fault = faults.BY_NAME[name]
-  return fault ~= nil and (fault.kind == "bytes" or fault.kind == "died")
+  return name == "offset_beyond" or fault ~= nil and (fault.kind == "bytes" or fault.kind == "died")
 end
 
 return faults

@@ -88,7 +88,8 @@
 ---@field stop_peer fun()
 ---@field terminate_peer fun(wait_ms: integer): boolean sends SIGTERM, later SIGKILL; true if the exit code is 0
 ---@field peer_exit fun(wait_ms: integer?): string? such as "exited with code 1"; by default it waits 100 ms for that
----@field peer_output fun(): string? at most 40 lines and 4 KiB, printable and without the secret
+---@field peer_output fun(start_bytes: integer?): string? at most 40 lines and 4 KiB, printable and without the secret
+---@field peer_output_bytes fun(): integer how much the running process has printed so far
 ---@field redact fun(text: string): string hides the secret, and each part of it that has 8 bytes
 ---@field peer_usage fun(): peer.Usage? nil if there is no process to watch
 ---

@@ -20,6 +20,7 @@ local probe = {}
 ---@field fault? string the first one of the worst rank
 ---@field exit? string how the command with that fault ended
 ---@field output? string its last output
+---@field output_start integer the bytes that a node had printed when the file was offered
 ---@field is_prompt? boolean each of its processes ended before any time limit, so load cannot explain a fault
 ---@field asked_count integer
 ---@field answer_index integer of the latest answer; it may exceed the number of the case's answers
@@ -56,6 +57,7 @@ function probe.new(origin, path, number, case)
     sha256 = sha256, size_bytes = #content, asked_count = 0, answer_index = 0, open_count = 0,
     flaws = answer.correct(), active_ns = native.now_ns(), staged_bytes_max = 0,
     clean_bytes_min = math.maxinteger, may_have_file = #content == 0,
+    output_start = native.peer_output_bytes(),
   }, Probe)
 end
 

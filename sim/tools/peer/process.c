@@ -57,7 +57,8 @@ static void append_redacted(struct sim_builder *redacted, struct rp_view text, s
     for (size_t at = 0, hidden_end = 0; at < text.length_bytes; at++) {
         if (at + part_bytes <= text.length_bytes &&
             memmem(secret.bytes, secret.length_bytes, text.bytes + at, part_bytes) != NULL) {
-            sim_builder_text(redacted, at >= hidden_end ? "[secret]" : "");
+            sim_builder_text(redacted,
+                             at >= hidden_end && at + part_bytes > start ? "[secret]" : "");
             hidden_end = at + part_bytes;
         }
         if (at >= hidden_end && at >= start) {
@@ -87,7 +88,8 @@ static struct rp_view last_lines(const char *text)
     return rp_view_make(text + start, end - start);
 }
 
-static int push_output(lua_State *lua, struct peer_process *process)
+/* Pushes the last output, without the first `start_bytes` of the stream. */
+static int push_output(lua_State *lua, struct peer_process *process, size_t start_bytes)
 {
     const struct peer_spec *spec = peer_host(lua)->spec;
     if (process == NULL || process->supervisor.program == 0) {
@@ -103,8 +105,9 @@ static int push_output(lua_State *lua, struct peer_process *process)
     }
     (void)pthread_mutex_unlock(&process->output_lock);
     struct sim_builder redacted = {0};
-    append_redacted(&redacted, rp_view_make(text, length), total > length ? SECRET_PART_BYTES : 0,
-                    spec->secret);
+    const size_t lost = total - length, cut = lost > 0 ? SECRET_PART_BYTES : 0;
+    append_redacted(&redacted, rp_view_make(text, length),
+                    start_bytes > lost + cut ? start_bytes - lost : cut, spec->secret);
     char *printable = sim_printable_view(sim_builder_view(&redacted));
     peer_push_view(lua, last_lines(printable));
     free(printable);
@@ -114,7 +117,20 @@ static int push_output(lua_State *lua, struct peer_process *process)
 
 static int get_output(lua_State *lua)
 {
-    return push_output(lua, peer_host(lua)->spec->process);
+    return push_output(lua, peer_host(lua)->spec->process, (size_t)luaL_optinteger(lua, 1, 0));
+}
+
+static int get_output_bytes(lua_State *lua)
+{
+    struct peer_process *process = peer_host(lua)->spec->process;
+    size_t total = 0;
+    if (process != NULL && process->supervisor.id != 0) {
+        (void)pthread_mutex_lock(&process->output_lock);
+        (void)drain_output(process);
+        total = process->output_total_bytes;
+        (void)pthread_mutex_unlock(&process->output_lock);
+    }
+    return peer_push_integer(lua, total);
 }
 
 /* ---- Start and end ----------------------------------------------------------------------------- */
@@ -365,7 +381,7 @@ static int stop_client(lua_State *lua)
     (void)kill_client(lua);
     lua_pushinteger(lua, process->exit_code);
     (void)push_exit(lua, process->exit_code);
-    if (push_output(lua, process) == 0) {
+    if (push_output(lua, process, 0) == 0) {
         lua_settop(lua, 3);
     }
     return lua_gettop(lua) - 1;
@@ -382,7 +398,7 @@ static int get_client_memory(lua_State *lua)
 /* clang-format off */
 const luaL_Reg PEER_PROCESS_FUNCTIONS[] = {
     {"start_peer", start}, {"stop_peer", stop}, {"terminate_peer", terminate}, {"restart_peer", restart}, {"peer_exit", get_exit},
-    {"peer_output", get_output}, {"peer_usage", get_usage}, {"redact", redact},
+    {"peer_output", get_output}, {"peer_output_bytes", get_output_bytes}, {"peer_usage", get_usage}, {"redact", redact},
     {"start_client", start_client}, {"poll_client", poll_client}, {"stop_client", stop_client},
     {"client_memory", get_client_memory}, {NULL, NULL}};
 /* clang-format on */

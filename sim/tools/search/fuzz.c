@@ -249,7 +249,8 @@ static bool has_file(struct fuzz_run *run, const char *name)
 static enum fuzz_result run_build_command(struct fuzz_run *run, const char *const *arguments,
                                           const char *what)
 {
-    struct child_process child = {.spec = {.arguments = arguments, .folder = run->data}};
+    struct child_process child = {.spec = {.arguments = arguments, .folder = run->data},
+                                  .on_line = run->on_build_line};
     if (!run_child_to_exit(run, &child)) {
         return FUZZ_NOT_RUN;
     }
@@ -280,8 +281,25 @@ static enum fuzz_result build_fuzz_target(struct fuzz_run *run)
     if (run->is_configured) {
         return run_build_command(run, compile, "the build");
     }
-    run->on_build(run);
+    run->on_build(NULL, FORMAT(run, "%s/build/fuzz", run->data), access(run->binary, F_OK) != 0);
     const enum fuzz_result result = run_build_command(run, configure, "cmake --preset fuzz");
+    return result == FUZZ_DONE ? run_build_command(run, compile, "the build") : result;
+}
+
+/* Without --source, the build folder of the running program is reused, because it is nearly up to date. */
+enum fuzz_result fuzz_build_program(struct fuzz_run *run, const char *source, const char **path_out)
+{
+    static const char suffix[] = "/sim/cli/replisim";
+    const char *own = keep(run, process_own_program());
+    const char *folder = FORMAT(run, "%.*s", (int)strlen(own) - (int)strlen(suffix), own);
+    const bool is_own = source == NULL && path_is_file(FORMAT(run, "%s/CMakeCache.txt", folder));
+    folder = is_own ? folder : FORMAT(run, "%s/build/release", run->data);
+    const char *const configure[] = {"cmake", "--preset", "release", NULL};
+    const char *const compile[] = {"cmake", "--build", folder, "--target", "replisim", NULL};
+    *path_out = FORMAT(run, "%s%s", folder, suffix);
+    run->on_build("the nodes", folder, !path_is_file(*path_out));
+    const enum fuzz_result result =
+        is_own ? FUZZ_DONE : run_build_command(run, configure, "cmake --preset release");
     return result == FUZZ_DONE ? run_build_command(run, compile, "the build") : result;
 }
 
@@ -297,6 +315,32 @@ static enum fuzz_result create_corpus_folder(struct fuzz_run *run, const char *f
     return is_made ? FUZZ_DONE : FUZZ_NOT_BUILT;
 }
 
+/* Runs a command. Returns true if it ends with exit code 0. */
+static bool succeeds(struct fuzz_run *run, const char *const *arguments)
+{
+    struct child_process child = {.spec = {.arguments = arguments}};
+    return run_child_to_exit(run, &child) && child.code == 0 && !child.is_interrupted;
+}
+
+enum fuzz_result fuzz_search(struct fuzz_run *run)
+{
+    struct fuzz_run before = *run;
+    enum fuzz_result result = fuzz_run(run);
+    const char *const replay[] = {run->binary, "-timeout=25", run->written, NULL};
+    const char *const copy[] = {"cp", "--", run->written, run->corpus, NULL};
+    /* libFuzzer measures wall time, so a suspended process looks like a hang. */
+    if (strstr(path_name(run->written), "-timeout-") != NULL && succeeds(run, replay)) {
+        (void)unlink(run->written);
+        before.texts = run->texts;
+        *run = before;
+        result = fuzz_run(run);
+    }
+    if (run->keeps_finding && run->written[0] != '\0' && !succeeds(run, copy)) {
+        fprintf(stderr, "cannot copy %s to the corpus %s\n", run->written, run->corpus);
+    }
+    return result;
+}
+
 /* An installation may be read-only, so its corpus is in the user's cache. Returns NULL if there is none. */
 static const char *cache_corpus_folder(struct fuzz_run *run)
 {
@@ -309,24 +353,31 @@ static const char *cache_corpus_folder(struct fuzz_run *run)
                : NULL;
 }
 
-enum fuzz_result fuzz_prepare(struct fuzz_run *run, const char *installed, const char *data,
-                              const char *source, const char *corpus)
+bool fuzz_find_checkout(struct fuzz_run *run, const char *installed, const char *data,
+                        const char *source)
 {
     char here[PATH_MAX];
     /* The paths are printed for later use, so they are absolute. */
     const bool is_relative =
         source != NULL && source[0] != '/' && getcwd(here, sizeof here) != NULL;
     run->data = is_relative ? FORMAT(run, "%s/%s", here, source) : source != NULL ? source : data;
+    return source != NULL || (access(installed, F_OK) != 0 && has_file(run, "CMakePresets.json"));
+}
+
+enum fuzz_result fuzz_prepare(struct fuzz_run *run, const char *installed, const char *data,
+                              const char *source, const char *corpus)
+{
     run->corpus = corpus;
-    if (source == NULL && access(installed, F_OK) == 0) {
-        run->binary = installed;
-        return create_corpus_folder(run, cache_corpus_folder(run));
-    }
-    if (source != NULL || has_file(run, "CMakePresets.json")) {
+    run->keeps_finding = corpus != NULL;
+    if (fuzz_find_checkout(run, installed, data, source)) {
         run->binary = FORMAT(run, "%s/build/fuzz/tests/fuzz/fuzz_%s", run->data, run->target);
         const char *fallback = FORMAT(run, "%s/build/fuzz/corpus/%s", run->data, run->target);
         const enum fuzz_result result = build_fuzz_target(run);
         return result == FUZZ_DONE ? create_corpus_folder(run, fallback) : result;
+    }
+    if (access(installed, F_OK) == 0) {
+        run->binary = installed;
+        return create_corpus_folder(run, cache_corpus_folder(run));
     }
     sim_fail(&run->error,
              "replisim was installed without the fuzz targets (%s is missing).\n"

@@ -29,13 +29,16 @@ struct fuzz_run {
     double seconds;
     uint32_t seed;      /* 0 selects a random one */
     bool is_configured; /* another target of the checkout has just been built */
-    void (*on_build)(const struct fuzz_run *run); /* called before the build */
+    /* This is called before a build. `what` is NULL for targets. */
+    void (*on_build)(const char *what, const char *folder, bool is_first);
+    void (*on_build_line)(struct fuzz_run *run, const char *line);
     void (*on_progress)(
         const struct fuzz_run *run); /* called several times a second; may be NULL */
 
     /* fuzz_prepare sets these paths. The fuzzer adds new inputs to the folder `corpus`. */
     const char *binary, *corpus;
     const char *data;       /* a checkout or the installed data, which have the same layout */
+    bool keeps_finding;     /* the user has named the corpus */
     struct path_list texts; /* owns the paths; the caller clears it */
 
     /* Statistics and findings, parsed from libFuzzer's output. */
@@ -68,6 +71,14 @@ enum fuzz_result {
  * checkout. `corpus` may be NULL. */
 enum fuzz_result fuzz_prepare(struct fuzz_run *run, const char *installed, const char *data,
                               const char *source, const char *corpus);
+/* Sets `data`. Returns true if it is a checkout from which fuzz_prepare would build the target. */
+bool fuzz_find_checkout(struct fuzz_run *run, const char *installed, const char *data,
+                        const char *source);
+/* Builds replisim itself in that checkout, and sets its path. */
+enum fuzz_result fuzz_build_program(struct fuzz_run *run, const char *source,
+                                    const char **path_out);
+/* Calls fuzz_run, and keeps its finding. After a timeout that its input does not reproduce, searches once more. */
+enum fuzz_result fuzz_search(struct fuzz_run *run);
 /* Searches, and minimises a failing input. */
 enum fuzz_result fuzz_run(struct fuzz_run *run);
 /* Returns `{cause, stack, input_base64, file, replay, passes_alone, exchange, expected, observed}`, which the caller

@@ -25,8 +25,8 @@ local function begin(file)
     return "fetch|set byte_offset " .. math.max(file.size_bytes - bytes, 0)
   end
   -- The long body exceeds the buffers of a stalled connection, and the longest also what a slow reader takes.
-  lines, variables = {},
-    { short = tail(100), medium = tail(200000), long = tail(500000), longest = tail(1500000) }
+  lines, variables = {}, { short = tail(100), small = tail(50000), medium = tail(200000),
+    long = tail(500000), longest = tail(1500000) }
 end
 
 local function add_authentication(size)
@@ -124,6 +124,8 @@ local function add_concurrency()
   -- A node that keeps unfinished frames grows enough from these to start the search for a leak.
   add("fetch|pad 1000000|truncate 999000|copies 12")
   add("<long>|stall 20")
+  -- The node reaches the end of these bodies, and closes, while most of their bytes are still unsent.
+  add("@|stall 300", { "<small>", "<medium>" })
   add("<long>|stall 0|concurrently|<medium>|stall 0|abandon|concurrently|<short>")
   add("<long>@", { ("|concurrently|<medium>|concurrently|<long>"):rep(3) })
 end
@@ -160,7 +162,7 @@ end
 function opening.slow_cases(file)
   begin(file)
   add("@", { "linger 0", "fetch|truncate 6|linger 20", "<short>|split 20 7500000",
-    "fetch|truncate 6|split 2 7000000|linger 0", "<longest>|stall 12000" })
+    "fetch|truncate 6|split 2 7000000|linger 0", "<longest>|stall 12000", "<medium>|stall 12000" })
   add("<short>|connect|<short>|reuse-nonce|wait @", { 3, 14, 70 })
   add("<short>|age -290|connect|<short>|age -290|reuse-nonce|wait 310")
   return lines

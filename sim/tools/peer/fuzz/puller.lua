@@ -51,6 +51,7 @@ local history = {} -- the steps of the latest cases that the node has fetched, o
 local reported = {} -- the set of faults
 local health = "passed" -- or why the node cannot be tested further
 local evidence = {} -- for each fault, the `exit` and the `output` of the process that last showed it
+local tried_file = { path = "\0" } -- that of the latest case that ran alone
 local prompt_ns = PROMPT_NS -- for a control, including the usual start of a client alone
 local has_timed = options.is_client -- A case with a slow body has ended, or the opening has one.
 local has_doubt = false -- A suspicion has remained inconclusive, or no case has passed.
@@ -71,8 +72,19 @@ local function begin_case(list, name)
   return { steps = list, file = member:offer(name or "fuzz", (assert(answer.parse(list)))) }
 end
 
+-- Returns the node's output since a file was offered, without the lines about other test files.
+local function output_about(file)
+  local output = native.peer_output(file.output_start)
+  return output and (output:gsub("[^\n]+\n?", function(line)
+    return line:find(member.folder, 1, true) and not line:find(file.path, 1, true) and "" or line
+  end))
+end
+
 local function end_case(case)
-  if case.file.fault then evidence[case.file.fault] = case.file end
+  if case.file.fault then
+    evidence[case.file.fault] = case.file
+    if not options.is_client then case.file.output = output_about(case.file) end
+  end
   run.requests = run.requests + case.file.asked_count
   if case.file.asked_count > 0 then table.insert(history, case.steps) end
   if #history > HISTORY_COUNT then table.remove(history, 1) end
@@ -90,7 +102,7 @@ local function report(fault, list, is_reproduced)
   run.add_finding({
     kind = row.kind, expected = row.expected, observed = row.observed, rule = row.rule,
     section = row.section, detail = fault:gsub("_", "-"), exit = process.exit,
-    output = row.rule and (process.output or native.peer_output()),
+    output = row.rule and (process.output or output_about(tried_file)),
     former_id = (faults.FORMER[fault] or {}).id,
   }, list, is_reproduced)
 end
@@ -144,7 +156,7 @@ local function is_healthy()
   if health ~= "passed" or member.is_cancelled or run.is_overdue() then return false end
   if options.is_client then return true end -- Each case has a new process.
   if events.is_refused then
-    evidence.died = { exit = native.peer_exit(), output = native.peer_output() }
+    evidence.died = { exit = native.peer_exit(), output = output_about(tried_file) }
     native.restart_peer()
   end
   local until_ns = native.now_ns() + RESTART_NS
@@ -158,8 +170,28 @@ end
 
 ---- Repeating a case alone ----
 
+-- Has the files fetched one after the other, without a control between them, which could reset the node's state.
+local function try_sequence(parts)
+  member.lag_ns = 0
+  for index, part in ipairs(parts) do
+    local case = begin_case(part)
+    local file, failure = case.file, member:commit()
+    tried_file = file
+    while not failure and not file.is_judged and wait(SECOND) do end
+    end_case(case)
+    if events.is_refused then return "died" end
+    local is_delayed = file.fault and not is_certain(file.fault) and member.lag_ns >= PROMPT_NS
+    if is_delayed or not file.is_judged then return "inconclusive" end
+    if file.fault then return file.fault, index end
+  end
+  return "passed"
+end
+
 local function try_once(list)
+  local parts = split(list, "file")
+  if #parts > 1 then return (try_sequence(parts)) end
   local case, is_prompt = begin_case(list), true
+  tried_file = case.file
   repeat
     local began_ns, was_judged = native.now_ns(), case.file.is_judged
     local has_passed = try_control() == "passed"
@@ -207,6 +239,7 @@ end
 -- Removes whole answers before single steps, since each trial that fails may wait for a timeout. Wrong results
 -- replace any other fault. Returns the fault and the steps.
 local function reduce(fault, list, until_ns)
+  if #split(list, "file") > 1 then return fault, list end -- The node may keep the state of a removed file.
   local function still_fails(shorter)
     if native.now_ns() > until_ns or run.is_overdue(0) then return false end
     local result = try_alone(shorter)
@@ -360,15 +393,31 @@ local function note_omissions()
       ("%d of the cases were abandoned before their verdict."):format(run.cases - judged_count)
   end
   if opening[1] then
-    notes[#notes + 1] = ("%d of the %d fixed cases did not run.")
-      :format(#opening, #cases.opening())
+    run.omit("fixed_cases", ("%d of the %d fixed cases did not run.")
+      :format(#opening, #cases.opening()))
   end
   if not has_timed then
-    notes[#notes + 1] = "Not all time limits of the node were tested: they need --budget 120."
+    run.omit("time_limits", "Not all time limits of the node were tested: they need --budget 120.")
   end
 end
 
+-- Runs before the other cases, so that its steps alone explain a fault. One that needs no earlier pull is left to the
+-- opening, which ranks and reduces it.
+local function test_sequence()
+  local parts, began_ns = split(cases.SEQUENCE, "file"), native.now_ns()
+  local result, index = try_sequence(parts)
+  run.extra_ns = native.now_ns() - began_ns
+  if index == 1 then return table.insert(opening, parts[1]) end
+  if result == "inconclusive" then result = try_alone(cases.SEQUENCE) end
+  has_doubt = has_doubt or result == "inconclusive"
+  if not faults.BY_NAME[result] then return end
+  run.cases = run.cases + 1
+  if is_certain(result) then return report(result, cases.SEQUENCE, true) end
+  investigate(result, { cases.SEQUENCE })
+end
+
 local function search()
+  if options.listen and #run.findings == 0 then test_sequence() end
   while health == "passed" and not member.is_cancelled and not run.is_overdue() and begin_cases() do
     if not member:commit() and wait(SECOND // 50) then
       collect_cases()
@@ -396,15 +445,17 @@ local function search()
   has_doubt = has_doubt or judged_count <= run.unconfirmed
 end
 
-local function replay(list)
-  for _, case in ipairs(split(list, "file")) do
-    local result = confirm(case, 1)
+-- The steps of a finding that was not reproduced are a list of suspected cases.
+local function replay(finding)
+  for _, case in ipairs(finding.reproduced and { finding.steps } or split(finding.steps, "file")) do
+    local result = confirm(case, 2)
     run.cases, has_doubt = run.cases + 1, has_doubt or result == "inconclusive"
+    judged_count = judged_count + 1
     if faults.BY_NAME[result] then report(result, case, true) end
     if #run.findings > 0 then return end
   end
   -- A finding of another rule is fixed even if the requests are wrong.
-  local rule = options.finding.rule
+  local rule = finding.rule
   if not rule or rule == "invalid-request" then report_requests() end
 end
 
@@ -427,13 +478,14 @@ local function check_node(join_failure)
   end
 end
 
--- Reports a node that no longer works. Unless it mishandles the control file itself, the latest cases are suspected.
+-- Reports a node that no longer works. The latest cases are suspected, unless a new process mishandles the control.
 local function conclude()
   if #run.findings == 0 or events.is_refused then
     is_healthy() -- A node that restarts can still delete the files.
   end
   if faults.BY_NAME[health] and not reported[health] then
-    local count = ({ died = LAST_COUNT, hang = HISTORY_COUNT })[faults.BY_NAME[health].kind] or 0
+    local count = ({ died = LAST_COUNT, hang = HISTORY_COUNT })[faults.BY_NAME[health].kind]
+      or options.listen and math.min(#history, LAST_COUNT) or 0
     report(health, steps.join({ steps.join(latest_cases(count)), CONTROL }), count == 0)
   end
   if member.is_cancelled then return "interrupted" end
@@ -457,20 +509,24 @@ local function fuzz(origin, join_failure)
   local problem = check_node(join_failure)
   if member.is_cancelled then return "interrupted" end
   if problem then return run.stop("invalid", problem) end
-  if options.replay then replay(options.replay) else search() end
+  for _, finding in ipairs(run.replays) do
+    if #run.findings == 0 or options.keeps_going then replay(finding) end
+  end
+  if not options.replay then search() end
   return conclude()
 end
 
 ---@return { status: peer.Status, report: table }
 function puller.run()
-  local count = 0
-  for _, case in ipairs(split(options.replay or {}, "file")) do
-    local _, index, problem = answer.parse(case)
-    if problem then
-      return run.result(
-        run.stop("invalid", ("--replay: step %d: %s"):format(count + index, problem)))
+  for _, finding in ipairs(run.replays) do
+    local count = 0
+    for _, case in ipairs(split(finding.steps, "file")) do
+      local _, index, problem = answer.parse(case)
+      if problem then
+        return run.result(run.refuse_steps(("step %d: %s"):format(count + index, problem)))
+      end
+      count = count + #case
     end
-    count = count + #case
   end
   return run.result((options.is_client and launcher or membership).run(fuzz))
 end

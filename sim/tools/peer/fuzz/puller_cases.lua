@@ -157,6 +157,14 @@ local SLOW_ANSWERS = {
 --- This many slow cases delay the ack, before the first one delays the body.
 cases.SLOW_ACK_COUNT = 3
 
+--- These files are fetched one after the other, which shows state that outlives a pull. Two use up all attempts with
+--- cut bodies, and only the second makes progress with each. The sizes grow, so a stale offset fits into the next file.
+cases.SEQUENCE = {
+  "file 20000", "omitted_bytes 10000", "answer close", "omitted_bytes 10000", "answer close",
+  "omitted_bytes 10000", "file 40000", "omitted_bytes 15000", "answer close", "omitted_bytes 10000",
+  "answer close", "omitted_bytes 5000", "file 50000",
+}
+
 --- Returns the cases of the catalogue. Those that wait for a timeout come first, but only a client alone gets them:
 --- they would occupy all the workers of a node. For the sake of short runs, the cases about the outcome follow, and
 --- then the first case of each other item.

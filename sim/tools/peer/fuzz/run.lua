@@ -19,13 +19,16 @@ local began_ns, elapsed_ns = native.now_ns(), 0
 local run = {
   LONG_OVERTIME_S = LONG_OVERTIME_S,
   cases = 0, requests = 0,
-  extra_ns = 0, -- the time of leak checks, of which EXTRA_NS_MAX do not count towards --budget
+  extra_ns = 0, -- the time of leak checks or of cases.SEQUENCE, of which EXTRA_NS_MAX do not count towards --budget
   unconfirmed = 0, -- cases that went wrong, but could not be confirmed
   findings = {}, -- those that fail the run, worst first
   known = {}, -- those that --baseline accepts
   differences = {}, -- without --strict
   skipped = {}, notes = {},
+  untested = {}, ---@type ("fixed_cases"|"time_limits"|"fix")[] what a pass does not cover
+  replays = options.kept or {}, -- the findings of --corpus or --replay
 }
+if options.replay then run.replays = { options.finding or { steps = options.replay } } end
 local listed = {} -- the set of the ids in the three lists
 local renamed = {} -- the set of their former ids
 local baseline = options.baseline or { ids = {}, skipped = {} }
@@ -42,6 +45,7 @@ local baseline = options.baseline or { ids = {}, skipped = {} }
 ---@field gain? integer see fuzz.Judgement
 ---@field exit? string how the node's process ended
 ---@field output? string its last output
+---@field output_start? integer the bytes that it had printed before the case
 
 --- Returns the id of a finding. It is the same in all runs, so it has nothing of the case or of a message.
 ---@param outcome fuzz.Outcome
@@ -73,8 +77,9 @@ end
 
 --- Reports progress. Returns false if the run must not start another case.
 ---@param keeps_going? boolean as with --keep-going
+---@param is_fixed? boolean the case is a fixed one, which --budget does not prevent
 ---@return boolean
-function run.continues(keeps_going)
+function run.continues(keeps_going, is_fixed)
   local previous_s = elapsed_ns // client.SECOND
   elapsed_ns = native.now_ns() - began_ns
   local seconds = elapsed_ns // client.SECOND
@@ -84,8 +89,8 @@ function run.continues(keeps_going)
   keeps_going = keeps_going or options.keeps_going
   if native.is_interrupted() or #run.findings > 0 and not keeps_going then return false end
   if run.cases == 0 then return true end
-  return not options.replay and run.cases < options.cases_max
-    and not run.is_overdue(math.min(run.extra_ns, EXTRA_NS_MAX) / 1e9)
+  local overtime_s = is_fixed and OVERTIME_S or math.min(run.extra_ns, EXTRA_NS_MAX) / 1e9
+  return not options.replay and run.cases < options.cases_max and not run.is_overdue(overtime_s)
 end
 
 local FINDING_KEYS = { "id", "rule", "section", "rank", "kind", "expected", "observed",
@@ -140,8 +145,35 @@ function run.stop(status, reason)
   return status
 end
 
+--- Prints why the steps of a finding are invalid, and returns the status.
+---@param problem string
+---@return peer.Status
+function run.refuse_steps(problem)
+  if options.replay then return run.stop("invalid", "--replay: " .. problem) end
+  return run.stop("incomplete", "a finding in --corpus: " .. problem)
+end
+
+--- Records what a pass does not cover.
+---@param name "fixed_cases"|"time_limits"|"fix"
+---@param note string
+function run.omit(name, note)
+  table.insert(run.untested, name)
+  table.insert(run.notes, note)
+end
+
+-- The steps of some findings have never reproduced them, and only --replay measures whether given steps leak.
+local function note_unproven_fixes()
+  for _, finding in ipairs(run.replays) do
+    if finding.reproduced == false or options.replay and run.unconfirmed > 0
+      or finding.kind == "leak" and not options.replay then
+      run.omit("fix", ("The steps of %s alone do not reliably reproduce it. To prove a fix, rerun "
+        .. "the search that found it."):format(finding.id or "the finding"))
+    end
+  end
+end
+
 local REPORT_KEYS = { "seconds", "cases", "requests", "unconfirmed", "notes", "findings", "known",
-  "differences", "skipped", "fails_for_skipped", "resolved" }
+  "differences", "skipped", "fails_for_skipped", "resolved", "untested" }
 
 -- A replay tries one case, so it says nothing about other messages and findings.
 local function compare_with_baseline(report, status)
@@ -161,6 +193,7 @@ end
 ---@param status peer.Status
 ---@return { status: peer.Status, report: table }
 function run.result(status)
+  if status == "ok" and #run.findings + #run.known == 0 then note_unproven_fixes() end
   local report = { seconds = (native.now_ns() - began_ns) / 1e9 }
   for _, key in ipairs(REPORT_KEYS) do report[key] = report[key] or run[key] end
   compare_with_baseline(report, status)

@@ -29,6 +29,7 @@ local PROMPT_NS = 500 * MILLISECOND -- A later answer may indicate overload.
 local REPEAT_COUNT = 8
 local SLOW_RUN_S = 15 -- A run of this length waits for the slow cases that test time limits.
 local RACE_NS = 3 * SECOND -- A replay repeats concurrent connections this long.
+local REPLAY_COUNT = 100 -- It repeats other steps this often within that time, since a fault may be rare.
 local SKEW_S = 20 -- between the clocks of two hosts, if no heartbeat tells the node's time
 local SIGHTINGS_MAX = 3 -- A wrong answer that no repetition confirms is a finding when it is seen this often.
 local REDUCTION_NS = 20 * SECOND
@@ -47,6 +48,7 @@ local peer = { node = node, file = file, found = {}, skew_s = 0 } --[[@as fuzz.P
 local clock = { unix_s = 0, fraction_ns = 0, read_ns = 0 } -- the node's, as of its last heartbeat ack
 local nonces_due_ns = 0 -- The next case must not start earlier.
 local latest = { {}, {} } -- the steps of the last two cases that were sent, apart from controls
+local output_starts = {} -- where their output begins; the first case of a process includes that of its start
 local has_slow_cases, is_opening = false, false
 local sightings = {} -- how often each outcome was seen, or SIGHTINGS_MAX once it is listed
 local status, is_node_lost = "ok", false
@@ -56,10 +58,11 @@ local function stop(new_status, reason)
   status, is_node_lost = run.stop(new_status, reason), true
 end
 
--- Keeps what the node's process has printed, which a restart would discard.
+-- Keeps what the node's process has printed since the case began, before later cases or a restart hide it.
 local function keep_output(outcome)
   if outcome.output then return end
-  outcome.exit, outcome.output = native.peer_exit(), native.peer_output()
+  outcome.exit = native.peer_exit()
+  outcome.output = outcome.output_start and native.peer_output(outcome.output_start)
 end
 
 local function add_finding(outcome, list, is_reproduced)
@@ -124,8 +127,8 @@ local function explain_failure(problem)
       .. "knows a leader. Restart it, and wait until it has joined its cluster")
   end
   local expected = "the node survives a valid request, and one of each type with a wrong MAC"
-  add_finding({ kind = "died", rule = "crash", expected = expected, observed = reason },
-    CONTROL, false)
+  add_finding({ kind = "died", rule = "crash", expected = expected, observed = reason,
+    output_start = 0 }, CONTROL, false)
   is_node_lost = true
 end
 
@@ -178,7 +181,11 @@ local function try(list)
     background.start(list, outcome, connections)
     return outcome
   end
-  if list ~= CONTROL then latest[1], latest[2] = latest[2], list end
+  if list ~= CONTROL then
+    latest[1], latest[2] = latest[2], list
+    output_starts = { output_starts[2], output_starts[2] and native.peer_output_bytes() or 0 }
+  end
+  outcome.output_start = output_starts[2] or 0
   exchange.run(outcome, connections)
   background.poll() -- Slow cases must keep their schedule during a long reduction.
   run.requests = run.requests + outcome.request_count
@@ -217,6 +224,7 @@ end
 local function await_restart(failure)
   keep_output(failure)
   native.restart_peer()
+  output_starts = {}
   for _ = 1, RESTART_ATTEMPTS do
     if native.is_interrupted() then break end
     native.pause(ATTEMPT_PAUSE_NS)
@@ -276,6 +284,7 @@ local function fails_again(suspicion, list)
     or suspicion.may_worsen and is_worse(outcome, former) and outcome.kind ~= "hang"
     and (is_proven(outcome) or try(list).rule == outcome.rule)
   if is_accepted then suspicion.outcome = outcome end
+  if is_accepted and outcome.rule then keep_output(outcome) end
   return is_accepted
 end
 
@@ -355,6 +364,7 @@ local function investigate_outage(control)
   if reason then return stop("incomplete", reason) end
   local suspects = steps.join({ latest[1], #latest[1] > 0 and { "connect" } or {}, latest[2] })
   control.expected = "the node still answers a valid fetch"
+  control.output_start = output_starts[1] or 0
   if control.kind == "hang" and control.wait_ns >= client.PATIENCE_NS then
     control.observed = "no answer within 30 s"
   end
@@ -380,6 +390,7 @@ local function investigate(list, outcome)
   local key = key_of(outcome)
   local count = sightings[key] or 0
   local is_certain = outcome.kind ~= "hang" and not may_be_overload(outcome, control)
+  if outcome.rule then keep_output(outcome) end
   read_clock() -- It may have been set.
   local suspicion = { outcome = outcome }
   local is_reproduced = confirm(suspicion, list)
@@ -439,11 +450,12 @@ local function report_leak(outcome, list)
 end
 
 local function replay(list)
-  local until_ns = native.now_ns() + (is_race(list) and RACE_NS or 0)
-  run.cases = 1
-  repeat
+  local until_ns = native.now_ns() + RACE_NS
+  run.cases = run.cases + 1
+  for _ = 1, is_race(list) and math.maxinteger or REPLAY_COUNT do
     local has_ended = try_and_investigate(list).is_wrong or background.count() > 0
-  until has_ended or native.now_ns() >= until_ns or native.is_interrupted()
+    if has_ended or native.now_ns() >= until_ns or native.is_interrupted() then break end
+  end
   await_slow_cases(0)
 end
 
@@ -455,7 +467,7 @@ local function check_replayed_file(finding)
     return table.insert(run.notes, "This finding does not record its file, so a pass shows a fix "
       .. "only with the same --file, --sha256 and --size.")
   end
-  local has_offset = table.concat(options.replay, " "):find("byte_offset", 1, true)
+  local has_offset = table.concat(finding.steps, " "):find("byte_offset", 1, true)
   if has_offset and file.size_bytes ~= size_bytes
     or file.size_bytes < size_bytes and finding.rank ~= "security" then
     stop("invalid", ("--file %s has %d bytes, but this finding needs a file of %s%d bytes; the "
@@ -466,24 +478,32 @@ end
 
 -- A violation of protocol hygiene may be the mild effect of a worse mistake, so it does not end the opening.
 local function search()
+  local drawn_count, fixed_count, began_ns = 0, #opening.cases(file), native.now_ns()
   local list
-  while not is_node_lost
-    and run.continues(is_opening and run.findings[1] and is_minor(run.findings[1])) do
-    if not has_slow_cases and run.cases >= opening.IDLE_COUNT
+  while not is_node_lost and run.continues(
+    is_opening and run.findings[1] and is_minor(run.findings[1]), drawn_count < fixed_count) do
+    if not has_slow_cases and drawn_count >= opening.IDLE_COUNT
       and not run.is_listed("server/blocked") then
       for _, slow in ipairs(opening.slow_cases(file)) do try(slow) end
       has_slow_cases = true
     end
     list, is_opening = cases.draw(file)
-    run.cases = run.cases + 1
+    run.cases, drawn_count = run.cases + 1, drawn_count + 1
     try_and_investigate(list)
     if not is_node_lost then report_leak(leaks.observe(list)) end
   end
-  if options.seconds >= SLOW_RUN_S then
-    await_slow_cases(opening.SLOWEST_COUNT)
-  elseif #run.findings == 0 and (not has_slow_cases
-    or background.count() > opening.SLOWEST_COUNT) then
-    table.insert(run.notes, "The node's time limits were not tested: they need --budget 15.")
+  if drawn_count < fixed_count and #run.findings == 0 and not is_node_lost then
+    local note = ("%d of the %d fixed cases did not run")
+      :format(fixed_count - drawn_count, fixed_count)
+    if run.is_overdue() then
+      local needed_s = (native.now_ns() - began_ns) / 1e9 * fixed_count / math.max(drawn_count, 1)
+      return stop("incomplete", ("%s; they need about --budget %.0f"):format(note, needed_s))
+    end
+    run.omit("fixed_cases", note .. ".")
+  end
+  if options.seconds >= SLOW_RUN_S then await_slow_cases(opening.SLOWEST_COUNT) end
+  if #run.findings == 0 and (not has_slow_cases or background.count() > opening.SLOWEST_COUNT) then
+    run.omit("time_limits", "The node's time limits were not tested: they need --budget 15.")
   end
 end
 
@@ -492,17 +512,23 @@ function server.run()
   learn()
   node.encoding = "current" -- A node must ignore the keys that it does not know.
   node:close()
-  local _, problem = request.build(node, options.replay or {}, node_unix_s())
-  if problem and status == "ok" then stop("invalid", "--replay: " .. problem) end
+  for _, finding in ipairs(run.replays) do
+    local _, problem = request.build(node, finding.steps, node_unix_s())
+    if problem and status == "ok" then status, is_node_lost = run.refuse_steps(problem), true end
+  end
   if not options.file.path then
     table.insert(run.notes, "Bodies and offsets were not tested: name a file with --file.")
   end
   if node.peer_id == "" and not native.traits.lacks_second_mac then
     table.insert(run.notes, "Correct second MACs were not tested: name the node with --node-id.")
   end
-  problem = not is_node_lost and leaks.begin(try_for_leaks, cancel_slow_cases) or nil
+  local problem = not is_node_lost and leaks.begin(try_for_leaks, cancel_slow_cases) or nil
   if problem then stop("invalid", problem) end
-  if not is_node_lost and options.replay then replay(options.replay) end
+  for _, finding in ipairs(run.replays) do
+    if not is_node_lost and (#run.findings == 0 or options.keeps_going) then
+      replay(finding.steps)
+    end
+  end
   if not is_node_lost and not options.replay then search() end
   background.cancel()
   if not is_node_lost and #run.findings == 0 then report_leak(leaks.finish()) end
@@ -515,8 +541,8 @@ function server.run()
   if is_node_lost and status == "ok" and #run.findings == 0 and not options.replay then
     stop("incomplete", "the node cannot be tested further after a finding of the baseline")
   end
-  if options.replay and not is_node_lost and #run.findings + #run.known == 0 then
-    check_replayed_file(options.finding or {})
+  for _, finding in ipairs(run.replays) do
+    if not is_node_lost and #run.findings + #run.known == 0 then check_replayed_file(finding) end
   end
   node:close()
   local result = run.result(status)
