@@ -37,6 +37,9 @@ static void add_config(struct sim_converge *converge, const struct rp_config *co
         greatest(converge->fetch_timeout_ns, config->replication_fetch_timeout_ns);
     converge->health_interval_ns =
         greatest(converge->health_interval_ns, config->health_check_interval_ns);
+    converge->raft_timeout_ns =
+        greatest(converge->raft_timeout_ns,
+                 greatest(config->raft_election_timeout_ns, config->raft_heartbeat_timeout_ns));
 }
 
 void sim_converge_begin(struct sim_converge *converge, const struct sim_world_spec *spec)

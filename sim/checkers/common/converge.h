@@ -18,7 +18,7 @@
 struct sim_converge {
     /* Of the configuration; the least favourable of all nodes. */
     uint64_t attempts, workers;
-    rp_time_ns fetch_timeout_ns, health_interval_ns;
+    rp_time_ns fetch_timeout_ns, health_interval_ns, raft_timeout_ns;
     /* Of the network and the disks. */
     rp_time_ns dial_ns, ack_ns;
     uint64_t slowest_bytes_per_s; /* 0: takes no time */
