@@ -107,6 +107,8 @@ try --from old.yaml --strict --only node-drain,delete-all <<'END'
 1@accept change/Backup/b/removed @edit /Backup/d
 1@accept change/main @edit 's|basekick/|mirror.example.com/&|'
 1@accept change/Service/api @edit '3s/selector/clusterIP: 10.0.0.9, &/'
+0@affects nothing@pod 'affinity: {podAntiAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 1, podAffinityTerm: {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: db}}}}]}}'
+1@accept [^ ]*main@pod 'affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchExpressions: [{key: pool, operator: Exists}]}]}}}'
 0@affects nothing@edit 's/^  selector: {/&matchExpressions: [], /'
 1@refuses to change spec.volumeClaimTemplates@edit 's/accessModes/volumeAttributesClassName: fast, &/'
 1@wrong|must be|not a@edit 's/secretKeyRef: {[^}]*}/secretKeyRef: 5/'

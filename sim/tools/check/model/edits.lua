@@ -107,7 +107,9 @@ local function compare(found, object, keys, path, old, new)
     compare(found, object, table.move({ key }, 1, 1, #keys + 1, { table.unpack(keys) }),
       (path .. suffix):gsub("^%.", ""), before, after)
   end
-  if path:find("metadata%.%l+s$") and patch.is_map(old or new) then -- Each label is an edit.
+  -- Each label, and each kind of affinity, is an edit of its own.
+  if (path:find("metadata%.%l+s$") or path:find("%.affinity$") or path:find("%.nodeAffinity$"))
+    and patch.is_map(old or new) then
     old, new = old or setmetatable({}, {}), new or setmetatable({}, {})
   end
   if patch.is_map(old) and patch.is_map(new) then
