@@ -145,6 +145,14 @@ edit 's/minReplicas: 1/minReplicas: 4/'
 run import-k8s in.yaml
 has out.txt 'readers = 4'
 
+# ---- A governing Service that lists only ready pods is named, and fails nothing by itself ----
+
+sed '/name: db-writer-peers}/s/publishNotReadyAddresses: true, //' sound.yaml >in.yaml
+title="unpublished addresses"
+run import-k8s in.yaml
+has err.txt 'Service db-writer-peers lacks publishNotReadyAddresses'
+lacks err.txt 'Service db-reader-peers lacks'
+
 # ---- Input errors ----
 
 while IFS='|' read -r error input; do

@@ -8,6 +8,16 @@ local dns = {}
 
 local SEEDS = "ARC_CLUSTER_SEEDS"
 
+--- Returns the setting that advertises a name of the form POD.SERVICE, or nil.
+local function find_advertised_name(setup, service_name)
+  for _, kind in ipairs(address.PEER_PORTS) do
+    local setting = setup:nonempty(kind.advertised)
+    if setting and setting.text:match("^" .. Setup.POD .. "%.([^.:]+)") == service_name then
+      return kind.advertised
+    end
+  end
+end
+
 --- Reports a governing Service that the input lacks although it has other Services of the pods.
 local function check_governing_service(controller)
   local setup, name = controller.setup, value.shown(controller.spec.value, "serviceName")
@@ -15,12 +25,21 @@ local function check_governing_service(controller)
   if name == "" or #setup.services < 2 or related.find(controller, "Service", name)[1] then
     return
   end
-  for _, kind in ipairs(address.PEER_PORTS) do
-    local setting = setup:nonempty(kind.advertised)
-    if setting and setting.text:match("^" .. Setup.POD .. "%.([^.:]+)") == name then
-      return setup:problem("no_governing_service", { name = name, field = "spec.serviceName",
-        is_doubtful = setup:may_differ(kind.advertised) })
-    end
+  local variable = find_advertised_name(setup, name)
+  if variable then
+    setup:problem("no_governing_service", { name = name, field = "spec.serviceName",
+      is_doubtful = setup:may_differ(variable) })
+  end
+end
+
+--- Warns if peers can resolve a pod's name only while it is ready, although it may need them to become ready.
+local function check_unready_pods_are_published(controller)
+  local setup, service = controller.setup, controller.headless_service
+  if service and value.at(service.value, "spec.publishNotReadyAddresses") ~= true
+    and value.has(setup.container, "readinessProbe") and find_advertised_name(setup, service.name) then
+    setup:note("warning", "Service %s lacks publishNotReadyAddresses: true, so peers cannot reach \z
+      a pod that is not ready. Pods that restart together may never elect a leader.",
+      value.shown(service.value.metadata, "name"))
   end
 end
 
@@ -58,6 +77,7 @@ function dns.check(controllers)
   for _, controller in ipairs(controllers) do
     if not controller.setup.is_standalone then
       check_governing_service(controller)
+      check_unready_pods_are_published(controller)
       check_seeds(controller.setup, by_name, has_others and {} or by_service)
     end
   end
