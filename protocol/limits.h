@@ -147,9 +147,10 @@
 /* behaviour.md 13.4: missing files that one answer names. Paths so long that they do not fit a frame cost
  * the answer. */
 #define RP_LACKING_MAX 1000u
-/* behaviour.md 13.4: how long a stop waits for the verification of a file that two peers hold, unless half of
- * `shutdown_timeout` is less. */
-#define RP_HANDOVER_VERIFY_NS (2 * RP_NS_PER_S)
+/* behaviour.md 13.4: the least and the most time for which a stop waits until a file that two peers hold is verified,
+ * unless half of `shutdown_timeout` is less. */
+#define RP_HANDOVER_VERIFY_NS     (2 * RP_NS_PER_S)
+#define RP_HANDOVER_VERIFY_MAX_NS (30 * RP_NS_PER_S)
 /* The default of `shutdown_timeout`. */
 #define RP_SHUTDOWN_TIMEOUT_NS (25 * RP_NS_PER_S)
 

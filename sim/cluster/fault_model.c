@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "protocol/stop_budget.h"
 #include "sim/base/builder.h"
 #include "sim/cluster/world_internal.h"
 
@@ -36,6 +37,11 @@ void sim_model_judge_start(struct sim_pod *pod)
     }
 }
 
+const struct sim_pod *sim_model_last_user(const struct sim_pod *pod)
+{
+    return pod->life == 0 && pod->former_user != NULL ? pod->former_user : pod;
+}
+
 bool sim_model_is_volume_fault(const struct sim_pod *pod)
 {
     return !pod->was_stopped || pod->has_stop_run_out;
@@ -45,6 +51,17 @@ bool sim_model_is_out_of_time(const struct sim_pod *pod)
 {
     const bool is_grace_over = pod->life_ended_ns >= rp_time_add(pod->stop_began_ns, pod->grace_ns);
     return pod->has_stop_run_out || (!pod->was_stopped && pod->crashed_ns == 0 && is_grace_over);
+}
+
+bool sim_model_has_awaited_verification(const struct sim_pod *pod)
+{
+    if (pod->stop_due_ns == RP_TIME_NEVER) {
+        return false;
+    }
+    const rp_time_ns wait_ns =
+        rp_stop_verification_ns(pod->stop_due_ns - pod->stop_clock_ns, sim_store_count(pod->store),
+                                sim_store_used_bytes(pod->store));
+    return sim_clock_now(pod->clock) >= pod->stop_clock_ns + wait_ns;
 }
 
 static void add_violation(struct sim_pod *pod, const struct sim_breach *breach, const char *detail)

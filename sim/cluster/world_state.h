@@ -237,8 +237,12 @@ struct sim_pod {
     /* The `shutdown_timeout` of the current or last process, and by its clock the time at which that runs out. */
     rp_time_ns stop_limit_ns, stop_due_ns;
     rp_time_ns stop_began_ns; /* true time of the last SIGTERM */
-    bool has_stop_run_out;    /* the last process was still stopping at that time */
-    bool is_volume_leaving;   /* the volume will be deleted when the process has ended */
+    rp_time_ns stop_clock_ns; /* the same by the pod's clock, if `stop_due_ns` is set */
+    const struct sim_pod
+        *former_user; /* the last pod that ran on the volume before this one, or NULL */
+    bool has_awaited_verification; /* the last process did, before it ended */
+    bool has_stop_run_out;         /* the last process was still stopping at that time */
+    bool is_volume_leaving;        /* the volume will be deleted when the process has ended */
     bool is_volume_disowned; /* the scenario has ordered that, and the successor will be this pod */
     bool needs_scrub;        /* a fault has changed a file on the volume */
     uint64_t ready_life;     /* the last incarnation that a probe found ready */
@@ -355,7 +359,9 @@ struct sim_world {
     uint64_t probed_index;    /* the log index up to which the account has the list of files */
     SIM_ARRAY(struct sim_suspect_path) suspects; /* oldest first */
     size_t cleared_count; /* how many of them all ready nodes have answered correctly */
-    rp_time_ns judged_ns; /* when the guarantees were last judged during the scenario */
+    SIM_ARRAY(struct sim_account_file *) merge_sources; /* oldest first */
+    size_t forgotten_count; /* how many of them the manifest no longer knows as sources */
+    rp_time_ns judged_ns;   /* when the guarantees were last judged during the scenario */
     /* Why and when the cluster left the fault model; SIM_JUDGED while it is inside. */
     enum sim_unjudged outside_reason;
     rp_time_ns outside_since_ns;

@@ -394,6 +394,12 @@ void sim_account_unlist(struct sim_account *account, struct sim_account_path *pa
     path->listed = NULL;
 }
 
+void sim_account_forget_source(struct sim_account_file *file)
+{
+    /* A source whose copies are gone already keeps the cause of that loss. */
+    file->is_outdated |= file->path->listed != file && file->copy_count > 0;
+}
+
 /* ---- Disks ------------------------------------------------------------------------------------ */
 
 void sim_account_add_copy(struct sim_account *account, struct sim_account_file *file,

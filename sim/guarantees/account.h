@@ -60,7 +60,7 @@ struct sim_account_file {
     rp_time_ns sent_ns;
     rp_time_ns listed_ns;   /* when it was last registered; 0 if it never was */
     rp_time_ns relisted_ns; /* when it last returned to the list; 0 if it never did */
-    bool is_outdated;       /* a client has rewritten it, or has used its path for another file */
+    bool is_outdated; /* a client has rewritten it or reused its path, or its merge is forgotten */
     bool
         is_blind_rewrite; /* it has read a damaged copy, so it counts as a flush that may be refused */
     uint32_t copy_count, word_count;
@@ -144,6 +144,8 @@ void sim_account_list(struct sim_account_file *file, rp_time_ns now_ns);
 /* Records that the cluster lists nothing under the path. Only a client's request deletes the rows. */
 void sim_account_unlist(struct sim_account *account, struct sim_account_path *path,
                         bool is_requested, rp_time_ns now_ns);
+/* Records that the cluster no longer knows the file as the source of a merge, so that it is no longer a copy. */
+void sim_account_forget_source(struct sim_account_file *file);
 /* These two functions do nothing if the account already agrees. A removal may be recorded after later ones. */
 void sim_account_add_copy(struct sim_account *account, struct sim_account_file *file,
                           uint64_t volume);

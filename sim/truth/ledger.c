@@ -242,7 +242,7 @@ void sim_ledger_lost(struct sim_pod *pod, const char *name, struct sim_write *co
                                             .fault_ns = pod->crashed_ns,
                                             .pod = pod}};
     if (cause == SIM_LOSS_WAL_STRANDED) {
-        lost.loss.lost_ns = pod->life_ended_ns;
+        lost.loss.lost_ns = sim_model_last_user(pod)->life_ended_ns;
     }
     const bool is_of_volume = cause == SIM_LOSS_WAL_VOLUME || cause == SIM_LOSS_WAL_STRANDED;
     const struct sim_account_removal removal = {lost.loss.lost_ns, lost.loss.lost_ns, pod->number,

@@ -1,4 +1,5 @@
--- Two peers report the file, so the stopping writer gives them only 2 s to verify it. Their disks are too slow.
+-- Two peers report the file, so the stopping writer trusts them once half of its time has passed. Their disks are too
+-- slow to show the damage by then.
 return {
   name = "limit-damaged-handover",
   about = "A handover trusts two copies with undetected damage.",
@@ -9,7 +10,7 @@ return {
     c:settle()
     for _, reader in ipairs(c:readers()) do assert(reader:corrupt(path)) end
     c:sleep("1m")
-    for _, reader in ipairs(c:readers()) do reader:disk{ slow = "2s" } end
+    for _, reader in ipairs(c:readers()) do reader:disk{ slow = "20s" } end
     c:node("writer-1"):stop{ volume = "lost" }
   end,
 }

@@ -10,7 +10,7 @@ from pathlib import Path
 
 SEEDS = (1, 2)
 
-# The cause for which a scenario's guarantees are not judged. All other scenarios must break `kept`.
+# The cause for which a scenario's guarantees are not judged. The fault model blames the other losses on a fault.
 OUTSIDE_MODEL = {
     "catch_up_off": "replication-off",
     "copied_volume": "restored-volume",
@@ -19,6 +19,7 @@ OUTSIDE_MODEL = {
     "lost_logs": "lost-logs",
     "restored_volume": "restored-volume",
     "sole_voter": "sole-voter",
+    "successor_loses_its_log": "lost-logs",
     "twins": "twins",
 }
 
@@ -38,7 +39,7 @@ def find_problem(program: str, scenario: Path, seed: int) -> str | None:
     if scenario.stem in OUTSIDE_MODEL:
         is_expected = set(guarantees.values()) == {("not-judged", OUTSIDE_MODEL[scenario.stem])}
     else:
-        is_expected = guarantees["kept"] == ("broken", None)
+        is_expected = set(guarantees.values()) == {("held", None)}
     return None if is_expected else f"the guarantees are {guarantees}"
 
 

@@ -186,7 +186,9 @@ static void list_verified_files(struct rp_node *node, const struct rp_heartbeat 
     /* Stop verifying soon after the peer stops asking. */
     vouch->queue_expiry_ns = now_ns + RP_HEARTBEAT_TIMEOUT_NS + 2 * HANDOVER_PAUSE_MAX_NS;
     ack->is_verifying = ack->has_verified = true;
-    ack->has_found_damage = node->damage_found_ns > since_ns;
+    /* `since_ns` is late by the latency of this question, which the asker's timeouts for the dial and the reply bound. */
+    ack->has_found_damage = node->damage_found_ns != 0 &&
+                            node->damage_found_ns + 2 * RP_HEARTBEAT_TIMEOUT_NS > since_ns;
     ack->verified = question->verify; /* reuses the request's array, filtered in place */
     for (size_t row = 0; row < question->verify_count; row += 1) {
         const struct rp_file_entry *entry =

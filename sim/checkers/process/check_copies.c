@@ -5,6 +5,7 @@
 #include "protocol/arc_models/manifest_staging.h"
 #include "sim/checkers/files/files.h"
 #include "sim/checkers/log/log.h"
+#include "sim/cluster/fault_model.h"
 #include "sim/truth/recover.h"
 
 #define PAGE_MAX    256u
@@ -99,10 +100,9 @@ struct graceful_stop_state {
     /* `busy_ns` is the last time when the file handover was sending data or was blocked. `free_ns` is the last time
      * when peers could have fetched files at once. */
     rp_time_ns busy_ns, free_ns;
-    /* When the time allowed for verifying peers' copies ends, by the node's clock. */
-    rp_time_ns verified_ns;
     bool has_used_its_time;
-    bool has_given_time; /* the handover lasted for the whole verification period (verified_ns) */
+    bool
+        has_decided; /* Its last copies were judged when the handover ended. It learns nothing later. */
     /* At the handover deadline, a successor could not join for lack of a quorum. */
     bool was_stranded;
     bool had_taker; /* when the stop began, a peer could take the files */
@@ -267,7 +267,6 @@ static bool has_holder_exited(const struct check_pod *pod, const struct sim_rows
  * (behaviour.md 13.4). */
 static bool may_stop_while_holding_rows(struct check_pod *pod, const struct sim_rows *rows)
 {
-    const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
     unsigned claim_count = 0;
     if (!release_hands_over_files(pod)) {
         return exists_on_any_disk(pod->checks, rows, pod);
@@ -281,8 +280,8 @@ static bool may_stop_while_holding_rows(struct check_pod *pod, const struct sim_
         }
         claim_count += can_confirm_copies(other, pod) && claims_damaged_copy(other, rows);
     }
-    return (claim_count >= 2 && stop->has_given_time) || has_holder_exited(pod, rows) ||
-           was_copy_damaged_meanwhile(pod, rows);
+    return (claim_count >= 2 && sim_model_has_awaited_verification(pod->pod)) ||
+           has_holder_exited(pod, rows) || was_copy_damaged_meanwhile(pod, rows);
 }
 
 /* Nobody fetches a version that a rewrite has replaced, or a merge source that the manifest has forgotten. If such
@@ -336,14 +335,6 @@ static void on_stop_begin(struct check_pod *pod, const struct rp_observation *se
     (void)seen;
     stop->busy_ns = check_now(pod->checks);
     stop->had_taker = sim_recover_has_taker(pod->checks->world, pod->pod);
-}
-
-static void on_handover_begin(struct check_pod *pod, const struct rp_observation *seen)
-{
-    struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
-    rp_time_ns half_ns = seen->value / 2;
-    stop->verified_ns = sim_pod_clock_ns(pod->pod) +
-                        (half_ns < RP_HANDOVER_VERIFY_NS ? half_ns : RP_HANDOVER_VERIFY_NS);
 }
 
 /* Returns true if all nodes would fetch any file at once: they run `current`, reach a leader, and are idle.
@@ -409,23 +400,12 @@ static bool is_successor_without_quorum(struct check_pod *pod)
     return false;
 }
 
-static void on_handover_end(struct check_pod *pod, const struct rp_observation *seen)
-{
-    struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
-    (void)seen;
-    stop->has_given_time = sim_pod_clock_ns(pod->pod) >= stop->verified_ns;
-    stop->has_used_its_time = sim_pod_clock_ns(pod->pod) >= pod->process.handover_deadline_ns;
-    stop->was_stranded = stop->has_used_its_time &&
-                         pod->config->shutdown_timeout_ns >= IDLE_MAX_NS &&
-                         is_successor_without_quorum(pod);
-}
-
 /* Reports a violation and returns true if the file's rows would be lost when the pod's disk is deleted with the pod. */
 static bool report_if_file_left_behind(struct check_pod *pod, struct rp_view path)
 {
     const struct sim_version *version = check_stored_version(pod, path);
+    const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
     if (reached_deadline_needlessly(pod)) {
-        const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
         if (!holds_last_copy(pod, version)) {
             return false;
         }
@@ -439,7 +419,7 @@ static bool report_if_file_left_behind(struct check_pod *pod, struct rp_view pat
         }
         return true;
     }
-    if (holds_last_copy(pod, version)) {
+    if (!stop->has_decided && holds_last_copy(pod, version)) {
         check_violate(pod, SIM_PROP_LAST_COPY, "stopped",
                       "the node stopped gracefully with the only copy of %.*s", CHECK_TEXT(path));
         return true;
@@ -485,16 +465,33 @@ static void check_files_left_behind(struct check_pod *pod)
     }
 }
 
-/* A node that asks to leave has ended the handover of its files. They must be safe by then, even if a peer happens to
- * fetch them while the node waits for the permission. */
-static void on_effect(struct check_pod *pod, enum sim_effect effect)
+/* The files must be safe when the node decides so, even if a peer happens to fetch them before the node exits. */
+static void judge_decision(struct check_pod *pod)
 {
     struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
-    if (effect == SIM_EFFECT_LEAVE &&
-        sim_pod_clock_ns(pod->pod) < pod->process.handover_deadline_ns &&
+    if (sim_pod_clock_ns(pod->pod) < pod->process.handover_deadline_ns &&
         pod->config->is_replication_enabled) {
-        stop->has_given_time = sim_pod_clock_ns(pod->pod) >= stop->verified_ns;
         check_files_left_behind(pod);
+        stop->has_decided = true;
+    }
+}
+
+static void on_handover_end(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
+    (void)seen;
+    stop->has_used_its_time = sim_pod_clock_ns(pod->pod) >= pod->process.handover_deadline_ns;
+    stop->was_stranded = stop->has_used_its_time &&
+                         pod->config->shutdown_timeout_ns >= IDLE_MAX_NS &&
+                         is_successor_without_quorum(pod);
+    judge_decision(pod);
+}
+
+/* A node that asks to leave has ended its handover, whatever it reports. */
+static void on_effect(struct check_pod *pod, enum sim_effect effect)
+{
+    if (effect == SIM_EFFECT_LEAVE) {
+        judge_decision(pod);
     }
 }
 
@@ -682,7 +679,6 @@ const struct checker checker_copies = {
     .cluster_bytes = sizeof(struct rp_table),
     .pod_bytes = sizeof(struct volume_state),
     .on[RP_SEE_STOP_BEGIN] = on_stop_begin,
-    .on[RP_SEE_HANDOVER_BEGIN] = on_handover_begin,
     .on[RP_SEE_REMOVED] = on_removal_requested,
     .on[RP_SEE_HEARTBEAT] = on_heartbeat,
     .on[RP_SEE_SERVE_BYTES] = on_serve_bytes,

@@ -1,5 +1,6 @@
 -- A voter loses its volume. Its successor gets a vote, and loses its own volume before the leader
--- has removed the first. Two of four voters are then gone for good.
+-- has removed the first. Two of four voters are then gone for good, so the writer cannot register its
+-- next file, and nobody can fetch it.
 return {
   name = "limit-successor-loses-its-log",
   about = "Two logs are lost while a vote moves, which costs the majority.",
@@ -10,6 +11,8 @@ return {
     c:node("reader-1"):replace{ identity = "new", volume = "lost", grace = 0 }
     c:wait(function() return #c:nodes{ role = "reader", votes = true } == 2 end, "1m")
     c:node("reader-3"):replace{ identity = "new", volume = "lost", grace = 0 }
-    c:wait(function() return c:node("reader-4"):ready() end, "5m", "the cluster recovers")
+    local writer = c:node("writer-1")
+    writer:flush()
+    writer:replace{ volume = "lost" }
   end,
 }

@@ -1,9 +1,7 @@
 -- Both peers' copies are damaged, and their disks hang until the writer has decided to trust them.
--- They notice the damage while it sends its leave notices. It keeps its volume, so unlike in
--- ../damaged_handover.lua no row is lost.
+-- They notice the damage while it sends its leave notices, which is too late to count against it.
 return {
-  name = "limit-late-damage-report",
-  about = "A handover ends before a peer's report of damage arrives.",
+  name = "late-damage-report",
   cluster = { writers = 1, readers = 2, leader = "reader-1" },
   network = { latency = "50ms" },
   closing = "short",

@@ -1,8 +1,7 @@
 -- A writer is killed before its file has another copy. A node with a new id takes over its claim,
--- but is scaled in before it starts. With `writer:delete_pod`, which keeps the id, the run passes.
+-- but is scaled in before it starts. The crash has stranded the file, so no guarantee is broken.
 return {
-  name = "limit-unstarted-successor",
-  about = "The checker does not excuse a file that a crash has left on a retained claim.",
+  name = "unstarted-successor",
   cluster = { writers = 1, readers = 3 },
   closing = "short",
   run = function(c)
@@ -10,10 +9,11 @@ return {
       nodes = { "reader-1", "reader-2", "reader-3", "writer-1" } }
     local writer = c:node("writer-1")
     c.net:refuse(writer)
-    writer:flush()
+    local path = writer:flush()[1]
     c:sleep("1s")
     writer:replace{ volume = "keep", grace = 0, start_delay = "10s" }
     c:sleep("1s")
     set:scale(3)
+    for _, reader in ipairs(c:readers()) do c:check(not reader:has(path), "the file has a copy") end
   end,
 }
