@@ -544,11 +544,20 @@ end
 action("revision", "a controller rolls out a revision, which may be broken and is then undone",
   merged(POD, { weight = 5 }), function(self)
   local controller, is_broken = any_controller(self), self.rng:chance(0.2)
+  local began_s = self.c:now()
   controller:rollout{ wait = false, crash_after = is_broken and self:period() / 2,
     config = self:draw_config(0.03, "some") }
   self:await(is_broken and self:period() or 3 * PATIENCE_S,
     function() return controller:status().complete end)
-  if is_broken then controller:undo{ wait = false } end
+  if not is_broken then return end
+  local undone_s = self.c:now()
+  controller:undo{ wait = false }
+  if self:await(PATIENCE_S, function() return controller:status().complete end) then return end
+  -- A StatefulSet does not roll back a pod that is not ready, so Kubernetes' manual tells the operator to delete it.
+  for _, event in ipairs(controller:events()) do
+    local is_suspect = event.reason == "Created" and event.time >= began_s and event.time <= undone_s
+    if is_suspect and event.node and event.node:pod() then event.node:delete_pod() end
+  end
 end)
 
 action("replicas", "a controller is scaled up or down, and back", merged(POD, {}), function(self)

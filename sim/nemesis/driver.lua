@@ -93,6 +93,8 @@ local function is_eligible(self, action, node)
     and (not action.takes_down or self.native.may_take_down(node))
 end
 
+local action_count = 0 -- the running actions of all nemeses
+
 --- Starts the action on `target`, or else on another node that is eligible.
 local function start_action(self, name, target)
   local action, c = actions.by_name[name], self.c
@@ -104,6 +106,7 @@ local function start_action(self, name, target)
   local node = draw.some(self.rng, nodes, function(each) return each == target end)[1]
     or self.rng:pick(nodes)
   local is_done = false
+  action_count = action_count + 1
   self.busy[lock], self.busy[node] = true, self.busy[node] or action.takes_down
   -- The end of the scenario must not cut an action off while it has a node stopped.
   c:eventually("the action " .. name .. " ends", function() return is_done end, "1h")
@@ -114,6 +117,7 @@ local function start_action(self, name, target)
     end
     if action.takes_down then self.busy[node] = nil end
     self.busy[lock], is_done = nil, true
+    action_count = action_count - 1
   end)
 end
 
@@ -197,6 +201,12 @@ end
 ---@return boolean
 function driver.may_crash(node)
   return latest == nil or latest:may_crash(node)
+end
+
+--- Returns true while a fault or an action of any nemesis lasts.
+---@return boolean
+function driver.is_active()
+  return action_count > 0 or latest ~= nil and latest.native.has_faults()
 end
 
 --- Starts a nemesis without a schedule, and returns a function that injects one fault or action now.

@@ -125,6 +125,12 @@ static int native_has_returned(lua_State *lua)
     return 1;
 }
 
+static int native_has_faults(lua_State *lua)
+{
+    lua_pushboolean(lua, script_world(lua)->troubles != NULL);
+    return 1;
+}
+
 static void push_driver_function(lua_State *lua, const char *name)
 {
     (void)lua_getglobal(lua, "require");
@@ -151,6 +157,7 @@ static void start_driver(lua_State *lua, struct sim_nemesis *nemesis,
                                        {"secret", native_secret},
                                        {"controllers", native_controllers},
                                        {"has_returned", native_has_returned},
+                                       {"has_faults", native_has_faults},
                                        {"warn", native_warn},
                                        {NULL, NULL}};
     push_driver_function(lua, "start");
