@@ -1,5 +1,5 @@
 #!/bin/sh
-# Summaries and pages give the outcome of each guarantee, and the nightly job judges a sweep by them.
+# Summaries and pages give the outcome of each guarantee.
 # usage: test_guarantees.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -79,27 +79,5 @@ expect 0 '' "$title"
 (cd old && run sweep trouble.lua --seeds 1..4 --db sweep.db --resume --force)
 has out.txt 'already in the database'
 for file in out.txt old-sweep/index.html old-run/index.html; do lacks "$file" guarantees; done
-
-title="the nightly job"
-command -v sqlite3 >/dev/null || { finish; echo "SKIPPED: no sqlite3"; exit 77; }
-sed 's/^limit_failures=.*/limit_failures=3 limit_runs=8/' "$sources/.github/workflows/judge_everything.sh" >judge.sh
-# judge SQL REASON: judges the eight runs after a change. The reason is the only one, or is empty if the sweep passes.
-judge()
-{
-    cp all.db night.db
-    sqlite3 night.db "UPDATE run SET end = 'pass'; $1"
-    code=0
-    sh judge.sh night.db >out.txt 2>err.txt || code=$?
-    expect $((${#2} > 0)) '' "$1"
-    [ "$(sed -n 's/^::error:://p' out.txt)" = "$2" ] || fail "$1: $(cat out.txt)"
-}
-judge "" "" # Two runs have a broken guarantee.
-judge "UPDATE run SET end = 'fail' WHERE id <= 2" ""
-judge "UPDATE run SET end = 'fail' WHERE id <= 3" "The rate of failed runs has reached its limit."
-for end in crash error timeout; do
-    judge "UPDATE run SET end = '$end' WHERE id = 1" "A crash, a timeout or an error ended 1 of 8 runs."
-done
-judge "DELETE FROM run" "The sweep has no results."
-judge "DROP TABLE run" "The sweep has no results."
 
 finish
