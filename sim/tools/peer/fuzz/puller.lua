@@ -80,6 +80,10 @@ local function output_about(file)
   end))
 end
 
+local function keep_evidence_of_death()
+  evidence.died = { exit = native.peer_exit(), output = output_about(tried_file) }
+end
+
 local function end_case(case)
   if case.file.fault then
     evidence[case.file.fault] = case.file
@@ -156,7 +160,7 @@ local function is_healthy()
   if health ~= "passed" or member.is_cancelled or run.is_overdue() then return false end
   if options.is_client then return true end -- Each case has a new process.
   if events.is_refused then
-    evidence.died = { exit = native.peer_exit(), output = output_about(tried_file) }
+    keep_evidence_of_death()
     native.restart_peer()
   end
   local until_ns = native.now_ns() + RESTART_NS
@@ -179,7 +183,10 @@ local function try_sequence(parts)
     tried_file = file
     while not failure and not file.is_judged and wait(SECOND) do end
     end_case(case)
-    if events.is_refused then return "died" end
+    if events.is_refused then
+      keep_evidence_of_death()
+      return "died"
+    end
     local is_delayed = file.fault and not is_certain(file.fault) and member.lag_ns >= PROMPT_NS
     if is_delayed or not file.is_judged then return "inconclusive" end
     if file.fault then return file.fault, index end
