@@ -106,7 +106,8 @@ static const struct row ROWS[] = {
     ROW_S("raft_snapshot_interval", raft_snapshot_interval_ns, "300",
           "time between snapshots of the manifest"),
     ROW_COUNT("raft_snapshot_threshold", raft_snapshot_threshold, "10000", 1000000000,
-              "log entries after which a snapshot is taken"),
+              "log entries after which a snapshot is taken; unless this is set, `current` also "
+              "waits until the log has grown by the size of the last snapshot"),
     {{"shared_secret", RP_CONFIG_TEXT, "", "", "empty or blank: fatal with clustering",
       "key for the signatures (MACs) of all messages; never shown"},
      .type = FIELD_SECRET,
@@ -477,6 +478,8 @@ static int set_default(struct rp_config *config, const struct row *row, char not
         config->given_shutdown_timeout_ns = 0;
     } else if (row->offset == AT(role)) {
         config->is_role_given = false;
+    } else if (row->offset == AT(raft_snapshot_threshold)) {
+        config->is_snapshot_threshold_given = false;
     }
     return error;
 }
@@ -529,6 +532,7 @@ static int set_count(struct rp_config *config, const struct row *row, double val
     }
     uint32_t *field = field_of(config, row);
     *field = count;
+    config->is_snapshot_threshold_given |= row->offset == AT(raft_snapshot_threshold);
     return 0;
 }
 

@@ -22,7 +22,8 @@ struct rp_config {
     rp_time_ns raft_election_timeout_ns, raft_heartbeat_timeout_ns;
     rp_time_ns raft_snapshot_interval_ns;
     uint32_t raft_snapshot_threshold;
-    char *shared_secret; /* wiped on clear; never printed */
+    bool is_snapshot_threshold_given; /* the key is set, even if to its default */
+    char *shared_secret;              /* wiped on clear; never printed */
     bool is_tls_enabled;
     char *tls_cert_file, *tls_key_file, *tls_ca_file;
     bool is_replication_enabled;

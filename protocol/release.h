@@ -397,6 +397,7 @@ struct rp_traits {
     enum rp_member_identity member_identity;
     enum rp_member_address member_address;
     uint32_t trailing_log_count; /* entries kept behind a snapshot; 0: the snapshot threshold */
+    bool snapshots_by_size;      /* by default, snapshots become rarer as the manifest grows */
     uint32_t handshake_limit_ms; /* of a new consensus connection; 0: none */
     bool is_log_late; /* a starting follower may know the leader before it has applied the log */
     enum rp_candidacy candidacy;

@@ -65,6 +65,7 @@ struct rp_bridge_params {
     uint32_t election_timeout_ms, heartbeat_interval_ms; /* the latter is libraft's tick */
     rp_time_ns snapshot_interval_ns; /* at most one snapshot in that time; 0: no such bound */
     uint32_t snapshot_threshold;     /* applied entries before a snapshot is taken */
+    bool is_snapshot_by_size;        /* the log must also have grown by the size of the last one */
     uint32_t snapshot_trailing;      /* log entries kept before it */
     uint32_t snapshot_timeout_ms; /* before the leader sends one again; 0: two election time-outs */
     bool is_candidate_at_once;    /* it does not ask others first whether they would vote for it */

@@ -19,6 +19,8 @@ void rp_bridge_remember_snapshot(struct rp_bridge *bridge, const struct raft_buf
     bridge->stored.former_digest = bridge->stored.digest;
     bridge->stored.digest = snapshot_digest(snapshot);
     bridge->stored.is_damaged = false;
+    bridge->snapshot_bytes = snapshot->len;
+    bridge->logged_bytes = 0;
 }
 
 bool rp_bridge_may_send_snapshot(struct rp_bridge *bridge, const struct raft_buffer *snapshot)

@@ -5,6 +5,18 @@
 #include "protocol/raft/bridge_internal.h"
 #include "protocol/raft/stored_log.h"
 
+/* What the log stores for an entry besides its command. */
+#define ENTRY_HEADER_BYTES 32u
+
+/* A snapshot costs as much as the manifest is large. If the log first grows by that size, snapshots take a bounded
+ * share of the time, and a restart reads at most twice the manifest. */
+static bool is_snapshot_premature(const struct rp_bridge *bridge)
+{
+    const struct rp_bridge_params *params = &bridge->params;
+    return rp_bridge_now(bridge) - bridge->snapshot_last_ns < params->snapshot_interval_ns ||
+           (params->is_snapshot_by_size && bridge->logged_bytes < bridge->snapshot_bytes);
+}
+
 /* After each command. The library looks at both numbers at any event, and at the second one again when the
  * snapshot is stored. */
 void rp_bridge_plan_snapshot(struct rp_bridge *bridge)
@@ -16,7 +28,7 @@ void rp_bridge_plan_snapshot(struct rp_bridge *bridge)
     }
     if (bridge->is_snapshot_forced) {
         threshold = 1;
-    } else if (rp_bridge_now(bridge) - bridge->snapshot_last_ns < params->snapshot_interval_ns) {
+    } else if (is_snapshot_premature(bridge)) {
         threshold = UINT_MAX;
     }
     raft_set_snapshot_threshold(&bridge->raft, threshold);
@@ -53,6 +65,8 @@ static int fsm_apply(struct raft_fsm *fsm, const struct raft_buffer *buffer, voi
         rp_bridge_fail(bridge, "no memory to apply a command of the log");
         return 0;
     }
+    bridge->logged_bytes +=
+        command.length_bytes + (index - bridge->command_index) * ENTRY_HEADER_BYTES;
     bridge->command_index = index;
     rp_bridge_plan_snapshot(bridge);
     if (rp_read_index_is_waiting(bridge->read_index)) {

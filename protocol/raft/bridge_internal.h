@@ -89,6 +89,8 @@ struct rp_bridge {
     uint64_t command_index;            /* of the last command applied */
     uint64_t restored_index;
     rp_time_ns snapshot_last_ns;
+    uint64_t snapshot_bytes,
+        logged_bytes;        /* of the last snapshot, and of the entries applied since */
     bool is_snapshot_forced; /* at the next applied command */
     uint32_t forced_trailing;
 };

@@ -27,6 +27,7 @@ void rp_bridge_params_configure(struct rp_bridge_params *params, const struct rp
     params->heartbeat_interval_ms = (uint32_t)(tick_ms < 10 ? 10 : tick_ms);
     params->snapshot_interval_ns = config->raft_snapshot_interval_ns;
     params->snapshot_threshold = config->raft_snapshot_threshold;
+    params->is_snapshot_by_size = traits->snapshots_by_size && !config->is_snapshot_threshold_given;
     params->snapshot_trailing = trailing_log_entry_count(config, traits);
     if (traits->candidacy == RP_CANDIDACY_CONFIGURED) {
         params->is_candidate_at_once = !config->is_raft_pre_vote;

@@ -96,6 +96,15 @@ TEST(defaults_are_the_documented_ones)
 }
 
 /* Arc accepts any positive number, and refuses to start with another. */
+TEST(snapshot_threshold_is_given_even_if_it_is_the_default)
+{
+    ck_assert(!config.is_snapshot_threshold_given);
+    ck_assert_int_eq(set("raft_snapshot_threshold", "10000"), 0);
+    ck_assert(config.is_snapshot_threshold_given);
+    ck_assert_int_eq(set("raft_snapshot_threshold", "0"), 0);
+    ck_assert(!config.is_snapshot_threshold_given);
+}
+
 TEST(sweep_fraction_above_one_means_no_limit)
 {
     static const char KEY[] = "stale_local_sweep_max_fraction";

@@ -387,6 +387,7 @@ static void fill_config(struct rp_config *config, uint32_t voter_max)
     config->raft_heartbeat_timeout_ns = 500 * RP_NS_PER_MS;
     config->raft_snapshot_interval_ns = 0;
     config->raft_snapshot_threshold = 100000;
+    config->is_snapshot_threshold_given = true;
     config->voter_max = voter_max;
 }
 

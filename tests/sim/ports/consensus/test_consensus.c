@@ -270,6 +270,31 @@ TEST(lagging_standby_gets_a_snapshot)
     cluster_close(&cluster);
 }
 
+/* Counts the snapshots of a sole member while its state grows to 2,000 rows. */
+static size_t count_snapshots(bool is_threshold_given)
+{
+    struct cluster cluster;
+    size_t count = 0;
+    cluster_open(&cluster, 41, 1);
+    cluster.config.raft_snapshot_threshold = 20;
+    cluster.config.is_snapshot_threshold_given = is_threshold_given;
+    cluster_boot(&cluster, 1);
+    for (int batch = 0; batch < 100; batch += 1) {
+        const uint64_t former_index = sim_raft_folder_snapshot_index(cluster.nodes[0].folder);
+        commit_many(&cluster, 20, "file");
+        count += sim_raft_folder_snapshot_index(cluster.nodes[0].folder) != former_index;
+    }
+    cluster_close(&cluster);
+    return count;
+}
+
+TEST(snapshots_become_rarer_unless_the_threshold_is_set)
+{
+    ck_assert_uint_ge(count_snapshots(true), 90);
+    ck_assert_uint_le(count_snapshots(false), 30);
+    ck_assert_uint_ge(count_snapshots(false), 3);
+}
+
 /* A follower's libraft holds references to long commands (raft_loans.c), and releases them with its snapshots. As the
  * next leader, it still gives the true commands to a member that has missed them. */
 TEST(lent_commands_outlive_snapshots_and_their_sender)
