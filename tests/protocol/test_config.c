@@ -95,7 +95,6 @@ TEST(defaults_are_the_documented_ones)
     ck_assert_str_eq(config.zone, "");
 }
 
-/* Arc accepts any positive number, and refuses to start with another. */
 TEST(snapshot_threshold_is_given_even_if_it_is_the_default)
 {
     ck_assert(!config.is_snapshot_threshold_given);
@@ -105,6 +104,7 @@ TEST(snapshot_threshold_is_given_even_if_it_is_the_default)
     ck_assert(!config.is_snapshot_threshold_given);
 }
 
+/* Arc accepts any positive number, and refuses to start with another. */
 TEST(sweep_fraction_above_one_means_no_limit)
 {
     static const char KEY[] = "stale_local_sweep_max_fraction";
