@@ -20,7 +20,7 @@ pkg_check_modules(RAFT REQUIRED IMPORTED_TARGET raft>=0.22.1)
 pkg_check_modules(LZ4 REQUIRED IMPORTED_TARGET liblz4) # for libraft's log on disk
 pkg_search_module(LUA REQUIRED IMPORTED_TARGET lua5.4 lua-5.4 lua54 lua)
 if(NOT LUA_VERSION MATCHES "^5[.]4")
-    message(FATAL_ERROR "replisim needs Lua 5.4, but found ${LUA_VERSION}; see docs/install.md")
+    message(FATAL_ERROR "replisim needs Lua 5.4, but found ${LUA_VERSION}; see docs/guides/install.md")
 endif()
 pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson>=2.14)
 pkg_check_modules(YAML REQUIRED IMPORTED_TARGET yaml-0.1)

@@ -19,7 +19,7 @@
  *
  * Not here, but in the medium that is under the port: what survives a loss of power (`torn`,
  * `lose_unsynced`, `lie_about_sync`), `no_timestamps` and damage to files at rest. No port call shows them when they
- * happen (docs/architecture.md, Faults). */
+ * happen (docs/internals/architecture.md, Faults). */
 #ifndef REPLISIM_FAULT_DISK_H
 #define REPLISIM_FAULT_DISK_H
 

@@ -7,7 +7,7 @@
 
 #define LAST_PATCH 99
 
-/* docs/arc-models.md gives the source of each row. */
+/* docs/reference/arc-models.md gives the source of each row. */
 static const struct rp_arc_version VERSIONS[] = {
     {.name = "26.05.1"},
     {"26.06.1", .refuses_predecessors = true, .added_features = RP_FEATURE_QUERY_GATE},

@@ -103,9 +103,9 @@ setup_install()
 setup_packages()
 {
     [ "$(uname -s)" = Linux ] ||
-        setup_fail "replisim needs Linux. On macOS and Windows, use the container image; see docs/install.md"
+        setup_fail "replisim needs Linux. On macOS and Windows, use the container image; see docs/guides/install.md"
     ! ldd --version 2>&1 | grep -q musl ||
-        setup_fail "replisim cannot be built with musl. Use the tarball or the container image; see docs/install.md"
+        setup_fail "replisim cannot be built with musl. Use the tarball or the container image; see docs/guides/install.md"
     # Some tests build copies of the checkout, which find libraft through this variable.
     export PKG_CONFIG_PATH="$PWD/build/libraft/lib/pkgconfig${PKG_CONFIG_PATH:+:$PKG_CONFIG_PATH}"
     setup_find_missing "$@"
@@ -120,7 +120,7 @@ setup_packages()
     # Without these two, reports have no plots and the program starts more slowly.
     missing=$(echo "$missing" | sed 's/ gnuplot-nox//;s/ lua5[.]4//')
     [ -z "$missing" ] || setup_fail "missing or too old:$missing. Install these Debian packages or your system's" \
-        "equivalents, or use the tarball; see docs/install.md"
+        "equivalents, or use the tarball; see docs/guides/install.md"
     [ -z "$unknown" ] || setup_say "warning: assuming that equivalents of these Debian packages are installed:$unknown"
 }
 

@@ -127,7 +127,7 @@ if [ "$only" = nemesis ]; then
     REPLISIM_PROGRAM=$root/build/$preset/sim/cli/replisim exec sh tests/scenarios/soak.sh "$@"
 fi
 
-# docs/testing.md describes the labels. A second -LE would not add to the first: ctest skips only the tests that
+# docs/internals/testing.md describes the labels. A second -LE would not add to the first: ctest skips only the tests that
 # match all of them.
 if [ -n "$is_all" ]; then
     left_out='bench|long'

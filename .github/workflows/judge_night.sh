@@ -1,5 +1,5 @@
 #!/bin/sh
-# Judges a nightly sweep by whether the code has become worse (docs/testing.md). Prints every failure with its command,
+# Judges a nightly sweep by whether the code has become worse (docs/internals/testing.md). Prints every failure with its command,
 # and exits with 1 after printing each reason to reject the sweep.
 # usage: judge_night.sh bundled|ordinary|wide DATABASE
 #   bundled    every bundled scenario, with 100 seeds
@@ -18,7 +18,7 @@ excuses="
     SELECT sum(lost_files > 0) || ' runs lost files, which is over 2 %.' FROM run HAVING avg(coalesce(lost_files, 0) > 0) > 0.02;
     SELECT sum(status = 'not-judged') || ' runs were not judged, which is over 0.25 %.'
         FROM guarantee WHERE name = 'kept' HAVING avg(status = 'not-judged') > 0.0025;"
-# The limit on failures leaves room for chance above the rate in docs/measurements.md.
+# The limit on failures leaves room for chance above the rate in docs/reference/measurements.md.
 rates="
     SELECT sum(end = 'fail') || ' runs failed, which is at least 63 in 50,000.'
         FROM run HAVING sum(end = 'fail') * 50000 >= count(*) * 63;

@@ -55,4 +55,4 @@ jobs:
           GH_TOKEN: ${{ github.token }}
         run: |
           (cd dist && sha256sum replisim* >SHA256SUMS)
-          gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes "See docs/install.md." dist/*
+          gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes "See docs/guides/install.md." dist/*

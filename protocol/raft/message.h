@@ -1,4 +1,4 @@
-/* Consensus messages as bytes (docs/wire.md, 9): the envelope, the library's fields, the payload, and a MAC over all of
+/* Consensus messages as bytes (docs/internals/wire.md, 9): the envelope, the library's fields, the payload, and a MAC over all of
  * it with the shared secret, as 64 hex digits.
  *
  * The input is untrusted. Decoding uses memory only in proportion to the size of the input. */

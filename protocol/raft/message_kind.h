@@ -1,4 +1,4 @@
-/* The kinds of consensus messages (docs/wire.md, 9). */
+/* The kinds of consensus messages (docs/internals/wire.md, 9). */
 #ifndef REPLISIM_PROTOCOL_RAFT_MESSAGE_KIND_H
 #define REPLISIM_PROTOCOL_RAFT_MESSAGE_KIND_H
 
@@ -16,7 +16,7 @@ enum rp_raft_kind {
     RP_RAFT_LEAVE /* our extension to libraft: sent before a member stops */
 };
 
-/* Returns the name that docs/wire.md uses, such as "RequestVote" or "AppendEntries". */
+/* Returns the name that docs/internals/wire.md uses, such as "RequestVote" or "AppendEntries". */
 const char *rp_raft_kind_name(enum rp_raft_kind kind);
 bool rp_raft_kind_parse(const char *name, enum rp_raft_kind *kind_out);
 

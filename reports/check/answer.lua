@@ -189,7 +189,7 @@ local function advise_after_pass(check)
   elseif not check.is_strict and answer.open_items(check)[1] then
     return "Review and accept what was not judged, and add --strict to fail on any new item."
   end
-  return "Check each change in CI (docs/check.md)."
+  return "Check each change in CI (docs/reference/check.md)."
 end
 
 --- Returns a sentence that says what to do next, and perhaps its command.

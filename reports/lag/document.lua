@@ -1,7 +1,7 @@
 -- The JSON document that report.lua computes. Every output format of a multi-run report is written from it.
 --
--- The document is that of `report --json` (docs/results.md) with further members. After loading, "never" is math.huge,
--- and an unknown number is nil, or false in an array. An estimate is { value, low, high }.
+-- The document is that of `report --json` (docs/reference/results.md) with further members. After loading, "never" is
+-- math.huge, and an unknown number is nil, or false in an array. An estimate is { value, low, high }.
 local list = require "sim.base.lua.list"
 local outcome = require "reports.run.outcome"
 local violations = require "reports.run.violations"

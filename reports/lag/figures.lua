@@ -1,5 +1,5 @@
--- Defines the rows of a comparison (docs/running.md, "Compare two sweeps"): how each is read from a run, and how much
--- it may rise. rule.lua judges them.
+-- Defines the rows of a comparison (docs/reference/running.md, "Compare two sweeps"): how each is read from a run, and
+-- how much it may rise. rule.lua judges them.
 local list = require "sim.base.lua.list"
 local measurement = require "reports.lag.measurement"
 local outcome = require "reports.run.outcome"

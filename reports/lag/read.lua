@@ -1,5 +1,6 @@
--- Reads the runs of result databases (docs/results.md) and sorts them into groups. Seconds are virtual, and math.huge
--- means "never". Any value may be unknown, since older results do not record everything. Strings are printable lines.
+-- Reads the runs of result databases (docs/reference/results.md) and sorts them into groups. Seconds are virtual, and
+-- math.huge means "never". Any value may be unknown, since older results do not record everything. Strings are
+-- printable lines.
 local details = require "reports.lag.details"
 local list = require "sim.base.lua.list"
 local native = require "reports.lag.native"

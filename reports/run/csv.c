@@ -19,7 +19,7 @@ static const char *find_closing_quote(const char *at)
 /* Pushes the content of a field. The byte at `end` is a delimiter, which also ends each scan. */
 static void push_field(lua_State *lua, const char *begin, const char *end, bool is_number)
 {
-    /* The writer puts an apostrophe before text that a spreadsheet would take for a formula (docs/results.md). */
+    /* The writer puts an apostrophe before text that a spreadsheet would take for a formula (docs/reference/results.md). */
     const char *first = begin + strspn(begin, "'");
     begin += first > begin && first < end && strchr("=+-@\t", *first) != NULL;
     if (is_number && begin < end && begin + strspn(begin, "0123456789.eE+-") == end) {

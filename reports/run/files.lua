@@ -1,5 +1,5 @@
--- Reads the CSV files of a result (docs/results.md). A file may come from anywhere: whatever it holds gives either rows
--- or an error with the row's number.
+-- Reads the CSV files of a result (docs/reference/results.md). A file may come from anywhere: whatever it holds gives
+-- either rows or an error with the row's number.
 local delays = require "reports.run.delays"
 local lag = require "reports.run.lag"
 local load = require "reports.run.load"

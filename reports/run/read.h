@@ -1,4 +1,4 @@
-/* Reading of result files (docs/results.md). A file may come from anywhere: whatever is in it, the
+/* Reading of result files (docs/reference/results.md). A file may come from anywhere: whatever is in it, the
  * answer is a result or an error with the place. */
 #ifndef REPLISIM_REPORTS_RUN_READ_H
 #define REPLISIM_REPORTS_RUN_READ_H

@@ -1,4 +1,4 @@
-/* The replication-lag report of one run: reads the result files in a folder (docs/results.md) and
+/* The replication-lag report of one run: reads the result files in a folder (docs/reference/results.md) and
  * writes plots and one page beside them. It knows result files only, never the simulator.
  *
  * Files written: staleness, stages and distribution, each as .svg and .png if it has data, and index.html (one file

@@ -1,5 +1,5 @@
 -- The secret of a cluster is changed by three rolling updates, while files are written all the time: every node learns
--- to accept the new secret, then signs with it, then forgets the old one (docs/node.md). At each moment any two nodes
+-- to accept the new secret, then signs with it, then forgets the old one (docs/reference/node.md). At each moment any two nodes
 -- accept each other, so no request is refused. Afterwards the old secret opens nothing.
 local OLD, NEW = "this-year", "next-year"
 

@@ -1,5 +1,5 @@
 /* A flood is a series of connections from an attacker to one node, opened at a given rate and limited in number. A
- * connection that has ended is replaced at its next turn (docs/scenario-api.md, attackers). */
+ * connection that has ended is replaced at its next turn (docs/reference/scenario-api.md, attackers). */
 #ifndef REPLISIM_SIM_ATTACK_FLOOD_H
 #define REPLISIM_SIM_ATTACK_FLOOD_H
 

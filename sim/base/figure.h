@@ -1,4 +1,4 @@
-/* The figures of the outcome, which says what clients got (docs/results.md).
+/* The figures of the outcome, which says what clients got (docs/reference/results.md).
  *
  * This table defines them for result.json, the database, summaries, limits, gates and the reference.
  * sim/result/outcome.c measures them, and Lua reads the table through reports/run/outcome.lua. */

@@ -1,4 +1,4 @@
-/* The vocabulary of replication lag in results (docs/results.md, "Lag"). The code that measures lag and the code that
+/* The vocabulary of replication lag in results (docs/reference/results.md, "Lag"). The code that measures lag and the code that
  * reads result files and databases share these tables. */
 #ifndef REPLISIM_SIM_BASE_LAG_FORMAT_H
 #define REPLISIM_SIM_BASE_LAG_FORMAT_H

@@ -1,4 +1,4 @@
-/* The fault model of the guarantees (docs/invariants.md): when a cluster leaves it, and what a breach means inside and
+/* The fault model of the guarantees (docs/reference/invariants.md): when a cluster leaves it, and what a breach means inside and
  * outside it. */
 #ifndef REPLISIM_SIM_CLUSTER_FAULT_MODEL_H
 #define REPLISIM_SIM_CLUSTER_FAULT_MODEL_H

@@ -81,7 +81,7 @@ void sim_trace_mark(struct sim_trace *trace, rp_time_ns now_ns, const char *name
 void sim_trace_fault(struct sim_trace *trace, rp_time_ns now_ns,
                      const struct sim_fault_record *fault);
 
-/* Replaces the contents of `line` with the record as one JSON object (docs/results.md, Traces), without a newline. */
+/* Replaces the contents of `line` with the record as one JSON object (docs/reference/results.md, Traces), without a newline. */
 struct sim_builder;
 void sim_trace_line_set(struct sim_builder *line, const struct sim_trace_record *record);
 

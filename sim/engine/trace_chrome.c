@@ -1,4 +1,4 @@
-/* A run as Chrome trace, which Perfetto opens (docs/results.md, Traces).
+/* A run as Chrome trace, which Perfetto opens (docs/reference/results.md, Traces).
  *
  * The world and each node are processes; a node's tracks are its life, role, join, barrier, walk, gate,
  * one a worker of its puller (pulls, in them attempts, in them fetches and publications), counters of its

@@ -1,4 +1,4 @@
-/* One JSON object a record (docs/results.md, Traces). All that the fingerprint holds is in these lines:
+/* One JSON object a record (docs/reference/results.md, Traces). All that the fingerprint holds is in these lines:
  * two runs whose lines are equal have the same one. Numbers are written by hand, since a run has millions
  * of them. */
 #include <stdlib.h>

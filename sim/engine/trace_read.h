@@ -1,4 +1,4 @@
-/* Parses the lines that sim_trace_line_set wrote for a simulated run or a real node (docs/results.md, Traces). */
+/* Parses the lines that sim_trace_line_set wrote for a simulated run or a real node (docs/reference/results.md, Traces). */
 #ifndef REPLISIM_SIM_ENGINE_TRACE_READ_H
 #define REPLISIM_SIM_ENGINE_TRACE_READ_H
 

@@ -1,4 +1,4 @@
-/* The checker of the four guarantees (docs/invariants.md). It compares the account (account.h) with the answers to
+/* The checker of the four guarantees (docs/reference/invariants.md). It compares the account (account.h) with the answers to
  * queries and probes. The caller decides when the time T has passed, and whether the run is within the fault model. */
 #ifndef REPLISIM_SIM_GUARANTEES_GUARANTEES_H
 #define REPLISIM_SIM_GUARANTEES_GUARANTEES_H

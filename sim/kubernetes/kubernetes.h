@@ -1,4 +1,4 @@
-/* Kubernetes around the nodes of one cluster: controllers, kubelets and machines (docs/kubernetes.md).
+/* Kubernetes around the nodes of one cluster: controllers, kubelets and machines (docs/reference/kubernetes.md).
  *
  *   controller --- creates and deletes ---> pod --- is scheduled to ---> machine
  *                                            |                             |

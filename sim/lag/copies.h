@@ -77,7 +77,7 @@ void sim_lag_copies_report(const struct sim_lag_copies *copies, struct sim_lag_r
 
 /* Returns the rows of the results database's table `lag`, as a JSON array that the caller releases. */
 struct json_t *sim_lag_by_node_json(const struct sim_lag_copies *copies);
-/* Writes lag.csv (docs/results.md): all file copies except refetches of lost files, ordered by commit, node and path.
+/* Writes lag.csv (docs/reference/results.md): all file copies except refetches of lost files, ordered by commit, node and path.
  * Errors: RP_ERR_IO. */
 RP_MUST_USE int sim_lag_write_csv(const struct sim_lag_copies *copies, FILE *file);
 

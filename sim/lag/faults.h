@@ -28,7 +28,7 @@ bool sim_faults_has_attack(const struct sim_faults *faults, rp_time_ns now_ns);
 /* Ends all faults when the scenario ends. Later records are ignored. */
 void sim_faults_end(struct sim_faults *faults, rp_time_ns now_ns);
 
-/* Writes faults.csv (docs/results.md). Errors: RP_ERR_IO. */
+/* Writes faults.csv (docs/reference/results.md). Errors: RP_ERR_IO. */
 RP_MUST_USE int sim_faults_write_csv(const struct sim_faults *faults, FILE *file);
 
 #endif

@@ -1,4 +1,4 @@
-/* The replication lag that a run reports (docs/results.md, "Lag").
+/* The replication lag that a run reports (docs/reference/results.md, "Lag").
  *
  * A *copy* is one committed version of a file on one node that should have it. Its lag begins with the commit, or
  * with the node's first start if that is later. It ends when the node has the complete file, safe from a power loss.

@@ -45,7 +45,7 @@ void sim_staleness_end(struct sim_staleness *stale, rp_time_ns now_ns);
 /* Fills `staleness` in the report with a row for each node that ran. `names` is indexed by node number. */
 void sim_staleness_report(const struct sim_staleness *stale, const struct rp_view *names,
                           struct sim_lag_report *report);
-/* These functions write staleness.csv and lanes.csv (docs/results.md). Errors: RP_ERR_IO. */
+/* These functions write staleness.csv and lanes.csv (docs/reference/results.md). Errors: RP_ERR_IO. */
 RP_MUST_USE int sim_staleness_write_curves(const struct sim_staleness *stale,
                                            const struct rp_view *names, FILE *file);
 RP_MUST_USE int sim_staleness_write_timelines(const struct sim_staleness *stale,

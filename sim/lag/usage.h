@@ -1,4 +1,4 @@
-/* Records the load, the backlog and the use of every resource during the scenario (docs/results.md, "Load"). The
+/* Records the load, the backlog and the use of every resource during the scenario (docs/reference/results.md, "Load"). The
  * recorder samples the meters of the run (sim/engine/meter.h), and owns those of workers and backlogs. It only listens.
  *
  * Nodes are identified by their number in the run. Every function takes effect at the current time. */

@@ -1,5 +1,5 @@
 /* Names the limit behind a backlog, by one rule: follow the queue to what its workers spend their time on
- * (docs/results.md, "Load").
+ * (docs/reference/results.md, "Load").
  *
  *   queue                  workers                their hardware
  *   files to flush         one for each file      the writer's disk

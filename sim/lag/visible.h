@@ -1,4 +1,4 @@
-/* Reports the time from the acknowledgement of a write until a node could return it (docs/results.md). The ledger
+/* Reports the time from the acknowledgement of a write until a node could return it (docs/reference/results.md). The ledger
  * (sim/truth/ledger.h) supplies the samples. The members of result.json have the shapes of those of lag. */
 #ifndef REPLISIM_SIM_LAG_VISIBLE_H
 #define REPLISIM_SIM_LAG_VISIBLE_H

@@ -1,4 +1,4 @@
-/* Random trouble (docs/scenario-api.md, Random faults): draws what goes wrong, does it, and undoes it.
+/* Random trouble (docs/reference/scenario-api.md, Random faults): draws what goes wrong, does it, and undoes it.
  *
  * Each nemesis draws first which kinds of trouble this seed is about, and then from those only: runs
  * that are about few things find what runs that are about everything hide. Every decision goes into

@@ -1,4 +1,4 @@
-/* Decides which destructive faults keep a cluster within the fault model (docs/invariants.md), and lose no file. A
+/* Decides which destructive faults keep a cluster within the fault model (docs/reference/invariants.md), and lose no file. A
  * volume that will go with its pod counts as gone already. */
 #ifndef REPLISIM_SIM_NEMESIS_WITHIN_MODEL_H
 #define REPLISIM_SIM_NEMESIS_WITHIN_MODEL_H

@@ -17,18 +17,22 @@ include(notices.cmake)
 
 # Install the manual and the files that it links to.
 install(DIRECTORY ${CMAKE_SOURCE_DIR}/docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR} PATTERN replisim.1 EXCLUDE
-    REGEX "/docs/[^/]*[.]md$" EXCLUDE)
+    PATTERN *.md EXCLUDE)
 install(DIRECTORY ${CMAKE_SOURCE_DIR}/tests/limits DESTINATION ${CMAKE_INSTALL_DOCDIR} FILES_MATCHING PATTERN *.lua
     PATTERN README.md)
-# All these files are installed in one folder, so the links to docs/ and tests/ change.
-file(GLOB pages RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/docs/*.md)
+# The README, the contents of docs/ and tests/limits share one folder, so the links to docs/ and tests/ change.
+file(GLOB pages RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/docs/*/*.md)
 foreach(page README.md ${pages})
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/${page})
     file(READ ${CMAKE_SOURCE_DIR}/${page} text)
-    string(REGEX REPLACE "][(](docs|[.][.]/tests)/" "](" text "${text}")
+    string(REPLACE "](docs/" "](" text "${text}")
+    string(REPLACE "](../../tests/" "](../" text "${text}")
+    string(REPLACE "](../../README.md" "](../README.md" text "${text}")
     string(REPLACE "](LICENSE)" "](copyright)" text "${text}")
     file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/${page} "${text}")
-    install(FILES ${CMAKE_CURRENT_BINARY_DIR}/${page} DESTINATION ${CMAKE_INSTALL_DOCDIR})
+    get_filename_component(folder ${page} DIRECTORY)
+    string(REPLACE "docs/" "" folder "${folder}")
+    install(FILES ${CMAKE_CURRENT_BINARY_DIR}/${page} DESTINATION ${CMAKE_INSTALL_DOCDIR}/${folder})
 endforeach()
 
 if(REPLISIM_FUZZ_INSTALL)

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes a .deb and a tarball in build/package. docs/install.md says where each of them runs.
+# Makes a .deb and a tarball in build/package. docs/guides/install.md says where each of them runs.
 #
 # usage: sh sim/package/make.sh
 set -eu

@@ -1,5 +1,5 @@
 /* A guarantee can hold although clients were harmed, since it excuses some losses and allows time to recover. A caveat
- * says so, with the run's own measurements (docs/results.md, "Guarantees"). */
+ * says so, with the run's own measurements (docs/reference/results.md, "Guarantees"). */
 #ifndef REPLISIM_SIM_RESULT_CAVEAT_H
 #define REPLISIM_SIM_RESULT_CAVEAT_H
 

@@ -1,4 +1,4 @@
-/* Reads a metric of a result as a measurement, which is exact, a lower bound, or absent (docs/results.md).
+/* Reads a metric of a result as a measurement, which is exact, a lower bound, or absent (docs/reference/results.md).
  * reports/lag/measurement.lua applies the same rules to stored runs. */
 #ifndef REPLISIM_SIM_RESULT_MEASUREMENT_H
 #define REPLISIM_SIM_RESULT_MEASUREMENT_H

@@ -1,4 +1,4 @@
-/* Assembles the member `outcome` of result.json, which says what clients got (docs/results.md, "The outcome").
+/* Assembles the member `outcome` of result.json, which says what clients got (docs/reference/results.md, "The outcome").
  * reports/run/outcome.lua prints it. */
 #ifndef REPLISIM_SIM_RESULT_OUTCOME_H
 #define REPLISIM_SIM_RESULT_OUTCOME_H

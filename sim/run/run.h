@@ -39,7 +39,7 @@ uint64_t sim_world_progress(const struct sim_world *world);
 
 /* Returns all copies of files in the run (sim/lag/copies.h), borrowed from the world. */
 const struct sim_lag_copies *sim_world_copies(const struct sim_world *world);
-/* These functions write the CSV files of docs/results.md. Errors: RP_ERR_IO. */
+/* These functions write the CSV files of docs/reference/results.md. Errors: RP_ERR_IO. */
 RP_MUST_USE int sim_world_write_lag_csv(struct sim_world *world, FILE *file);
 RP_MUST_USE int sim_world_write_visible_csv(struct sim_world *world, FILE *file);
 RP_MUST_USE int sim_world_write_staleness_csv(struct sim_world *world, FILE *file);

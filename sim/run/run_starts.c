@@ -1,4 +1,4 @@
-/* Follows each process until it first becomes ready, and has `readable` judged at that moment (docs/invariants.md). */
+/* Follows each process until it first becomes ready, and has `readable` judged at that moment (docs/reference/invariants.md). */
 #include <stdlib.h>
 
 #include "sim/cluster/fault_model.h"

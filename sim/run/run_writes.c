@@ -1,4 +1,4 @@
-/* Counts what became of each write, for the outcome of a run (docs/results.md, "The outcome").
+/* Counts what became of each write, for the outcome of a run (docs/reference/results.md, "The outcome").
  *
  * run_visible.c takes a sample for each write on each node. Here a write counts once: its wait ends when some pod gets
  * queries, and all that do have the write. */

@@ -1,7 +1,7 @@
 /* Scenarios: one Lua file declares a cluster and tells a story; this room runs it in a world.
  *
  * The Lua that a scenario sees is a sandbox: bounded in instructions, memory and library work, and
- * deterministic (docs/scenario-api.md). Nothing here prints or exits; the CLI does.
+ * deterministic (docs/reference/scenario-api.md). Nothing here prints or exits; the CLI does.
  *
  * A run holds one Lua state and one world, and no globals: many can live in one process. */
 #ifndef REPLISIM_SIM_SCRIPT_SCRIPT_H

@@ -1,4 +1,4 @@
-/* A drill is a scenario whose faults are injected into real nodes (docs/node.md, "Run a drill").
+/* A drill is a scenario whose faults are injected into real nodes (docs/reference/node.md, "Run a drill").
  *
  * The scenario runs before the node starts, on a virtual clock, and yields a list of steps. Mistakes are thus found
  * at once, and no Lua runs in the node. */

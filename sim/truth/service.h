@@ -1,4 +1,4 @@
-/* Measures what the clients of a cluster's Kubernetes pods see: the member `service` of a result (docs/results.md).
+/* Measures what the clients of a cluster's Kubernetes pods see: the member `service` of a result (docs/reference/results.md).
  * sim/run/run_availability.c adds the leaders, and the outages other than `incomplete`.
  *
  * The measurement only observes. Changes mark it as stale, and it samples the cluster before the first event of the

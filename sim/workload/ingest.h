@@ -10,7 +10,7 @@
  * Not modelled: the time that the WAL takes on a healthy disk, the space that it takes from files, its settings other
  * than `enabled`, `sync_mode` and `ack_mode`, a WAL in a volume snapshot, the rows that a crash between a flush and its
  * checkpoint doubles, writes that span partition hours, and compaction's removal of duplicate rows.
- * docs/arc-models.md says how each disk fault affects the WAL. */
+ * docs/reference/arc-models.md says how each disk fault affects the WAL. */
 #ifndef REPLISIM_SIM_WORKLOAD_INGEST_H
 #define REPLISIM_SIM_WORKLOAD_INGEST_H
 

@@ -1,4 +1,4 @@
-"""A mock of an Arc cluster on loopback, for test_arc_mock.sh. It follows docs/wire.md.
+"""A mock of an Arc cluster on loopback, for test_arc_mock.sh. It follows docs/internals/wire.md.
 
 It keeps a list of voters as Arc does: every accepted join votes (26.09: writers only), and the leader removes a member
 on its leave notice. Members that joined never cast their vote. The first node leads. The mock prints a line for each

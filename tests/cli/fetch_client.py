@@ -1,4 +1,4 @@
-"""A model-written fetch client with the interface of docs/wire.md 12.8.
+"""A model-written fetch client with the interface of docs/internals/wire.md 12.8.
 
 usage: fetch_client.py [VARIANT...] ADDRESS PATH SIZE SHA256 FOLDER
 

@@ -150,7 +150,7 @@ def check_cache(sources: str) -> None:
 
 def check_manual(sources: str) -> None:
     """Runs the manual's commands for other CI systems."""
-    manual = pathlib.Path(f"{sources}/docs/running.md").read_text(encoding="utf-8")
+    manual = pathlib.Path(f"{sources}/docs/reference/running.md").read_text(encoding="utf-8")
     commands = re.findall(r"```text\n(replisim check new.yaml .*?)```", manual, flags=re.S)[0].replace("--data 100GiB", LOAD)
     env = os.environ | {"PATH": os.environ["RUNNER_TEMP"] + "/replisim-program/bin:" + os.environ["PATH"]}
     for values, code in (("team: other", 0), ("age: 8000", 1)):

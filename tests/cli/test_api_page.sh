@@ -1,10 +1,10 @@
 #!/bin/sh
-# Checks that the generated reference is current, that docs/scenario-api.md and docs/reference/calls.md name only calls that
+# Checks that the generated reference is current, that docs/reference/scenario-api.md and docs/reference/calls.md name only calls that
 # exist, and that the examples run. usage: test_api_page.sh PROGRAM SOURCES BUILD
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
-page=$sources/docs/scenario-api.md
+page=$sources/docs/reference/scenario-api.md
 
 # check_generated TOPIC OPTION FILE
 check_generated()
@@ -66,7 +66,7 @@ awk '
 ' "$page"
 [ "$(find examples -name '*.lua' | wc -l)" -ge 10 ] || fail "the page has lost its examples"
 run sweep examples --seeds 1..2 --quiet
-expect 0 '' "examples of docs/scenario-api.md, by their lines"
+expect 0 '' "examples of docs/reference/scenario-api.md, by their lines"
 
 # docs/reference/fields.md has every top-level field of a result.
 echo 'return { name = "fields", run = function(c) c:statefulset{ name = "arc" } c:flush() end }' >fields.lua

@@ -50,31 +50,31 @@ run_page "$sources/README.md" 2 "tests/run.sh${slow:+|$slow}"
 sh sim/quickstart.sh | grep -qF "export PATH=\"$PWD/build/release/sim/cli:" || fail "the quick start does not show PATH"
 
 enter tutorial
-run_page "$sources/docs/tutorial.md" 11
+run_page "$sources/docs/guides/tutorial.md" 11
 
 enter node
-run_page "$sources/docs/node.md" 9
+run_page "$sources/docs/reference/node.md" 9
 
 if [ -z "$slow" ]; then
     enter check
     KUBECONFIG=/dev/null # kubectl only reads files here.
     export KUBECONFIG
-    run_page "$sources/docs/check.md" 7
+    run_page "$sources/docs/reference/check.md" 7
 
     enter live
-    run_page "$sources/docs/live.md" 2
+    run_page "$sources/docs/reference/live.md" 2
 
     enter fuzzing
-    run_page "$sources/docs/fuzzing.md" 6 'fuzz --budget 60' # The README has run that command.
+    run_page "$sources/docs/reference/fuzzing.md" 6 'fuzz --budget 60' # The README has run that command.
 fi
 
 enter running
 mock kubectl '[ "$*" = "create configmap replisim-scenarios --from-file=my-scenarios" ]'
-run_page "$sources/docs/running.md" 8 "$slow"
+run_page "$sources/docs/reference/running.md" 8 "$slow"
 
 enter kubernetes
 mock kubectl "cat '$sources/tests/data/kubernetes/rolling_update.'\${2%,*}.json"
-run_page "$sources/docs/kubernetes.md" 6
+run_page "$sources/docs/reference/kubernetes.md" 6
 
 # The page advises Parallel because, without it, the cluster never recovers from the deletion of all pods.
 run import-k8s "$sources/docs/deploy/statefulset.yaml" --out parallel.lua
@@ -92,8 +92,8 @@ grep -Eq '"reader-2":\{[^}]*"down":(574|575)\.' "$scratch/out.txt" || fail "time
 
 # ---- install.md builds for minutes, so only its files are checked; cli.install tests the installation ----
 version=$("$program" --version | awk '{ print $2; exit }')
-grep -q "replisim_${version}_" "$sources/docs/install.md" || fail "install.md does not name the package of version $version"
-grep -ohE '(sh|-f) (sim|docs|tests)/[A-Za-z/.]+' "$sources/README.md" "$sources/docs/install.md" >files.txt
+grep -q "replisim_${version}_" "$sources/docs/guides/install.md" || fail "install.md does not name the package of version $version"
+grep -ohE '(sh|-f) (sim|docs|tests)/[A-Za-z/.]+' "$sources/README.md" "$sources/docs/guides/install.md" >files.txt
 while read -r _ file; do
     [ -f "$sources/$file" ] || fail "$file does not exist"
 done <files.txt

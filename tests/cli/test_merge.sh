@@ -1,5 +1,5 @@
 # replisim merge: shards become one database that says what one sweep would have said; and what is
-# refused leaves no file. The queries of docs/results.md answer.
+# refused leaves no file. The queries of docs/reference/results.md answer.
 set -eu
 . "$(dirname "$0")/lib.sh"
 
@@ -103,8 +103,8 @@ expect 2 'changed.db: scenarios/one.lua with seed .* has two results: pass befor
 [ -z "$(ls -- new.db* 2>/dev/null)" ] || fail "left behind: $(ls -- new.db*)"
 
 # The page's own queries.
-awk '/^```sql/ { inside = 1; next } /^```/ { inside = 0 } inside' "$sources/docs/results.md" >queries.sql
-[ "$(grep -c 'SELECT' queries.sql)" -ge 3 ] || fail 'docs/results.md has no three queries'
-sqlite3 -bail all.db <queries.sql >answers.txt 2>err.txt || fail "docs/results.md: $(cat err.txt)"
-grep -q '^scenario-check|' answers.txt || fail "docs/results.md: $(cat answers.txt)"
+awk '/^```sql/ { inside = 1; next } /^```/ { inside = 0 } inside' "$sources/docs/reference/results.md" >queries.sql
+[ "$(grep -c 'SELECT' queries.sql)" -ge 3 ] || fail 'docs/reference/results.md has no three queries'
+sqlite3 -bail all.db <queries.sql >answers.txt 2>err.txt || fail "docs/reference/results.md: $(cat err.txt)"
+grep -q '^scenario-check|' answers.txt || fail "docs/reference/results.md: $(cat answers.txt)"
 finish

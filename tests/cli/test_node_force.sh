@@ -1,5 +1,5 @@
 #!/bin/sh
-# Real nodes recover from a restored volume, and from a lost majority (docs/node.md).
+# Real nodes recover from a restored volume, and from a lost majority (docs/reference/node.md).
 # usage: test_node_force.sh PROGRAM SOURCES BUILD
 set -eu
 # shellcheck source=tests/cli/lib.sh

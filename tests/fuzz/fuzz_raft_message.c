@@ -1,4 +1,4 @@
-/* Fuzzes consensus messages (docs/wire.md, 9). A decoded message survives being encoded and decoded
+/* Fuzzes consensus messages (docs/internals/wire.md, 9). A decoded message survives being encoded and decoded
  * again, and only signed messages verify. */
 #include "protocol/raft/message.h"
 #include "tests/fuzz/input.h"

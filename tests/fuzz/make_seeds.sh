@@ -113,7 +113,7 @@ put snapshot wrong_kind '\000\000\000' '{"files":[1]}'
 put snapshot ours_empty '\000\000\001\005\000\000' ''
 put snapshot ours_cut '\000\000\001\005\000\001\003cpu' ''
 
-# ---- raft_message: kind; envelope and fields as numbers; address and cluster; payload; MAC (docs/wire.md, 9)
+# ---- raft_message: kind; envelope and fields as numbers; address and cluster; payload; MAC (docs/internals/wire.md, 9)
 one='\000\000\000\000\000\000\000\001'
 texts="${one}h${one}c"
 envelope="$one$one$one$one$one"

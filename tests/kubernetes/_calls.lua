@@ -1,5 +1,5 @@
 -- Rules that come from replisim rather than Kubernetes: errors, other calls on pods, and the end of a scenario.
-local PAGE = "docs/scenario-api.md"
+local PAGE = "docs/reference/scenario-api.md"
 
 return function(t, rule)
   rule("fields that Kubernetes refuses are refused, and nothing is made", PAGE, function(c)

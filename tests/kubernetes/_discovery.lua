@@ -1,5 +1,5 @@
 -- How pods find a formed cluster again: cluster.seeds, cluster.advertise and cluster.bootstrap.
-local PAGE = "docs/scenario-api.md"
+local PAGE = "docs/reference/scenario-api.md"
 local WRITERS = { "writer-1", "writer-2", "writer-3" }
 
 return function(t, rule)

@@ -91,7 +91,7 @@ return function(t, rule)
   end, PAIR)
 
   for grace, exit_s in pairs{ [10] = 10, [100] = 25 } do
-    rule(("a node does not know its grace of %d s"):format(grace), "docs/kubernetes.md", function(c)
+    rule(("a node does not know its grace of %d s"):format(grace), "docs/reference/kubernetes.md", function(c)
       local set, node = one(c, { role = "writer", terminationGracePeriodSeconds = grace, volumeClaimTemplates = {} })
       c:node("reader-1"):pause(200)
       node:flush{}
@@ -166,7 +166,7 @@ return function(t, rule)
     t.same(node:pod().restarts, 0)
   end, PAIR)
 
-  rule("/ready and /health ignore catch-up", "docs/kubernetes.md", function(c)
+  rule("/ready and /health ignore catch-up", "docs/reference/kubernetes.md", function(c)
     local set, node = cut_off(c, {
       readinessProbe = { path = "/ready" }, livenessProbe = { path = "/health", failureThreshold = 1 },
     }, 60)
@@ -174,7 +174,7 @@ return function(t, rule)
     t.same(t.told(set, "Ready Unhealthy") .. ", " .. tostring(node:ready()), "3 Ready web-0, false")
   end, PAIR)
 
-  rule("a probe without a path follows the release of the pod", "docs/scenario-api.md", function(c)
+  rule("a probe without a path follows the release of the pod", "docs/reference/scenario-api.md", function(c)
     local set, node = one(c, { readinessProbe = { periodSeconds = 1 }, volumeClaimTemplates = {} })
     c.net:isolate(node)
     set:rollout{ release = "arc-26.09", wait = false }
@@ -187,7 +187,7 @@ return function(t, rule)
 
   -- The node holds the only copy of a file, and waits for a peer to take it.
   for path, failures in pairs{ ["/ready"] = "2 4 6", ["/health"] = "" } do
-    rule(path .. " after SIGTERM", "docs/kubernetes.md", function(c)
+    rule(path .. " after SIGTERM", "docs/reference/kubernetes.md", function(c)
       local set, node = one(c, {
         role = "writer", terminationGracePeriodSeconds = 30, readinessProbe = { path = path, periodSeconds = 2 },
       })

@@ -204,7 +204,7 @@ return function(t, rule)
     t.same(t.told(set, "Terminating Started"), "70 Terminating web-1, 71 Started web-0, 76 Started web-1") -- web-0 is ready first
   end)
 
-  rule("a shorter or milder fault of a machine does not end another", "docs/scenario-api.md", function(c)
+  rule("a shorter or milder fault of a machine does not end another", "docs/reference/scenario-api.md", function(c)
     local set = c:statefulset(t.timed())
     local first, second = c:machine(set:pod(0)), c:machine(set:pod(1))
     first:power_off{ for_ = 20 }

@@ -270,7 +270,7 @@ return function(t, rule)
     end)
   end
 
-  rule("a rollout changes release and configuration, and an undo brings back each node's own", "docs/scenario-api.md", function(c)
+  rule("a rollout changes release and configuration, and an undo brings back each node's own", "docs/reference/scenario-api.md", function(c)
     local set = c:statefulset(t.timed{ updateStrategy = rolling{ partition = 1 } })
     set:rollout{ release = "arc" }
     t.same(set:pod(0).release .. " " .. set:pod(1).release .. " " .. set:pod(2).release, "current arc arc")

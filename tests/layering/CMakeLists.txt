@@ -18,8 +18,8 @@ set_tests_properties(format PROPERTIES SKIP_RETURN_CODE 77)
 # Check that the tests named in the docs exist, and that this check fails on an unknown name.
 set(named ${CMAKE_CURRENT_SOURCE_DIR}/named_tests.sh)
 add_test(NAME docs.named_tests
-    COMMAND sh ${named} ${CMAKE_SOURCE_DIR} tests/reference-tests.md docs/arc-models.md docs/testing.md
-        docs/architecture.md docs/behaviour.md docs/wire.md docs/measurements.md docs/origin.md)
+    COMMAND sh ${named} ${CMAKE_SOURCE_DIR} tests/reference-tests.md docs/reference/arc-models.md docs/internals/testing.md
+        docs/internals/architecture.md docs/internals/behaviour.md docs/internals/wire.md docs/reference/measurements.md docs/internals/origin.md)
 file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/wrong.md "`test_frame: no_such_claim`\n")
 add_test(NAME docs.named_tests_fires
     COMMAND sh ${named} ${CMAKE_SOURCE_DIR} ${CMAKE_CURRENT_BINARY_DIR}/wrong.md)
@@ -28,6 +28,6 @@ set_tests_properties(docs.named_tests_fires PROPERTIES WILL_FAIL TRUE)
 
 # Check that the paths and functions named in the guides to the code exist, and that this check reports wrong names.
 set(named_code ${CMAKE_CURRENT_SOURCE_DIR}/named_code.py)
-add_test(NAME docs.named_code COMMAND python3 ${named_code} ${CMAKE_SOURCE_DIR} docs/tour.md docs/architecture.md)
+add_test(NAME docs.named_code COMMAND python3 ${named_code} ${CMAKE_SOURCE_DIR} docs/internals/tour.md docs/internals/architecture.md)
 add_test(NAME docs.named_code_fires COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_named_code.sh ${named_code})
 set_tests_properties(docs.named_code docs.named_code_fires PROPERTIES LABELS "unit;source")

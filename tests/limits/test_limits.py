@@ -1,4 +1,4 @@
-"""Checks that each scenario of docs/limits.md loses acknowledged rows, and what the guarantees say about it.
+"""Checks that each scenario of docs/reference/limits.md loses acknowledged rows, and what the guarantees say about it.
 
 usage: test_limits.py PROGRAM SOURCES
 """
@@ -45,8 +45,8 @@ def find_problem(program: str, scenario: Path, seed: int) -> str | None:
 
 def main(program: str, sources: Path) -> int:
     scenarios = sorted((sources / "tests/limits").glob("*.lua"))
-    documented = set(re.findall(r"tests/limits/(\w+)\.lua", (sources / "docs/limits.md").read_text()))
-    problems = [f"{name} is in only one of docs/limits.md and tests/limits"
+    documented = set(re.findall(r"tests/limits/(\w+)\.lua", (sources / "docs/reference/limits.md").read_text()))
+    problems = [f"{name} is in only one of docs/reference/limits.md and tests/limits"
                 for name in sorted(documented ^ {scenario.stem for scenario in scenarios})]
     problems += [f"{scenario.name}, seed {seed}: {problem}" for scenario in scenarios for seed in SEEDS
                  if (problem := find_problem(program, scenario, seed))]

@@ -18,7 +18,7 @@ FILENAME ~ /properties.txt$/ {
     if (!/^#/ && NF > 1) { explained[$1] = 1 }
     next
 }
-FILENAME == "docs/measurements.md" { manual = manual " " $0; next }
+FILENAME == "docs/reference/measurements.md" { manual = manual " " $0; next }
 FILENAME ~ /^sim\/tools\/peer/ {
     # No node can fail an item of --client. cli.fuzz_client has the mistakes for those.
     if (!/only = "is_client"/ && match($0, /[{] "[a-z-]+", "[0-9]/)) {
@@ -91,5 +91,5 @@ END {
         if (!(name in properties) || name in found_alone) { print "tests/mutants/properties.txt need not list " name }
     }
     score = sprintf("find %d of %d scored bugs", found, planted)
-    if (!index(manual, score)) { print "docs/measurements.md lacks the score: " score }
+    if (!index(manual, score)) { print "docs/reference/measurements.md lacks the score: " score }
 }

@@ -12,7 +12,7 @@ found=$(
         GIT_DIR=/dev/null/none git apply --check "$patch" 2>/dev/null ||
             echo "$patch: does not apply to the sources any more: plant its defect anew"
     done
-    awk -f "$here/check.awk" docs/reference/properties.md docs/measurements.md sim/tools/peer/conform/server.lua \
+    awk -f "$here/check.awk" docs/reference/properties.md docs/reference/measurements.md sim/tools/peer/conform/server.lua \
         sim/tools/peer/catalogue.lua scenarios/[!_]*/[!_]*.lua tests/regressions/*.lua tests/mutants/properties.txt \
         tests/mutants/score.tsv tests/mutants/*.patch
 )

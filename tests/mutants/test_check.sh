@@ -22,7 +22,7 @@ expect()
     echo '  { "fetch", "5.4",' >"$scratch/$puller"
     echo '### no-replay' >"$scratch/docs/reference/properties.md"
     echo '# No reasons.' >"$scratch/$reasons"
-    echo 'Simulations find 1 of 1 scored bugs.' >"$scratch/docs/measurements.md"
+    echo 'Simulations find 1 of 1 scored bugs.' >"$scratch/docs/reference/measurements.md"
     printf 'defect\tdifficulty\tstage\na-b\t2\tlibrary\n' >"$scratch/$score"
     echo 'return {}' >"$scratch/scenarios/fetch/plain.lua"
     echo 'return { breaks = { arc = "no-replay" } }' >"$scratch/scenarios/fetch/older.lua"
@@ -54,7 +54,7 @@ expect "$patch: there is no scenario ../tests/regressions/gone" $patch 's,fetch/
 expect 'no patch is found by scenario fetch/older' scenarios/fetch/older.lua 's/^/-- /'
 expect "$patch: score.tsv has another difficulty" $patch 's/difficulty: 2/difficulty: 3/'
 expect 'score.tsv has a row for a-c' $score '2p;2s/a-b/a-c/'
-expect 'docs/measurements.md lacks the score: find 0 of 1 scored bugs' $score s/library/survived/
+expect 'docs/reference/measurements.md lacks the score: find 0 of 1 scored bugs' $score s/library/survived/
 expect 'no patch is found by only converges' docs/reference/properties.md 'p;s/no-replay/converges/'
 expect 'no patch is found by only no-replay' $patch '/by: only/d'
 expect "$reasons need not list no-replay" $reasons 's/.*/no-replay It is needed./'

@@ -27,13 +27,13 @@ cat <<'END'
 
 ## Arc's defects
 
-The scenarios in `scenarios/reference` reproduce defects in the [models of Arc's releases](../arc-models.md).
+The scenarios in `scenarios/reference` reproduce defects in the [models of Arc's releases](arc-models.md).
 [defects.md](defects.md) explains the defects that `replisim check` names. The last column has the
 [property](properties.md) that a release violates (`--set release=NAME`), which `replisim matrix NAME` verifies. For
 recent releases, it also says where the defect is in Arc's source, or what fixed it. Arc fails some scenarios of other
 folders too; `replisim list scenarios --markdown` prints this column for all of them.
 
-`arc` stands for [version](../arc-models.md#arcs-versions) 26.09.1, and `arc-26.09` for 26.09.4. A release that a row does
+`arc` stands for [version](arc-models.md#arcs-versions) 26.09.1, and `arc-26.09` for 26.09.4. A release that a row does
 not name may still fail that scenario through another defect.
 
 | name | what it shows | violated by Arc |

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Tests simulated nodes whose data folder cannot be trusted (docs/behaviour.md, 15.6 and 17.3).
+# Tests simulated nodes whose data folder cannot be trusted (docs/internals/behaviour.md, 15.6 and 17.3).
 # usage: test_data_folder.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh

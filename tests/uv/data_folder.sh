@@ -1,6 +1,6 @@
 #!/bin/sh
 # Real nodes refuse the data folder of another cluster and the copy of one in use, and accept one that has moved
-# (docs/behaviour.md, 17). usage: data_folder.sh PROGRAM SOURCES
+# (docs/internals/behaviour.md, 17). usage: data_folder.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"

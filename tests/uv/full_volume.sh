@@ -1,5 +1,5 @@
 #!/bin/sh
-# A real node starts on a full volume, names the cause, and recovers (docs/behaviour.md, 18). The scenario
+# A real node starts on a full volume, names the cause, and recovers (docs/internals/behaviour.md, 18). The scenario
 # storage/restart_on_a_full_volume.lua shows the same of simulated nodes. usage: full_volume.sh PROGRAM SOURCES
 set -eu
 if [ -z "${HAS_OWN_MOUNTS:-}" ]; then

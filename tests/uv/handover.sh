@@ -1,5 +1,5 @@
 #!/bin/sh
-# A real node keeps serving after SIGTERM until its files are safe (docs/behaviour.md 13.4).
+# A real node keeps serving after SIGTERM until its files are safe (docs/internals/behaviour.md 13.4).
 # usage: handover.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -27,7 +27,7 @@ until_true 40 has_file second || fail "the successor lacks the file: $(cat first
 stop "$first_pid"
 [ "$code" -eq 0 ] || fail "the first node exits with $code: $(cat first.log)"
 
-# The successor is now one of two voters, and cannot admit a node (docs/behaviour.md 15.3). The rest needs a new cluster.
+# The successor is now one of two voters, and cannot admit a node (docs/internals/behaviour.md 15.3). The rest needs a new cluster.
 kill -KILL "$pid"
 stop "$pid"
 start source --role writer --config shutdown_timeout=120

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Real nodes hash file bodies off the event loop (docs/node.md): when they recover, flush, pull and scrub. The nodes run
+# Real nodes hash file bodies off the event loop (docs/reference/node.md): when they recover, flush, pull and scrub. The nodes run
 # HELD_PROGRAM, which aborts if they do not, and whose hashing this test can hold up (held_hash.c).
 # usage: hashing.sh PROGRAM SOURCES HELD_PROGRAM
 set -eu

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Three real nodes rotate their secret in three rollouts (docs/node.md). After each restart, a file is flushed to that
+# Three real nodes rotate their secret in three rollouts (docs/reference/node.md). After each restart, a file is flushed to that
 # node, and must reach all nodes.
 # usage: secret_change.sh PROGRAM SOURCES
 set -eu

@@ -1,5 +1,5 @@
 #!/bin/sh
-# A second real process joins with the name of the leader (docs/node.md). Both stay members, and the files of each reach
+# A second real process joins with the name of the leader (docs/reference/node.md). Both stay members, and the files of each reach
 # all. usage: shared_name.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh

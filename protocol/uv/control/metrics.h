@@ -16,7 +16,7 @@ struct real_status_source {
 
 /* Writes Prometheus's text format 0.0.4. Errors: RP_ERR_NOMEM, RP_ERR_TOO_LARGE. */
 RP_MUST_USE int real_metrics_write(const struct real_status_source *subject, struct rp_buffer *out);
-/* Writes the JSON of /status (docs/node.md, "Monitor a node"). */
+/* Writes the JSON of /status (docs/reference/node.md, "Monitor a node"). */
 RP_MUST_USE int real_status_write(const struct real_status_source *subject, struct rp_buffer *out);
 /* Writes the JSON of /manifest: one page of the entries that follow `after_path`, which is empty for the first page. */
 RP_MUST_USE int real_manifest_write(const struct rp_manifest *manifest, struct rp_view after_path,

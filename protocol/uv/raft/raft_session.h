@@ -1,4 +1,4 @@
-/* How two members agree on a session, before the first consensus message (docs/wire.md, 9):
+/* How two members agree on a session, before the first consensus message (docs/internals/wire.md, 9):
  *
  *   dialler       greeting: whom it wants, who it is, its session, a nonce
  *   listener      answer: its session, a nonce, and a proof over greeting and answer

@@ -492,7 +492,7 @@ static bool parse_length_prefix(struct stream *stream, struct rp_view bytes)
     return length_bytes > 0 && length_bytes <= REAL_RAFT_MESSAGE_BYTES_MAX;
 }
 
-/* Returns true if the message is from the stream's peer, is meant for us, and is not a replay (docs/wire.md, 9). */
+/* Returns true if the message is from the stream's peer, is meant for us, and is not a replay (docs/internals/wire.md, 9). */
 static bool check_sender_and_replay(struct real_raft_transport *transport,
                                     const struct stream *stream,
                                     const struct rp_raft_message *message)

@@ -1,4 +1,4 @@
-/* Consensus messages between real members, over a network port of their own (docs/wire.md, 9).
+/* Consensus messages between real members, over a network port of their own (docs/internals/wire.md, 9).
  *
  * Each member sends on connections that it dials, and receives on inbound ones. So there are two connections between
  * two members, and a third one while a snapshot passes: heartbeats continue meanwhile.

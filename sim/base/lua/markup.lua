@@ -25,7 +25,7 @@ local function escape_invalid_xml_character(bytes)
   return valid .. escape_bytes_as_hex(bytes:sub(#valid + 1))
 end
 
---- Escapes text for XML. Bytes that XML cannot hold become \xNN, as in results (docs/results.md).
+--- Escapes text for XML. Bytes that XML cannot hold become \xNN, as in results (docs/reference/results.md).
 ---@param text string
 ---@param is_attribute? boolean an attribute also needs tab and newline escaped
 ---@return string

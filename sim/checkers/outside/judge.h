@@ -1,4 +1,4 @@
-/* A judge that looks at a cluster only from outside (docs/live.md, "What is judged"). It replaces the checkers of
+/* A judge that looks at a cluster only from outside (docs/reference/live.md, "What is judged"). It replaces the checkers of
  * sim/checkers, which read a node's memory, in live runs and with `--set judge=outside`.
  *
  * It knows the starts and ends of processes, their configuration and clocks, their disks, their reports

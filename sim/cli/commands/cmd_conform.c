@@ -119,7 +119,8 @@ const struct cli_command cli_conform_command = {
              "--client [OPTION...] -- COMMAND...",
     .prose =
         "Checks whether a running node of any implementation follows the protocol of the peer "
-        "channel (docs/wire.md). It sends valid and invalid requests, and changes nothing in the "
+        "channel (docs/internals/wire.md). It sends valid and invalid requests, and changes "
+        "nothing in the "
         "cluster. Only fetches are required; the first line lists the messages that the node does "
         "not answer. Each check (item) gets one verdict:\n"
         "  held  the node follows the rule\n"

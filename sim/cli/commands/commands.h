@@ -75,7 +75,7 @@ void cli_complete_described(void);
 #define CLI_RUN_TIMEOUT_OPTION(...) \
     {CLI_TIMEOUT, __VA_ARGS__, .help = "limits the real time of each run; default 10m"}
 #define CLI_LIVE_OPTIONS(driver, is_compared) \
-    CLI_HEADING("real processes (docs/live.md):"), \
+    CLI_HEADING("real processes (docs/reference/live.md):"), \
     {"--live", "DRIVER", .file = (driver), \
      .help = "runs the nodes as processes on this host, in real time. DRIVER is replisim, " \
              "arc, or a Lua file that describes how to run another program"}, \

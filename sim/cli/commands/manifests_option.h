@@ -13,7 +13,7 @@ struct cli_manifests {
 
 /* clang-format off */
 #define CLI_MANIFESTS_OPTIONS(manifests) \
-    CLI_HEADING("your Kubernetes manifests (docs/running.md):"), \
+    CLI_HEADING("your Kubernetes manifests (docs/reference/running.md):"), \
     {"--manifests", "FILE", .list = &(manifests)->paths, .complete = cli_complete_files, \
      .help = "takes the nodes, release, settings and controllers from this YAML or JSON file, " \
              "folder, or - for standard input; repeatable. The scenario then declares none of " \

@@ -84,7 +84,7 @@ bool cli_peer_claim_command(const char *word);
     "FOLDER/PATH and exit with 0, or give up with 75. Its environment has "                        \
     "ARC_CLUSTER_SHARED_SECRET (random by default), ARC_CLUSTER_CLUSTER_NAME, "                    \
     "ARC_CLUSTER_REPLICATION_FETCH_TIMEOUT_MS and REPLISIM_PEER_ID. See section 12 of "            \
-    "docs/wire.md.\n\n"
+    "docs/internals/wire.md.\n\n"
 
 /* Checks the options, reads the secret and the certificates, starts the command, and connects to the node. Detects
  * mistakes that would make a correct node look broken. Returns CLI_EXIT_PASS, or another exit code after printing an

@@ -203,9 +203,9 @@ end
 ---@param document api.Document
 function calls.markdown(out, document)
   calls.begin_page(out, "calls", "Scenario keys and calls", [[
-[scenario-api.md](../scenario-api.md) explains the concepts and how values are written. `?` marks
+[scenario-api.md](scenario-api.md) explains the concepts and how values are written. `?` marks
 what may be omitted or nil. The word in parentheses after a signature tells `replisim shrink` what
-the call does. Calls marked "drill" also work on [real nodes](../node.md#run-a-drill).
+the call does. Calls marked "drill" also work on [real nodes](node.md#run-a-drill).
 
 A call that a fault prevents, such as `n:remove` of a file that has not arrived, returns nil and the
 reason, and the run warns of it. Use `assert` to make that an error. Before the first fault, and

@@ -292,10 +292,11 @@ end
 function reference.properties(out, tables)
   calls.begin_page(out, "properties", "Properties", [[
 A property is a rule that every run checks, unless its entry says otherwise;
-[invariants.md](../invariants.md) explains when. Properties are ranked by what a violation costs.
+[invariants.md](invariants.md) explains when. Properties are ranked by what a violation costs.
 `current` is replisim's own implementation, and the other releases are
-[models of Arc](../arc-models.md). Numbers in parentheses are sections of
-[behaviour.md](../behaviour.md), and the [glossary](../architecture.md#glossary) defines the terms.
+[models of Arc](arc-models.md). Numbers in parentheses are sections of
+[behaviour.md](../internals/behaviour.md), and the [glossary](../internals/architecture.md#glossary)
+defines the terms.
 ]])
   local ranks = by_rank(tables)
   out.raw("\n| rank | properties |\n| --- | --- |")
@@ -315,7 +316,7 @@ end
 ---@param tables table
 function reference.config(out, tables)
   calls.begin_page(out, "config", "Configuration keys", [[
-A [real node](../node.md) reads these keys from its TOML file, its environment and `--config`.
+A [real node](node.md) reads these keys from its TOML file, its environment and `--config`.
 A scenario sets them in `cluster.config`. `replisim node` turns `enabled` and `replication_enabled`
 on by default. A key applies to all releases unless a list under it says otherwise.
 
@@ -329,11 +330,11 @@ end
 ---@param tables table
 function reference.defects(out, tables)
   calls.begin_page(out, "defects", "Defects of Arc", [[
-Failed runs and [`replisim check`](../check.md) name these defects of clusters on local storage.
+Failed runs and [`replisim check`](check.md) name these defects of clusters on local storage.
 `replisim describe NAME` prints one of them.
 
 Language models wrote this page from Arc's source, release notes and manual. The releases are those
-of [replisim's models](../arc-models.md); peer replication began with 26.05.1. Arc's server program
+of [replisim's models](arc-models.md); peer replication began with 26.05.1. Arc's server program
 never ran, so the workarounds and the signs in production are untested. Source files are under
 `internal/cluster/` unless their path begins with `internal/` or `cmd/`.
 ]])
@@ -377,7 +378,7 @@ end
 ---@param tables table
 function reference.fields(out, tables)
   calls.begin_page(out, "fields", "Result fields",
-    "[results.md](../results.md) explains the files.\n")
+    "[results.md](results.md) explains the files.\n")
   for _, section in ipairs(FIELDS) do
     out.raw("\n## %s\n\n| name | meaning |\n| --- | --- |", section[1])
     for _, row in ipairs(field_rows(section)) do out.raw("| %s | %s |", row.names, row.text) end

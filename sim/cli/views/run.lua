@@ -15,7 +15,7 @@ local violations = require "reports.run.violations"
 local count, head, map = terminal.count, terminal.head, terminal.map
 local run = {}
 
----@alias run.Result table the members of result.json (docs/results.md), and those that summary.c adds
+---@alias run.Result table the members of result.json (docs/reference/results.md), and those that summary.c adds
 
 local CAUSES_SHOWN, SAMPLES_SHOWN, CUT_OFFS_SHOWN, UNRECOVERABLE_SHOWN = 5, 3, 12, 5
 

@@ -18,7 +18,7 @@
  * lie; the time and the failures of reading the folder at a start; an orderly stop that waits for a sick disk (it gives
  * up what the volume has not taken). The encoding of libraft's messages (they travel as structs with a computed size;
  * raft_wire.h makes bytes of them for those who look), and the handshakes of the consensus transport: a message is a
- * datagram that arrives or not, and carries what a session would prove (docs/wire.md, 9).
+ * datagram that arrives or not, and carries what a session would prove (docs/internals/wire.md, 9).
  *
  * All timers are the node's own (its clock port), so a paused or drifting node is so here too. */
 #ifndef REPLISIM_SIM_CONSENSUS_CONSENSUS_RAFT_H

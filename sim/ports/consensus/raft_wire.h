@@ -1,5 +1,5 @@
 /* Consensus messages for those who look at them on the wire: names, fields, bytes. Between members they
- * travel as structs; an attacker on the path sees what is made of them here (docs/wire.md, 9).
+ * travel as structs; an attacker on the path sees what is made of them here (docs/internals/wire.md, 9).
  *
  * The bytes are those of protocol/raft/message.h. */
 #ifndef REPLISIM_SIM_CONSENSUS_RAFT_WIRE_H

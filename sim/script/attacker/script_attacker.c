@@ -1,5 +1,5 @@
 /* c:attacker: somebody at a place of its own in the network, who may dial, speak any bytes, repeat what it
- * saw pass and, as a member, sign (docs/scenario-api.md, attackers). */
+ * saw pass and, as a member, sign (docs/reference/scenario-api.md, attackers). */
 #include "sim/script/attacker/script_attacker.h"
 
 #include "protocol/limits.h"

@@ -1,4 +1,4 @@
-/* a:flood: the options of a flood (sim/attack/flood.h; docs/scenario-api.md, attackers). */
+/* a:flood: the options of a flood (sim/attack/flood.h; docs/reference/scenario-api.md, attackers). */
 #include "sim/attack/flood.h"
 #include "sim/script/attacker/script_attacker.h"
 

@@ -1,4 +1,4 @@
-/* Captures take a copy of what passes, rules change or drop it (docs/scenario-api.md, attackers). What
+/* Captures take a copy of what passes, rules change or drop it (docs/reference/scenario-api.md, attackers). What
  * it is, a frame or a consensus message, its own file knows. */
 #include "protocol/wire/message.h"
 #include "sim/script/attacker/script_attacker.h"

@@ -1,4 +1,4 @@
-/* c:nemesis (docs/scenario-api.md, Random faults). A nemesis with actions or events is scheduled by
+/* c:nemesis (docs/reference/scenario-api.md, Random faults). A nemesis with actions or events is scheduled by
  * sim/nemesis/driver.lua, and this file gives that module what the ordinary calls do not offer. */
 #include "sim/truth/recover.h"
 #include "sim/cluster/volume_snapshot.h"
@@ -269,7 +269,7 @@ static const struct script_option nemesis_options[] = {
      .by_default = "true", .summary = "destroys nothing that the cluster cannot recover"},
     {"within_model", SCRIPT_FLAG, .to = NEMESIS(is_within_model), .by_default = "false",
      .summary = "skips the faults that would take a last copy, or leave the [fault "
-                "model](../invariants.md#the-fault-model)"},
+                "model](invariants.md#the-fault-model)"},
     {"swarm", SCRIPT_FLAG, .to = NEMESIS(is_swarm), .by_default = "true",
      .summary = "each seed uses only some of the kinds"},
     {0},

@@ -1,4 +1,4 @@
-/* StatefulSets and Deployments as objects of a scenario (docs/scenario-api.md, Kubernetes). */
+/* StatefulSets and Deployments as objects of a scenario (docs/reference/scenario-api.md, Kubernetes). */
 #include <string.h>
 
 #include "protocol/config_file.h"

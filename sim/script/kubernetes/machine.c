@@ -1,4 +1,4 @@
-/* Machines, the Nodes of Kubernetes, as objects of a scenario (docs/scenario-api.md, Kubernetes). */
+/* Machines, the Nodes of Kubernetes, as objects of a scenario (docs/reference/scenario-api.md, Kubernetes). */
 #include "sim/script/kubernetes/calls.h"
 #include "sim/script/scheduler/script_effects.h"
 

@@ -1,4 +1,4 @@
-/* The Lua methods of a node object that act on its Kubernetes pod (docs/scenario-api.md, Kubernetes). */
+/* The Lua methods of a node object that act on its Kubernetes pod (docs/reference/scenario-api.md, Kubernetes). */
 #include "sim/script/kubernetes/calls.h"
 #include "sim/script/scheduler/script_effects.h"
 #include "sim/script/scheduler/script_prevented.h"

@@ -1,4 +1,4 @@
-/* Literals of scenarios: durations, counts, ranges and probabilities (docs/scenario-api.md).
+/* Literals of scenarios: durations, counts, ranges and probabilities (docs/reference/scenario-api.md).
  *
  * Texts are read by protocol/base/quantity.h. Numbers cross into the world once, here: a time as whole
  * nanoseconds, a probability as a multiple of 2^-53.

@@ -1,4 +1,5 @@
--- Turns the report of a check into the document that --json prints and that every view reads (docs/results.md).
+-- Turns the report of a check into the document that --json prints and that every view reads
+-- (docs/reference/results.md).
 local native = ...
 local candidate = require "sim.tools.check.remedies.candidate"
 local contrast = require "sim.tools.check.runs.contrast"

@@ -1,4 +1,4 @@
-/* Turns the output of kubectl into a scenario (docs/kubernetes.md): events become an incident with its times, and
+/* Turns the output of kubectl into a scenario (docs/reference/kubernetes.md): events become an incident with its times, and
  * manifests become a rollout. Files are untrusted. They are read object by object, within a memory limit, and only
  * names and numbers from them reach the scenario.
  *

@@ -1,4 +1,4 @@
-/* `replisim node --faults FILE.lua` applies the steps of a drill to a real node (docs/node.md, "Run a drill").
+/* `replisim node --faults FILE.lua` applies the steps of a drill to a real node (docs/reference/node.md, "Run a drill").
  *
  * The decorators of fault/ sit between the node and the ports of its process, and a timer reconfigures them. They
  * affect the node's files and its peer channel. Consensus and the control address have their own ports, without

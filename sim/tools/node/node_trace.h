@@ -1,4 +1,4 @@
-/* `replisim node --trace FILE` records what a real node observes, in the format of a simulated run (docs/node.md).
+/* `replisim node --trace FILE` records what a real node observes, in the format of a simulated run (docs/reference/node.md).
  *
  * Lines are buffered and written once a second, so a kill loses the last second. A write error loses lines but
  * never stops the node: the log reports the error once, and the trace records how many lines were lost. */

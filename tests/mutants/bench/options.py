@@ -42,7 +42,7 @@ instead:
 exit codes: 0 each bug was found; 1 one was not; 2 the command or a patch is wrong;
 130 interrupted
 
-docs/testing.md describes the header of a patch.
+docs/internals/testing.md describes the header of a patch.
 """
 
 

@@ -1,4 +1,4 @@
-/* Tests the faster set-up and final stop that the simulator uses for large clusters (docs/architecture.md, "A run"). */
+/* Tests the faster set-up and final stop that the simulator uses for large clusters (docs/internals/architecture.md, "A run"). */
 #include <stdio.h>
 #include <stdlib.h>
 

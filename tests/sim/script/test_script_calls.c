@@ -466,7 +466,7 @@ static const struct story_row mistakes[] = {
      "a:flood: rate: 2000000 is above the limit of 1000000"},
 };
 
-/* docs/scenario-api.md, Values: one line with file, line, and what was meant. */
+/* docs/reference/scenario-api.md, Values: one line with file, line, and what was meant. */
 TEST(mistake_is_answered_at_its_line, .end = ROWS(mistakes))
 {
     const struct story_row *row = &mistakes[_i];
@@ -506,7 +506,7 @@ TEST(broken_watch_fails_the_run, .end = ROWS(broken))
 
 /* ---- What the result counts --------------------------------------------------------------------------- */
 
-/* docs/results.md, `files`: those of the committed manifest at the end. */
+/* docs/reference/results.md, `files`: those of the committed manifest at the end. */
 TEST(files_are_those_of_the_manifest)
 {
     static const struct story_row row = {

@@ -148,7 +148,8 @@ local releases = require "sim.base.lua.releases"
 --- Returns bytes, bytes a second or nanoseconds, or nil if the text is not a quantity of that kind.
 ---@field parse_quantity fun(kind: "size"|"rate"|"duration", text: string): integer?
 --- Runs the tasks that `take` returns on all cores, until there are none or `finish` returns false. A worker that
---- crashes or times out gives a result (docs/results.md) with the verdict "error". Returns the reason if it is stopped.
+--- crashes or times out gives a result (docs/reference/results.md) with the verdict "error". Returns the reason if it
+--- is stopped.
 ---@field run fun(take: (fun(): preflight.Task?), finish: (fun(task: any, result: table): boolean)): "signal"|"budget"?
 ---@field show_progress fun(title: string, run_count: integer, share: number)
 ---@field print_line fun(text: string) on standard error

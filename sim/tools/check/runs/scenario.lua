@@ -15,9 +15,9 @@ local REFILL_MIN_S, QUEUE_FACTOR, QUEUE_SIZE_DEFAULT = 180, 1.25, 1024
 scenario.MERGE_INPUTS = 4
 
 local TEMPLATE = [[
--- Written by `replisim check`. docs/scenario-api.md describes the operations and parameters.
--- Change the parameters with --set, or with `replisim sweep --vary every=10s,5s,1s`. The values
--- of `patience` and `expect` do not follow the others.
+-- Written by `replisim check`. docs/reference/scenario-api.md describes the operations and
+-- parameters. Change the parameters with --set, or with `replisim sweep --vary every=10s,5s,1s`.
+-- The values of `patience` and `expect` do not follow the others.
 $PREAMBLE
 
 return {

@@ -1,4 +1,4 @@
-/* Starts, signals and questions real processes, as a driver describes them (docs/live.md, "Write a driver"). */
+/* Starts, signals and questions real processes, as a driver describes them (docs/reference/live.md, "Write a driver"). */
 #ifndef REPLISIM_SIM_LIVE_DRIVER_DRIVER_H
 #define REPLISIM_SIM_LIVE_DRIVER_DRIVER_H
 

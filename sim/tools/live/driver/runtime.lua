@@ -1,4 +1,4 @@
--- Runs the functions of a driver for the C code of this folder (docs/live.md, "Write a driver").
+-- Runs the functions of a driver for the C code of this folder (docs/reference/live.md, "Write a driver").
 --
 -- All of a driver's code runs in coroutines, so that its errors are caught and get a file and a line. This module has a
 -- Lua state of its own, with all standard libraries.

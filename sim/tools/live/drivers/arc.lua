@@ -1,5 +1,6 @@
--- The driver for Arc's server (docs/live.md, "Run against Arc"). ARC_BINARY names the program. Clustering needs an
--- enterprise licence, given as ARC_LICENSE_KEY or ARC_LICENSE_FILE_PATH; Arc verifies a key with its maker's server.
+-- The driver for Arc's server (docs/reference/live.md, "Run against Arc"). ARC_BINARY names the program. Clustering
+-- needs an enterprise licence, given as ARC_LICENSE_KEY or ARC_LICENSE_FILE_PATH; Arc verifies a key with its maker's
+-- server.
 local host = ...
 
 local ROW_BYTES = 4096

@@ -1,4 +1,4 @@
--- The driver for `replisim node` (docs/node.md). REPLISIM_NODE names another build of the program.
+-- The driver for `replisim node` (docs/reference/node.md). REPLISIM_NODE names another build of the program.
 local host = ...
 
 local FAILURES = {
@@ -8,7 +8,7 @@ local CATCHUP_PREFIXED = {
   "started_at", "completed_at", "entries_walked", "enqueued", "skipped_local",
 }
 
---- Returns the Authorization header (docs/node.md, "Sign a request").
+--- Returns the Authorization header (docs/reference/node.md, "Sign a request").
 local function sign(node, method, target, body, request_id)
   -- After its clock was set back, a node refuses the times whose nonces it has forgotten.
   local now, nonce = node:time(), host.nonce()

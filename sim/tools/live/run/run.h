@@ -1,4 +1,4 @@
-/* Runs a scenario with real processes (docs/live.md). sim/cluster/live_port.h describes how. */
+/* Runs a scenario with real processes (docs/reference/live.md). sim/cluster/live_port.h describes how. */
 #ifndef REPLISIM_SIM_LIVE_RUN_RUN_H
 #define REPLISIM_SIM_LIVE_RUN_RUN_H
 

@@ -42,7 +42,7 @@ struct sim_replay_totals {
 };
 void sim_replay_report(struct sim_replay *replay, struct sim_lag_report *report,
                        struct sim_replay_totals *totals_out);
-/* The tables are lag.csv, staleness.csv, lanes.csv and faults.csv (docs/results.md). Errors: RP_ERR_IO. */
+/* The tables are lag.csv, staleness.csv, lanes.csv and faults.csv (docs/reference/results.md). Errors: RP_ERR_IO. */
 #define SIM_REPLAY_TABLES 4
 const char *sim_replay_table_name(size_t table);
 RP_MUST_USE int sim_replay_write_table(const struct sim_replay *replay, size_t table, FILE *file);

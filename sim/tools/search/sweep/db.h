@@ -1,4 +1,4 @@
-/* The database of results: SQLite, one file, plain tables (docs/results.md, "The database").
+/* The database of results: SQLite, one file, plain tables (docs/reference/results.md, "The database").
  *
  * A run is written in one transaction, and what was written when sweep_db_add returned survives a kill of
  * any process at any moment. One writer at a time: a second one is refused, not blocked. A file that

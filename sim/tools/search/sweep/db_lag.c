@@ -1,5 +1,5 @@
 /* Defines and fills the database tables that each store one part of a run's JSON result, mostly delays
- * (docs/results.md). Older databases lack some of these tables, and a run has no row for what it did not measure. */
+ * (docs/reference/results.md). Older databases lack some of these tables, and a run has no row for what it did not measure. */
 #include <stdlib.h>
 #include <string.h>
 

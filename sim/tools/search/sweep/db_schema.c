@@ -4,7 +4,7 @@
 #include "sim/tools/search/sweep/cause.h"
 #include "sim/tools/search/sweep/db_internal.h"
 
-/* docs/results.md, "The database", is written for users from this; keep both alike. Views read the JSON of
+/* docs/reference/results.md, "The database", is written for users from this; keep both alike. Views read the JSON of
  * `document`, so that what few queries want is not stored twice. */
 static const char tables[] =
     "CREATE TABLE sweep ("

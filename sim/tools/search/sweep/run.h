@@ -1,7 +1,7 @@
 /* What one run of a sweep gave.
  *
  * A worker sends two lines of JSON through its pipe and ends: first the object that `run --json`
- * prints (docs/results.md), then one with what only sweeps want:
+ * prints (docs/reference/results.md), then one with what only sweeps want:
  *
  *   {"lag": [{"node": "reader-1", "count": 300, "unbounded": 0, "p50": 0.004, "p90": 0.01, "p99": 0.02,
  *             "max": 0.09, "buckets": [[0.001, 12], [0.002, 40]]}],

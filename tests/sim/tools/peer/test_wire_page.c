@@ -1,4 +1,4 @@
-/* Tests the example of docs/wire.md, and its definition of ordinary messages, against the model of a node. */
+/* Tests the example of docs/internals/wire.md, and its definition of ordinary messages, against the model of a node. */
 #include "sim/base/lua/host.h"
 #include "sim/tools/peer/native_internal.h"
 #include "tests/lib/test.h"
@@ -8,7 +8,7 @@ static void check_page(lua_State *lua, void *context)
     static char page[65536];
     static struct peer_host host;
     static struct peer_spec spec;
-    FILE *file = fopen(REPLISIM_SOURCE_DIR "/docs/wire.md", "r");
+    FILE *file = fopen(REPLISIM_SOURCE_DIR "/docs/internals/wire.md", "r");
     ck_assert_ptr_nonnull(file);
     const size_t page_bytes = fread(page, 1, sizeof page, file);
     ck_assert_int_eq(fclose(file), 0);

@@ -20,7 +20,7 @@ void run_refresh(struct made_run *made)
     made->run.line = made->line;
 }
 
-/* As docs/results.md has it: a cluster with one reader, and a part of the story that is named. */
+/* As docs/reference/results.md has it: a cluster with one reader, and a part of the story that is named. */
 static const char lag_json[] =
     "{\"windows\": [{\"name\": \"\", \"from_s\": 0, \"to_s\": 60},"
     " {\"name\": \"update\", \"from_s\": 20, \"to_s\": 60}],"

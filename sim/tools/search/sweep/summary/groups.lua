@@ -1,9 +1,9 @@
 -- Groups the failures of a sweep by cause.
 --
--- The cause of a violation is its property and place (docs/results.md). A scenario's own checks share a few places, so
--- their cause includes the scenario and the message. The cause of any other failure is how the run ended, and the first
--- line of its error without numbers. A run belongs to the group of each of its causes, so that one defect does not hide
--- another.
+-- The cause of a violation is its property and place (docs/reference/results.md). A scenario's own checks share a few
+-- places, so their cause includes the scenario and the message. The cause of any other failure is how the run ended,
+-- and the first line of its error without numbers. A run belongs to the group of each of its causes, so that one defect
+-- does not hide another.
 local json = require "sim.base.lua.json"
 local list = require "sim.base.lua.list"
 local releases = require "sim.base.lua.releases"

@@ -15,7 +15,7 @@ local tally = {}
 ---@alias summary.Tally table
 
 ---@class summary.Result
----@field line table the last line of `sweep --json` (docs/results.md), without what only the command knows
+---@field line table the last line of `sweep --json` (docs/reference/results.md), without what only the command knows
 ---@field document table the same with further members, for sim/cli/views/sweep.lua
 ---@field junit table the document for junit.sweep in sim/cli/views/junit.lua, without `problem`
 ---@field exit_code integer that of the worst run, or 3 if no run has finished
