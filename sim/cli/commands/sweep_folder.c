@@ -1,8 +1,6 @@
 #include "sim/cli/commands/sweep_folder.h"
 
-#include <errno.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "sim/base/json_value.h"
 #include "sim/cli/commands/commands.h"
@@ -70,8 +68,10 @@ bool cli_sweep_folder_open(const char *folder, const char **db_path,
         if (!check_previous(previous)) {
             return false;
         }
-        if ((has_only_errors(*db_path) ? unlink(*db_path) : rename(*db_path, previous)) != 0) {
-            return cli_refuse("%s: cannot be written: %s", previous, strerror(errno));
+        const bool is_discarded = has_only_errors(*db_path);
+        if (sweep_db_move(*db_path, previous, is_discarded ? SWEEP_DB_DISCARD : SWEEP_DB_REPLACE,
+                          note) != SWEEP_OK) {
+            return cli_refuse("%s", note);
         }
         status = sweep_db_open(*db_path, identity, mode, db_out, note);
     }

@@ -27,6 +27,26 @@ struct sweep_db *sweep_db_make(const char *path)
     return db;
 }
 
+/* Removes a database's logs, or with `is_kept` only looks for them. SQLite finds them by name, and applies them to
+ * whichever file has the database's name. Returns their number, or -1 after an error. */
+static int visit_logs(struct sweep_db *db, bool is_kept)
+{
+    static const char *const suffixes[] = {"-shm", "-journal", "-wal"};
+    int count = 0;
+    for (size_t i = 0; i < sizeof suffixes / sizeof suffixes[0] && count >= 0; i++) {
+        char *log = sim_format("%s%s", db->file, suffixes[i]);
+        if ((is_kept ? access(log, F_OK) : unlink(log)) == 0) {
+            count += 1;
+        } else if (!is_kept && errno != ENOENT && errno != ENAMETOOLONG) {
+            (void)sweep_db_fail(db, SWEEP_ERR_WRITE, "its %s file cannot be removed: %s",
+                                suffixes[i], strerror(errno));
+            count = -1;
+        }
+        free(log);
+    }
+    return count;
+}
+
 static void close_handle(struct sweep_db *db)
 {
     sweep_db_finalize_all(db);
@@ -42,6 +62,7 @@ void sweep_db_drop(struct sweep_db *db)
     close_handle(db);
     if (db->is_new) {
         unlink(db->file);
+        (void)visit_logs(db, false);
     }
     sweep_db_unlock(db);
     free(db->lock_path);
@@ -158,6 +179,9 @@ static bool open_writer(struct sweep_db *db, const struct sweep_identity *identi
     if (!db->is_temporary && !(check_kind(db, &is_there) && sweep_db_lock(db))) {
         return false;
     }
+    if (!db->is_temporary && !is_there && visit_logs(db, false) < 0) {
+        return false;
+    }
     if (!open_handle(db, db->file, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, SWEEP_ERR_WRITE)) {
         return false;
     }
@@ -195,6 +219,53 @@ int sweep_db_open(const char *path, const struct sweep_identity *identity, enum 
 {
     struct sweep_db *db = sweep_db_make(path);
     return hand_over(db, open_writer(db, identity, mode), db_out, note_out);
+}
+
+/* ---- Renaming ---------------------------------------------------------------------------------- */
+
+/* Locks a name, and leaves at most one file under it: a database's logs are folded into it, and those of a removed
+ * database are deleted. Fails while another program uses the logs. */
+static bool reduce_to_one_file(struct sweep_db *db)
+{
+    bool is_there;
+    if (!check_kind(db, &is_there) || !sweep_db_lock(db)) {
+        return false;
+    }
+    if (is_there && visit_logs(db, true) > 0 && !fold_log(db)) {
+        if (db->status == SWEEP_ERR_LOCKED) {
+            (void)sweep_db_fail(db, db->status, "another program has it open; close that program");
+        }
+        return false;
+    }
+    close_handle(db);
+    return visit_logs(db, false) >= 0;
+}
+
+/* Not every file system has hard links, which fail if the name was taken meanwhile. */
+static bool move_file(const char *source, const char *target, enum sweep_db_move how)
+{
+    if (how != SWEEP_DB_PUBLISH) {
+        return (how == SWEEP_DB_DISCARD ? unlink(source) : rename(source, target)) == 0;
+    }
+    return link(source, target) == 0 ||
+           (errno != EEXIST && access(target, F_OK) != 0 && rename(source, target) == 0);
+}
+
+int sweep_db_move(const char *source_path, const char *target_path, enum sweep_db_move how,
+                  char note_out[SWEEP_NOTE_BYTES])
+{
+    struct sweep_db *source = sweep_db_make(source_path), *target = sweep_db_make(target_path);
+    int status = sweep_db_outcome(source, reduce_to_one_file(source), note_out);
+    if (status == SWEEP_OK) {
+        const bool is_moved =
+            reduce_to_one_file(target) &&
+            (move_file(source->file, target->file, how) ||
+             sweep_db_fail(target, SWEEP_ERR_WRITE, "cannot be written: %s", strerror(errno)));
+        status = sweep_db_outcome(target, is_moved, note_out);
+    }
+    sweep_db_drop(source);
+    sweep_db_drop(target);
+    return status;
 }
 
 /* ---- Reading only ------------------------------------------------------------------------------ */

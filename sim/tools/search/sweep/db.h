@@ -51,6 +51,17 @@ struct sqlite3 *sweep_db_handle(struct sweep_db *db);
 /* Errors: WRITE. The database is sound, and open, whatever happened. NULL is fine. */
 int sweep_db_close(struct sweep_db *db, char note_out[SWEEP_NOTE_BYTES]);
 
+enum sweep_db_move {
+    SWEEP_DB_PUBLISH, /* The target must not exist. The caller removes the source. */
+    SWEEP_DB_REPLACE, /* The source replaces the target. */
+    SWEEP_DB_DISCARD  /* The source is removed, and the target stays. */
+};
+
+/* Renames or removes a closed database together with its -wal, -shm and -journal files. Use nothing else for that.
+ * After an error or a kill, each name has all the runs of one database. Errors: NOMEM, READ, WRITE, LOCKED. */
+SWEEP_MUST_USE int sweep_db_move(const char *source_path, const char *target_path,
+                                 enum sweep_db_move how, char note_out[SWEEP_NOTE_BYTES]);
+
 /* The handle belongs to the process that opened it: a forked worker leaves it alone, and ends by
  * _exit. SIGXFSZ should be ignored, so that a limit on file sizes is an error like a full disk. */
 
@@ -84,7 +95,7 @@ SWEEP_MUST_USE int sweep_db_count_missing_shards(struct sweep_db *db, uint64_t *
  * refused (OTHER). A run that two sources hold must be the same in both (end, fingerprint), and the
  * sources of one program, with the same parameters and scenarios: else OTHER. `is_forced` lets
  * other programs and parameters pass, never two results of one run. Errors: NOMEM, READ, WRITE,
- * OTHER. */
+ * LOCKED, OTHER. */
 struct sweep_merge_counts {
     uint64_t runs, duplicates;
 };

@@ -248,13 +248,6 @@ static bool flush(const char *path)
     return handle >= 0 && close(handle) == 0 && is_flushed;
 }
 
-/* A name that somebody took meanwhile is left to him; not every file system has links. */
-static bool publish(const char *temporary, const char *target)
-{
-    return link(temporary, target) == 0 ||
-           (errno != EEXIST && access(target, F_OK) != 0 && rename(temporary, target) == 0);
-}
-
 int sweep_db_merge(const char *target, const char *const *sources, size_t source_count,
                    bool is_forced, struct sweep_merge_counts *counts_out,
                    char note_out[SWEEP_NOTE_BYTES])
@@ -279,8 +272,9 @@ int sweep_db_merge(const char *target, const char *const *sources, size_t source
                  ? outcome(db, sweep_db_update_messages(db) && join_shards(db), target, note_out)
                  : status;
     sweep_db_drop(db);
-    if (status == SWEEP_OK && !(flush(temporary) && publish(temporary, target))) {
-        status = fail(target, SWEEP_ERR_WRITE, note_out, strerror(errno));
+    if (status == SWEEP_OK) {
+        status = flush(temporary) ? sweep_db_move(temporary, target, SWEEP_DB_PUBLISH, note_out)
+                                  : fail(target, SWEEP_ERR_WRITE, note_out, strerror(errno));
     }
     if (is_created) {
         process_temporary_remove(temporary);
