@@ -22,12 +22,15 @@
 
 /* What a read takes at once; the pipe of the kernel holds as much. */
 #define READ_BYTES 65536
+/* Workers are checked this often. A longer gap means that the process was suspended, so at most twice this counts. */
+#define CHECK_S 0.1
 
 struct worker {
     pid_t child; /* 0: the place is free */
     void *job;
     int result, noise; /* pipes; -1: at their end */
-    double began_s;
+    double began_s, checked_s;
+    double active_s; /* the time until `checked_s`, without suspensions */
     struct sim_builder output,
         noise_text; /* Their memory is reused by the next worker in this slot. */
     bool is_killed, is_overflowed;
@@ -220,7 +223,8 @@ int process_pool_start(struct process_pool *pool, void *job, char note_out[PROCE
     worker->job = job;
     worker->result = files[0];
     worker->noise = files[2];
-    worker->began_s = pool->spec.now();
+    worker->began_s = worker->checked_s = pool->spec.now();
+    worker->active_s = 0;
     sim_builder_truncate(&worker->output, 0);
     sim_builder_truncate(&worker->noise_text, 0);
     worker->is_killed = worker->is_overflowed = false;
@@ -295,24 +299,15 @@ static bool end_worker(struct process_pool *pool, struct worker *worker)
     return pool->spec.ended(pool->spec.context, &ended);
 }
 
-static double nearest_deadline(const struct process_pool *pool, double now_s, double timeout_s)
-{
-    for (uint32_t i = 0; i < pool->spec.jobs && pool->spec.kill_after_s > 0; i++) {
-        const struct worker *worker = &pool->workers[i];
-        double left_s = worker->began_s + pool->spec.kill_after_s - now_s;
-        if (worker->child != 0 && !worker->is_killed && left_s < timeout_s) {
-            timeout_s = left_s < 0 ? 0 : left_s;
-        }
-    }
-    return timeout_s;
-}
-
 static void kill_late(struct process_pool *pool)
 {
     double now_s = pool->spec.now();
     for (uint32_t i = 0; i < pool->spec.jobs && pool->spec.kill_after_s > 0; i++) {
         struct worker *worker = &pool->workers[i];
-        if (worker->child != 0 && now_s - worker->began_s >= pool->spec.kill_after_s) {
+        const double gap_s = now_s - worker->checked_s;
+        worker->active_s += gap_s < 2 * CHECK_S ? gap_s : 2 * CHECK_S;
+        worker->checked_s = now_s;
+        if (worker->child != 0 && worker->active_s >= pool->spec.kill_after_s) {
             stop(worker, &worker->is_killed);
         }
     }
@@ -328,7 +323,7 @@ bool process_pool_wait(struct process_pool *pool, double timeout_s)
         pool->files[2 * i + 1] =
             (struct pollfd){.fd = is_running ? worker->noise : -1, .events = POLLIN};
     }
-    timeout_s = nearest_deadline(pool, pool->spec.now(), timeout_s);
+    timeout_s = timeout_s < CHECK_S ? timeout_s : CHECK_S;
     int count = poll(pool->files, (nfds_t)pool->spec.jobs * 2, (int)(timeout_s * 1000) + 1);
     bool is_good = true;
     for (uint32_t i = 0; i < pool->spec.jobs && count > 0 && is_good; i++) {

@@ -35,7 +35,7 @@ struct process_ended {
 
 struct process_pool_spec {
     uint32_t jobs;         /* 1 to PROCESS_JOBS_MAX */
-    double kill_after_s;   /* 0: never */
+    double kill_after_s;   /* 0: never; time spent suspended does not count */
     uint64_t memory_bytes; /* of address space, for a worker; 0: as much as there is */
     double (*now)(void);   /* seconds, monotonic */
     /* In the child. What it returns is its exit code; it ends there and then, without the exit of

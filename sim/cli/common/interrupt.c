@@ -17,6 +17,9 @@
 #define OUTPUT_GRACE_S 5
 #define SAME_SIGNAL_S  0.1
 
+/* A time-out is counted in ticks of a timer. A suspended process gets one tick, however long it was suspended. */
+#define TIMEOUT_TICKS 20
+
 /* A script that goes on for so long, of processor time, without an event of its run is stuck: in a text pattern,
  * which no count of instructions ends. */
 #define STUCK_S 60
@@ -26,6 +29,7 @@ static struct {
     const char *script;               /* the escaped path of the scenario that is loaded and run */
     uint64_t progress;                /* at the last look; UINT64_MAX: there was none */
     volatile sig_atomic_t has_script; /* it is loaded or runs */
+    volatile sig_atomic_t ticks_left; /* until the time-out */
     volatile sig_atomic_t overdue_s;  /* since the time-out */
     volatile sig_atomic_t is_timed_out;
     volatile sig_atomic_t is_interrupted;
@@ -51,7 +55,14 @@ static void end_process(enum cli_exit code)
     _exit((int)code);
 }
 
-/* Runs at the time-out or after an interrupt, and every RUN_GRACE_S from then on. */
+static void start_ticks(double interval_s)
+{
+    const int64_t interval_us = (int64_t)(interval_s * 1e6) + 1; /* Zero would disarm the timer. */
+    const struct timeval interval = {interval_us / 1000000, interval_us % 1000000};
+    setitimer(ITIMER_REAL, &(struct itimerval){interval, interval}, NULL);
+}
+
+/* Runs at each tick until the time-out, every RUN_GRACE_S from then on, and after an interrupt. */
 static void on_alarm(int signal_number)
 {
     (void)signal_number;
@@ -59,8 +70,11 @@ static void on_alarm(int signal_number)
         end_process(CLI_EXIT_INTERRUPTED);
     } else if (watch.is_interrupted) {
         return;
+    } else if (watch.ticks_left > 1) {
+        watch.ticks_left -= 1;
     } else if (!watch.is_timed_out) {
         watch.is_timed_out = 1;
+        start_ticks(RUN_GRACE_S);
         if (watch.world != NULL) {
             sim_world_abandon(watch.world);
         }
@@ -123,12 +137,9 @@ void cli_watch_alarm(double timeout_s)
     watch.is_timed_out = 0;
     watch.overdue_s = 0;
     if (timeout_s > 0) {
-        const int64_t timeout_us =
-            (int64_t)(timeout_s * 1e6) + 1; /* Zero would disarm the timer. */
-        const struct itimerval timer = {.it_interval = {.tv_sec = RUN_GRACE_S},
-                                        .it_value = {timeout_us / 1000000, timeout_us % 1000000}};
+        watch.ticks_left = TIMEOUT_TICKS;
         handle(SIGALRM, on_alarm);
-        setitimer(ITIMER_REAL, &timer, NULL);
+        start_ticks(timeout_s / TIMEOUT_TICKS);
     }
 }
 
