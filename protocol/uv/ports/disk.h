@@ -3,6 +3,7 @@
 #ifndef REPLISIM_PROTOCOL_UV_PORTS_DISK_H
 #define REPLISIM_PROTOCOL_UV_PORTS_DISK_H
 
+#include <pthread.h>
 #include <sys/types.h>
 
 #include "protocol/base/buffer.h"
@@ -55,7 +56,19 @@ RP_MUST_USE int disk_read(int fd, uint64_t offset_bytes, uint8_t *bytes, size_t 
 
 /* ---- disk_list.c ------------------------------------------------------------------------------- */
 
+#define DISK_CACHED_FOLDERS_MAX 8u
+
+/* The sorted entries of large folders in which recent pages ended. A listing removes a folder while it uses it. */
+struct disk_list_cache {
+    pthread_mutex_t mutex;
+    struct disk_folder *folders[DISK_CACHED_FOLDERS_MAX]; /* owned; newest first, or NULL */
+};
+
+/* Frees the folders. No listing may be running. */
+void disk_list_cache_clear(struct disk_list_cache *cache);
+
 struct disk_list {
+    struct disk_list_cache *cache; /* borrowed from the store */
     struct rp_view prefix, cursor;
     size_t item_max;
     bool is_dot_hidden; /* names that begin with a dot are skipped */

@@ -613,6 +613,7 @@ static void port_list(void *state, struct rp_store_request *request, struct rp_v
 {
     struct real_store *store = state;
     struct store_job *job = job_new_with_texts(store, STORE_JOB_LIST, request, prefix, cursor);
+    job->list.cache = &store->list_cache;
     job->list.prefix = rp_view_make(job->name, prefix.length_bytes);
     job->list.cursor = rp_view_make(job->second, cursor.length_bytes);
     job->list.item_max = item_max;
@@ -709,6 +710,7 @@ int real_store_new(const struct rp_alloc *alloc, uv_loop_t *loop,
     store->part_count = 3;
     store->trip_count_max = real_store_thread_count();
     store->landing.fd = -1;
+    store->list_cache = (struct disk_list_cache){.mutex = PTHREAD_MUTEX_INITIALIZER};
     *store_out = store;
     return 0;
 }

@@ -128,6 +128,7 @@ struct real_store {
     size_t
         folder_bytes; /* the length of the data folder's path, which counts toward the path length limit */
     struct disk disk;
+    struct disk_list_cache list_cache;
     struct store_publish_folder landing; /* for jobs that run on the loop's thread */
     bool is_closed;
     unsigned part_count; /* job batches and libuv handles that are not freed yet */

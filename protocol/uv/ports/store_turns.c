@@ -21,6 +21,7 @@ void store_release_reference(struct real_store *store)
     if (store->part_count == 0) {
         disk_close_fd(&store->landing.fd);
         disk_close(&store->disk);
+        disk_list_cache_clear(&store->list_cache);
         rp_table_clear(&store->handles);
         rp_release(store->alloc, store);
     }

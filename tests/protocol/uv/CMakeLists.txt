@@ -13,6 +13,8 @@ replisim_add_test(uv.random SOURCES test_random.c LINK replisim_uv LABELS unit)
 replisim_add_test(uv.refusals SOURCES test_refusals.c LINK replisim_uv LABELS unit)
 # This test also runs on the simulator's store, since both have the same contract.
 replisim_add_test(uv.store SOURCES test_store.c LINK replisim_uv replisim_sim LABELS unit)
+replisim_add_test(uv.store_list SOURCES test_store_list.c LINK replisim_uv replisim_sim LABELS unit)
+target_link_options(test_uv_store_list PRIVATE -Wl,--wrap=fdopendir)
 replisim_add_test(uv.store_hash SOURCES test_store_hash.c golden_node.c LINK replisim_uv replisim_sim LABELS unit)
 target_link_options(test_uv_store_hash PRIVATE -Wl,--wrap=rp_sha256_update)
 if(EXISTS /dev/shm)
