@@ -29,6 +29,7 @@ void sim_lag_copies_free(struct sim_lag_copies *copies)
     rp_arena_clear(&copies->arena);
     rp_release(alloc, (void *)copies->nodes.items);
     free(copies->windows.items);
+    free((void *)copies->versions.items);
     free(copies->ended.items);
     rp_release(alloc, copies);
 }
@@ -269,6 +270,65 @@ static void split_into_stages(const struct lag_node *node, const struct lag_pend
     }
 }
 
+/* ---- Packed records --------------------------------------------------------------------------- */
+
+/* Appends a number in LEB128: seven bits in each byte, whose high bit says that more follow. */
+static void pack(struct sim_lag_copies *copies, uint64_t number)
+{
+    for (; number >= 0x80; number >>= 7) {
+        *SIM_APPEND(copies->ended) = (uint8_t)(number | 0x80);
+    }
+    *SIM_APPEND(copies->ended) = (uint8_t)number;
+}
+
+static uint64_t unpack(const struct sim_lag_copies *copies, size_t *cursor)
+{
+    uint64_t number = 0;
+    uint8_t byte = 0x80;
+    for (unsigned shift = 0; byte >= 0x80; shift += 7) {
+        RP_ASSERT(*cursor < copies->ended.count);
+        byte = copies->ended.items[(*cursor)++];
+        number |= (uint64_t)(byte & 0x7f) << shift;
+    }
+    return number;
+}
+
+/* A run keeps every copy, because the stages of `visible` are known only at its end. A packed copy takes about 25
+ * bytes. The arithmetic may wrap, so that RP_TIME_NEVER takes one byte. */
+static void append_ended(struct sim_lag_copies *copies, const struct lag_ended_copy *copy)
+{
+    pack(copies, copy->version->number);
+    pack(copies, copy->node->number);
+    pack(copies, (uint64_t)copy->kind * SIM_LAG_END_COUNT + copy->end);
+    pack(copies, copy->from_ns - copy->version->commit_ns);
+    pack(copies, copy->lag_ns + 1);
+    for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT; stage += 1) {
+        pack(copies, copy->lag_ns == RP_TIME_NEVER ? 0 : copy->stages_ns[stage]);
+    }
+}
+
+bool lag_next_ended(const struct sim_lag_copies *copies, size_t *cursor,
+                    struct lag_ended_copy *copy_out)
+{
+    if (*cursor == copies->ended.count) {
+        return false;
+    }
+    const uint64_t version_number = unpack(copies, cursor);
+    RP_ASSERT(version_number < copies->versions.count);
+    copy_out->version = copies->versions.items[version_number];
+    copy_out->node = sim_dense_get(&copies->nodes, unpack(copies, cursor));
+    const uint64_t kind_and_end = unpack(copies, cursor);
+    copy_out->kind = (uint8_t)(kind_and_end / SIM_LAG_END_COUNT);
+    copy_out->end = (uint8_t)(kind_and_end % SIM_LAG_END_COUNT);
+    RP_ASSERT(copy_out->kind < SIM_LAG_KIND_COUNT);
+    copy_out->from_ns = copy_out->version->commit_ns + unpack(copies, cursor);
+    copy_out->lag_ns = unpack(copies, cursor) - 1;
+    for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT; stage += 1) {
+        copy_out->stages_ns[stage] = unpack(copies, cursor);
+    }
+    return true;
+}
+
 /* ---- Ends ------------------------------------------------------------------------------------- */
 
 int lag_compare_copies(const struct lag_ended_copy *left_copy,
@@ -331,15 +391,13 @@ static void report_end(const struct sim_lag_copies *copies, const struct lag_nod
     }
 }
 
-/* Appends the record of a copy that has no lag, and returns it. The pointer is valid until the next call. */
-static struct lag_ended_copy *end_copy(struct sim_lag_copies *copies, const struct lag_node *node,
-                                       const struct lag_pending_copy *open, enum sim_lag_end end)
+/* Returns the record of a copy, without its lag and stages. */
+static struct lag_ended_copy describe_end(const struct lag_node *node,
+                                          const struct lag_pending_copy *open, enum sim_lag_end end)
 {
-    struct lag_ended_copy *ended = SIM_APPEND(copies->ended);
-    *ended = (struct lag_ended_copy){
+    return (struct lag_ended_copy){
         open->version,      open->from_ns, RP_TIME_NEVER, .node = node, .kind = (uint8_t)open->kind,
         .end = (uint8_t)end};
-    return ended;
 }
 
 /* Ends a copy that has arrived or is still missing. Refills (copies of files that a node lost) are reported separately,
@@ -348,15 +406,14 @@ static void measure_copy(struct sim_lag_copies *copies, const struct lag_node *n
                          const struct lag_pending_copy *open, enum sim_lag_end end,
                          rp_time_ns now_ns)
 {
-    struct lag_ended_copy *ended = end_copy(copies, node, open, end);
-    struct lag_slow_copy slow = {*ended, open->attempts};
+    struct lag_slow_copy slow = {describe_end(node, open, end), open->attempts};
     if (!copies->omits_stages) {
         split_into_stages(node, open, now_ns, slow.copy.stages_ns);
     }
     if (end != SIM_LAG_MISSING) {
         slow.copy.lag_ns = now_ns - open->from_ns;
-        *ended = slow.copy;
     }
+    append_ended(copies, &slow.copy);
     if (open->kind != SIM_LAG_REFILL) {
         keep_if_slowest(copies, &slow);
     }
@@ -369,11 +426,12 @@ size_t sim_lag_arrives(struct sim_lag_copies *copies, struct rp_view path, uint6
     struct lag_pending_copy *open =
         sim_dense_take(&node->open, sim_paths_get(copies->paths, path)->number);
     if (open != NULL) {
+        const size_t arrival = copies->ended.count + 1;
         report_end(copies, node, open, true);
         measure_copy(copies, node, open,
                      now_ns > copies->over_ns ? SIM_LAG_AFTER_STORY : SIM_LAG_ARRIVED, now_ns);
         rp_release(copies->alloc, open);
-        return copies->ended.count;
+        return arrival;
     }
     return 0;
 }
@@ -406,7 +464,10 @@ rp_time_ns sim_lag_add_stages(const struct sim_lag_copies *copies, size_t arriva
                               rp_time_ns stages_ns[SIM_LAG_STAGE_COUNT])
 {
     RP_ASSERT(arrival > 0 && arrival <= copies->ended.count);
-    return add_stages(&copies->ended.items[arrival - 1], from_ns, to_ns, stages_ns);
+    struct lag_ended_copy copy;
+    size_t cursor = arrival - 1;
+    (void)lag_next_ended(copies, &cursor, &copy);
+    return add_stages(&copy, from_ns, to_ns, stages_ns);
 }
 
 rp_time_ns sim_lag_add_unfinished_stages(const struct sim_lag_copies *copies, struct rp_view path,
@@ -432,7 +493,8 @@ void sim_lag_lapses(struct sim_lag_copies *copies, struct rp_view path, uint64_t
     if (open != NULL) {
         report_end(copies, node, open, false);
         keep_unfinished(copies, node, open, now_ns);
-        (void)end_copy(copies, node, open, end);
+        const struct lag_ended_copy copy = describe_end(node, open, end);
+        append_ended(copies, &copy);
         rp_release(copies->alloc, open);
     }
 }
@@ -448,7 +510,8 @@ void sim_lag_retires(struct sim_lag_copies *copies, uint64_t number)
         report_end(copies, node, open, false);
         if (open->from_ns < node->changed_ns) {
             keep_unfinished(copies, node, open, node->changed_ns);
-            (void)end_copy(copies, node, open, SIM_LAG_RETIRED);
+            const struct lag_ended_copy copy = describe_end(node, open, SIM_LAG_RETIRED);
+            append_ended(copies, &copy);
         }
     }
     sim_dense_release_all(copies->alloc, &node->open);
@@ -464,9 +527,10 @@ const struct sim_lag_version *sim_lag_commits(struct sim_lag_copies *copies, str
         .path = sim_paths_get(copies->paths, path),
         .commit_ns = now_ns,
         .size_bytes = size_bytes > 0 ? (uint64_t)size_bytes : 0,
-        .number = copies->version_count++,
+        .number = copies->versions.count,
         .index = index,
     };
+    *SIM_APPEND(copies->versions) = version;
     return version;
 }
 

@@ -90,15 +90,18 @@ struct sim_lag_copies {
     bool is_begun, is_closed, is_assisted;
     rp_time_ns zero_ns,
         over_ns; /* the scenario's beginning and end; `over_ns` is RP_TIME_NEVER until then */
-    SIM_ARRAY(struct lag_window) windows; /* the first is the whole scenario */
-    struct sim_dense nodes;               /* struct lag_node by node number */
-    uint64_t version_count;
-    SIM_ARRAY(struct lag_ended_copy) ended;
-    struct rp_table servers;                 /* interned names of the nodes that served files */
+    SIM_ARRAY(struct lag_window) windows;               /* the first is the whole scenario */
+    struct sim_dense nodes;                             /* struct lag_node by node number */
+    SIM_ARRAY(const struct sim_lag_version *) versions; /* by their numbers */
+    SIM_ARRAY(uint8_t) ended; /* each struct lag_ended_copy, packed by append_ended */
+    struct rp_table servers;  /* interned names of the nodes that served files */
     struct lag_slow_copy slow[LAG_SLOW_MAX]; /* slowest first */
     size_t slow_count;
 };
 
+/* Iterates over the copies in the order in which they ended. Start with `*cursor` 0. Returns false at the end. */
+bool lag_next_ended(const struct sim_lag_copies *copies, size_t *cursor,
+                    struct lag_ended_copy *copy_out);
 /* Compares copies by commit time, node, path and version number. */
 int lag_compare_copies(const struct lag_ended_copy *left, const struct lag_ended_copy *right);
 

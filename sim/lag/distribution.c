@@ -15,19 +15,19 @@ json_t *lag_view_json(struct rp_view view)
 
 /* ---- Sorting ---------------------------------------------------------------------------------- */
 
-/* One pass of the radix sort: sorts stably by the key's byte at bit offset `shift`. */
+/* One pass of the radix sort: sorts stably by the duration's byte at bit offset `shift`. */
 static void radix_sort_pass(const struct lag_entry *from, size_t count, unsigned shift,
                             struct lag_entry *to)
 {
     size_t places[UINT8_MAX + 2] = {0};
     for (size_t row = 0; row < count; row += 1) {
-        places[(uint8_t)(from[row].key >> shift) + 1] += 1;
+        places[(uint8_t)(from[row].lag_ns >> shift) + 1] += 1;
     }
     for (size_t byte = 1; byte <= UINT8_MAX; byte += 1) {
         places[byte] += places[byte - 1];
     }
     for (size_t row = 0; row < count; row += 1) {
-        to[places[(uint8_t)(from[row].key >> shift)]++] = from[row];
+        to[places[(uint8_t)(from[row].lag_ns >> shift)]++] = from[row];
     }
 }
 
@@ -36,7 +36,7 @@ struct lag_entry *lag_sort(struct lag_entry *members, size_t count)
     struct lag_entry *spare = sim_calloc(count + 1, sizeof *spare);
     uint64_t differing = 0;
     for (size_t row = 0; row < count; row += 1) {
-        differing |= members[row].key ^ members[0].key;
+        differing |= members[row].lag_ns ^ members[0].lag_ns;
     }
     for (unsigned shift = 0; shift < 64; shift += 8) {
         if ((uint8_t)(differing >> shift) != 0) {

@@ -8,11 +8,9 @@
 #include "sim/base/json_value.h"
 #include "sim/lag/copies_internal.h"
 
-/* A duration and its sort key. */
-struct lag_entry {
-    uint64_t key;
-    rp_time_ns lag_ns;                  /* RP_TIME_NEVER if it is infinite or unknown */
-    const struct lag_ended_copy *ended; /* NULL unless it is the lag of a copy */
+/* A duration. It has no padding, because a report sorts one for each copy when the run's memory is at its peak. */
+struct __attribute__((packed)) lag_entry {
+    rp_time_ns lag_ns; /* RP_TIME_NEVER if it is infinite or unknown */
     bool is_lower_bound;
 };
 
@@ -32,7 +30,7 @@ json_t *lag_view_json(struct rp_view view);
 /* Returns another reference to the list, or an empty list for NULL. */
 json_t *lag_share_list(json_t *list);
 
-/* Sorts by key, stably and in linear time. Takes ownership of `members` and returns the sorted array. */
+/* Sorts by duration, stably and in linear time. Takes ownership of `members` and returns the sorted array. */
 struct lag_entry *lag_sort(struct lag_entry *members, size_t count);
 
 /* Sets the quantiles in `sums`, whose outcomes are counted. Here and below, the members are in order of lag. */

@@ -4,7 +4,7 @@
 #include "sim/base/csv.h"
 #include "sim/lag/course.h"
 
-/* ---- Sorting ---------------------------------------------------------------------------------- */
+/* ---- Groups ----------------------------------------------------------------------------------- */
 
 static int compare_labels(const void *left_pointer, const void *right_pointer)
 {
@@ -12,7 +12,8 @@ static int compare_labels(const void *left_pointer, const void *right_pointer)
     return rp_view_compare((*left)->label, (*right)->label);
 }
 
-static void rank_nodes_by_label(const struct sim_lag_copies *copies)
+/* Returns the number of nodes. */
+static size_t rank_nodes_by_label(const struct sim_lag_copies *copies)
 {
     struct lag_node **nodes =
         (struct lag_node **)sim_calloc(copies->nodes.max + 1, sizeof(struct lag_node *));
@@ -26,73 +27,98 @@ static void rank_nodes_by_label(const struct sim_lag_copies *copies)
         nodes[rank]->rank = rank;
     }
     free((void *)nodes);
+    return count;
 }
 
-/* Lists all copies by ascending lag. Those that did not arrive come last. */
-static struct lag_entry *list_by_lag(const struct sim_lag_copies *copies)
+/* The copies that one row of a report describes. Only their lags are kept, for the exact quantiles. */
+struct group {
+    size_t window;
+    const struct lag_node *node;
+    enum sim_lag_kind kind;
+    struct sim_lag_statistics sums;
+    SIM_ARRAY(struct lag_entry) lags;
+    uint64_t stage_counts[SIM_LAG_STAGE_COUNT];
+    rp_time_ns stages_ns[SIM_LAG_STAGE_COUNT];
+};
+
+/* Returns a node's group, and creates it if it is new. `groups` is ordered by window, node and kind. */
+static struct group *get_group(struct sim_dense *groups, size_t node_count, size_t window,
+                               const struct lag_node *node, enum sim_lag_kind kind)
 {
-    struct lag_entry *members = sim_calloc(copies->ended.count + 1, sizeof *members);
-    rank_nodes_by_label(copies);
-    for (size_t row = 0; row < copies->ended.count; row += 1) {
-        const struct lag_ended_copy *ended = &copies->ended.items[row];
-        members[row] = (struct lag_entry){ended->lag_ns, ended->lag_ns, ended,
-                                          copies->is_assisted && ended->end == SIM_LAG_AFTER_STORY};
+    RP_ASSERT(node->rank < node_count);
+    const size_t number = (window * node_count + node->rank) * SIM_LAG_KIND_COUNT + kind;
+    struct group *group = sim_dense_get(groups, number);
+    if (group == NULL) {
+        group = sim_allocate(sim_libc_alloc(), sizeof *group);
+        *group = (struct group){.window = window, .node = node, .kind = kind};
+        sim_dense_put(sim_libc_alloc(), groups, number, group);
     }
-    return lag_sort(members, copies->ended.count);
+    return group;
 }
 
-/* Removes the refetches of lost files, and returns the number of the other copies. */
-static size_t drop_refills(struct lag_entry *members, size_t count)
+static void add_lag(struct group *group, const struct sim_lag_copies *copies,
+                    const struct lag_ended_copy *copy)
 {
-    size_t kept_count = 0;
-    for (size_t row = 0; row < count; row += 1) {
-        members[kept_count] = members[row];
-        kept_count += members[row].ended->kind != SIM_LAG_REFILL;
-    }
-    return kept_count;
+    group->sums.ends[copy->end] += 1;
+    *SIM_APPEND(group->lags) =
+        (struct lag_entry){copy->lag_ns, copies->is_assisted && copy->end == SIM_LAG_AFTER_STORY};
 }
 
-/* Builds a sort key that orders copies as the report lists them: by window, node and kind. */
-#define WINDOW_SHIFT 40
-#define NODE_SHIFT   8
-static struct lag_entry make_sort_entry(size_t window, const struct lag_ended_copy *ended)
+static void sort_lags(struct group *group)
 {
-    return (struct lag_entry){(uint64_t)window << WINDOW_SHIFT |
-                                  (uint64_t)ended->node->rank << NODE_SHIFT | ended->kind,
-                              ended->lag_ns, .ended = ended};
+    group->lags.items = lag_sort(group->lags.items, group->lags.count);
+    lag_find_quantiles(&group->sums, group->lags.items);
 }
 
-/* Returns how many leading members have the same key, apart from its lowest `shift` bits. */
-static size_t group_size(const struct lag_entry *members, size_t count, unsigned shift)
+/* Summarizes either the refetches of lost files, or all other copies. */
+static struct sim_lag_statistics summarize(const struct sim_lag_copies *copies, bool is_refill)
 {
-    size_t size = 1;
-    while (size < count && members[size].key >> shift == members[0].key >> shift) {
-        size += 1;
-    }
-    return size;
-}
-
-static struct sim_lag_statistics summarize(const struct lag_entry *members, size_t count)
-{
-    struct sim_lag_statistics sums = {0};
-    for (size_t row = 0; row < count; row += 1) {
-        sums.ends[members[row].ended->end] += 1;
-    }
-    lag_find_quantiles(&sums, members);
-    return sums;
-}
-
-static struct sim_lag_statistics summarize_refills(const struct lag_entry *by_lag, size_t count)
-{
-    SIM_ARRAY(struct lag_entry) refills = {0};
-    for (size_t row = 0; row < count; row += 1) {
-        if (by_lag[row].ended->kind == SIM_LAG_REFILL) {
-            *SIM_APPEND(refills) = by_lag[row];
+    struct group group = {0};
+    struct lag_ended_copy copy;
+    for (size_t cursor = 0; lag_next_ended(copies, &cursor, &copy);) {
+        if ((copy.kind == SIM_LAG_REFILL) == is_refill) {
+            add_lag(&group, copies, &copy);
         }
     }
-    const struct sim_lag_statistics sums = summarize(refills.items, refills.count);
-    free(refills.items);
-    return sums;
+    sort_lags(&group);
+    free(group.lags.items);
+    return group.sums;
+}
+
+/* Stages are not reported by kind, so the group of ordinary copies also has those of fills. Refills have none. */
+static void add_to_window(const struct sim_lag_copies *copies, struct sim_dense *groups,
+                          size_t node_count, size_t window, const struct lag_ended_copy *copy)
+{
+    add_lag(get_group(groups, node_count, window, copy->node, copy->kind), copies, copy);
+    struct group *ordinary = get_group(groups, node_count, window, copy->node, SIM_LAG_ORDINARY);
+    for (size_t stage = 0; copy->kind != SIM_LAG_REFILL && stage < SIM_LAG_STAGE_COUNT;
+         stage += 1) {
+        ordinary->stage_counts[stage] += copy->stages_ns[stage] != 0;
+        ordinary->stages_ns[stage] += copy->stages_ns[stage];
+    }
+}
+
+/* Counts each copy once for the whole scenario and once for its named time window. Copies end in about the order in
+ * which they began, so the search for the window starts at that of the previous copy. */
+static struct sim_dense group_by_window(const struct sim_lag_copies *copies)
+{
+    const struct lag_window *windows = copies->windows.items;
+    const size_t node_count = rank_nodes_by_label(copies);
+    struct sim_dense groups = {0};
+    struct lag_ended_copy copy;
+    for (size_t cursor = 0, window = 0; lag_next_ended(copies, &cursor, &copy);) {
+        while (window + 1 < copies->windows.count && windows[window + 1].from_ns <= copy.from_ns) {
+            window += 1;
+        }
+        while (window > 0 && windows[window].from_ns > copy.from_ns) {
+            window -= 1;
+        }
+        add_to_window(copies, &groups, node_count, 0, &copy);
+        if (window != 0) {
+            add_to_window(copies, &groups, node_count, window, &copy);
+        }
+    }
+    return groups;
 }
 
 /* ---- Tables ----------------------------------------------------------------------------------- */
@@ -113,81 +139,39 @@ static json_t *windows_json(const struct sim_lag_copies *copies)
     return list;
 }
 
-/* Lists each file copy once for the whole scenario and once for its named time window, in order of lag. */
-static struct lag_entry *list_by_window(const struct sim_lag_copies *copies,
-                                        const struct lag_entry *by_lag, size_t *count_out)
-{
-    struct lag_entry *members = sim_calloc(copies->ended.count * 2 + 1, sizeof *members);
-    size_t count = 0;
-    RP_ASSERT(copies->windows.count <= UINT64_MAX >> WINDOW_SHIFT);
-    for (size_t row = 0; row < copies->ended.count; row += 1) {
-        const struct lag_ended_copy *ended = by_lag[row].ended;
-        size_t window = copies->windows.count - 1;
-        while (window > 0 && copies->windows.items[window].from_ns > ended->from_ns) {
-            window -= 1;
-        }
-        members[count++] = make_sort_entry(0, ended);
-        if (window != 0) {
-            members[count++] = make_sort_entry(window, ended);
-        }
-    }
-    *count_out = count;
-    return members;
-}
-
-/* Appends a row that names the member's window and node, and returns it. */
+/* Appends a row that names the group's window and node, and returns it. */
 static json_t *append_row(json_t *list, const struct sim_lag_copies *copies,
-                          const struct lag_entry *member)
+                          const struct group *group)
 {
-    json_t *row = json_pack("{so so}", "window",
-                            lag_view_json(copies->windows.items[member->key >> WINDOW_SHIFT].name),
-                            "node", lag_view_json(member->ended->node->label));
+    json_t *row =
+        json_pack("{so so}", "window", lag_view_json(copies->windows.items[group->window].name),
+                  "node", lag_view_json(group->node->label));
     json_array_append_new(list, row);
     return row;
 }
 
-static json_t *parts_json(const struct sim_lag_copies *copies, const struct lag_entry *members,
-                          size_t count)
+/* Adds the group's rows to `parts` and `stages`, and frees its lags. */
+static void report_group(const struct sim_lag_copies *copies, struct group *group,
+                         struct sim_lag_report *report)
 {
-    json_t *list = json_array();
-    for (size_t size; count > 0; members += size, count -= size) {
-        size = group_size(members, count, 0);
-        const struct sim_lag_statistics sums = summarize(members, size);
-        json_t *row = append_row(list, copies, members);
-        json_object_set_new(row, "kind", json_string(sim_lag_kind_keys[members->ended->kind]));
-        lag_set_outcomes(row, &sums);
-        lag_set_quantiles(row, &sums);
-        lag_set_buckets(row, members, size, 1, SIZE_MAX);
+    if (group->lags.count != 0) {
+        json_t *row = append_row(report->parts, copies, group);
+        sort_lags(group);
+        json_object_set_new(row, "kind", json_string(sim_lag_kind_keys[group->kind]));
+        lag_set_outcomes(row, &group->sums);
+        lag_set_quantiles(row, &group->sums);
+        lag_set_buckets(row, group->lags.items, group->lags.count, 1, SIZE_MAX);
+        free(group->lags.items);
     }
-    return list;
-}
-
-/* Sums the time spent in each replication stage, per node and time window. */
-static json_t *stages_json(const struct sim_lag_copies *copies, const struct lag_entry *members,
-                           size_t count)
-{
-    json_t *list = json_array();
-    for (size_t size; count > 0; members += size, count -= size) {
-        uint64_t copy_counts[SIM_LAG_STAGE_COUNT] = {0};
-        rp_time_ns sums_ns[SIM_LAG_STAGE_COUNT] = {0};
-        size = group_size(members, count, NODE_SHIFT);
-        for (size_t row = 0; row < size; row += 1) {
-            for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT; stage += 1) {
-                copy_counts[stage] += members[row].ended->stages_ns[stage] != 0;
-                sums_ns[stage] += members[row].ended->stages_ns[stage];
-            }
-        }
-        for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT; stage += 1) {
-            if (copy_counts[stage] != 0) {
-                json_object_update_new(append_row(list, copies, members),
-                                       json_pack("{ss so so}", "stage", sim_lag_stages[stage].key,
-                                                 "copies", sim_json_count(copy_counts[stage]),
-                                                 "seconds",
-                                                 sim_json_real(lag_seconds(sums_ns[stage]))));
-            }
+    for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT; stage += 1) {
+        if (group->stage_counts[stage] != 0) {
+            json_t *row = append_row(report->stages, copies, group);
+            json_object_set_new(row, "stage", json_string(sim_lag_stages[stage].key));
+            json_object_set_new(row, "copies", sim_json_count(group->stage_counts[stage]));
+            json_object_set_new(row, "seconds",
+                                sim_json_real(lag_seconds(group->stages_ns[stage])));
         }
     }
-    return list;
 }
 
 static json_t *slow_copies_json(const struct sim_lag_copies *copies)
@@ -217,11 +201,11 @@ static json_t *slow_copies_json(const struct sim_lag_copies *copies)
 static json_t *course_json(const struct sim_lag_copies *copies)
 {
     struct lag_course course = {.copies = copies};
-    for (size_t row = 0; row < copies->ended.count; row += 1) {
-        const struct lag_ended_copy *ended = &copies->ended.items[row];
-        if (ended->kind != SIM_LAG_REFILL &&
-            (ended->lag_ns != RP_TIME_NEVER || ended->end == SIM_LAG_MISSING)) {
-            lag_course_add(&course, ended->from_ns, ended->lag_ns);
+    struct lag_ended_copy copy;
+    for (size_t cursor = 0; lag_next_ended(copies, &cursor, &copy);) {
+        if (copy.kind != SIM_LAG_REFILL &&
+            (copy.lag_ns != RP_TIME_NEVER || copy.end == SIM_LAG_MISSING)) {
+            lag_course_add(&course, copy.from_ns, copy.lag_ns);
         }
     }
     return lag_course_json(&course);
@@ -232,40 +216,43 @@ static json_t *course_json(const struct sim_lag_copies *copies)
 void sim_lag_copies_report(const struct sim_lag_copies *copies, struct sim_lag_report *report)
 {
     RP_ASSERT(copies->is_closed);
-    size_t count = 0;
-    struct lag_entry *by_lag = list_by_lag(copies);
-    struct lag_entry *members = list_by_window(copies, by_lag, &count);
-    report->refills = summarize_refills(by_lag, copies->ended.count);
-    report->all = summarize(by_lag, drop_refills(by_lag, copies->ended.count));
-    free(by_lag); /* The sort can reuse this memory. */
-    members = lag_sort(members, count);
+    report->refills = summarize(copies, true);
+    report->all = summarize(copies, false);
     report->windows = windows_json(copies);
-    report->parts = parts_json(copies, members, count);
-    report->stages = stages_json(copies, members, drop_refills(members, count));
     report->course = course_json(copies);
     report->slow_copies = slow_copies_json(copies);
-    free(members);
+    report->parts = json_array();
+    report->stages = json_array();
+    struct sim_dense groups = group_by_window(copies);
+    size_t cursor = 0;
+    for (struct group *group; (group = sim_dense_next(&groups, &cursor)) != NULL;) {
+        report_group(copies, group, report);
+    }
+    sim_dense_release_all(sim_libc_alloc(), &groups);
 }
 
 json_t *sim_lag_by_node_json(const struct sim_lag_copies *copies)
 {
     json_t *list = json_array();
-    struct lag_entry *members = list_by_lag(copies);
-    const size_t count = drop_refills(members, copies->ended.count);
-    for (size_t row = 0; row < count; row += 1) {
-        members[row].key = members[row].ended->node->rank;
+    const size_t node_count = rank_nodes_by_label(copies);
+    struct sim_dense groups = {0};
+    struct lag_ended_copy copy;
+    for (size_t cursor = 0; lag_next_ended(copies, &cursor, &copy);) {
+        if (copy.kind != SIM_LAG_REFILL) {
+            add_lag(get_group(&groups, node_count, 0, copy.node, SIM_LAG_ORDINARY), copies, &copy);
+        }
     }
-    members = lag_sort(members, count);
-    for (size_t first = 0, size; first < count; first += size) {
-        size = group_size(members + first, count - first, 0);
-        const struct sim_lag_statistics sums = summarize(members + first, size);
-        json_t *row = json_pack("{so}", "node", lag_view_json(members[first].ended->node->label));
-        lag_set_totals(row, &sums);
-        lag_set_buckets(row, members + first, size, SIM_LAG_COARSE_STEP,
+    size_t cursor = 0;
+    for (struct group *group; (group = sim_dense_next(&groups, &cursor)) != NULL;) {
+        json_t *row = json_pack("{so}", "node", lag_view_json(group->node->label));
+        sort_lags(group);
+        lag_set_totals(row, &group->sums);
+        lag_set_buckets(row, group->lags.items, group->lags.count, SIM_LAG_COARSE_STEP,
                         SIM_LAG_COARSE_BUCKET_COUNT);
         json_array_append_new(list, row);
+        free(group->lags.items);
     }
-    free(members);
+    sim_dense_release_all(sim_libc_alloc(), &groups);
     return list;
 }
 
@@ -317,37 +304,44 @@ static void write_copy_csv_row(const struct sim_lag_copies *copies,
     fputc('\n', file);
 }
 
-/* The last tie-breaker is the pointer value. That is deterministic, because all records lie in one array, in the order
- * in which the copies ended. */
-static int compare_ended_copies(const void *left_pointer, const void *right_pointer)
+/* A row of lag.csv. The last tie-breaker is the order in which the copies ended. */
+struct csv_row {
+    struct lag_ended_copy copy;
+    size_t cursor;
+};
+
+static int compare_csv_rows(const void *left_pointer, const void *right_pointer)
 {
-    const struct lag_ended_copy *left = *(const struct lag_ended_copy *const *)left_pointer;
-    const struct lag_ended_copy *right = *(const struct lag_ended_copy *const *)right_pointer;
+    const struct csv_row *left_row = left_pointer, *right_row = right_pointer;
+    const struct lag_ended_copy *left = &left_row->copy, *right = &right_row->copy;
     int order = lag_compare_copies(left, right);
     order =
         order != 0 ? order : (left->from_ns > right->from_ns) - (left->from_ns < right->from_ns);
     order = order != 0 ? order : (int)left->kind - (int)right->kind;
-    return order != 0 ? order : (left > right) - (left < right);
+    return order != 0
+               ? order
+               : (left_row->cursor > right_row->cursor) - (left_row->cursor < right_row->cursor);
 }
 
 int sim_lag_write_csv(const struct sim_lag_copies *copies, FILE *file)
 {
-    const struct lag_ended_copy **sorted = (const struct lag_ended_copy **)sim_calloc(
-        copies->ended.count + 1, sizeof(struct lag_ended_copy *));
-    size_t count = 0;
-    for (size_t row = 0; row < copies->ended.count; row += 1) {
-        sorted[count] = &copies->ended.items[row];
-        count += copies->ended.items[row].kind != SIM_LAG_REFILL;
+    SIM_ARRAY(struct csv_row) rows = {0};
+    for (struct csv_row row = {0}; lag_next_ended(copies, &row.cursor, &row.copy);) {
+        if (row.copy.kind != SIM_LAG_REFILL) {
+            *SIM_APPEND(rows) = row;
+        }
     }
-    qsort((void *)sorted, count, sizeof(struct lag_ended_copy *), compare_ended_copies);
+    if (rows.count != 0) {
+        qsort(rows.items, rows.count, sizeof *rows.items, compare_csv_rows);
+    }
     fputs("node,path,committed_s,lag_s,from_s,kind,end", file);
     for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT && !copies->omits_stages; stage += 1) {
         fprintf(file, ",%s", sim_lag_stages[stage].key);
     }
     (void)fputc('\n', file);
-    for (size_t row = 0; row < count; row += 1) {
-        write_copy_csv_row(copies, sorted[row], file);
+    for (size_t row = 0; row < rows.count; row += 1) {
+        write_copy_csv_row(copies, &rows.items[row].copy, file);
     }
-    free((void *)sorted);
+    free(rows.items);
     return ferror(file) ? RP_ERR_IO : 0;
 }

@@ -33,8 +33,7 @@ static void add_wait(struct part *part, const struct sim_visible_sample *sample,
 {
     part->sums.ends[sample->end] += 1;
     if (has_time(sample)) {
-        *SIM_APPEND(part->waits) =
-            (struct lag_entry){sample->wait_ns, sample->wait_ns, NULL, is_lower_bound};
+        *SIM_APPEND(part->waits) = (struct lag_entry){sample->wait_ns, is_lower_bound};
     }
 }
 

@@ -63,12 +63,12 @@ static bool measure_wait(const struct sim_ledger *ledger, const struct sim_write
     const rp_time_ns removed_ns = sim_visible_removal_ns(ledger, write, write->places);
     const rp_time_ns end_ns = find_visible_ns(ledger, write, removed_ns);
     if (end_ns == RP_TIME_NEVER) {
-        *wait_out = (struct lag_entry){RP_TIME_NEVER, RP_TIME_NEVER, NULL, false};
+        *wait_out = (struct lag_entry){RP_TIME_NEVER, false};
         return true;
     }
     const rp_time_ns wait_ns = end_ns - earlier(end_ns, write->acknowledged_ns);
     const bool was_helped = ledger->run->result.is_assisted && end_ns > ledger->run->story_end_ns;
-    *wait_out = (struct lag_entry){wait_ns, wait_ns, NULL, was_helped || end_ns == removed_ns};
+    *wait_out = (struct lag_entry){wait_ns, was_helped || end_ns == removed_ns};
     return end_ns != removed_ns || wait_ns > ledger->ignored_wait_max_ns;
 }
 
