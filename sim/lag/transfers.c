@@ -32,8 +32,8 @@ struct unfinished_download {
 };
 
 struct puller_transfers {
-    struct rp_table pairs;  /* struct server_transfer_totals by server id */
-    struct sim_dense pulls; /* owns a struct unfinished_download for each path number */
+    struct rp_table pairs; /* struct server_transfer_totals by server id */
+    struct rp_table pulls; /* owns a struct unfinished_download by interned path */
     const char *label;
 };
 
@@ -64,10 +64,11 @@ void sim_transfers_free(struct sim_transfers *transfers)
          (puller = sim_dense_next(&transfers->pullers, &cursor)) != NULL;) {
         size_t path = 0;
         for (struct unfinished_download *pull;
-             (pull = sim_dense_next(&puller->pulls, &path)) != NULL;) {
+             (pull = rp_table_next(&puller->pulls, &path)) != NULL;) {
             rp_release(transfers->alloc, pull->pieces);
+            rp_release(transfers->alloc, pull);
         }
-        sim_dense_release_all(transfers->alloc, &puller->pulls);
+        rp_table_clear(&puller->pulls);
         rp_table_clear(&puller->pairs);
     }
     free((void *)transfers->pairs.items);
@@ -86,6 +87,7 @@ static struct puller_transfers *get_or_create_puller(struct sim_transfers *trans
         puller = sim_arena_allocate(&transfers->arena, sizeof *puller);
         puller->label = (const char *)sim_arena_copy(&transfers->arena, label).bytes;
         rp_table_init(&puller->pairs, transfers->alloc);
+        rp_table_init(&puller->pulls, transfers->alloc);
         sim_dense_put(transfers->alloc, &transfers->pullers, number, puller);
     }
     return puller;
@@ -130,13 +132,12 @@ static void record_fetch_attempt_start(struct sim_transfers *transfers,
                                        struct puller_transfers *puller,
                                        const struct rp_observation *seen)
 {
-    uint32_t path = sim_paths_get(transfers->paths, seen->path)->number;
-    struct unfinished_download *pull = sim_dense_get(&puller->pulls, path);
+    struct unfinished_download *pull = rp_table_get(&puller->pulls, seen->path);
     if (pull != NULL) { /* An earlier attempt has failed. */
         totals_for_server(transfers, puller, seen->peer_id)->retries += 1;
     } else {
         pull = sim_allocate(transfers->alloc, sizeof *pull);
-        sim_dense_put(transfers->alloc, &puller->pulls, path, pull);
+        sim_table_put(&puller->pulls, sim_paths_get(transfers->paths, seen->path)->text, pull);
     }
     pull->begin = seen->value2;
 }
@@ -151,8 +152,7 @@ static void record_fetch_end(struct sim_transfers *transfers, struct puller_tran
                              const struct rp_observation *seen)
 {
     struct server_transfer_totals *pair = totals_for_server(transfers, puller, seen->peer_id);
-    struct unfinished_download *pull =
-        sim_dense_get(&puller->pulls, sim_paths_get(transfers->paths, seen->path)->number);
+    struct unfinished_download *pull = rp_table_get(&puller->pulls, seen->path);
     pair->bytes += seen->value2;
     if (seen->value == RP_FETCH_OK) {
         pair->files += 1;
@@ -177,8 +177,7 @@ void sim_transfers_see(struct sim_transfers *transfers, uint64_t number, struct 
         record_fetch_end(transfers, get_or_create_puller(transfers, number, label), seen);
     } else if (seen->kind == RP_SEE_PUBLISHED && seen->error == 0) {
         struct puller_transfers *puller = get_or_create_puller(transfers, number, label);
-        struct unfinished_download *pull =
-            sim_dense_take(&puller->pulls, sim_paths_get(transfers->paths, seen->path)->number);
+        struct unfinished_download *pull = rp_table_remove(&puller->pulls, seen->path);
         if (pull != NULL) {
             rp_release(transfers->alloc, pull->pieces);
             rp_release(transfers->alloc, pull);
@@ -218,7 +217,7 @@ void sim_transfers_report(struct sim_transfers *transfers, struct sim_lag_report
          (puller = sim_dense_next(&transfers->pullers, &cursor)) != NULL;) {
         size_t path = 0;
         for (struct unfinished_download *pull;
-             (pull = sim_dense_next(&puller->pulls, &path)) != NULL;) {
+             (pull = rp_table_next(&puller->pulls, &path)) != NULL;) {
             discard_bytes_from_offset(pull, 0);
         }
     }
