@@ -1,4 +1,4 @@
-#include "sim/lag/copies.h"
+#include "sim/lag/copies_internal.h"
 
 #include <jansson.h>
 #include <math.h>
@@ -513,4 +513,35 @@ TEST(buckets_are_narrow_and_complete)
                       lag_s, bound_s);
     }
     free_fixture_and_report(&record, &report);
+}
+
+/* A run keeps a record of each copy. With a lag of milliseconds it is small, and any lag is read back exactly. */
+TEST(ended_copies_are_small_and_exact)
+{
+    enum { FILES = 1000, LONG_LAG_BITS = 62 };
+    struct lag_fixture record = new_lag_fixture();
+    const rp_time_ns commit_ns = seconds_to_ns(11);
+    rp_time_ns lags_ns[FILES + LONG_LAG_BITS];
+    for (size_t file = 0; file < FILES + LONG_LAG_BITS; file += 1) {
+        char path[8];
+        snprintf(path, sizeof path, "%zu", file);
+        commit_file(&record, path, 11);
+    }
+    for (size_t file = 0; file < FILES + LONG_LAG_BITS; file += 1) {
+        char path[8];
+        snprintf(path, sizeof path, "%zu", file);
+        lags_ns[file] = file < FILES ? file * 50000 : 50000000 + (UINT64_C(1) << (file - FILES));
+        sim_lag_arrives(record.copies, rp_view_text(path), READER, commit_ns + lags_ns[file]);
+    }
+    ck_assert_uint_le(record.copies->ended.count, (size_t)20 * FILES);
+    struct lag_ended_copy copy;
+    size_t count = 0;
+    for (size_t cursor = 0; lag_next_ended(record.copies, &cursor, &copy); count += 1) {
+        ck_assert_uint_eq(copy.version->number, count);
+        ck_assert_uint_eq(copy.from_ns, commit_ns);
+        ck_assert_uint_eq(copy.lag_ns, lags_ns[count]);
+        ck_assert_uint_eq(copy.stages_ns[SIM_LAG_UNHEARD], lags_ns[count]);
+    }
+    ck_assert_uint_eq(count, FILES + LONG_LAG_BITS);
+    free_fixture_and_report(&record, &(struct sim_lag_report){0});
 }
