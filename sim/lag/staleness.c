@@ -21,6 +21,16 @@ struct node_state_change {
     enum sim_node_says state;
 };
 
+/* The totals over a node's state changes. The time of a maximum is valid only if that is above 0. */
+struct staleness_totals {
+    double max_s, ready_max_s;
+    rp_time_ns max_at_ns, ready_max_at_ns;
+    bool was_ready;
+    rp_time_ns behind_ns, not_ready_ns, down_ns;
+};
+
+#define FOLD_MOMENT_COUNT 64
+
 struct node_staleness {
     /* owned; indexed by file: 1 + the number of its batch in `batches`, or 0 if the node has the file */
     uint32_t *batch_of;
@@ -30,6 +40,7 @@ struct node_staleness {
     uint32_t number;                   /* the batch number of batches[0] */
     struct node_state_change *moments; /* owned */
     size_t moment_count, moment_max;
+    struct staleness_totals folded; /* of the state changes that were dropped from `moments` */
     rp_time_ns caught_up_ns; /* when the last file arrived that was missing at the end, or 0 */
 };
 
@@ -37,7 +48,7 @@ struct sim_staleness {
     const struct rp_alloc *alloc; /* borrowed */
     struct node_staleness *nodes; /* owned */
     size_t node_count, node_max;
-    bool is_over;
+    bool is_over, keeps_history;
     rp_time_ns end_ns;
 };
 
@@ -60,6 +71,91 @@ void sim_staleness_free(struct sim_staleness *stale)
     }
     rp_release(stale->alloc, stale->nodes);
     rp_release(stale->alloc, stale);
+}
+
+void sim_staleness_keep_history(struct sim_staleness *stale)
+{
+    stale->keeps_history = true;
+}
+
+/* ---- Intervals --------------------------------------------------------------------------------- */
+
+/* A time interval in which the node's state and oldest missing file stay the same, so staleness only grows. */
+struct staleness_interval {
+    rp_time_ns from_ns, to_ns, since_ns;
+    rp_time_ns ready_since_ns; /* since when the node was ready without that file */
+    enum sim_node_says state;
+};
+
+static struct staleness_interval staleness_interval_at(const struct sim_staleness *stale,
+                                                       const struct node_staleness *node,
+                                                       size_t row)
+{
+    const struct node_state_change *moment = &node->moments[row];
+    bool is_last = row + 1 == node->moment_count;
+    return (struct staleness_interval){
+        .from_ns = moment->at_ns,
+        .to_ns = is_last ? stale->end_ns : moment[1].at_ns,
+        .since_ns = moment->since_ns,
+        .ready_since_ns = moment->since_ns > moment->ready_ns ? moment->since_ns : moment->ready_ns,
+        .state = moment->state,
+    };
+}
+
+/* Returns the time at which the node starts to count as behind (SIM_STALENESS_FRESH_NS in staleness.h), or the
+ * interval's end if that does not happen within the interval. */
+static rp_time_ns behind_since_ns(const struct staleness_interval *interval)
+{
+    rp_time_ns stale_ns = rp_time_add(interval->ready_since_ns, SIM_STALENESS_FRESH_NS);
+    if (interval->state != SIM_NODE_READY || stale_ns >= interval->to_ns) {
+        return interval->to_ns;
+    }
+    return stale_ns > interval->from_ns ? stale_ns : interval->from_ns;
+}
+
+static double staleness_s(rp_time_ns since_ns, rp_time_ns at_ns)
+{
+    return since_ns >= at_ns ? 0 : (double)(at_ns - since_ns) / 1e9;
+}
+
+/* Adds the node's first `count` intervals to the totals. */
+static void add_intervals(const struct sim_staleness *stale, const struct node_staleness *node,
+                          size_t count, struct staleness_totals *totals)
+{
+    for (size_t row = 0; row < count; row += 1) {
+        struct staleness_interval interval = staleness_interval_at(stale, node, row);
+        rp_time_ns length_ns = interval.to_ns - interval.from_ns;
+        double oldest_s = staleness_s(interval.since_ns, interval.to_ns);
+        if (interval.state != SIM_NODE_ABSENT && oldest_s > totals->max_s) {
+            totals->max_s = oldest_s;
+            totals->max_at_ns = interval.to_ns;
+        }
+        const double ready_s = staleness_s(interval.ready_since_ns, interval.to_ns);
+        if (interval.state == SIM_NODE_READY && ready_s > totals->ready_max_s) {
+            totals->ready_max_s = ready_s;
+            totals->ready_max_at_ns = interval.to_ns;
+        }
+        totals->was_ready |= interval.state == SIM_NODE_READY;
+        totals->behind_ns += interval.to_ns - behind_since_ns(&interval);
+        totals->not_ready_ns += interval.state == SIM_NODE_NOT_READY ? length_ns : 0;
+        totals->down_ns += interval.state == SIM_NODE_DOWN ? length_ns : 0;
+    }
+}
+
+/* Folds all state changes but the last two into the totals. The last may still be replaced. The one before it must be
+ * of a running node, so that it shows that the node has started, and so that retiring the node cannot remove it. */
+static void fold_history(const struct sim_staleness *stale, struct node_staleness *node)
+{
+    if (stale->keeps_history || node->moment_count < FOLD_MOMENT_COUNT) {
+        return;
+    }
+    const struct node_state_change *kept = &node->moments[node->moment_count - 2];
+    RP_ASSERT(kept[0].at_ns < kept[1].at_ns);
+    if (kept->state == SIM_NODE_NOT_READY || kept->state == SIM_NODE_READY) {
+        add_intervals(stale, node, node->moment_count - 2, &node->folded);
+        memmove(node->moments, kept, 2 * sizeof *kept);
+        node->moment_count = 2;
+    }
 }
 
 /* ---- Recording --------------------------------------------------------------------------------- */
@@ -99,6 +195,7 @@ static void record_state_change(const struct sim_staleness *stale, struct node_s
         moment.ready_ns = last->ready_ns;
     }
     *SIM_APPEND_IN(stale->alloc, node->moments, node->moment_count, node->moment_max) = moment;
+    fold_history(stale, node);
 }
 
 /* Drops the batches at the front whose files have all arrived, and compacts the array once they fill half of it. */
@@ -188,44 +285,6 @@ void sim_staleness_end(struct sim_staleness *stale, rp_time_ns now_ns)
 
 /* ---- Reading ----------------------------------------------------------------------------------- */
 
-/* A time interval in which the node's state and oldest missing file stay the same, so staleness only grows. */
-struct staleness_interval {
-    rp_time_ns from_ns, to_ns, since_ns;
-    rp_time_ns ready_since_ns; /* since when the node was ready without that file */
-    enum sim_node_says state;
-};
-
-static struct staleness_interval staleness_interval_at(const struct sim_staleness *stale,
-                                                       const struct node_staleness *node,
-                                                       size_t row)
-{
-    const struct node_state_change *moment = &node->moments[row];
-    bool is_last = row + 1 == node->moment_count;
-    return (struct staleness_interval){
-        .from_ns = moment->at_ns,
-        .to_ns = is_last ? stale->end_ns : moment[1].at_ns,
-        .since_ns = moment->since_ns,
-        .ready_since_ns = moment->since_ns > moment->ready_ns ? moment->since_ns : moment->ready_ns,
-        .state = moment->state,
-    };
-}
-
-/* Returns the time at which the node starts to count as behind (SIM_STALENESS_FRESH_NS in staleness.h), or the
- * interval's end if that does not happen within the interval. */
-static rp_time_ns behind_since_ns(const struct staleness_interval *interval)
-{
-    rp_time_ns stale_ns = rp_time_add(interval->ready_since_ns, SIM_STALENESS_FRESH_NS);
-    if (interval->state != SIM_NODE_READY || stale_ns >= interval->to_ns) {
-        return interval->to_ns;
-    }
-    return stale_ns > interval->from_ns ? stale_ns : interval->from_ns;
-}
-
-static double staleness_s(rp_time_ns since_ns, rp_time_ns at_ns)
-{
-    return since_ns >= at_ns ? 0 : (double)(at_ns - since_ns) / 1e9;
-}
-
 static bool has_started(const struct node_staleness *node)
 {
     size_t row = 0;
@@ -240,29 +299,16 @@ static bool has_started(const struct node_staleness *node)
 static json_t *summarize_node_staleness(const struct sim_staleness *stale,
                                         const struct node_staleness *node)
 {
-    double max_s = 0, max_at_s = NAN, ready_max_s = NAN, ready_max_at_s = NAN;
-    rp_time_ns behind_ns = 0, not_ready_ns = 0, down_ns = 0;
-    for (size_t row = 0; row < node->moment_count; row += 1) {
-        struct staleness_interval interval = staleness_interval_at(stale, node, row);
-        rp_time_ns length_ns = interval.to_ns - interval.from_ns;
-        double oldest_s = staleness_s(interval.since_ns, interval.to_ns);
-        if (interval.state != SIM_NODE_ABSENT && oldest_s > max_s) {
-            max_s = oldest_s;
-            max_at_s = (double)interval.to_ns / 1e9;
-        }
-        const double ready_s = staleness_s(interval.ready_since_ns, interval.to_ns);
-        if (interval.state == SIM_NODE_READY && (isnan(ready_max_s) || ready_s > ready_max_s)) {
-            ready_max_s = ready_s;
-            ready_max_at_s = ready_s > 0 ? (double)interval.to_ns / 1e9 : NAN;
-        }
-        behind_ns += interval.to_ns - behind_since_ns(&interval);
-        not_ready_ns += interval.state == SIM_NODE_NOT_READY ? length_ns : 0;
-        down_ns += interval.state == SIM_NODE_DOWN ? length_ns : 0;
-    }
-    return json_pack("{sf so so so sf sf sf}", "max", max_s, "max_at", sim_json_real(max_at_s),
-                     "ready_max", sim_json_real(ready_max_s), "ready_max_at",
-                     sim_json_real(ready_max_at_s), "behind", (double)behind_ns / 1e9, "not_ready",
-                     (double)not_ready_ns / 1e9, "down", (double)down_ns / 1e9);
+    struct staleness_totals totals = node->folded;
+    add_intervals(stale, node, node->moment_count, &totals);
+    const double max_at_s = totals.max_s > 0 ? (double)totals.max_at_ns / 1e9 : NAN;
+    const double ready_max_s = totals.was_ready ? totals.ready_max_s : NAN;
+    const double ready_max_at_s = ready_max_s > 0 ? (double)totals.ready_max_at_ns / 1e9 : NAN;
+    return json_pack("{sf so so so sf sf sf}", "max", totals.max_s, "max_at",
+                     sim_json_real(max_at_s), "ready_max", sim_json_real(ready_max_s),
+                     "ready_max_at", sim_json_real(ready_max_at_s), "behind",
+                     (double)totals.behind_ns / 1e9, "not_ready", (double)totals.not_ready_ns / 1e9,
+                     "down", (double)totals.down_ns / 1e9);
 }
 
 /* Returns how much staler the node may have become after the scenario, or NULL if it was missing nothing then. */
@@ -334,6 +380,7 @@ static void write_node_staleness_csv(const struct sim_staleness *stale,
 int sim_staleness_write_curves(const struct sim_staleness *stale, const struct rp_view *names,
                                FILE *file)
 {
+    RP_ASSERT(stale->keeps_history);
     (void)fputs("node,time_s,staleness_s\n", file);
     for (size_t number = 0; number < stale->node_count; number += 1) {
         write_node_staleness_csv(stale, &stale->nodes[number], names[number], file);
@@ -389,6 +436,7 @@ static void write_node_timeline(const struct sim_staleness *stale,
 int sim_staleness_write_timelines(const struct sim_staleness *stale, const struct rp_view *names,
                                   FILE *file)
 {
+    RP_ASSERT(stale->keeps_history);
     (void)fputs("node,from_s,to_s,state\n", file);
     for (size_t number = 0; number < stale->node_count; number += 1) {
         write_node_timeline(stale, &stale->nodes[number], names[number], file);

@@ -29,6 +29,8 @@ struct sim_staleness;
 
 struct sim_staleness *sim_staleness_new(const struct rp_alloc *alloc);
 void sim_staleness_free(struct sim_staleness *stale);
+/* Keeps every state change, which the CSV files need. Otherwise only totals are kept. Call it before recording. */
+void sim_staleness_keep_history(struct sim_staleness *stale);
 
 /* Records that a node is missing a file. Nodes are numbered from 0, and so are the files of each cluster. Times count
  * from the scenario's beginning and never decrease; earlier events have time 0. Repeating a known state has no
@@ -45,7 +47,7 @@ void sim_staleness_end(struct sim_staleness *stale, rp_time_ns now_ns);
 /* Fills `staleness` in the report with a row for each node that ran. `names` is indexed by node number. */
 void sim_staleness_report(const struct sim_staleness *stale, const struct rp_view *names,
                           struct sim_lag_report *report);
-/* These functions write staleness.csv and lanes.csv (docs/reference/results.md). Errors: RP_ERR_IO. */
+/* These functions write staleness.csv and lanes.csv (docs/reference/results.md) from the history. Errors: RP_ERR_IO. */
 RP_MUST_USE int sim_staleness_write_curves(const struct sim_staleness *stale,
                                            const struct rp_view *names, FILE *file);
 RP_MUST_USE int sim_staleness_write_timelines(const struct sim_staleness *stale,

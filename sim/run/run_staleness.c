@@ -60,6 +60,11 @@ void sim_run_note_transfers(struct sim_run *run)
     note_waste(&run->result);
 }
 
+void sim_world_keep_staleness_history(struct sim_world *world)
+{
+    sim_staleness_keep_history(world->run->staleness);
+}
+
 int sim_world_write_staleness_csv(struct sim_world *world, FILE *file)
 {
     struct rp_view *names = list_pod_labels(world->run);

@@ -18,6 +18,7 @@ refused()
 }
 
 refused '^t.lua:4: n:disk: cannot be used in a live run: it needs a simulated disk' '' 'n:disk{ full = true }'
+refused '^t.lua:4: n:disk: cannot be used' '' 'n:disk{ full = true }' --out refused
 refused '^t.lua:4: n:memory: cannot be used' '' 'c:sleep("20m") n:memory{ fail = 0.1 }'
 refused '^t.lua:4: c:compact: cannot be used' '' 'pcall(function() c:compact{} end)'
 refused '^t.lua:4: c:nodes.votes: cannot be used' '' 'c:nodes{ votes = true }'

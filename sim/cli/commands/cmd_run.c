@@ -97,6 +97,9 @@ static void world_begins(void *context, struct sim_world *world)
     struct run *run = context;
     sim_world_hash_check(world)->is_on = given.are_hashes_checked;
     sim_world_describe_at(world, given.times_ns.items, given.times_ns.count);
+    if (given.out != NULL) {
+        sim_world_keep_staleness_history(world);
+    }
     if (run->sink != NULL) {
         sim_trace_sink(sim_world_trace(world), run->sink, given.trace_format, cli_trace_filter());
     }

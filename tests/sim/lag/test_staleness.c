@@ -129,6 +129,7 @@ static const struct {
 static struct sim_staleness *replay_staleness_steps(const struct staleness_step *steps)
 {
     struct sim_staleness *stale = sim_staleness_new(sim_libc_alloc());
+    sim_staleness_keep_history(stale);
     for (const struct staleness_step *step = steps; step->kind != END; step += 1) {
         if (step->kind == SAYS) {
             sim_staleness_says(stale, 0, (enum sim_node_says)step->what, step->at_s * S);
@@ -269,6 +270,61 @@ TEST(the_oldest_is_found_among_many)
     ck_assert_double_eq(read_row(&report, "n").max_s, max_s);
     sim_lag_report_clear(&report);
     sim_staleness_free(stale);
+}
+
+static size_t largest_array_bytes;
+
+static void *resize_and_measure(void *state, void *block, size_t size_bytes)
+{
+    largest_array_bytes = size_bytes > largest_array_bytes ? size_bytes : largest_array_bytes;
+    return sim_libc_alloc()->resize(state, block, size_bytes);
+}
+
+/* Records random changes of a node, several of them at the same time. The node is then down for long, and retires. */
+static struct sim_lag_report report_random_history(uint64_t random, bool keeps_history)
+{
+    enum { FILES = 4, STEPS = 20000, DOWN_STEPS = 300 };
+    struct rp_alloc alloc = *sim_libc_alloc();
+    alloc.resize = resize_and_measure;
+    struct sim_staleness *stale = sim_staleness_new(&alloc);
+    if (keeps_history) {
+        sim_staleness_keep_history(stale);
+    }
+    rp_time_ns now_ns = 0;
+    for (size_t step = 0; step < STEPS + DOWN_STEPS; step += 1) {
+        random = random * UINT64_C(6364136223846793005) + 1442695040888963407u;
+        now_ns += (random >> 20) % 3 * ((random >> 24) % S);
+        if (step == STEPS) {
+            sim_staleness_says(stale, 0, SIM_NODE_DOWN, now_ns);
+        } else if (step < STEPS && (random >> 56) % 8 == 0) {
+            sim_staleness_says(stale, 0, (enum sim_node_says)(SIM_NODE_DOWN + (random >> 40) % 3),
+                               now_ns);
+        } else {
+            sim_staleness_lacks(stale, 0, (uint32_t)(random >> 33) % FILES, random >> 63, now_ns);
+        }
+    }
+    sim_staleness_retire_node(stale, 0);
+    sim_staleness_end(stale, now_ns + S);
+    struct sim_lag_report report = {0};
+    const struct rp_view name = rp_view_text("n");
+    sim_staleness_report(stale, &name, &report);
+    sim_staleness_free(stale);
+    return report;
+}
+
+/* Unless the CSV files need the history, memory does not grow with the run, and the report is the same. */
+TEST(folded_history_is_small_and_gives_the_same_report)
+{
+    for (uint64_t seed = 1; seed <= 20; seed += 1) {
+        largest_array_bytes = 0;
+        struct sim_lag_report folded = report_random_history(seed, false);
+        ck_assert_uint_le(largest_array_bytes, 8192);
+        struct sim_lag_report whole = report_random_history(seed, true);
+        ck_assert_uint_gt(largest_array_bytes, 65536);
+        ck_assert(json_equal(folded.staleness, whole.staleness));
+        sim_lag_report_clear(&folded);
+        sim_lag_report_clear(&whole);
+    }
 }
 
 /* ---- Faults ------------------------------------------------------------------------------------------ */

@@ -2,6 +2,7 @@
 
 #include "protocol/limits.h"
 #include "sim/base/json_value.h"
+#include "sim/run/run.h"
 #include "sim/tools/live/run/run_internal.h"
 
 /* A pause of 0.5 s causes an election, and processes suffer longer pauses than the run's mostly idle loop. */
@@ -28,6 +29,13 @@ end_with(struct script_outcome *outcome, enum script_end end, const char *format
     }
 }
 
+/* A rehearsal that is refused becomes the outcome, whose files `--out` then writes. */
+static void keep_history(void *context, struct sim_world *world)
+{
+    (void)context;
+    sim_world_keep_staleness_history(world);
+}
+
 /* Simulates the scenario. Returns false if it cannot run live; `rehearsal` then has the error. */
 static bool rehearse(struct live_run *live, struct script_options options,
                      struct script_outcome *rehearsal)
@@ -36,6 +44,7 @@ static bool rehearse(struct live_run *live, struct script_options options,
     options.log = NULL;
     options.world_begins = options.world_ends = NULL;
     live->simulated = options;
+    options.world_begins = keep_history;
     options.live = &(struct script_live){live, live_obstacle, NULL};
     sim_must_succeed(script_run_file(&options, rehearsal));
     if (rehearsal->end != SCRIPT_END_PASS && rehearsal->end != SCRIPT_END_FAIL) {

@@ -78,6 +78,7 @@ struct sim_replay *sim_replay_new(const struct trace_survey *survey)
     sim_paths_init(&replay->paths, alloc);
     replay->copies = sim_lag_copies_new(alloc, &replay->paths);
     replay->staleness = sim_staleness_new(alloc);
+    sim_staleness_keep_history(replay->staleness);
     replay->transfers = sim_transfers_new(alloc, &replay->paths);
     replay->faults = sim_faults_new(alloc);
     return replay;
