@@ -20,10 +20,10 @@ static int unknown_command(const char *name)
     return cli_error("replisim: unknown command \"%s\"; replisim --help lists them", name);
 }
 
-static bool asks_for_help(int argc, char **argv)
+static bool has_flag(int argc, char **argv, const char *flag)
 {
     for (int i = 1; i < argc && strcmp(argv[i], "--") != 0; i++) {
-        if (strcmp(argv[i], "--help") == 0 || strcmp(argv[i], "-h") == 0) {
+        if (strcmp(argv[i], flag) == 0) {
             return true;
         }
     }
@@ -52,8 +52,10 @@ int main(int argc, char **argv)
     }
     bool is_help = strcmp(argv[1], "help") == 0;
     const struct cli_command *command = cli_command_find(argv[is_help && argc > 2 ? 2 : 1]);
-    if (command != NULL && (is_help || asks_for_help(argc - 1, argv + 1))) {
+    if (command != NULL && (is_help || has_flag(argc - 1, argv + 1, "--help"))) {
         cli_print_help(command);
+    } else if (command != NULL && has_flag(argc - 1, argv + 1, "-h")) {
+        cli_print_short_help(command);
     } else if (command != NULL) {
         if (command->is_simulation) {
             sim_process_prepare();
@@ -63,8 +65,10 @@ int main(int argc, char **argv)
             cli_remove_unused_folders();
         }
         return finish(code);
-    } else if (is_help || strcmp(argv[1], "--help") == 0 || strcmp(argv[1], "-h") == 0) {
+    } else if (is_help || strcmp(argv[1], "--help") == 0) {
         cli_print_overview(stdout);
+    } else if (strcmp(argv[1], "-h") == 0) {
+        cli_print_short_overview();
     } else if (strcmp(argv[1], "--version") == 0) {
         printf("replisim %s\n", cli_version());
     } else if (strcmp(argv[1], "--complete") == 0) {

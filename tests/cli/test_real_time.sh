@@ -9,7 +9,7 @@ set -eu
 
 # cli.run runs the other examples of the help.
 ln -s "$sources/scenarios" scenarios
-"$program" run --help | sed -n '/^examples:/,$s/^  replisim //p' | grep -e --live >examples.txt ||
+"$program" run --help | sed -n '/^examples:/,/^$/s/^  replisim //p' | grep -e --live >examples.txt ||
     fail "run --help has no live example"
 while read -r line; do
     eval "run $line" </dev/null

@@ -179,7 +179,7 @@ ln -s "$program" examples/replisim-before
 ln -s "$sources/docs/deploy/statefulset.yaml" examples/arc.yaml
 (cd examples && "$program" run ../small.lua -q --trace here.jsonl && cp here.jsonl there.jsonl)
 for command in run list describe diff; do
-    "$program" $command --help | sed -n '/^examples:/,$s/^  replisim //p' >examples.txt
+    "$program" $command --help | sed -n '/^examples:/,/^$/s/^  replisim //p' >examples.txt
     [ "$(wc -l <examples.txt)" -ge 2 ] || fail "$command --help without examples"
     while read -r line; do
         case $line in *--live*) continue ;; esac # cli.real_time runs these.

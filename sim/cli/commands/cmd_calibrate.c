@@ -172,17 +172,20 @@ const struct cli_command cli_calibrate_command = {
              "instead of its own.\n\n"
              "Run it on an idle host. It takes a few seconds and up to 60 MiB of disk space, and "
              "removes its files even if interrupted.\n",
+    .examples =
+        "examples:\n"
+        "  replisim calibrate\n"
+        "  replisim calibrate --out machine.toml\n"
+        "  replisim run pod-rotation --set machine.toml --set network.latency=300us..500us\n",
     .options = option_rows,
+    .common_options = "--data --out --json",
     .epilogue =
         "A value such as 40us..60us is a range, from which each use draws a sample. The network "
         "values are those of loopback, so override them for nodes on several hosts.\n\n"
         "exit codes:\n"
         "  0  measured; a warning says if the host was too busy for reliable values\n"
         "  2  invalid option, or DIR cannot be used\n"
-        "  3  replisim itself failed\n\n"
-        "examples:\n"
-        "  replisim calibrate --data /var/lib/arc --out machine.toml\n"
-        "  replisim run pod-rotation --set machine.toml --set network.latency=300us..500us\n",
+        "  3  replisim itself failed\n",
     .take_word = reject_positional_argument,
     .complete = cli_complete_files,
     .run = calibrate_command,

@@ -135,11 +135,13 @@ const struct cli_command cli_conform_command = {
         "that holds no important files.\n\n" CLI_PEER_COMMAND_HELP
         "In Arc before 26.09.2, every member is a voter, but --listen never votes. So it joins "
         "only if the nodes listed in --voters are a majority without it: all of 2 or 3 nodes must "
-        "be up, 3 of 4, or 4 of 5.\n\n"
-        "  replisim conform 127.0.0.1:9101 --secret-file secret.txt --cluster arc-cluster\n"
-        "  replisim conform 127.0.0.1:9101 --secret-file secret.txt --listen 127.0.0.1:0\n"
-        "  replisim conform --list\n",
+        "be up, 3 of 4, or 4 of 5.\n",
+    .examples = "examples:\n"
+                "  replisim conform --list\n"
+                "  replisim conform 127.0.0.1:9101 --secret-file secret.txt --cluster arc-cluster\n"
+                "  replisim conform 127.0.0.1:9101 --secret-file secret.txt --quick\n",
     .options = option_rows,
+    .common_options = "--secret-file --cluster --release --file --client --quick --junit",
     .epilogue =
         "exit codes:\n"
         "  0  no item failed\n"

@@ -299,14 +299,14 @@ const struct cli_command cli_describe_command = {
              "With a scenario file after `converges`, computes how long that cluster may take to "
              "replicate\n"
              "every file to every node.\n",
+    .examples = "examples:\n"
+                "  replisim describe registration-not-retried\n"
+                "  replisim describe c:flush\n"
+                "  replisim describe replication_pull_workers\n"
+                "  replisim describe converges scenarios/rotation/pod_rotation.lua\n",
     .options = option_rows,
-    .epilogue =
-        "exit codes: 0 explained; 2 there is no such name, or the scenario file is wrong\n\n"
-        "examples:\n"
-        "  replisim describe registration-not-retried\n"
-        "  replisim describe query-complete\n"
-        "  replisim describe replication_pull_workers\n"
-        "  replisim describe converges scenarios/rotation/pod_rotation.lua\n",
+    .common_options = "--release --set --config",
+    .epilogue = "exit codes: 0 explained; 2 there is no such name, or the scenario file is wrong\n",
     .take_word = take_scenario,
     .complete_first = cli_complete_described,
     .complete = cli_complete_files,

@@ -242,16 +242,17 @@ const struct cli_command cli_diff_command = {
              "see what another build of replisim, or another host, does differently.\n\n"
              "Without --against, it runs the scenario twice to check that the run is "
              "deterministic. To record a trace, use `replisim run FILE.lua --trace TRACE.jsonl`.\n",
+    .examples = "examples:\n"
+                "  replisim diff pod-rotation --seed 42\n"
+                "  replisim diff pod-rotation --against ./replisim-before\n"
+                "  replisim diff here.jsonl there.jsonl\n",
     .options = option_rows,
+    .common_options = "--against --seed --release --set",
     .epilogue = "exit codes:\n"
                 "  0  the runs are identical\n"
                 "  1  the runs differ\n"
                 "  2  invalid option, scenario, trace or PROGRAM\n"
-                "  3  two runs of this program differ, or it failed\n\n"
-                "examples:\n"
-                "  replisim diff scenarios/rotation/pod_rotation.lua --seed 42\n"
-                "  replisim diff scenarios/rotation/pod_rotation.lua --against ./replisim-before\n"
-                "  replisim diff here.jsonl there.jsonl\n",
+                "  3  two runs of this program differ, or it failed\n",
     .take_word = take_word,
     .complete = cli_complete_scenarios,
     .is_simulation = true,

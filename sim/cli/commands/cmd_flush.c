@@ -174,13 +174,14 @@ const struct cli_command cli_flush_command = {
              "hour, with a notice on standard error. Each part is UTF-8, has at most 255 bytes and "
              "no colon, and does not begin with a dot or an underscore. NAME ends in .parquet, and "
              "must be unique within the command.\n\n" SIGNED_PROSE,
+    .examples = "example:\n"
+                "  replisim flush --node 127.0.0.1:9301 --measurement cpu a.parquet b.parquet\n",
     .options = flush_options,
+    .common_options = "--node --config --database --measurement",
     .epilogue = "exit codes:\n"
                 "  0  the node stored all files\n"
                 "  2  invalid file or option\n"
-                "  3  the node refused a file or did not answer\n\n"
-                "example:\n"
-                "  replisim flush --node 127.0.0.1:9301 --measurement cpu a.parquet b.parquet\n",
+                "  3  the node refused a file or did not answer\n",
     .words = &given.words,
     .complete = cli_complete_files,
     .run = run_flush_command,
@@ -233,16 +234,15 @@ const struct cli_command cli_delete_command = {
              "for 3 s.\n\n"
              "PATH is the first column that `replisim flush` prints. It is also the file's name "
              "below DATA/files on any ready node.\n\n" SIGNED_PROSE,
+    .examples = "example:\n"
+                "  replisim delete --node 127.0.0.1:9301 default/cpu/2026/04/11/16/a.parquet\n",
     .options = delete_options,
+    .common_options = "--node --config",
     .epilogue = "exit codes:\n"
                 "  0  all files were deleted\n"
                 "  1  a path is not in the file manifest; the others were deleted\n"
                 "  2  invalid argument; nothing was sent\n"
-                "  3  the node refused the request or did not answer\n\n"
-                "examples:\n"
-                "  replisim delete --node 127.0.0.1:9301 default/cpu/2026/04/11/16/a.parquet\n"
-                "  (cd a/files && find default/cpu/2025 -type f) | xargs -r replisim delete "
-                "--node 127.0.0.1:9301\n",
+                "  3  the node refused the request or did not answer\n",
     .words = &given.words,
     .complete = cli_complete_files,
     .run = run_delete_command,

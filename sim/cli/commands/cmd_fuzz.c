@@ -806,11 +806,9 @@ const struct cli_command cli_fuzz_command = {
              "--list",
     .prose =
         "Without a target, tests replisim's whole fetch protocol: seven targets, and the server "
-        "and the puller of two temporary nodes on loopback. It stops at the first finding:\n\n"
-        "  replisim fuzz --budget 60\n\n"
+        "and the puller of two temporary nodes on loopback. It stops at the first finding.\n\n"
         "A target feeds random input to one layer, and reports crashes, failed "
-        "assertions, hangs and memory errors:\n\n"
-        "  replisim fuzz frame\n\n"
+        "assertions, hangs and memory errors.\n\n"
         "The packages include the targets, as does an installation of the CMake preset `package`. "
         "In a checkout, or with --source, the targets and the nodes are first built, which needs "
         "clang. Inputs that reach new code are saved in the corpus, even after Ctrl-C, and the "
@@ -819,9 +817,7 @@ const struct cli_command cli_fuzz_command = {
         "With --peer it tests a running node of any implementation (docs/reference/fuzzing.md). "
         "With "
         "--listen it tests how that node fetches; it then joins the cluster and registers files, "
-        "as `replisim conform --listen` does.\n\n"
-        "  replisim fuzz --peer 127.0.0.1:9101 --secret-file secret.txt --file "
-        "PATH\n\n" CLI_PEER_COMMAND_HELP
+        "as `replisim conform --listen` does.\n\n" CLI_PEER_COMMAND_HELP
         "Only fetches are required; other messages that the node does not answer are skipped. A "
         "violation breaks a rule of docs/internals/wire.md. It is reduced to a small file for "
         "--replay, and "
@@ -846,7 +842,12 @@ const struct cli_command cli_fuzz_command = {
         "worst "
         "first. "
         "`skipped` lists messages, and `resolved` the ids of the baseline that did not appear.\n",
+    .examples = "examples:\n"
+                "  replisim fuzz --budget 10\n"
+                "  replisim fuzz fetch_client --budget 10m\n"
+                "  replisim fuzz --peer 127.0.0.1:9101 --secret-file secret.txt\n",
     .options = option_rows,
+    .common_options = "--budget --out --replay --peer --secret-file --release --client",
     .epilogue = "exit codes:\n"
                 "  0  no finding\n"
                 "  1  a finding, or with --strict a skipped message\n"
@@ -854,10 +855,7 @@ const struct cli_command cli_fuzz_command = {
                 "  3  no verdict: a target did not run, a case was not judged, or the node is "
                 "unreachable, overloaded, or "
                 "changed its state during the run\n"
-                "  130  interrupted before a finding\n\n"
-                "examples:\n"
-                "  replisim fuzz --list\n"
-                "  replisim fuzz fetch_client --budget 10m\n",
+                "  130  interrupted before a finding\n",
     .take_word = take_target,
     .claim_trailing = cli_peer_claim_command,
     .complete_first = complete_targets,

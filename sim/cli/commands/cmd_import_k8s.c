@@ -174,16 +174,18 @@ const struct cli_command cli_import_k8s_command = {
         "subdirectories), or - for standard input. The limits are 8 MiB per object, 256 MiB of "
         "memory for manifests and 2 GiB for events, 1,000 pods, and 24 h and 20,000 lines per "
         "incident.\n",
+    .examples = "examples:\n"
+                "  replisim check --example | replisim import-k8s -\n"
+                "  helm template db ./chart | replisim import-k8s - --out rollout.lua\n"
+                "  kubectl get events --all-namespaces -o json >events.json\n"
+                "  kubectl get pods -o json >pods.json\n"
+                "  replisim import-k8s --events events.json --pods pods.json --out incident.lua\n",
     .options = option_rows,
+    .common_options = "--events --pods --select --release --out",
     .epilogue = "exit codes:\n"
                 "  0  the scenario was written\n"
                 "  2  invalid option or file, or the deployment cannot be simulated: shared object "
-                "storage, Arc before 26.05.1, or no pod to replace\n\n"
-                "examples:\n"
-                "  kubectl get events --all-namespaces -o json >events.json\n"
-                "  kubectl get pods -o json >pods.json\n"
-                "  replisim import-k8s --events events.json --pods pods.json --out incident.lua\n"
-                "  helm template db ./chart | replisim import-k8s - --out rollout.lua\n",
+                "storage, Arc before 26.05.1, or no pod to replace\n",
     .words = &given.manifests,
     .complete = cli_complete_files,
     .refuses_repeats = true,

@@ -230,14 +230,15 @@ const struct cli_command cli_list_command = {
              "faults|properties|config|defects|fields [--markdown]\n"
              "calls [--markdown|--lua]",
     .prose = "Lists the items of a topic. `replisim describe NAME` explains one of them.\n",
+    .examples = "examples:\n"
+                "  replisim list scenarios\n"
+                "  replisim list scenarios rotation\n"
+                "  replisim list properties\n",
     .options = option_rows,
+    .common_options = "--markdown --lua",
     .epilogue = "exit codes:\n"
                 "  0  success\n"
-                "  2  invalid option or scenario file, or nothing matches\n\n"
-                "examples:\n"
-                "  replisim list properties\n"
-                "  replisim list scenarios rotation\n"
-                "  replisim list scenarios snapshot\n",
+                "  2  invalid option or scenario file, or nothing matches\n",
     .words = &arguments,
     .complete = complete_folders,
     .run = list_command,

@@ -98,15 +98,17 @@ const struct cli_command cli_matrix_command = {
              "shows the violated properties, or why the scenario cannot run as that release.\n\n"
              "PATH is a scenario, or a folder that is searched for *.lua. The default is the "
              "bundled folder reference/, or all bundled scenarios with --release.\n",
+    .examples = "examples:\n"
+                "  replisim matrix\n"
+                "  replisim matrix scenarios/reference/empty_file.lua\n"
+                "  replisim matrix scenarios --release arc-26.09 --jobs 4\n",
     .options = option_rows,
+    .common_options = "--release --seed --jobs",
     .epilogue = "exit codes:\n"
                 "  0  every run ended as declared; with --release, violations do not count\n"
                 "  1  a run did not end as declared\n"
                 "  2  invalid option or scenario\n"
-                "  3  a run crashed or timed out, or replisim itself failed\n\n"
-                "examples:\n"
-                "  replisim matrix scenarios/reference/empty_file.lua\n"
-                "  replisim matrix scenarios --release arc-26.09 --jobs 4\n",
+                "  3  a run crashed or timed out, or replisim itself failed\n",
     .take_word = take_path,
     .complete = cli_complete_files,
     .is_simulation = true,

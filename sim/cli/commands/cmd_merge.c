@@ -48,15 +48,16 @@ const struct cli_command cli_merge_command = {
              "one. A run that is in several databases counts once; if its results differ, nothing "
              "is merged. OUT.db must not exist, and is created only if the whole merge succeeds. "
              "If a sweep was interrupted, copy its IN.db-wal along with IN.db.\n",
-    .options = option_rows,
-    .epilogue = "exit codes:\n"
-                "  0  the databases were merged\n"
-                "  2  a database is unreadable or belongs to another sweep\n"
-                "  3  OUT.db could not be written\n\n"
-                "example, which also prints the summary and verdict of the whole sweep:\n"
+    .examples = "example, which also prints the summary and verdict of the whole sweep:\n"
                 "  replisim merge all.db shard-*.db\n"
                 "  replisim sweep scenarios --seeds 1..1000 --resume --budget 0 --require-shards "
                 "--db all.db\n",
+    .options = option_rows,
+    .common_options = "--force",
+    .epilogue = "exit codes:\n"
+                "  0  the databases were merged\n"
+                "  2  a database is unreadable or belongs to another sweep\n"
+                "  3  OUT.db could not be written\n",
     .words = &paths,
     .complete = cli_complete_files,
     .run = merge,

@@ -178,14 +178,16 @@ const struct cli_command cli_new_command = {
              "It also creates .luarc.json in the same folder. With that file, editors that use "
              "lua-language-server "
              "complete and check the calls of a scenario. It contains a path on this machine.\n",
+    .examples = "examples:\n"
+                "  replisim new my-rotation && replisim run my-rotation.lua\n"
+                "  replisim new my-replay --like model-replay\n"
+                "  replisim new my-rollout --like model-k8s-rollout\n",
     .options = option_rows,
+    .common_options = "--like",
     .epilogue = "exit codes:\n"
                 "  0  the scenario was created\n"
                 "  2  the name is invalid, the file exists or cannot be written, or SCENARIO "
-                "cannot be copied\n\n"
-                "examples:\n"
-                "  replisim new my-replay --like model-replay\n"
-                "  replisim new my-rotation && replisim run my-rotation.lua\n",
+                "cannot be copied\n",
     .words = &names,
     .complete = cli_complete_folders,
     .run = new_scenario,

@@ -196,7 +196,14 @@ const struct cli_command cli_node_command = {
              "The log goes to standard error as JSON lines. SIGTERM or SIGINT stops the node "
              "gracefully, after it has handed over the files that only it has. A second signal, at "
              "least a second later, stops it immediately. SIGHUP reloads the TLS certificates.\n",
+    .examples =
+        "example, with each node in its own terminal and the same secret:\n"
+        "  export ARC_CLUSTER_SHARED_SECRET=\"$(openssl rand -hex 32)\"\n"
+        "  replisim node --data a --listen 127.0.0.1:9101 --role writer --bootstrap\n"
+        "  replisim node --data b --listen 127.0.0.1:9102 --role reader --seeds 127.0.0.1:9101\n"
+        "  replisim node --data c --listen 127.0.0.1:9103 --role reader --seeds 127.0.0.1:9101\n",
     .options = option_rows,
+    .common_options = "--config --data --listen --seeds --bootstrap --role",
     .epilogue =
         "Each configuration key is also an environment variable, such as ARC_CLUSTER_SEEDS. The "
         "secret comes from ARC_CLUSTER_SHARED_SECRET, or from the keys shared_secret or "
@@ -206,12 +213,7 @@ const struct cli_command cli_node_command = {
         "exit codes:\n"
         "  0  the node stopped gracefully\n"
         "  2  invalid configuration or data folder, or the seeds are not replisim nodes\n"
-        "  3  the node failed, or was stopped immediately\n\n"
-        "example, with each node in its own terminal and the same secret:\n"
-        "  export ARC_CLUSTER_SHARED_SECRET=\"$(openssl rand -hex 32)\"\n"
-        "  replisim node --data a --listen 127.0.0.1:9101 --role writer --bootstrap\n"
-        "  replisim node --data b --listen 127.0.0.1:9102 --role reader --seeds 127.0.0.1:9101\n"
-        "  replisim node --data c --listen 127.0.0.1:9103 --role reader --seeds 127.0.0.1:9101\n",
+        "  3  the node failed, or was stopped immediately\n",
     .complete = cli_complete_files,
     .run = node_command,
 };

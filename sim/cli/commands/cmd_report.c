@@ -358,21 +358,21 @@ const struct cli_command cli_report_command = {
         "For a sweep with --vary, it says which load is sustained, which resource limits it, and "
         "how long a recovery takes. For a key that does not change the load, it compares each "
         "value with the first.\n",
+    .examples =
+        "examples:\n"
+        "  replisim sweep model-rollout --seeds 1..20 --db main.db\n"
+        "  replisim report main.db --out out/lag\n"
+        "  replisim report main.db --at-most visible.max=10s\n"
+        "  replisim sweep model-rollout --seeds 1..20 --config replication_pull_workers=1 --db "
+        "new.db\n"
+        "  replisim report new.db --against main.db --gate all --markdown\n",
     .options = option_rows,
+    .common_options = "--against --gate --accept --at-most --by --out --markdown",
     .epilogue = "exit codes:\n"
                 "  0  success\n"
                 "  1  a gate failed, or a limit was exceeded\n"
                 "  2  invalid option or file, or a gate or limit lacks the result of a run\n"
-                "  3  the report could not be written\n\n"
-                "examples:\n"
-                "  replisim sweep scenarios/rotation/rolling.lua --seeds 1..50 --db new.db\n"
-                "  replisim report new.db\n"
-                "  replisim sweep capacity --vary rate=60/min,120/min,240/min --db rates.db\n"
-                "  replisim report rates.db --out out/rates\n"
-                "  replisim report w1.db w2.db --by replication_pull_workers --out out/workers\n"
-                "  replisim report new.db --against old.db --gate all --markdown\n"
-                "  replisim report new.db --at-most stale.max=10s --at-most missing=0\n"
-                "  replisim report traces/ new.db --out out/both\n",
+                "  3  the report could not be written\n",
     .words = &given.paths,
     .complete = cli_complete_files,
     .run = report_command,

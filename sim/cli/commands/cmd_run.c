@@ -593,21 +593,20 @@ const struct cli_command cli_run_command = {
              "All commands find a scenario by its path or its name: first in ./scenarios, then "
              "among the bundled ones (`replisim list scenarios`). A path such as x.lua, ./x or /x "
              "always means your own file, never a bundled one.\n",
+    .examples = "examples:\n"
+                "  replisim run pod-rotation --out out/rotation\n"
+                "  replisim run pod-rotation --seed 42 --set files=100\n"
+                "  replisim run model-k8s-rollout --manifests arc.yaml\n"
+                "  replisim run pod-rotation --live replisim --compare\n",
     .options = option_rows,
-    .epilogue =
-        "exit codes:\n"
-        "  0  all properties held\n"
-        "  1  a property was violated, or a limit exceeded\n"
-        "  2  invalid option or scenario\n"
-        "  3  replisim itself failed (crash, timeout, nondeterminism, wrong hash), or a "
-        "live run was inconclusive\n"
-        "  130  interrupted\n\n"
-        "examples:\n"
-        "  replisim run scenarios/rotation/pod_rotation.lua --seed 42 --set files=100\n"
-        "  replisim run scenarios/rotation/pod_rotation.lua --out out/rotation\n"
-        "  replisim run pod-rotation --trace t.json --trace-nodes reader-1 --trace-time 5s..8s\n"
-        "  replisim run model-k8s-rollout --manifests arc.yaml\n"
-        "  replisim run pod-rotation --live replisim --compare\n",
+    .common_options = "--seed --release --set --config --manifests --no-loss --at-most --out",
+    .epilogue = "exit codes:\n"
+                "  0  all properties held\n"
+                "  1  a property was violated, or a limit exceeded\n"
+                "  2  invalid option or scenario\n"
+                "  3  replisim itself failed (crash, timeout, nondeterminism, wrong hash), or a "
+                "live run was inconclusive\n"
+                "  130  interrupted\n",
     .take_word = take_scenario,
     .complete = cli_complete_scenarios,
     .is_simulation = true,

@@ -260,15 +260,18 @@ const struct cli_command cli_shrink_command = {
         "another reason, which --passes-with rules out. A scenario that flushes files with `from` "
         "must stay next to that folder, and cannot use that option. With --manifests, the cluster "
         "stays as it is, and the result needs the same manifests.\n",
+    .examples =
+        "examples:\n"
+        "  replisim shrink model-replay --release arc-26.09\n"
+        "  replisim shrink pod-rotation --at-most lag.max=1ms\n"
+        "  replisim shrink scenarios/nemesis/storm.lua --seed 7 --release arc --out small.lua\n",
     .options = shrink_options,
+    .common_options = "--seed --release --manifests --no-loss --at-most --budget --out",
     .epilogue = "exit codes:\n"
                 "  0  the scenario was written\n"
                 "  2  the run passes, or fails with PROGRAM too; or invalid option or scenario\n"
                 "  3  replisim itself failed\n"
-                "  130  interrupted\n\n"
-                "example:\n"
-                "  replisim shrink scenarios/nemesis/storm.lua --seed 7 --set release=arc --out "
-                "small.lua\n",
+                "  130  interrupted\n",
     .take_word = take_scenario,
     .complete = cli_complete_scenarios,
     .is_simulation = true,
@@ -367,15 +370,18 @@ const struct cli_command cli_explain_command = {
              "that decided it.\n\n"
              "Without --budget, the search stops before it has taken 30 s of CPU time. Ctrl-C "
              "stops it too, and prints the result so far.\n",
+    .examples =
+        "examples:\n"
+        "  replisim explain model-replay --release arc-26.09\n"
+        "  replisim explain pod-rotation --at-most lag.max=1ms\n"
+        "  replisim explain scenarios/nemesis/storm.lua --seed 7 --release arc --out cause\n",
     .options = explain_options,
-    .epilogue =
-        "exit codes:\n"
-        "  0  the failure was explained\n"
-        "  2  the run passes, or invalid option or scenario\n"
-        "  3  replisim itself failed\n"
-        "  130  interrupted\n\n"
-        "example:\n"
-        "  replisim explain scenarios/nemesis/storm.lua --seed 7 --set release=arc --out cause\n",
+    .common_options = "--seed --release --manifests --no-loss --at-most --budget --out",
+    .epilogue = "exit codes:\n"
+                "  0  the failure was explained\n"
+                "  2  the run passes, or invalid option or scenario\n"
+                "  3  replisim itself failed\n"
+                "  130  interrupted\n",
     .take_word = take_scenario,
     .complete = cli_complete_scenarios,
     .is_simulation = true,

@@ -45,13 +45,15 @@ const struct cli_command cli_status_command = {
     .usage = "[OPTION...]",
     .prose = "Shows the status of a running node: how many files it has and is missing, its peers, "
              "its replication lag, and its catch-up progress. It needs no secret.\n",
+    .examples = "examples:\n"
+                "  replisim status --node 127.0.0.1:9301\n"
+                "  replisim status --node 127.0.0.1:9301 --json\n",
     .options = option_rows,
+    .common_options = "--node --json",
     .epilogue = "exit codes:\n"
                 "  0  the node is ready\n"
                 "  1  the node answers but is not ready\n"
                 "  2  invalid option\n"
-                "  3  the node does not answer\n\n"
-                "example:\n"
-                "  replisim status --node 127.0.0.1:9301\n",
+                "  3  the node does not answer\n",
     .run = status_command,
 };

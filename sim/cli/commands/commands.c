@@ -37,9 +37,10 @@ static json_t *command_json(const struct cli_command *command)
                                               "value_name", row->value_name, "alias", row->alias,
                                               "help", row->help, "prose", row->prose));
     }
-    return json_pack("{ss ss ss ss so ss ss?}", "name", command->name, "summary", command->summary,
-                     "usage", command->usage, "prose", command->prose, "options", rows, "epilogue",
-                     command->epilogue, "group", command->group);
+    return json_pack("{ss ss ss ss ss so ss ss ss?}", "name", command->name, "summary",
+                     command->summary, "usage", command->usage, "prose", command->prose, "examples",
+                     command->examples, "options", rows, "common_options", command->common_options,
+                     "epilogue", command->epilogue, "group", command->group);
 }
 
 static json_t *program_json(void)
@@ -59,6 +60,16 @@ void cli_print_overview(FILE *file)
 void cli_print_help(const struct cli_command *command)
 {
     cli_view(stdout, "help.command", command_json(command));
+}
+
+void cli_print_short_overview(void)
+{
+    cli_view(stdout, "help.short_overview", program_json());
+}
+
+void cli_print_short_help(const struct cli_command *command)
+{
+    cli_view(stdout, "help.short_command", command_json(command));
 }
 
 void cli_print_manual(bool is_markdown)

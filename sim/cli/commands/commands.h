@@ -25,6 +25,9 @@ json_t *cli_tables_json(void);
 
 void cli_print_overview(FILE *file);
 void cli_print_help(const struct cli_command *command);
+/* These print the help of -h, which fits on one screen. */
+void cli_print_short_overview(void);
+void cli_print_short_help(const struct cli_command *command);
 /* Prints docs/replisim.1, or docs/reference/commands.md. */
 void cli_print_manual(bool is_markdown);
 

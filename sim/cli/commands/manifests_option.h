@@ -15,9 +15,10 @@ struct cli_manifests {
 #define CLI_MANIFESTS_OPTIONS(manifests) \
     CLI_HEADING("your Kubernetes manifests (docs/reference/running.md):"), \
     {"--manifests", "FILE", .list = &(manifests)->paths, .complete = cli_complete_files, \
-     .help = "takes the nodes, release, settings and controllers from this YAML or JSON file, " \
-             "folder, or - for standard input; repeatable. The scenario then declares none of " \
-             "them. --release, --config KEY=VALUE and --set cluster.readers=N override them"}, \
+     .help = "takes the nodes, release, settings and controllers from manifests: a YAML or JSON " \
+             "file, folder, or - for standard input; repeatable. The scenario then declares " \
+             "none of them. --release, --config KEY=VALUE and --set cluster.readers=N override " \
+             "them"}, \
     CLI_SELECTION_OPTIONS(&(manifests)->choice)
 /* clang-format on */
 

@@ -1,4 +1,4 @@
-/* Commands and their options, as tables. Parsing, --help, the manual page and shell completion all follow from them.
+/* Commands and their options, as tables. Parsing, help, the manual page and shell completion all follow from them.
  *
  * A process runs one command, so the rows point to static variables, whose initial values are the defaults. What the
  * rows collect is kept until the process ends. Options and other arguments may come in any order. A value is written
@@ -27,7 +27,8 @@ struct cli_option {
     const char *name;       /* "--out" */
     const char *value_name; /* "DIR"; NULL if the option takes no value */
     const char *alias;      /* "-o"; help lists it after the name */
-    /* Help wraps this text, and completion shows its first clause. An option without help shares the next one's. */
+    /* Help wraps this text, and -h and completion show its first clause. An option without help
+     * shares the next one's. */
     const char *help;
     const char *prose; /* A row with prose is not an option: help prints the text in its place. */
 
@@ -70,9 +71,12 @@ struct cli_command {
     const char *group;   /* the heading in the overview, if a group of commands starts here */
     const char *summary; /* one line that starts with a verb */
     const char *usage;   /* what follows "replisim NAME", one line for each form */
-    const char *prose;   /* printed above the options */
+    const char *prose;   /* printed above the examples */
+    /* A heading and command lines. -h prints them up to the third that runs this command. */
+    const char *examples;
     const struct cli_option *options;
-    const char *epilogue; /* exit codes and examples */
+    const char *common_options; /* the names of the options that -h lists, separated by spaces */
+    const char *epilogue;       /* printed below the options, such as the exit codes */
 
     /* Positional arguments go to `words` or to `take_word`. With neither, they are an error. */
     struct cli_words *words;

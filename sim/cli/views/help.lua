@@ -1,4 +1,5 @@
--- Lays out --help, the manual page and commands.md from the tables of the commands (sim/cli/common/options.h).
+-- Lays out -h, --help, the manual page and commands.md from the tables of the commands
+-- (sim/cli/common/options.h).
 --
 -- Their texts have three kinds of lines. Unindented lines form paragraphs, which are wrapped. An indented line with a
 -- gap of two spaces defines a term, such as an exit code. Any other indented line is a command, and stays as it is.
@@ -17,26 +18,34 @@ local help = {}
 ---@field summary string
 ---@field usage string
 ---@field prose string
+---@field examples string
 ---@field options cli.Option[]
+---@field common_options string
 ---@field epilogue string
 ---@field group? string the heading of the group that starts with this command
 
 ---@alias cli.Program { version: string, commands: cli.Command[] }
 
 local OPTION_COLUMN = 23
+local SHORT_EXAMPLE_COUNT = 3
 
-local OVERVIEW = [[
+local INTRODUCTION = [[
 A simulator and test harness for the peer file replication of the Arc database. It runs its
 own C implementation of that protocol (release `current`) and models of Arc's releases, not
 Arc's code.
 
-Try these first, in any folder:
-  replisim list scenarios
-  replisim run pod-rotation
-  replisim run pod-rotation --set release=arc
+Test pod rotations in CI; Arc fails this example (docs/guides/rotations.md):
+  replisim sweep model-rollout --release arc-26.09 --seeds 1..20
+Fuzz the fetch protocol (docs/guides/fuzzing.md):
+  replisim fuzz --budget 10
+Report replication lag (docs/guides/lag.md):
+  replisim sweep model-rollout --release arc-26.09 --seeds 1..20 --no-verdict --out lag
+]]
+
+local OVERVIEW = INTRODUCTION .. [[
 %s
-`replisim COMMAND --help` shows the options and examples of a command, and `replisim --version`
-the version.
+`replisim COMMAND -h` shows examples and common options, `replisim COMMAND --help` all options, and
+`replisim --version` the version.
 
 exit codes:
   0  success; all properties held
@@ -75,7 +84,8 @@ with that path, or a scenario in ./scenarios, takes precedence. Without a path, 
 --- Returns the texts and the options of a command as one text.
 local function command_text(command)
   local first = command.options[1]
-  local parts, names = { command.prose, first and first.name and "\noptions:\n" or "" }, {}
+  local heading = first and first.name and "\noptions:\n" or ""
+  local parts, names = { command.prose, "\n", command.examples, heading }, {}
   for _, row in ipairs(command.options) do
     local value = row.value_name and " " .. row.value_name or ""
     names[#names + 1] = row.name and row.name .. value
@@ -87,6 +97,32 @@ local function command_text(command)
     end
   end
   return table.concat(parts) .. "\n" .. command.epilogue
+end
+
+--- Returns the examples of a command, up to the last one that -h shows.
+local function short_examples(command)
+  local lines, count = {}, 0
+  for line in command.examples:gmatch(".-\n") do
+    lines[#lines + 1] = line
+    if line:find("replisim " .. command.name, 1, true) then count = count + 1 end
+    if count == SHORT_EXAMPLE_COUNT then break end
+  end
+  return table.concat(lines)
+end
+
+--- Returns the common options of a command, each with the first clause of its help.
+local function short_options(command)
+  local lines = {}
+  for name in command.common_options:gmatch("%S+") do
+    for _, row in ipairs(command.options) do
+      if row.name == name then
+        local value = row.value_name and " " .. row.value_name or ""
+        local clause = row.help:gsub("[.;:]%s.*", ""):gsub("%s%b()$", "")
+        lines[#lines + 1] = ("  %s%s  %s\n"):format(name, value, clause)
+      end
+    end
+  end
+  return table.concat(lines)
 end
 
 local function overview_text(commands)
@@ -171,6 +207,28 @@ end
 function help.overview(out, program)
   out.raw("replisim %s\nusage: replisim COMMAND [ARGUMENT...]\n", program.version)
   out.write(render(overview_text(program.commands), PLAIN))
+end
+
+---@param out terminal.Output
+---@param command cli.Command
+function help.short_command(out, command)
+  local summary = command.summary:gsub("^%l", string.upper)
+  local text = ("%s.\n\n%s\ncommon options:\n%s"):format(summary, short_examples(command),
+    short_options(command))
+  out.raw("usage: %s\n\n%s", usage(command, "       "), render(text, PLAIN))
+  out.raw("`replisim %s --help` has the details and all options.", command.name)
+end
+
+---@param out terminal.Output
+---@param program cli.Program
+function help.short_overview(out, program)
+  local groups = table.concat(terminal.map(program.commands, function(command)
+    if command.group then return ("\n  %s:  %s"):format(command.group, command.name) end
+    return ", " .. command.name
+  end))
+  out.raw("replisim %s\nusage: replisim COMMAND [ARGUMENT...]\n", program.version)
+  out.raw("%s", render(INTRODUCTION .. "\ncommands:" .. groups .. "\n", PLAIN))
+  out.raw("`replisim COMMAND -h` explains one command, and `replisim --help` summarizes each.")
 end
 
 --- Escapes text so that roff prints it unchanged.
