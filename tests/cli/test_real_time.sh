@@ -41,7 +41,7 @@ for log in err.txt sweep.txt; do
     [ "$(grep -c 'running for 1. s: [1-9].* of virtual time' $log)" = 1 ] || fail "progress in $log: $(tail $log)"
 done
 
-# A time-out during the second run of --check-determinism is not a pass. The test sends the timer's signal itself, soon
+# A time-out during the second run of --check-determinism is not a pass. The test sends the timer's 20 ticks itself, soon
 # after the first run has printed its last line.
 echo 'return { name = "twice", closing = "short", run = function(c)
   for _ = 1, 150 do for _ = 1, 1000000 do end c:sleep("1s") end
@@ -52,7 +52,13 @@ end }' >twice.lua
 child=$!
 until [ -s err.txt ]; do sleep 0.05; done
 sleep 0.2
-kill -ALRM "$child"
+python3 -c 'import os, signal, sys, time
+pid = int(sys.argv[1])
+for _ in range(20):
+    os.kill(pid, signal.SIGALRM)
+    # Pending signals would merge, so wait until this one is delivered.
+    while "ShdPnd:\t0000000000000000" not in open(f"/proc/{pid}/status").read():
+        time.sleep(0.001)' "$child"
 code=0
 wait "$child" || code=$?
 expect 3 'stopped by --timeout' "a time-out during the second run"
