@@ -207,12 +207,15 @@ struct rp_unchanged {
     rp_time_ns stat_ns;      /* how long a stat takes at present */
 };
 
-/* Only a simulated store knows what lies on its disk without looking. In a real process, `find` is NULL. */
+/* Only a simulated store knows what lies on its disk without looking. In a real process, the functions are NULL. */
 struct rp_unchanged_port {
     void *state;
     /* Returns true if a stat would now find each file of the node's manifest after `cursor` and before `end_path`, with
      * its size. Returns false if that is unknown. */
     bool (*find)(void *state, struct rp_view cursor, struct rp_unchanged *unchanged_out);
+    /* Returns true if a listing would now show, with its size, each file of the manifest that the node believes to be
+     * present. Returns false if that is unknown. */
+    bool (*has_believed_files)(void *state);
 };
 
 /* ---- The CPU time of a walk ------------------------------------------------------------------- */

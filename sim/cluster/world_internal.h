@@ -100,7 +100,8 @@ void sim_pod_thaw(struct sim_pod *pod);
 /* pod_walk_cost.c: implements rp_walk_cost_port.find; `state` is the pod. */
 struct rp_walk_cost sim_pod_find_walk_cost(void *state, size_t high_water);
 
-/* pod_unchanged.c: implements rp_unchanged_port.find; `state` is the pod. */
+/* pod_unchanged.c: implements rp_unchanged_port; `state` is the pod. */
+bool sim_pod_has_believed_files(void *state);
 bool sim_pod_find_unchanged(void *state, struct rp_view cursor, struct rp_unchanged *unchanged_out);
 
 /* Has staged compaction enabled during set-up, unless the cluster has older nodes, which must all get in. */

@@ -8,6 +8,7 @@ endfunction()
 
 replisim_add_accuracy(pieces pieces.py ${CMAKE_SOURCE_DIR}/tests/sim/stories/large_files.lua)
 replisim_add_accuracy(random_pieces random_pieces.py 1 3)
+replisim_add_accuracy(unchanged unchanged.py)
 replisim_add_accuracy(check_events check_shortcuts.py events)
 replisim_add_accuracy(check_rates check_shortcuts.py rates)
 replisim_add_accuracy(check_screen check_shortcuts.py screen)

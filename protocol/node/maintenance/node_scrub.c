@@ -216,6 +216,11 @@ static void on_listed(void *owner, int error)
 static void list_names(void *context)
 {
     struct node_scrub *scrub = context;
+    const struct rp_unchanged_port *port = &scrub->node->ports.unchanged;
+    if (port->has_believed_files != NULL && port->has_believed_files(port->state)) {
+        go_on_after(scrub, rp_view_make(NULL, 0), false); /* The listing would find nothing. */
+        return;
+    }
     NODE_STORE(list, &scrub->names_call, on_listed, rp_view_make(NULL, 0),
                rp_buffer_view(&scrub->names_cursor), scrub->node->traits->limits.page_size);
 }
