@@ -254,6 +254,8 @@ struct rp_node_inspection {
 void rp_node_inspect(struct rp_node *node, struct rp_node_inspection *inspection_out);
 /* `is_idle` alone: cheap enough to be asked at every instant. */
 bool rp_node_is_idle(const struct rp_node *node);
+/* Returns true if the node rescans at a fixed interval, and is busy only with a rescan or with the files that it queued. */
+bool rp_node_only_rescans(const struct rp_node *node);
 /* Calls `add` with the constant name of each kind of pending work. The first is `pending_work` of the inspection. */
 void rp_node_list_work(const struct rp_node *node, void (*add)(void *context, const char *name),
                        void *context);

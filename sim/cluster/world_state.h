@@ -314,6 +314,7 @@ struct sim_run {
     const char *live_obstacle; /* what this run has relied on that a real node cannot do, or NULL */
     const struct sim_pod *last_leader; /* when the scenario ended; NULL if no node led */
     rp_time_ns restart_began_ns;       /* start of the final rolling restart; 0 before it */
+    rp_time_ns rest_began_ns;          /* when the final checks last began to wait for quiescence */
     struct sim_fingerprint measured_fingerprint; /* when the measurements ended */
     const struct sim_story *story;
     bool is_story_done, is_interrupted;
