@@ -278,7 +278,7 @@
 ---@field until_? replisim.Duration # virtual time at which it stops
 ---@field max_down? replisim.Count # nodes that may be down, frozen, cut off or unready at a time
 ---@field recoverable? boolean # destroys nothing that the cluster cannot recover
----@field within_model? boolean # skips the faults that would take a last copy, or leave the [fault model](../invariants.md#the-fault-model)
+---@field within_model? boolean # skips the faults that would take a last copy, or leave the [fault model](invariants.md#the-fault-model)
 ---@field swarm? boolean # each seed uses only some of the kinds
 
 ---@class (exact) replisim.Cluster.attacker

@@ -1,4 +1,4 @@
--- Defines the rows of a comparison (docs/reference/running.md, "Compare two sweeps"): how each is read from a run, and
+-- Defines the rows of a comparison (docs/reference/gates.md, "Compare two sweeps"): how each is read from a run, and
 -- how much it may rise. rule.lua judges them.
 local list = require "sim.base.lua.list"
 local measurement = require "reports.lag.measurement"

@@ -1,4 +1,4 @@
--- The rule that decides whether a figure has become worse (docs/reference/running.md, "When a row is worse").
+-- The rule that decides whether a figure has become worse (docs/reference/gates.md, "When a row is worse").
 --
 -- Whether chance is excluded never depends on an allowance, so a smaller allowance can only fail more. Each step is
 -- monotone in the new values, and treats a fall as a rise between the exchanged sides.

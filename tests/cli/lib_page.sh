@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Runs the code blocks of a page as a reader would type them, in one shell. For tests that have sourced lib.sh.
 #
-#   ```sh       Each command must exit with 0.
+#   ```sh       Each command must exit with 0. A block that begins with "# NAME.sh" is saved as that file instead.
 #   ```console  Each command after "$ " must print the lines below it, in order; "..." stands for any text. It must
 #               exit with 1 if one of these lines begins with FAIL, and otherwise with 0.
 #   ```lua      A block that begins with "-- NAME.lua" is saved as that file.
@@ -30,7 +30,9 @@ split_page()
         function begin_command() { name = sprintf("%s/%03d", folder, ++count); printf "" >(name ".shown") }
         function add(line) { print line >(name ".sh"); is_continued = line ~ /\\$/ }
         /^```/ { if (is_file) add("END_OF_FILE"); kind = substr($0, 4); is_file = 0; first = NR + 1; next }
-        kind == "lua" && NR == first && /^-- [^ ]*\.lua$/ { begin_command(); add("cat >" $2 " <<\\END_OF_FILE"); is_file = 1 }
+        NR == first && (kind == "lua" && /^-- [^ ]*\.lua$/ || kind == "sh" && /^# [^ ]*\.sh$/) {
+            begin_command(); add("cat >" $2 " <<\\END_OF_FILE"); is_file = 1
+        }
         is_file || is_continued { add($0); next }
         kind == "sh" && NF > 0 { begin_command(); add($0) }
         kind == "console" && /^\$ / { begin_command(); add(substr($0, 3)); next }

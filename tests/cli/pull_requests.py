@@ -150,13 +150,13 @@ def check_cache(sources: str) -> None:
 
 def check_manual(sources: str) -> None:
     """Runs the manual's commands for other CI systems."""
-    manual = pathlib.Path(f"{sources}/docs/reference/running.md").read_text(encoding="utf-8")
-    commands = re.findall(r"```text\n(replisim check new.yaml .*?)```", manual, flags=re.S)[0].replace("--data 100GiB", LOAD)
+    manual = pathlib.Path(f"{sources}/docs/guides/rotations.md").read_text(encoding="utf-8")
+    commands = re.findall(r"```sh\n(# gate.sh\n.*?)```", manual, flags=re.S)[0].replace("--data 10GiB", LOAD)
     env = os.environ | {"PATH": os.environ["RUNNER_TEMP"] + "/replisim-program/bin:" + os.environ["PATH"]}
     for values, code in (("team: other", 0), ("age: 8000", 1)):
         run_job(sources, {"prod.yaml": values, "scenarios/named.lua": ""})
         shutil.copy("rendered.yaml", "new.yaml")
-        assert subprocess.run(["sh", "-ec", commands], env=env, check=False).returncode == code, values
+        assert subprocess.run(["sh", "-c", commands], env=env, check=False).returncode == code, values
 
 
 def main() -> None:

@@ -1,13 +1,14 @@
 #!/bin/sh
 # Shards that GNU parallel ran, joined, give the summary of one sweep, here and on hosts that ssh reaches; and every
-# option that docs/reference/running.md and the files beside it use is one that the program knows.
+# option that the manual and its recipes use is one that the program knows.
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
 unset JOB_COMPLETION_INDEX REPLISIM_SHARDS GITHUB_ACTIONS
 
 # ---- Options ----
-for file in README.md docs/reference/running.md docs/reference/check.md docs/ci/Dockerfile docs/ci/parallel.sh \
+for file in README.md docs/guides/rotations.md docs/guides/lag.md docs/reference/running.md docs/reference/check.md \
+    docs/reference/gates.md docs/reference/large-sweeps.md docs/ci/Dockerfile docs/ci/parallel.sh \
     docs/ci/kubernetes.sh docs/ci/sweep-job.yaml docs/ci/sweep-merge.yaml docs/ci/nightly.yaml docs/ci/scenarios.yml \
     docs/ci/lag.yml .github/workflows/nightly.yml; do
     [ -f "$sources/$file" ] || fail "$file is not there"

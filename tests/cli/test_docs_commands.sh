@@ -1,5 +1,5 @@
 #!/bin/sh
-# The commands of the README, the tutorial and the how-to pages work as typed, and print what the pages show.
+# The commands of the README, the guides and the reference work as typed, and print what the pages show.
 # usage: test_docs_commands.sh PROGRAM SOURCES BUILD [all]
 # Without "all", commands that take much CPU time, or need an idle host, are skipped.
 set -eu
@@ -64,17 +64,44 @@ if [ -z "$slow" ]; then
     enter live
     run_page "$sources/docs/reference/live.md" 2
 
+    enter fuzzer
+    run_page "$sources/docs/reference/fuzzer.md" 6
+
+    # The guide's client trusts the hash in the ack, and its server is correct.
     enter fuzzing
-    run_page "$sources/docs/reference/fuzzing.md" 6 'fuzz --budget 60' # The README has run that command.
+    mock client "exec python3 -B '$sources/tests/cli/fetch_client.py' hash-from-ack \"\$@\""
+    mock server "sed 's|db/a\"|db/a.parquet\"|' '$sources/tests/cli/faulty_server.py' >server.py
+        ARC_CLUSTER_SHARED_SECRET=\$(cat secret.txt) exec python3 -B server.py none \"\${1#*:}\""
+    mv "$scratch/bin/client" "$scratch/bin/server" .
+    run_page "$sources/docs/guides/fuzzing.md" 6 'fuzz --budget 60' # The README has run that command.
+    run fuzz --client --cases 1 --corpus corpus -- ./client
+    expect 1 '' "the finding that the guide keeps in its corpus"
+    run fuzz --client --replay findings/fuzz-client-*.json -- python3 -B "$sources/tests/cli/fetch_client.py"
+    expect 0 '' "the guide's finding after the fix"
 fi
 
-enter running
+# The sample manifests stand in for the chart. cli.pull_requests runs gate.sh with Helm, and with less load.
+enter rotations
+mock helm 'case $* in
+    *reader.replicas=1) replisim check --example | sed "s/replicas: 2/replicas: 1/" ;;
+    *) replisim check --example ;;
+    esac'
+run_page "$sources/docs/guides/rotations.md" 9 "${slow:+^sh gate}"
+
+enter lag
+run_page "$sources/docs/guides/lag.md" 6 "${slow:+ load}"
+
+enter reference
 mock kubectl '[ "$*" = "create configmap replisim-scenarios --from-file=my-scenarios" ]'
-run_page "$sources/docs/reference/running.md" 8 "$slow"
+[ -n "$slow" ] || run_page "$sources/docs/reference/running.md" 2
+run_page "$sources/docs/reference/failures.md" 3 "$slow"
+run_page "$sources/docs/reference/capacity.md" 2 "$slow"
+run_page "$sources/docs/reference/large-sweeps.md" 5 "$slow"
+[ -n "$slow" ] || run_page "$sources/docs/reference/random-faults.md" 2
 
 enter kubernetes
 mock kubectl "cat '$sources/tests/data/kubernetes/rolling_update.'\${2%,*}.json"
-run_page "$sources/docs/reference/kubernetes.md" 6
+run_page "$sources/docs/reference/kubernetes.md" 4
 
 # The page advises Parallel because, without it, the cluster never recovers from the deletion of all pods.
 run import-k8s "$sources/docs/deploy/statefulset.yaml" --out parallel.lua

@@ -55,7 +55,8 @@ expect 0 '' "an installed scenario by its path in the manual"
 
 # No installed page links to a file that is missing.
 [ -s "$prefix/share/doc/replisim/deploy/statefulset.yaml" ] || fail "docs/deploy is not installed"
-for file in README.md guides/tutorial.md over-time.svg; do
+for file in README.md guides/tutorial.md guides/rotations.md guides/fuzzing.md guides/lag.md ci/check.yml internals/wire.md \
+    over-time.svg; do
     [ -s "$prefix/share/doc/replisim/$file" ] || fail "$file is not installed"
 done
 [ -s "$prefix/share/replisim/types/replisim.lua" ] || fail "the definitions for editors are not installed"

@@ -62,7 +62,7 @@ incomplete()
 manual()
 {
     rm -f shard-*.db all.db
-    sed -n '/^## Run large sweeps in CI/,/^The two shards/{/^replisim /p;}' "$sources/docs/reference/running.md" |
+    sed -n '/^# Run large sweeps in CI/,/^The two shards/{/^replisim /p;}' "$sources/docs/reference/large-sweeps.md" |
         sed -e 's|pod-rotation|set/good|' -e 's|shard-0.db shard-1.db|shard-*.db|' -e "$1" >script.sh
     code=0
     sh script.sh >all.txt 2>err.txt || code=$?

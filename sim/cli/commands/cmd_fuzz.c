@@ -752,7 +752,7 @@ static const struct cli_option option_rows[] = {
      .help =
          "searches for this much real time; default 60s. The cases in progress, the fixed cases "
          "and the confirmation of a suspicion may take 40 s more, or 120 s with --listen or "
-         "for a leak (docs/reference/fuzzing.md)"},
+         "for a leak (docs/reference/fuzzer.md)"},
     {CLI_OUT_FOLDER, .folder = &given.out,
      .help = "folder for the files of findings; default: the current folder"},
     {"--corpus", "DIR", .folder = &given.corpus,
@@ -814,7 +814,7 @@ const struct cli_command cli_fuzz_command = {
         "clang. Inputs that reach new code are saved in the corpus, even after Ctrl-C, and the "
         "next run continues from them. A failing input is written to fuzz-TARGET-... in the "
         "folder of --out.\n\n"
-        "With --peer it tests a running node of any implementation (docs/reference/fuzzing.md). "
+        "With --peer it tests a running node of any implementation (docs/reference/fuzzer.md). "
         "With "
         "--listen it tests how that node fetches; it then joins the cluster and registers files, "
         "as `replisim conform --listen` does.\n\n" CLI_PEER_COMMAND_HELP
