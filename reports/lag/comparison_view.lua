@@ -62,7 +62,9 @@ local function kind_of(row, has_gates)
   if row.verdict == "worse" then
     return row.is_gated and "worse but allowed" or "worse but not gated"
   end
-  return row.verdict == "better" and "better" or nil
+  -- Further healthy nodes dilute a percentile of all copies, although no client gains anything.
+  local may_be_diluted = row.figure == "lag.p99" and not row.is_gated
+  return row.verdict == "better" and not may_be_diluted and "better" or nil
 end
 
 --- Returns a clause for each scenario that has rows of this kind.

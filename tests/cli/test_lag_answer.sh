@@ -21,9 +21,10 @@ texts() { grep -o '<text>.*</text>' "$1"; }
 
 run report lag/results.db --json
 expect 0 "" "the report as JSON"
-jq -e '[.scenarios[].outcome.slowest_s.median] ==
-    [.comparisons[].rows[] | select(.figure == "visible.max") | .before, .now]' out.txt >/dev/null ||
-    fail "the outcome and the comparison have different median runs"
+means=$(sqlite3 lag/results.db 'SELECT avg(slowest_s) FROM outcome JOIN run ON run.id = outcome.run GROUP BY path ORDER BY 1 DESC')
+jq -e --argjson means "$(echo "$means" | jq -s .)" '[.comparisons[].rows[] | select(.figure == "visible.max") | .before, .now] |
+    length == 2 and ([., $means] | transpose | all(.[0] - .[1] | fabs < 0.001))' out.txt >/dev/null ||
+    fail "the comparison does not have the means of the outcomes"
 
 cat >pods.lua <<'END'
 return {
