@@ -90,7 +90,8 @@ ASKED=7..9 GITHUB_OUTPUT=output.txt "$shell" -e script.sh
 [ "$(tail -n 1 output.txt)" = 'seeds=7..9' ] || fail "seeds as asked for: $(cat output.txt)"
 
 for set in good failing wrong; do
-    mkdir github
+    mkdir -p github/.github/workflows
+    cp "$sources/.github/workflows/judge_night.sh" github/.github/workflows
     cp -r "set/$set" github/scenarios
     script .github/workflows/nightly.yml sweep
     for shard in 0 1 2 3; do
@@ -100,12 +101,17 @@ for set in good failing wrong; do
     script .github/workflows/nightly.yml verdict
     code=0
     (cd github && SEEDS=1..3 "$shell" -e ../script.sh) >out.txt 2>err.txt || code=$?
-    verdict "$code" "$set, a night at GitHub"
+    case $set in
+    good) [ "$code" -eq 0 ] && grep -q '^0 of 3 runs failed' out.txt ;;
+    failing) [ "$code" -eq 0 ] && grep -q '^failed (scenario-check): replisim run ' out.txt ;;
+    wrong) [ "$code" -eq 1 ] && grep -q '^::error::3 runs crashed, timed out or had an error' out.txt ;;
+    esac || fail "$set, a night at GitHub: exit code $code: $(cat out.txt err.txt)"
     [ -s github/junit.xml ] || fail "$set: no JUnit report"
     if [ $set = good ]; then
         code=0
         (cd github && rm night.db shard-1.db && SEEDS=1..3 "$shell" -e ../script.sh) >out.txt 2>err.txt || code=$?
-        incomplete "$code" "a night at GitHub without a shard"
+        { [ "$code" -eq 1 ] && grep -q '^::error::The sweep is incomplete' out.txt; } ||
+            fail "a night at GitHub without a shard: exit code $code: $(cat out.txt err.txt)"
     fi
     rm -r github
 
@@ -186,7 +192,8 @@ rm gh.txt
 code=0
 GH_CODE=4 PULL=7 "$shell" -e script.sh >out.txt 2>err.txt || code=$?
 [ "$code" -eq 1 ] || fail "a harmful pull request: exit code $code: $(cat err.txt)"
-grep -q '^\*\*FAIL: worse: never visible' lag.md || fail "a harmful pull request: $(cat lag.md)"
+# shellcheck disable=SC2016 # Markdown
+grep -q '^\*\*FAIL: worse in `model-hostile-peer`: never visible' lag.md || fail "a harmful pull request: $(cat lag.md)"
 [ -e gh.txt ] || fail "a harmful pull request has no comment"
 
 # ---- Kubernetes ----
