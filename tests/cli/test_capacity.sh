@@ -157,7 +157,7 @@ says '^4 +sustained' "overload in every run"
 says '^1 +growing' "overload in every run"
 run sweep load.lua --set case=link --seeds 1..2 --vary link=50Mbit/s,100Mbit/s --db close.db -q
 run report close.db
-says '^From link=50Mbit/s to 100Mbit/s, cannot tell' "two seeds"
+says '^From link=50Mbit/s to 100Mbit/s, .*too few seeds' "two seeds"
 says 'try [0-9]+' "two seeds"
 # shellcheck disable=SC2086
 run run --verbose capacity $far --config replication_pull_workers=1

@@ -50,17 +50,17 @@ expect 3 '^  waiting' 'its output'
 is_gone daemon.pid || fail "a child in another session has survived"
 
 # ---- A crash is reduced, and its replay command can be pasted ----
-script='echo "key $1"
-python3 -B "$0" crash "$2"'
+script='python3 -B "$0" crash "$2"
+code=$?; echo "key $1"; exit $code'
 fuzz -- sh -c "$script" "$here/faulty_server.py" "it's $ARC_CLUSTER_SHARED_SECRET" "${address#*:}"
 expect 1 '' 'a crash'
-shows 'server/crash' 'process +exited with code 7' "output +key it's \[secret\]" 'negative offset' 'set byte_offset -'
+shows 'server/crash' 'process +exited with code 7' " key it's \[secret\]" 'negative offset' 'set byte_offset -'
 ! grep -q 'not reproduced' out.txt || fail "the crash was not reproduced: $(cat out.txt)"
 ! grep -q "$ARC_CLUSTER_SHARED_SECRET" out.txt err.txt found/* || fail "the secret was printed"
 if command -v bash >/dev/null 2>&1; then
     line=$(sed -n 's/^replay: replisim//p' out.txt)
     bash -c "\"\$0\" $line" "$program" >out.txt 2>&1 || true
-    shows '^FAIL' "output +key it's \[secret\]" 'negative offset'
+    shows '^FAIL' " key it's \[secret\]" 'negative offset'
 fi
 
 # ---- A reset is tried, and a node that begins to refuse valid fetches has a finding ----

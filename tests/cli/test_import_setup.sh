@@ -410,7 +410,7 @@ container='readinessProbe: {httpGet: {path: /ready, port: http}}'
 # shellcheck disable=SC2016
 env="$env {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}},
             $(variables 'ADVERTISE_ADDR=$(POD).peers:9100' 'RAFT_ADVERTISE_ADDR=$(POD).peers:9200')"
-object Service peers 'spec: {clusterIP: None, selector: {app: metrics}}'
+object Service peers 'spec: {clusterIP: None, publishNotReadyAddresses: true, selector: {app: metrics}}'
 object Service metrics 'spec: {selector: {app: metrics}}'
 imports
 has s.lua 'c:warn("metrics: a pod whose own DNS name does not resolve'
