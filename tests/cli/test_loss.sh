@@ -281,6 +281,6 @@ has out.txt '"size_bytes":2000,' "a merge of a file with a negative size"
 # Sources are not a copy of a merged file once the manifest has forgotten the merge.
 run run --verbose "$2/tests/regressions/forgotten_source_is_kept.lua" --no-loss
 expect 1 '' "forgotten sources"
-has out.txt 'lost +2 files' "forgotten sources"
+has out.txt '1 file with 2 writes was lost' "forgotten sources"
 
 finish

@@ -5,7 +5,6 @@ return {
   about = "A node keeps the sources of a lost merged file although the manifest has forgotten the merge.",
   cluster = { writers = 2, readers = 1, compactors = 1, leader = "writer-1", limits = { deletion_memory = 8 } },
   closing = "short",
-  expect = { violates = "kept" }, -- No query reads the sources of a forgotten merge (docs/reference/limits.md).
   run = function(c)
     local reader = c:node("reader-1")
     local sources = c:flush{ files = 2, bytes = 1000 }
