@@ -555,8 +555,9 @@ action("revision", "a controller rolls out a revision, which may be broken and i
   if self:await(PATIENCE_S, function() return controller:status().complete end) then return end
   -- A StatefulSet does not roll back a pod that is not ready, so Kubernetes' manual tells the operator to delete it.
   for _, event in ipairs(controller:events()) do
-    local is_suspect = event.reason == "Created" and event.time >= began_s and event.time <= undone_s
-    if is_suspect and event.node and event.node:pod() then event.node:delete_pod() end
+    local is_recent = event.time >= began_s and event.time <= undone_s
+    local node = event.reason == "Created" and is_recent and event.node
+    if node and node:pod() then node:delete_pod() end
   end
 end)
 

@@ -6,7 +6,6 @@ return {
   cluster = { writers = 1, readers = 2, leader = "writer-1", limits = { deletion_memory = 16 },
     config = { replication_retry_max_attempts = 1 } },
   closing = "short",
-  expect = { violates = "kept" }, -- No query reads the sources of a forgotten merge (docs/reference/limits.md).
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")
     local function delete_files(count)

@@ -36,7 +36,8 @@ end
 local function check_unready_pods_are_published(controller)
   local setup, service = controller.setup, controller.headless_service
   if service and value.at(service.value, "spec.publishNotReadyAddresses") ~= true
-    and value.has(setup.container, "readinessProbe") and find_advertised_name(setup, service.name) then
+    and value.has(setup.container, "readinessProbe")
+    and find_advertised_name(setup, service.name) then
     setup:note("warning", "Service %s lacks publishNotReadyAddresses: true, so peers cannot reach \z
       a pod that is not ready. Pods that restart together may never elect a leader.",
       value.shown(service.value.metadata, "name"))
