@@ -5,7 +5,7 @@ return {
   about = "A stopping node hands over all its files, although their paths do not fit into one message.",
   params = { files = 400 },
   cluster = { writers = 1, readers = 0 },
-  network = { latency = "50ms" },
+  network = { latency = "120ms" }, -- The transfers must outlast the 30 s that a stop waits for verification.
   closing = "short",
   expect = { lost = 0 },
 

@@ -6,7 +6,7 @@ return {
   about = "A node hands over all its files to a peer that lacks more than a thousand of them.",
   params = { files = 1200 },
   cluster = function(p) return { writers = 1, readers = 0, files = { count = p.files, bytes = 100 } } end,
-  network = { latency = "10ms" },
+  network = { latency = "40ms" }, -- The transfers must outlast the 30 s that a stop waits for verification.
   closing = "short",
   expect = { lost = 0 },
 
@@ -16,7 +16,7 @@ return {
     c:wait(function() return old:members()[new.id] == "healthy" and old:members()[other.id] == "healthy" end, "10s",
       "the successors join")
     c:go(function() old:stop{ grace = "2m", volume = "lost" } end)
-    c:wait(function() return new:stats().pulled == c.params.files end, "1m", "the successor gets every file")
+    c:wait(function() return new:stats().pulled == c.params.files end, "100s", "the successor gets every file")
     c:wait(function() return not old:up() end, "2s", "the shutdown ends after the handover")
   end,
 }
