@@ -93,6 +93,21 @@ for signal in TERM KILL; do
     expect_no_remains SIG$signal
 done
 
+# The children of the command run its parts. The crash of a node's tester is a finding without an input or an exchange.
+prlimit --core=0 "$program" fuzz --budget 20 --jobs 1 >out.txt 2>err.txt &
+for _ in $(seq 300); do
+    ! ls temporary/*/server/files/db >/dev/null 2>&1 || break
+    sleep 0.1
+done
+read -r children <"/proc/$!/task/$!/children" || true
+# shellcheck disable=SC2086 # a list of words
+kill -ABRT $children || true
+code=0
+wait $! || code=$?
+expect 1 '' 'a tester that crashes'
+grep -q 'The tester was killed by signal 6' out.txt || fail "a tester that crashes: $(cat out.txt err.txt)"
+rm -rf temporary/*
+
 echo '{"replisim_fuzz": 1, "side": "server", "steps": ["fetch"]}' >case.json
 run fuzz --replay case.json --json
 expect 0 '' 'a replay'

@@ -116,7 +116,7 @@ function fuzz.target_finding(out, finding)
   out.line("%s", finding.cause)
   print_rows(out, "expected", { finding.expected })
   print_rows(out, "observed", { finding.observed })
-  print_rows(out, "exchange", finding.exchange)
+  print_rows(out, "exchange", finding.exchange or {})
   print_rows(out, "stack", finding.stack)
   print_rows(out, "input",
     { finding.file, finding.input_base64 and "Base64: " .. finding.input_base64 })
