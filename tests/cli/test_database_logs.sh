@@ -68,4 +68,16 @@ sqlite3 held/results.db 'SELECT count(*) FROM run' \
 grep -q 'results.db: another program has it open' err.txt || fail "an open database: $(cat err.txt)"
 has_seeds held/results.db 101,102 'an open database'
 has_seeds held/previous.db 1,2 'an open database'
+
+# A sweep whose folder is replaced meanwhile does not report the other sweep's runs as its own.
+"$program" sweep s.lua --seeds 1..100000 --budget 2s --out removed >first.txt 2>&1 &
+until [ -s removed/results.db-wal ]; do sleep 0.05; done
+kill -STOP $!
+rm -r removed
+run_without_plots sweep s.lua --seeds 3 --out removed
+kill -CONT $!
+code=0
+wait $! || code=$?
+{ [ "$code" -eq 3 ] && grep -q 'removed or renamed' first.txt; } || fail "a removed folder: $code: $(cat first.txt)"
+has_seeds removed/results.db 3 'a removed folder'
 finish

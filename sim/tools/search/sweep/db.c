@@ -361,6 +361,12 @@ struct sqlite3 *sweep_db_handle(struct sweep_db *db)
  * reads it just now keeps the log alive; that is no error. */
 static bool fold(struct sweep_db *db)
 {
+    int has_moved = 0;
+    (void)sqlite3_file_control(db->handle, "main", SQLITE_FCNTL_HAS_MOVED, &has_moved);
+    if (has_moved != 0) {
+        return sweep_db_fail(db, SWEEP_ERR_WRITE,
+                             "it was removed or renamed during the sweep, so it lacks these runs");
+    }
     sqlite3_busy_timeout(db->handle, 200);
     int code =
         sqlite3_wal_checkpoint_v2(db->handle, "main", SQLITE_CHECKPOINT_TRUNCATE, NULL, NULL);
