@@ -50,6 +50,7 @@ set -- kept/server/*
 serve none
 fuzz --cases 2 --corpus kept
 expect 0 '' "a kept finding that is fixed"
+shows 'Findings in --corpus, which run first: 1'
 sed 's/"fetch"/"dance"/' case.json >kept/server/invalid.json
 fuzz --cases 2 --corpus kept
 expect 3 'a finding in --corpus' "invalid steps in the corpus"

@@ -194,6 +194,9 @@ end
 ---@return { status: peer.Status, report: table }
 function run.result(status)
   if status == "ok" and #run.findings + #run.known == 0 then note_unproven_fixes() end
+  if status == "ok" and run.replays[1] and not options.replay then
+    table.insert(run.notes, ("Findings in --corpus, which run first: %d."):format(#run.replays))
+  end
   local report = { seconds = (native.now_ns() - began_ns) / 1e9 }
   for _, key in ipairs(REPORT_KEYS) do report[key] = report[key] or run[key] end
   compare_with_baseline(report, status)
