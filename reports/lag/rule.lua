@@ -122,6 +122,13 @@ local function judge_rise(test, allowance, old, new, direction)
     is_proven or direction > 0 and has_risen(test.figure.least, old, new)
 end
 
+--- Returns whether a rise that is not proven deserves a look. A percentile jumps when one more sample is slow, so a
+--- single run with new harm is expected if the other runs fell by more.
+local function is_nearly_proven(test)
+  local expected_runs = test.figure.is_delay and test.direction < 0 and 1 or 0
+  return test.new_harm > expected_runs or test.direction > 0 and test.own_probability < NEAR_RISK
+end
+
 local function set_verdict(test, family_size)
   local old, new, direction = test.old, test.new, proven_direction(test)
   local allowance = test.figure.allowance or test.figure.least
@@ -143,8 +150,7 @@ local function set_verdict(test, family_size)
   else
     test.verdict = test.is_within and "same" or "cannot tell"
   end
-  local is_near = test.new_harm > 0 or test.direction > 0 and test.own_probability < NEAR_RISK
-  test.is_suspect = is_up and not is_exceeded and (is_near or test.is_weak)
+  test.is_suspect = is_up and not is_exceeded and (is_nearly_proven(test) or test.is_weak)
   if test.is_weak then
     test.seeds_needed = SEEDS_ADVISED
   elseif test.is_suspect then
