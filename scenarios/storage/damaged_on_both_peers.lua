@@ -44,7 +44,7 @@ return {
     add_batch()
     c:check(timed_restart(c, writer) < 13.5, "the stop gave verification more than half of its time")
 
-    -- They reach the beginning only if the damage makes the writer wait.
+    -- Peers reach the beginning of the list only if the damage makes the writer wait.
     damage(paths[1])
     damage(paths[#paths])
     writer:stop{ volume = "lost" }

@@ -101,8 +101,8 @@ struct graceful_stop_state {
      * when peers could have fetched files at once. */
     rp_time_ns busy_ns, free_ns;
     bool has_used_its_time;
-    bool
-        has_decided; /* Its last copies were judged when the handover ended. It learns nothing later. */
+    /* The process's last copies were judged when its handover ended, since it learns nothing later. */
+    bool has_decided;
     /* At the handover deadline, a successor could not join for lack of a quorum. */
     bool was_stranded;
     bool had_taker; /* when the stop began, a peer could take the files */
