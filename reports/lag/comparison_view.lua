@@ -152,8 +152,9 @@ end
 function view.tables(report)
   local used = columns(is_gated(report))
   return list.map(report.comparisons, function(each)
-    local heading = ("%s against %s, mean of %s"):format(each.scenario, each.old,
-      words.counted(each.seeds, "seed"))
+    local heading = ("%s against %s, %s"):format(each.scenario, each.old,
+      each.seeds > 0 and "mean of " .. words.counted(each.seeds, "seed")
+      or "with no seeds to compare")
     return { heading = heading, grid = grid.new(heading, each.rows, used),
       command = each["repeat"], is_notable = each.is_notable }
   end)

@@ -154,6 +154,7 @@ sweep old c.lua
 sed 's/"a"/"c"/' a.lua >c.lua
 sweep new c.lua
 gate 0 '^PASS  no significant change; 1 scenario added$'
+has out.txt 'c against the baseline, with no seeds to compare'
 
 # ---- A key that no release of the run uses
 run run a.lua --config cluster.replication_reconciliation_interval_seconds=30 --config wal.enabled=true
