@@ -77,4 +77,36 @@ for row in 'expected  size == 7' 'observed  8' 'exchange  step 1' 'step 100'; do
     grep -q "^ *$row\$" out.txt || fail "a broken rule lacks '$row': $(cat out.txt)"
 done
 [ "$(wc -l <out.txt)" -lt 60 ] || fail "a long exchange is not shortened"
+
+# A thread that is slow to start has not leaked. The input keeps a block, so that libFuzzer checks for leaks meanwhile.
+cat >slow_thread.c <<'C'
+#define _GNU_SOURCE
+#include <dlfcn.h>
+#include <pthread.h>
+#include <stdlib.h>
+#include <unistd.h>
+static volatile int is_starting;
+void *kept;
+const char *__asan_default_options(void) { return "malloc_context_size=2"; } /* as in engine.c */
+int pthread_getattr_np(pthread_t thread, pthread_attr_t *attributes)
+{
+    int (*original)(pthread_t, pthread_attr_t *) = dlsym(RTLD_NEXT, "pthread_getattr_np");
+    const int error = original(thread, attributes);
+    is_starting = 1;
+    for (;;) pause();
+    return error;
+}
+int LLVMFuzzerTestOneInput(const char *data, size_t size)
+{
+    while (!is_starting) usleep(1000);
+    if (size > 0 && kept == NULL) kept = malloc(1);
+    return 0;
+}
+C
+clang -no-pie -fsanitize=fuzzer,address -o $target slow_thread.c \
+    "$sources/tests/fuzz/thread_start.c" -Wl,--wrap=pthread_getattr_np
+mkdir corpus-t
+echo input >corpus-t/seed
+run fuzz frame --time 1 --corpus corpus-t --out found-t
+expect 0 '' "a thread that is slow to start"
 finish

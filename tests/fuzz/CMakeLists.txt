@@ -18,12 +18,12 @@ function(replisim_link_fuzzer target)
     if(target MATCHES "^(api|cluster|command|forward)$")
         set(entropic 0)
     endif()
-    target_sources(fuzz_${target} PRIVATE engine.c)
+    target_sources(fuzz_${target} PRIVATE engine.c thread_start.c)
     target_compile_definitions(fuzz_${target} PRIVATE
         FUZZ_QUARANTINE_MB="${quarantine_mb}" FUZZ_ENTROPIC="${entropic}")
     target_compile_options(fuzz_${target} PRIVATE ${replisim_path_options})
     # Position-dependent programs are smaller, and the kernel never maps them where the sanitizer needs its heap.
-    target_link_options(fuzz_${target} PRIVATE -fsanitize=fuzzer -no-pie)
+    target_link_options(fuzz_${target} PRIVATE -fsanitize=fuzzer -no-pie -Wl,--wrap=pthread_getattr_np)
 endfunction()
 
 if(REPLISIM_FUZZ)
@@ -34,7 +34,7 @@ else()
     add_library(fuzz_replay_main OBJECT replay_main.c)
     target_link_libraries(fuzz_replay_main PRIVATE replisim_protocol)
     # This library is never built. It gives the linter the compiler options of the files that only the fuzzers have.
-    add_library(fuzz_only_sources OBJECT EXCLUDE_FROM_ALL empty.c engine.c)
+    add_library(fuzz_only_sources OBJECT EXCLUDE_FROM_ALL empty.c engine.c thread_start.c)
     target_compile_definitions(fuzz_only_sources PRIVATE FUZZ_QUARANTINE_MB="1" FUZZ_ENTROPIC="1")
     target_link_libraries(fuzz_only_sources PRIVATE replisim_protocol)
 endif()
