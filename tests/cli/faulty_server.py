@@ -112,7 +112,7 @@ def send_body(link: socket.socket, offset: int) -> None:
         link.sendall(bytes(len(CONTENT) - offset))
     elif has("drops-unsent") and 10000 < len(CONTENT) - offset < 300000:
         link.sendall(CONTENT[offset:])
-        time.sleep(0.2)
+        time.sleep(0.05)  # The reset must come within a stall of 300 ms, even on a busy host.
         link.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
     elif has("no-seek"):
         link.sendall(CONTENT[:len(CONTENT) - offset])
