@@ -70,17 +70,18 @@ static int switch_to_checkout(const struct cli_fuzz_suite *suite)
     static const char marker[] = "REPLISIM_FUZZ_IS_BUILT";
     struct fuzz_run run = suite->target;
     const char *program = NULL, *installed = cli_helper_path("fuzz_fetch_server");
-    if (getenv(marker) != NULL ||
-        !fuzz_find_checkout(&run, installed, cli_data_path("."), suite->source)) {
-        return CLI_EXIT_PASS;
+    int code = CLI_EXIT_PASS;
+    if (getenv(marker) == NULL &&
+        fuzz_find_checkout(&run, installed, cli_data_path("."), suite->source)) {
+        code = cli_fuzz_exit_code(&run, fuzz_build_program(&run, suite->source, &program));
+        if (code == CLI_EXIT_PASS) {
+            sim_must_succeed(setenv(marker, "1", 1));
+            (void)execv(program, suite->arguments);
+            code = cli_error("replisim fuzz: cannot start %s: %s", program, strerror(errno));
+        }
     }
-    const enum fuzz_result result = fuzz_build_program(&run, suite->source, &program);
-    if (result != FUZZ_DONE) {
-        return cli_fuzz_exit_code(&run, result);
-    }
-    sim_must_succeed(setenv(marker, "1", 1));
-    (void)execv(program, suite->arguments);
-    return cli_error("replisim fuzz: cannot start %s: %s", program, strerror(errno));
+    path_list_clear(&run.texts);
+    return code;
 }
 
 static json_t *test_target(struct fuzz_run *run)
