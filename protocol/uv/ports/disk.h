@@ -57,6 +57,7 @@ RP_MUST_USE int disk_read(int fd, uint64_t offset_bytes, uint8_t *bytes, size_t 
 /* ---- disk_list.c ------------------------------------------------------------------------------- */
 
 #define DISK_CACHED_FOLDERS_MAX 8u
+#define DISK_CACHED_ENTRIES_MIN 100u /* smaller folders are cheap to read again */
 
 /* The sorted entries of large folders in which recent pages ended. A listing removes a folder while it uses it. */
 struct disk_list_cache {

@@ -15,8 +15,6 @@
 
 #include "protocol/uv/ports/disk.h"
 
-#define CACHED_ENTRIES_MIN 100u /* smaller folders are cheap to read again */
-
 /* The entries of a folder that match a prefix and follow a cursor. */
 struct disk_folder {
     struct rp_arena arena; /* holds the bytes of all views */
@@ -290,7 +288,7 @@ static int list_folder(const struct disk *disk, struct disk_list *list, struct r
         }
     }
     disk_close_fd(&fd);
-    if (list->has_more && count >= CACHED_ENTRIES_MIN && folder->is_cacheable) {
+    if (list->has_more && count >= DISK_CACHED_ENTRIES_MIN && folder->is_cacheable) {
         folder = cache_folder(list->cache, folder);
     }
     free_folder(folder);

@@ -10,9 +10,8 @@
 #include "tests/lib/test.h"
 #include "tests/protocol/uv/store_world.h"
 
-#define FILE_COUNT         200
-#define PAGE_SIZE          10
-#define CACHED_ENTRIES_MIN 100 /* as in disk_list.c */
+#define FILE_COUNT 200
+#define PAGE_SIZE  10
 
 static struct store_world world;
 static atomic_uint read_count; /* how often a folder was read */
@@ -96,7 +95,7 @@ TEST(each_listing_reads_its_folder_once)
             ck_assert(calls[i].request.has_more == (first + PAGE_SIZE < FILE_COUNT));
         }
         /* A listing that finds the cached folder in use reads the rest, which is not cached if it is short. */
-        if (FILE_COUNT - first >= CACHED_ENTRIES_MIN) {
+        if ((unsigned)(FILE_COUNT - first) >= DISK_CACHED_ENTRIES_MIN) {
             ck_assert_uint_le(read_count, 3);
         }
     }
