@@ -160,4 +160,28 @@ holds out.txt "pod-crash of bytes.json" 'r["metrics"]["takes"]["count"] == 1'
 run run delete-all.lua --json
 expect 1 '' "delete-all of bytes.json"
 holds out.txt "delete-all of bytes.json" 'r["lost"]["count"] >= 16'
+
+# ---- Baselines with a limit on `visible` supply that limit, and accept the findings that exceed it ----
+tar -xzf "$sources/tests/data/stored/visible.tar.gz" --no-same-owner
+cp visible/arc.yaml buffered.yaml
+for percentile in max p90; do
+    stored_baseline=visible/$percentile/check.json
+    check buffered.yaml "$stored_baseline" --only rolling-restart,pod-crash
+    expect 0 '' "$stored_baseline"
+    expect_conditions "$stored_baseline"
+    holds out.txt "$stored_baseline" "r['limits_s'] == json.load(open('$stored_baseline'))['limits_s']" \
+        "set($compared) <= set(json.load(open('$stored_baseline'))['findings'][0]['symptoms'])" \
+        "all(item['is_accepted'] for item in r['not_judged'])"
+done
+
+# Each write waits for the buffer, so one in ten takes about 5 s.
+holds out.txt "the findings of visible.p90" "set($compared) == {'rolling-restart/visible', 'pod-crash/visible'}"
+extract_scenarios visible/p90/check.json
+for operation in rolling-restart pod-crash; do
+    run run "$operation.lua" --json
+    expect 1 '' "$operation with a limit on visible"
+    holds out.txt "$operation with a limit on visible" 'r["metrics"]["takes"]["count"] == 1' \
+        '4 < r["outcome"]["p90_s"] < 6' \
+        '[each["place"] for each in r["violations"] if not each["tolerated"]] == ["expect/at-most-visible.p90"]'
+done
 finish

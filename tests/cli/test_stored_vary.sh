@@ -9,71 +9,12 @@ set -eu
 . "$2/tests/cli/lib_text.sh"
 # shellcheck source=tests/cli/lib_json.sh
 . "$2/tests/cli/lib_json.sh"
-
-# unpack SAMPLE [DATABASE]: extracts the sample, and keeps a copy of its database in original.db.
-unpack()
-{
-    tar -xzf "$sources/tests/data/stored/$1.tar.gz" --strip-components 1 --no-same-owner
-    cp "${2:-$1.db}" original.db
-}
+# shellcheck source=tests/cli/lib_stored.sh
+. "$2/tests/cli/lib_stored.sh"
 
 sweep()
 {
     run sweep varied.lua --vary bytes=1KiB,1MiB --vary replication_pull_workers=1,4 --jobs 1 "$@"
-}
-
-# expect_report CSV DATABASE OPTION...: the report has every number that the released version reported in CSV.
-expect_report()
-{
-    stored_csv=$1
-    shift
-    run report "$@" --csv
-    expect 0 '' "the report of $1"
-    python3 -c 'import csv, sys
-old = list(csv.DictReader(open(sys.argv[1])))
-new = [{column: row.get(column) for column in old[0]} for row in csv.DictReader(sys.stdin)]
-missing = [row for row in old if row not in new]
-sys.exit(f"{len(missing)} rows, such as {missing[0]}" if missing else 0)' "$stored_csv" <out.txt ||
-        fail "the report of $1 lacks rows of $stored_csv"
-}
-
-# expect_conclusions JSON DATABASE KEY...: the JSON report has the stored capacities, and the stored values of these keys
-# for each scenario. Objects may have gained fields.
-expect_conclusions()
-{
-    run report "$2" --json
-    expect 0 '' "the JSON report of $2"
-    python3 -c 'import json, sys
-def compare(old, new, path):
-    if isinstance(old, dict) and isinstance(new, dict):
-        for key in old:
-            compare(old[key], new.get(key), f"{path}.{key}")
-    elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
-        for index, item in enumerate(old):
-            compare(item, new[index], f"{path}[{index}]")
-    elif old != new:
-        sys.exit(f"{path} is {new}, not {old}")
-old, new = json.load(open(sys.argv[1])), json.load(sys.stdin)
-keys = sys.argv[3:]
-compare([{key: row[key] for key in keys} for row in old["scenarios"]], new["scenarios"], "scenarios")
-compare([{"capacities": study["capacities"]} for study in old["studies"]], new["studies"], "studies")' "$@" <out.txt ||
-        fail "the report of $2 has other conclusions"
-}
-
-# expect_rows DATABASE EMPTY_TABLE...: it has each row that the sample has for a run. Runs are matched by path and seed.
-# Only the named tables may be empty.
-expect_rows()
-{
-    python3 -c 'import sqlite3, sys
-old, new = sqlite3.connect("original.db"), sqlite3.connect(sys.argv[1])
-last_seed, = old.execute("SELECT max(seed) FROM run").fetchone()
-for table, in old.execute("SELECT name FROM sqlite_master WHERE type = ? AND name != ?", ("table", "sweep")):
-    names = [f"t.[{row[1]}]" for row in old.execute(f"PRAGMA table_info({table})") if row[1] not in ("id", "run", "sweep")]
-    columns, key = ", ".join(names), "id" if table == "run" else "run"
-    query = f"SELECT r.path, r.seed, {columns} FROM {table} t JOIN run r ON r.id = t.{key} WHERE r.seed <= {last_seed}"
-    rows = sorted(old.execute(query), key=repr)
-    if not (rows or table in sys.argv[2:]) or rows != sorted(new.execute(query), key=repr):
-        sys.exit(f"the table {table} differs")' "$@" || fail "$1 lacks stored rows"
 }
 
 # expect_runs COUNT: each of the four combinations in the last CSV report has this many seeds.
