@@ -1,6 +1,6 @@
 #!/bin/sh
 # The baselines and findings that released versions of `replisim fuzz` and `replisim conform` wrote still work
-# (tests/data/stored/fuzz).
+# (fuzz/ and corpus.tar.gz in tests/data/stored).
 # usage: test_stored_fuzz.sh PROGRAM SOURCES
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
@@ -45,6 +45,15 @@ for name in $own_findings; do
     echo $! >"$name.pid"
     servers="$servers $!"
 done
+
+# ---- The server's findings in a corpus. One stalls a connection, so this too runs concurrently ----
+tar -xzf "$sources/tests/data/stored/corpus.tar.gz" --strip-components 1 --no-same-owner
+kept=$(echo corpus/*/*)
+serve drops-unsent,offset-at-end
+"$program" fuzz --peer "$address" --node-id faulty --file db/a --unregistered db/stray --out found --corpus corpus \
+    --cases 2 --baseline server-5-baseline.json --json >corpus-server.out &
+corpus_pid=$!
+servers="$servers $!"
 
 # ---- A baseline of the server's side: its findings, known findings, differences and skipped messages ----
 violations='["server/forgery/empty", "server/forgery/short", "server/offset-at-end", "server/unregistered/stored"]'
@@ -193,6 +202,32 @@ expect_known conform-client-baseline.json
 conform_client 1
 expect 1 '' "a client that breaks another rule"
 holds out.txt "a client that breaks another rule" 'r["known"] == 0'
+
+# ---- The findings in a folder of --corpus run first, and each baseline accepts them ----
+# expect_corpus SIDE LIST: this list of the last run has the id and the steps of each finding that the side's baseline has.
+expect_corpus()
+{
+    holds out.txt "$2 of corpus/$1" "sorted((each['id'], each['steps']) for each in r['$2']) ==
+        sorted((each['id'], each['steps']) for each in json.load(open('$1-5-baseline.json'))['findings'])"
+}
+
+# Each search has no case left after those of the corpus.
+fuzz_client trusts-resumed --corpus corpus --cases 1
+expect 1 '' "corpus/client"
+expect_corpus client findings
+fuzz_client trusts-resumed --replay corpus/client/*.json --baseline client-5-baseline.json
+expect 0 '' "corpus/client with its baseline"
+expect_corpus client known
+
+fuzz_puller --corpus corpus --cases 3 --baseline puller-5-baseline.json
+expect 0 '' "corpus/puller with its baseline"
+holds out.txt "corpus/puller with its baseline" "sorted(each['id'] for each in r['known']) ==
+    sorted(each['id'] for each in json.load(open('puller-5-baseline.json'))['findings'])"
+
+wait "$corpus_pid" || fail "corpus/server with its baseline: exit code $?: $(cat corpus-server.out)"
+mv corpus-server.out out.txt
+expect_corpus server known
+[ "$(echo corpus/*/*)" = "$kept" ] || fail "a finding of the corpus is removed, or kept twice: $(echo corpus/*/*)"
 
 # ---- The replays on replisim's own nodes ----
 for name in $own_findings; do

@@ -1,6 +1,7 @@
 #!/bin/sh
-# Nodes recover from the data folders that a released version left when it was killed (killed.tar.gz, replaced.tar.gz
-# and receipts.tar.gz in tests/data/stored). They register each acknowledged flush, unless it was registered before.
+# Nodes recover from the data folders that a released version left when it was killed (killed.tar.gz, replaced.tar.gz,
+# forced.tar.gz and receipts.tar.gz in tests/data/stored). They register each acknowledged flush, unless it was
+# registered before.
 # usage: test_stored_killed.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -102,6 +103,19 @@ for row in writer-1:0 "writer-2:$size" "reader-1:$size"; do
     grep -q "\"body_bytes\":${row#*:}[,}]" "$node.json" || fail "$node fetched stored files again: $(cat "$node.json")"
     [ "$(grep -c '"name":"restored"' "$node.jsonl")" -eq 1 ] || fail "$node did not load only its own snapshot"
 done
+kill_nodes
+
+# ---- A forced cluster keeps its generation, and takes in a node whose log is of the previous one ----
+unpack forced
+expect_recovery "a forced cluster"
+size=$(awk '/new[.]parquet/ { print $3 }' registered.txt)
+for row in writer-1:0 "writer-2:$size" reader-1:0; do
+    node=${row%:*}
+    grep -q '"cluster_id":"1a2e1f4db9dd9651".*"log":{"generation":2,' "$node.json" ||
+        fail "$node is not in the forced cluster: $(cat "$node.json")"
+    grep -q "\"body_bytes\":${row#*:}[,}]" "$node.json" || fail "$node fetched stored files again: $(cat "$node.json")"
+done
+expect_registrations registered.txt
 kill_nodes
 
 # ---- Notes of registered flushes do not bring back files that were deleted or replaced since ----
