@@ -19,27 +19,44 @@ local SLOTS_MAX = 64
 local SPAN_SLOTS = 4
 local MARKED_RUNS_MAX = 50 -- The marks are those of the first runs of a group.
 
+local COURSES = [[
+  SELECT course.run, delay, slot_seconds, longest_us, %s, from_seconds, to_seconds FROM course
+  LEFT JOIN stretch ON stretch.run = course.run AND name = ?1
+  WHERE slot_seconds BETWEEN 1e-3 AND 1e9 AND (?1 IS NULL OR name = ?1) AND %s]]
+local WAIT_COURSES = [[
+  UNION ALL SELECT run, 'visible', slot_seconds, longest_us, ended_us, NULL, NULL FROM wait_part
+  WHERE slot_seconds BETWEEN 1e-3 AND 1e9 AND stretch = coalesce(?1, '')]]
+
+--- Returns the query of the courses. Only old results have one for the samples of each node.
+local function courses_query(definitions)
+  local has_waits = not definitions.has_old and native.has_column("wait_part", "run")
+  return COURSES:format(native.has_column("course", "ended_us") and "ended_us" or "NULL",
+    definitions.has_new and "delay <> 'visible' " or "1 ") .. (has_waits and WAIT_COURSES or "")
+end
+
+--- Returns the waits in a stored list by slot. A slot that crosses an edge of the window has waits from outside it.
+local function parse_slots(text, slot_s, from_s, to_s)
+  local slots, slot = {}, 0
+  for micros in text:gmatch("%w+") do
+    local is_inside = not to_s or slot * slot_s >= (from_s or 0) and (slot + 1) * slot_s <= to_s
+    if micros ~= "0" and is_inside then slots[slot] = (tonumber(micros) or math.huge) / 1e6 end
+    slot = slot + 1
+  end
+  return slots
+end
+
 --- Gives the member `course` to the delays of some runs of the current database, and `marks` to the runs.
 ---@param runs table<integer, lag.Run> by id
 ---@param request lag.Request
 function course.read(runs, request)
-  for id, delay, slot_s, text, from_s, to_s in native.rows("itntnn", [[
-    SELECT course.run, delay, slot_seconds, longest_us, from_seconds, to_seconds FROM course
-    LEFT JOIN stretch ON stretch.run = course.run AND name = ?1
-    WHERE slot_seconds BETWEEN 1e-3 AND 1e9 AND (?1 IS NULL OR name = ?1)]], request.window) do
+  for id, delay, slot_s, longest, ended, from_s, to_s in
+    native.rows("itntsnn", courses_query(request.definitions), request.window) do
     local samples = runs[id]
     if samples and delay == "visible" then samples = samples.visible end
     if samples then
-      samples.course = samples.course or { slot_s = slot_s }
-      local slot = 0
-      for micros in text:gmatch("%w+") do
-        -- A slot that crosses the edge of a window has waits from outside it.
-        local is_inside = not to_s or slot * slot_s >= (from_s or 0) and (slot + 1) * slot_s <= to_s
-        if micros ~= "0" and is_inside then
-          samples.course[slot] = (tonumber(micros) or math.huge) / 1e6
-        end
-        slot = slot + 1
-      end
+      samples.course = parse_slots(longest, slot_s, from_s, to_s)
+      samples.course.slot_s = slot_s
+      samples.course.ended = ended and parse_slots(ended, slot_s, from_s, to_s)
     end
   end
   for id, marks in native.rows("it", "SELECT run, marks FROM measured WHERE json_valid(marks)") do
@@ -54,8 +71,9 @@ local function add_run(slots, is_never, own, slot_s)
   for index = 0, SLOTS_MAX - 1 do
     local wait_s, at = own[index], math.floor(index * own.slot_s / slot_s)
     if wait_s == math.huge then
-      is_never[at], has_never = true, true
-    elseif wait_s then
+      is_never[at], has_never, wait_s = true, true, own.ended and own.ended[index]
+    end
+    if wait_s and wait_s < math.huge then
       last, peak_s = at, math.max(peak_s or 0, wait_s)
       for slot = last, last + SPAN_SLOTS - 1 do
         if wait_s > (longest[slot] or -1) then longest[slot] = wait_s end

@@ -24,7 +24,7 @@ local function add_visible(add, report, scenario)
   for _, stage in ipairs(report.stages.visible) do
     add("", "visible.stage." .. stage.key, visible.stages[stage.key])
   end
-  for _, node in ipairs(visible.nodes) do add(node.node, "visible.max", node.max) end
+  for _, node in ipairs(scenario.per_node) do add(node.node, "visible.max", node.max) end
 end
 
 local function add_scenario(lines, report, scenario)

@@ -1,5 +1,6 @@
 -- Defines the rows of a comparison (docs/reference/gates.md, "Compare two sweeps"): how each is read from a run, and
 -- how much it may rise. rule.lua judges them.
+local histogram = require "reports.lag.histogram"
 local list = require "sim.base.lua.list"
 local measurement = require "reports.lag.measurement"
 local outcome = require "reports.run.outcome"
@@ -26,12 +27,13 @@ local figures = {}
 ---@field least lag.Allowance a smaller change does not matter, unless a gate says so
 ---@field read lag.Reader
 ---@field legacy lag.Reader? replaces `read` on both sides if some run has no outcome
+---@field is_of_visible boolean? `legacy` also replaces `read` if the runs define `visible` differently
 ---@field legacy_label string? replaces `label` then
 ---@field parts string[]? each that occurs has its own row, so that a gain in one cannot hide a loss in another
 ---@field is_delay boolean? it can be "never"
 ---@field needs_full_run boolean? --measure-only omits it
 ---@field is_optional boolean? the row is omitted if all values are 0
----@field is_internal boolean? clients cannot see it, so `--gate all` ignores it
+---@field is_internal boolean? clients feel it through other rows, so `--gate all` ignores it
 ---@field gate lag.Gate? the gate that names it
 ---@field allowance lag.Allowance? that of `gate`
 ---@field family "all"|"named"? the gates that can fail it, which share one risk
@@ -55,17 +57,13 @@ local function of_metric(name)
   end
 end
 
---- Both arguments list keys of the outcome, which are added.
+--- `all` lists keys of the outcome, which are added.
 local function share(counted, all)
-  local function sum(run, keys)
-    local total = nil
-    for key in keys:gmatch("%S+") do
-      local value = of_outcome(key)(run)
-      total = value and (total or 0) + value or total
-    end
-    return total
+  return function(run)
+    local total = 0
+    for key in all:gmatch("%S+") do total = total + (of_outcome(key)(run) or 0) end
+    return (of_outcome(counted)(run)), false, total
   end
-  return function(run) return sum(run, counted), false, sum(run, all) end
 end
 
 local function lost_files(run) return run.values.lost, false, (of_outcome("acknowledged")(run)) end
@@ -76,6 +74,12 @@ local function missing_samples(run)
   return run.values["visible.missing"], false, run.visible and run.visible.copies
 end
 
+local function late_samples(run)
+  local lags = run.visible and run.visible.lags
+  if not (lags and run.tolerance_s) then return nil end
+  return histogram.count_above(lags, run.tolerance_s), false, run.visible.copies
+end
+
 local function is_broken(run, name)
   local item = list.filter(run.guarantees or {}, function(each) return each.name == name end)[1]
   return item and ({ held = 0, broken = 1 })[item.status]
@@ -84,7 +88,11 @@ end
 --- These members complete the definitions in sim/base/figure.h for some rows.
 local PECULIARITIES = {
   lost = { legacy = lost_files, legacy_label = "lost files" },
-  never_visible = { legacy = missing_samples },
+  never_visible =
+    { legacy = missing_samples, legacy_label = "per node never visible", is_of_visible = true },
+  late = { legacy = late_samples, legacy_label = "per node late or never", is_of_visible = true },
+  ["visible.p99"] = { is_internal = true }, -- `all` gates the tail by the next two rows.
+  ["visible.max"] = { read = of_outcome("slowest_s") }, -- The waits that never ended have their own row.
   refused = { legacy = refused_writes },
   -- Gates read these outages from the tables from which limits read them.
   incomplete = { read = of_metric("incomplete") }, no_reader = { read = of_metric("no_reader") },
@@ -100,10 +108,11 @@ local function from_definition(definition)
     least = { factor = least > 0 and FACTOR or 1 } }
   figure.least[definition.of and "share" or "amount"] = least
   if definition.of then
-    figure.unit, figure.read = "share", share(key .. " " .. (definition.plus or ""), definition.of)
+    figure.unit, figure.read = "share", share(definition.total, definition.of)
   elseif key:find("_s$") then
     local quantile = name:match("^visible%.(.*)")
     figure.unit, figure.legacy = "seconds", of_metric(name)
+    figure.is_of_visible = quantile ~= nil
     figure.legacy_label = quantile and "per node " .. quantile
     figure.is_delay = quantile and quantile ~= "max"
   end
@@ -156,8 +165,8 @@ end
 ---@return lag.Figure
 function figures.of_gate(gate)
   local name = gate.figure
-  return { name = name, label = name .. (name:find("^visible%.") and " per node" or ""),
-    unit = gate.unit, read = of_metric(name), is_delay = gate.unit == "seconds",
+  return { name = name, label = name, unit = gate.unit,
+    read = of_metric(name), is_delay = gate.unit == "seconds",
     least = { amount = FLOORS[gate.unit], factor = 1.05 },
     gate = gate, allowance = allowance_of(gate), family = "named" }
 end
@@ -183,13 +192,13 @@ function figures.with_implied(gates)
 end
 
 --- Returns the rows of a comparison with these gates. A gate sets the allowance of the row with its name. It gets a
---- row of its own if there is none, if an earlier gate has named that row, or if it is on `visible`, which is per node.
+--- row of its own if there is none, or if an earlier gate has named that row.
 ---@param gates lag.Gate[]
 ---@return lag.Figure[]
 function figures.with_gates(gates)
   local has_all, index_of = find(gates, "figure", "all"), {}
   local rows = list.map(ALL, function(figure, index)
-    index_of[figure.name] = not figure.name:find("^visible%.") and index
+    index_of[figure.name] = index
     return list.copy(figure, { family = has_all and not figure.is_internal and "all" or nil })
   end)
   for _, gate in ipairs(gates) do

@@ -68,10 +68,8 @@ local function render_summary(report)
   end
   add_warnings(paragraphs, report, true)
   add("**%s**", words.limits(report))
-  if report.comparison then
-    add("%s", words.counted_otherwise(report))
-    add("What differs: %s", grid.code(words.differences(report)))
-  end
+  add("%s", not report.verdict and words.counted_otherwise(report))
+  add("What differs: %s", report.comparison and grid.code(words.differences(report)))
   add("%s", report.comparisons[1] and not report.comparison and words.POOLED)
   add("**Overloaded.** %s", varied_words.overload(report, report.scenarios, grid.code))
   add_conclusions(paragraphs, report)
@@ -210,6 +208,7 @@ local function render_verdict(report, made)
   return table.concat(list.map({
     ("**%s: %s**"):format(made.verdict:upper(), made.sentence),
     not report.is_action and "What differs: " .. grid.code(words.differences(report)),
+    words.counted_otherwise(report) or false,
     lines[1] ~= nil and table.concat(lines, "\n"),
     report.unmet[1] ~= nil and grid.markdown(tables.unmet_limits(report), FINDINGS_MAX),
     ids ~= "" and accept .. "\n```",
@@ -235,6 +234,7 @@ function markdown.file(report, pictures)
   local made = answer.of(report, grid.code)
   local parts = { render_opening(report, made, "# %s") or "# Replication lag" }
   parts[2] = report.window and ("Only the window %s counts."):format(grid.code(report.window))
+  parts[#parts + 1] = report.verdict and words.counted_otherwise(report)
   parts[#parts + 1] = select(2, words.verdict(report, report.scenarios))
   parts[#parts + 1] =
     made.sentence and "**Assumed:** " .. answer.assumptions(report, made, grid.code)

@@ -97,13 +97,14 @@ end
 --- Sets the `ceilings` of some runs of the current database, whose histograms have been read.
 ---@param runs table<integer, lag.Run> by id
 ---@param window string?
-function measurement.read(runs, window)
+---@param is_per_node boolean?
+function measurement.read(runs, window, is_per_node)
   if native.has_column("measured", "run") then
     for id, assisted, ready_replicas, cut_short in native.rows("iiic",
       "SELECT run, assisted, ready_replicas, cut_short FROM measured") do
       local run = runs[id] or {}
       run.has_bounds, run.is_unassisted = true, assisted == 0
-      run.counts_ready, run.cut_short = ready_replicas == 1, cut_short
+      run.counts_ready, run.cut_short = ready_replicas == 1 or not is_per_node, cut_short
     end
     for id, name, ceiling in native.rows("itn", "SELECT run, name, ceiling FROM lower_bound") do
       if runs[id] and not window then runs[id].ceilings[name] = ceiling or math.huge end
@@ -115,7 +116,7 @@ function measurement.read(runs, window)
   for _, run in next, window and runs or legacy do
     for _, samples in ipairs { run, run.visible } do
       if samples.lags then
-        local cut_short = samples == run.visible and run.cut_short or 0
+        local cut_short = samples == run.visible and (samples.cut_short or run.cut_short) or 0
         estimate_ceilings(run, samples, cut_short + (run.is_unassisted and 0 or samples.lags.late))
       end
     end

@@ -249,7 +249,7 @@ static json_t *constants(void)
     json_t *is_of_service = json_object();
     for (enum sim_measure i = 0; i < SIM_MEASURE_COUNT; i++) {
         json_array_append_new(measures, json_string(sim_measure_name(i)));
-        if (i >= SIM_MEASURE_SERVICE_FIRST) {
+        if (sim_measure_source(i) != SIM_SOURCE_OWN) {
             json_object_set_new(is_of_service, sim_measure_name(i), json_true());
         }
     }

@@ -40,8 +40,6 @@ local function make_gauge_writer(value_of)
   end
 end
 
-local function visible_nodes(scenario) return scenario.visible and scenario.visible.nodes or {} end
-
 local function outage_family(key, help, unit)
   unit = unit or "seconds"
   return { name = ("replisim_%s_%s"):format(key, unit), type = "gauge", unit = unit,
@@ -53,7 +51,7 @@ end
 local FAMILIES = {
   { name = "replisim_visible_seconds", type = "histogram", unit = "seconds", add = add_histogram,
     help = "Time from the acknowledgement of a write until a node could return its rows.",
-    items = visible_nodes },
+    items = function(scenario) return scenario.per_node end },
   outage_family("unregistered", "Acknowledged files that were never registered, in the worst run.",
     "files"),
   outage_family("incomplete", "How long queries had missing or duplicate rows, in the worst run."),

@@ -140,9 +140,10 @@ end
 local function write_visible(page, report, visible)
   if not visible or visible.copies == 0 then return end
   page:put("<h2>Time until writes were visible</h2>\n")
-  page:paragraph("soft", "A sample is the time from the acknowledgement of a write until one node \z
-    can return its rows.")
-  grid.put(page, tables.quantiles(visible))
+  if report.is_per_node then
+    page:paragraph("soft", "These results have one sample for each write on each node.")
+    grid.put(page, tables.quantiles(visible))
+  end
   if visible.stage_sum_s > 0 then grid.put(page, tables.stages(visible, report)) end
   page:rows { { "slowest run", { visible.worst["repeat"] }, is_command = true } }
 end
@@ -240,8 +241,8 @@ local function write_overview(page, report, made, output)
   if report.has_clients then
     page:put("<h2>What clients saw</h2>\n")
     grid.put(page, tables.clients(report, true))
-    page:paragraph("soft", '"Per node" is the time from the acknowledgement of a write until a \z
-      node can return its rows. Outages and counts are those of the worst run.')
+    page:paragraph("soft", "Percentiles are over all writes of all runs. Outages and counts are \z
+      those of the worst run.")
   end
   page:put("<h2>Scenarios</h2>\n")
   grid.put(page, tables.scenarios(report, true))
@@ -256,6 +257,7 @@ local function index_page(report, made, output)
   else
     write_header(page, report, report.scenarios, report.remarks)
   end
+  page:paragraph("warn", words.counted_otherwise(report))
   page:paragraph(#report.exceeded > 0 and "bad" or nil, words.limits(report))
   if report.unmet[1] then grid.put(page, tables.unmet_limits(report)) end
   write_comparisons(page, report, made)

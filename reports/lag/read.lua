@@ -197,7 +197,8 @@ local function read_runs(results, source, groups, window)
       local run = {
         group = group, source = source, seed = seed, fingerprint = fingerprint,
         is_failed = ending == "fail", ["repeat"] = printable(command), loss = printable(loss),
-        values = { lost = lost }, ceilings = {}, copies = 0, wall_s = wall_s or 0,
+        values = { lost = lost, lost_files = lost }, ceilings = {}, copies = 0,
+        wall_s = wall_s or 0,
       }
       if not window then
         run.copies, run.values.bytes, run.values.missing = details.whole(copies), bytes, missing

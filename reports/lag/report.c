@@ -55,7 +55,8 @@ json_t *many_gate_parse(const char *text, char note_out[REPORT_NOTE_BYTES])
     struct sim_limit limit;
     double factor;
     const char *value = sim_limit_parse_name(text, &measure, why);
-    if (value == NULL || (measure >= SIM_MEASURE_OUTCOME_FIRST && strchr(value, '%') != NULL)) {
+    if (value == NULL ||
+        (sim_measure_source(measure) == SIM_SOURCE_OUTCOME && strchr(value, '%') != NULL)) {
         json_t *gate = parse_row_gate(text, why);
         return gate != NULL ? gate : refuse_option("--gate", text, why, note_out);
     }

@@ -87,9 +87,11 @@ local function client_rows(scenarios)
           words.value(found.max, kind.is_count and "count" or "seconds", found.is_lower_bound))
       end) }
   end)
-  return { { "never visible", never_visible_cell },
-    { "per node max", if_known("visible", worst) }, { "per node p99", if_known("visible", p99) },
-    { "per node p50", if_known("visible", p50) }, table.unpack(rows) }
+  local function visible_row(key, show)
+    return { words.visible_title(scenarios[1] or {}, key), if_known("visible", show) }
+  end
+  return { { "never visible", never_visible_cell }, visible_row("max", worst),
+    visible_row("p99", p99), visible_row("p50", p50), table.unpack(rows) }
 end
 
 --- Returns the table of the time until writes were visible, and of the outages in the worst run.
@@ -219,7 +221,8 @@ function tables.stages(scenario, report)
     for _, stage in ipairs(stages) do sum_s = sum_s + node.stages[stage.key] end
     for _, key in ipairs(report.ends) do copies = copies + node[key] end
     if sum_s > 0 and copies > 0 then
-      rows[#rows + 1] = { node = node.node, stages = node.stages, sum_s = sum_s, copies = copies }
+      rows[#rows + 1] = { node = node.node ~= "" and node.node or "all", stages = node.stages,
+        sum_s = sum_s, copies = copies }
     end
   end
   for _, stage in ipairs(stages) do

@@ -48,7 +48,7 @@ local function print_delay(screen, samples, seeds_min)
     screen.line("               of the median run: these results have no lag histograms")
   elseif samples.seeds >= seeds_min then
     screen.line("               over all %s of all runs, with 95 %% confidence intervals",
-      delay.samples)
+      delay == delays.visible and "samples" or delay.samples)
   end
 end
 
@@ -110,8 +110,8 @@ local function print_scenario(screen, report, scenario)
   if not scenario.visible then
     screen.line("  visible      not recorded in these results")
   elseif scenario.visible.copies > 0 then
-    print_delay(screen, scenario.visible, report.seeds_min)
-    print_stages(screen, "  stages", scenario.visible, report.stages.visible)
+    if scenario.is_per_node then print_delay(screen, scenario.visible, report.seeds_min) end
+    print_stages(screen, "wait stages", scenario.visible, report.stages.visible)
   end
   if scenario.copies > 0 then
     print_delay(screen, scenario, report.seeds_min)
@@ -181,9 +181,7 @@ end
 
 local function print_differences(screen, report)
   local wall_time = words.wall_time(report.comparison)
-  local counted_otherwise = words.counted_otherwise(report)
   screen.line("What differs: %s", words.differences(report))
-  if counted_otherwise then screen.line("%s", wrap(counted_otherwise)) end
   if wall_time then screen.line("%s", wall_time) end
 end
 
@@ -216,6 +214,8 @@ function terminal.render(source)
     print_comparisons(screen, report)
   end
   if report.comparison then print_differences(screen, report) end
+  local counted_otherwise = words.counted_otherwise(report)
+  if counted_otherwise then screen.line("%s", wrap(counted_otherwise)) end
   print_failures_and_limits(screen, report)
   print_studies(screen, report)
   if made.study then print_comparisons(screen, report) end

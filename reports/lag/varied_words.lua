@@ -220,8 +220,8 @@ local COLUMNS = {
     local bytes_per_s = row.load and row.load.zone_bytes_per_s or 0
     return bytes_per_s > 0 and format.bytes(bytes_per_s) .. "/s"
   end },
-  { "per node p50", function(row) return quantile_cell(row.visible, "p50") end },
-  { "per node p99", function(row) return quantile_cell(row.visible, "p99") end },
+  { "p50", function(row) return quantile_cell(row.visible, "p50") end, is_of_visible = true },
+  { "p99", function(row) return quantile_cell(row.visible, "p99") end, is_of_visible = true },
   { "lag p99", function(row) return quantile_cell(row, "p99") end },
   { "recovery", function(row) return row.recovery and recovery_cell(row) end },
 }
@@ -256,7 +256,9 @@ function varied_words.table(study, has_pages)
   for _, measure in ipairs(measures) do
     local function cell_of(point) return measure[2](point.scenario) end
     if list.map(study.points, cell_of)[1] and (is_judged or not measure.is_of_load) then
-      table.insert(columns, { text = measure[1], is_number = not measure.is_text,
+      local title = measure.is_of_visible
+        and words.visible_title(study.points[1].scenario, measure[1]) or measure[1]
+      table.insert(columns, { text = title, is_number = not measure.is_text,
         cell_of = function(point) return cell_of(point) or "" end })
     end
   end

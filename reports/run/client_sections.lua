@@ -3,6 +3,7 @@ local clients = require "reports.run.clients"
 local columns = require "reports.run.columns"
 local delays = require "reports.run.delays"
 local format = require "sim.base.lua.format"
+local gnuplot = require "reports.run.gnuplot"
 local lag_sections = require "reports.run.lag_sections"
 local violations = require "reports.run.violations"
 
@@ -44,10 +45,9 @@ function client_sections.put(page, run, result, output)
   end
   if run.visible.count > 0 then
     page:put("<h2>How soon were writes visible?</h2>\n")
-    page:paragraph("soft", "A sample is the time from the acknowledgement of a write until one \z
-      node can return its rows.")
     put_slowest_write(page, result.slowest_write, result.pods)
-    lag_sections.put_distribution(page, delays.visible, result.visible_parts, result.pods, output)
+    gnuplot.put_figure(page, output, output.folder .. "/" .. delays.visible.plots.distribution,
+      "The time until visible by percentile.")
     lag_sections.put_stages(page, delays.visible, run.visible, output)
   end
   if result.availability then put_primaries(page, result.availability.primaries) end

@@ -1,10 +1,11 @@
 -- Names the two delays that results record. They have the same shape, so all reports handle them with the same code.
 --
--- `visible` has a sample for each acknowledged write and node, and `lag` has one for each copy of a file.
+-- `visible` has a sample for each write, and `lag` has one for each copy of a file.
 local delays = {}
 
 ---@class run.Delay
----@field key "visible"|"lag" the prefix of its metrics and files
+---@field key "visible"|"lag" the prefix of its metrics and plots
+---@field file string its CSV file
 ---@field name string
 ---@field sample string
 ---@field samples string
@@ -15,14 +16,15 @@ local delays = {}
 
 ---@type run.Delay
 delays.visible = {
-  key = "visible", name = "time until visible", sample = "sample", samples = "samples",
+  key = "visible", file = "waits.csv", name = "time until visible",
+  sample = "write", samples = "writes",
   done = "visible", never = "never became visible", columns = { "acknowledged_s", "visible_s" },
   plots = { stages = "visible-stages", distribution = "visible" },
 }
 
 ---@type run.Delay
 delays.lag = {
-  key = "lag", name = "lag", sample = "copy", samples = "copies",
+  key = "lag", file = "lag.csv", name = "lag", sample = "copy", samples = "copies",
   done = "arrived", never = "never arrived", columns = { "committed_s", "lag_s" },
   plots = { stages = "stages", distribution = "distribution" },
 }

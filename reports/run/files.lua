@@ -85,7 +85,7 @@ local function read_samples(run, delay, output)
   local copies = { nodes = {}, counts = {}, arrived_on = {}, lags_s = {}, stages_s = {} }
   for index in ipairs(stages) do copies.stages_s[index] = {} end
   local columns = { "node", "path", start, duration }
-  read_rows(output, output.folder, delay.key .. ".csv", columns, function(row)
+  read_rows(output, output.folder, delay.file, columns, function(row)
     if type(row[start]) ~= "number" then return false end
     if is_amount(row[duration]) then
       local copy = #copies.lags_s + 1
@@ -108,6 +108,7 @@ local function read_samples(run, delay, output)
   end)
   local shown = run.timeline and run.timeline.stalest
     or #copies.nodes <= timeline.STALEST_MAX and copies.nodes or {}
+  if delay == delays.visible then shown = {} end -- A write waits for all nodes.
   samples.groups, samples.distribution = lag.condense(copies, samples.count, shown)
   return samples
 end

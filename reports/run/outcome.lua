@@ -25,13 +25,21 @@ local outcome = {}
 ---@field [string] string?
 
 outcome.DEFINITIONS = native.figures() ---@type outcome.Definition[]
+outcome.NAMED = {} ---@type table<string, outcome.Definition> by the names of limits and gates
+
+-- `total` is the key of the value that summaries print, and that limits and gates judge.
+for _, each in ipairs(outcome.DEFINITIONS) do
+  each.total = each.plus and each.key .. "_or_" .. each.plus or each.key
+  if each.name then outcome.NAMED[each.name] = each end
+end
 
 --- The keys of all figures. Those that rank scenarios come first, from the worst harm down.
 outcome.KEYS = list.map(list.sort_by(native.figures(), function(each)
   return each.harm == 0 and math.huge or each.harm
 end), function(each) return each.key end)
 
-local IS_QUANTILE = list.set_of("p50_s p90_s max_s")
+local INCOMPLETE_OMITS =
+  "incomplete answers do not count lost or unregistered writes, which never become visible"
 
 --- Returns the figures of one run.
 ---@param record any the member `outcome` of a stored result, which is untrusted; older results have none
@@ -40,16 +48,31 @@ function outcome.read(record)
   if type(record) ~= "table" then return {} end
   local figures, is_timed = {}, type(record.timed) == "number" and record.timed > 0
   for _, key in ipairs(outcome.KEYS) do
-    if type(record[key]) == "number" then
-      figures[key] = { median = record[key] }
-    elseif is_timed and IS_QUANTILE[key] then
-      figures[key] = { median = math.huge }
-    end
+    if type(record[key]) == "number" then figures[key] = { median = record[key] } end
+  end
+  local p99 = figures.visible_definition and "p99_s" or nil -- Older results lack it.
+  for _, key in ipairs(is_timed and { "p50_s", "p90_s", "max_s", p99 } or {}) do
+    figures[key] = figures[key] or { median = math.huge }
   end
   for _, key in ipairs(type(record.lower_bounds) == "table" and record.lower_bounds or {}) do
     if figures[key] then figures[key].lower_bound = true end
   end
+  for _, each in ipairs(outcome.DEFINITIONS) do
+    local own = each.plus and figures[each.key]
+    if own then
+      figures[each.total] =
+        list.copy(own, { median = own.median + outcome.worst(figures[each.plus]) })
+    end
+  end
   return figures
+end
+
+--- Returns whether any of the runs lacks the present definition of `visible`.
+---@param figures outcome.Figures
+---@return boolean
+function outcome.is_old(figures)
+  local definition = figures.visible_definition
+  return not definition or definition.runs ~= (figures.timed or {}).runs
 end
 
 --- Adds one run to `columns`, which starts as an empty table.
@@ -105,9 +128,7 @@ local function show_value(key, value, is_lower_bound)
 end
 
 local function is_shown(definition, figures)
-  for needed in (definition.needs or ""):gmatch("%S+") do
-    if outcome.worst(figures[needed]) == 0 then return false end
-  end
+  if definition.needs and outcome.worst(figures[definition.needs]) == 0 then return false end
   return definition.row ~= nil and figures[definition.key] ~= nil
 end
 
@@ -122,15 +143,24 @@ local function show_text(definition, figures, value)
   return text:match("^ ?(.-) ?$")
 end
 
+--- Returns the line that a row needs below its figures, if any.
+local function footnote(row, figures)
+  if row[1].key == "incomplete_s" and outcome.worst(figures.never_visible) > 0 then
+    return INCOMPLETE_OMITS
+  end
+  return row[1].row == "visible" and outcome.is_old(figures)
+    and "version 0.4.0 or earlier measured this, by another definition; sweep again" or nil
+end
+
 --- Returns the rows of one run. They contain no text of a user.
 ---@param figures outcome.Figures
 ---@return html.Row[]
 function outcome.rows(figures)
   return list.map(shown_by_row(figures), function(row)
     return { row[1].row, { table.concat(list.map(row, function(each)
-      local figure = figures[each.key]
+      local figure = figures[each.total]
       return show_text(each, figures, show_value(each.key, figure.median, figure.lower_bound))
-    end), ", ") } }
+    end), ", "), footnote(row, figures) } }
   end)
 end
 
@@ -140,7 +170,7 @@ local TABLE_LINE = "%-26s %19s %19s  %s"
 local function table_lines(row, figures, runs)
   local lines, absent = {}, {}
   for _, each in ipairs(row) do
-    local figure, label = figures[each.key], show_text(each, figures, "")
+    local figure, label = figures[each.total], show_text(each, figures, "")
     local worst = show_value(each.key, figure.worst, figure.worst_lower_bound)
     local part = figure.runs < runs and (" (measured in %d of %d runs)"):format(figure.runs, runs)
     if figure.worst == 0 and figure.median == 0 and not (figure.worst_lower_bound or part) then
@@ -151,6 +181,7 @@ local function table_lines(row, figures, runs)
     end
   end
   lines[#lines + 1] = absent[1] and "0 in every run: " .. table.concat(absent, ", ")
+  lines[#lines + 1] = footnote(row, figures)
   return lines
 end
 

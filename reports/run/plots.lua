@@ -35,7 +35,7 @@ local function draw_distribution(script, name, samples, pods)
     return list.copy(palette.node(curve.node),
       { name = pods[curve.node] or curve.node, points = curve.points, count = curve.count })
   end)
-  table.insert(curves, { name = "all nodes", colour = palette.light.ink, dash = 1,
+  table.insert(curves, { name = nodes[1] and "all nodes" or "all", colour = palette.light.ink, dash = 1,
     points = samples.distribution.all, count = samples.count })
   percentiles.draw(script, name, curves, VARIANTS)
 end

@@ -58,7 +58,7 @@ local TERMS = list(record { node = text("?"), from_s = NUMBER, to_s = NUMBER })
 local OUTAGE = record { seconds = NUMBER, longest_s = NUMBER, first_s = NUMBER,
   at_end = boolean(false), lower_bound = boolean(nil) }
 local TOTALS = record { count = NUMBER, arrived = OPTIONAL_NUMBER, after_story = NUMBER,
-  unbounded = NUMBER, cut_short = NUMBER, p50 = number(math.huge), p99 = number(math.huge),
+  unbounded = NUMBER, p50 = number(math.huge), p99 = number(math.huge),
   p90 = number(math.huge), max = number(math.huge) }
 
 local RESOURCE = record { kind = text("?"), name = text("?"), size = NUMBER, busy = NUMBER }
@@ -100,7 +100,7 @@ function result.lower_bounds(document, delay)
   -- Older results list no bounds of refills. The oldest do not say whether the final checks ended a fault.
   local measured = record { assisted = boolean(not document.lower_bounds) }(document.measured)
   keys.max = measured.assisted and values.max < math.huge
-    and values.after_story + values.cut_short > 0
+    and values.after_story > 0
   for _, bound in ipairs(map(record { ceiling = number(math.huge) })(document.lower_bounds)) do
     local key = bound.name:match("^" .. delay .. "%.(.*)")
     if values[key] then keys[key] = bound.value.ceiling > 1.05 * values[key] end
@@ -133,8 +133,7 @@ function result.read(document, stages)
         doubled = record { seconds = NUMBER } }) },
     lost = record { count = NUMBER, files = list(record { time_s = NUMBER, reason = TEXT,
       cluster = TEXT, path = text("?"), node = TEXT, pod = OPTIONAL_TEXT, size_bytes = NUMBER }) },
-    visible_seconds = optional(totals), lag_seconds = totals, refill_seconds = totals,
-    visible_parts = PARTS, lag_parts = PARTS,
+    lag_seconds = totals, refill_seconds = totals, lag_parts = PARTS,
     slowest_write = optional(record { node = text("?"), writer = OPTIONAL_TEXT,
       acknowledged_s = NUMBER, visible_s = OPTIONAL_NUMBER }),
     writes = record { acknowledged = NUMBER, refused = NUMBER, unanswered = NUMBER, lost = NUMBER,
@@ -153,8 +152,8 @@ function result.read(document, stages)
       compared = list(record { what = TEXT, simulated = TEXT, live = TEXT,
         agrees = boolean(false) }) },
   })(document)
-  for _, delay in ipairs { "visible", "lag", "refill" } do
-    (read[delay .. "_seconds"] or {}).is_lower_bound = result.lower_bounds(document, delay)
+  for _, delay in ipairs { "lag", "refill" } do
+    read[delay .. "_seconds"].is_lower_bound = result.lower_bounds(document, delay)
   end
   read.pods = result.pods(read.service)
   return read

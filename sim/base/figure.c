@@ -2,10 +2,9 @@
 
 #include <string.h>
 
-#include "sim/base/limit.h"
-
-#define ROW(own_key, type, ...) {.key = own_key, __VA_ARGS__},
-static const struct sim_figure figures[] = {SIM_FIGURE_TABLE(ROW){0}};
+#define ROW(own_key, type, ...)      {.key = own_key, __VA_ARGS__},
+#define NAMED_ROW(id, own_name, ...) ROW(__VA_ARGS__, .name = own_name)
+static const struct sim_figure figures[] = {SIM_FIGURE_TABLE(ROW, NAMED_ROW){0}};
 
 const struct sim_figure *sim_figure_named(const char *name)
 {
@@ -20,16 +19,11 @@ json_t *sim_figures_json(void)
 {
     json_t *rows = json_array();
     for (const struct sim_figure *each = figures; each->key != NULL; each += 1) {
-        const char *about = each->about;
-        for (enum sim_measure measure = 0; about == NULL; measure += 1) {
-            about = strcmp(sim_measure_name(measure), each->name) == 0 ? sim_measure_about(measure)
-                                                                       : NULL;
-        }
         json_array_append_new(
             rows, json_pack("{ss ss* ss* ss* si ss* ss* ss* ss* sf ss}", "key", each->key, "row",
                             each->row, "text", each->text, "needs", each->needs, "harm", each->harm,
                             "name", each->name, "plus", each->plus, "label", each->label, "of",
-                            each->of, "least_change", each->least_change, "about", about));
+                            each->of, "least_change", each->least_change, "about", each->about));
     }
     return rows;
 }

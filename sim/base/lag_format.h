@@ -33,6 +33,7 @@
 /* The stages between the acknowledgement of a write and its commit. With those of lag, they add up to `visible`. */
 #define SIM_WRITE_STAGE_TABLE(X)                                                                   \
     X(SIM_VISIBLE_BUFFERED, "buffered", "buffered", "buffered")                                    \
+    X(SIM_VISIBLE_FLUSHING, "flushing", "flushing", "flushing")                                    \
     X(SIM_VISIBLE_UNCOMMITTED, "uncommitted", "waiting for commit", "waiting for commit")
 
 #define SIM_LAG_ENUM(name, ...) name,

@@ -5,26 +5,40 @@
 
 #include "protocol/base/quantity.h"
 
-#define ROW(id, name, unit, about) [id] = {name, about, unit},
+#define ROW(id, name, unit, source, about) [id] = {name, about, unit, source},
+#define FIGURE(id, own_name, ...)          [id] = {.name = own_name},
+/* The row of a figure has only its name, by which figure.h has the rest. */
 static const struct {
     const char *name, *about;
     enum sim_unit unit;
-} measures[SIM_MEASURE_COUNT] = {SIM_MEASURE_TABLE(ROW)};
-#undef ROW
+    enum sim_source source;
+} measures[SIM_MEASURE_COUNT] = {SIM_MEASURE_TABLE(ROW) SIM_FIGURE_TABLE(SIM_MEASURE_NONE, FIGURE)};
 
 const char *sim_measure_name(enum sim_measure measure)
 {
     return measures[measure].name;
 }
 
+enum sim_source sim_measure_source(enum sim_measure measure)
+{
+    const struct sim_figure *figure = sim_figure_named(measures[measure].name);
+    return figure != NULL ? figure->source : measures[measure].source;
+}
+
 enum sim_unit sim_measure_unit(enum sim_measure measure)
 {
-    return measures[measure].unit;
+    const struct sim_figure *figure = sim_figure_named(measures[measure].name);
+    if (figure == NULL) {
+        return measures[measure].unit;
+    }
+    return strcmp(figure->key + strlen(figure->key) - 2, "_s") == 0 ? SIM_UNIT_SECONDS
+                                                                    : SIM_UNIT_COUNT;
 }
 
 const char *sim_measure_about(enum sim_measure measure)
 {
-    return measures[measure].about;
+    const struct sim_figure *figure = sim_figure_named(measures[measure].name);
+    return figure != NULL ? figure->about : measures[measure].about;
 }
 
 const char *sim_limit_value_syntax(enum sim_measure measure)
@@ -32,7 +46,7 @@ const char *sim_limit_value_syntax(enum sim_measure measure)
     static const char *const forms[] = {[SIM_UNIT_SECONDS] = "duration such as 200ms",
                                         [SIM_UNIT_BYTES] = "size such as 10MiB",
                                         [SIM_UNIT_COUNT] = "whole number"};
-    return forms[measures[measure].unit];
+    return forms[sim_measure_unit(measure)];
 }
 
 const char *sim_limit_parse_name(const char *text, enum sim_measure *measure_out,

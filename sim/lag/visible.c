@@ -8,6 +8,8 @@
 /* The samples of one node in one window, or those of the whole run. */
 struct part {
     struct sim_lag_statistics sums;
+    struct sim_visible_counts counts;
+    struct lag_course course;
     SIM_ARRAY(struct lag_entry) waits;
     uint64_t stage_counts[SIM_VISIBLE_STAGE_COUNT];
     rp_time_ns stages_ns[SIM_VISIBLE_STAGE_COUNT];
@@ -18,9 +20,8 @@ struct reporter {
     const struct sim_visible_source *source;
     struct sim_visible_report *report;
     struct part all;
-    struct lag_course course;
     struct sim_visible_sample slowest;
-    const struct rp_view *slowest_node; /* NULL until a sample has a time */
+    bool has_slowest;
 };
 
 static bool has_time(const struct sim_visible_sample *sample)
@@ -28,18 +29,39 @@ static bool has_time(const struct sim_visible_sample *sample)
     return sample->wait_ns != RP_TIME_NEVER || sample->end == SIM_LAG_MISSING;
 }
 
-static void add_wait(struct part *part, const struct sim_visible_sample *sample,
-                     bool is_lower_bound)
+static void add_wait(const struct reporter *reporter, struct part *part,
+                     const struct sim_visible_sample *sample)
 {
+    const bool is_lower_bound = sample->is_cut_short || (reporter->copies->is_assisted &&
+                                                         sample->end == SIM_LAG_AFTER_STORY);
+    struct sim_visible_counts *counts = &part->counts;
     part->sums.ends[sample->end] += 1;
-    if (has_time(sample)) {
-        *SIM_APPEND(part->waits) = (struct lag_entry){sample->wait_ns, is_lower_bound};
+    counts->unacknowledged_count += sample->writer.length_bytes == 0;
+    counts->cut_short_count += sample->is_cut_short;
+    if (!has_time(sample)) {
+        return;
+    }
+    *SIM_APPEND(part->waits) = (struct lag_entry){sample->wait_ns, is_lower_bound};
+    if (reporter->source->nodes != NULL) {
+        return; /* Nothing reads the rest for single nodes. */
+    }
+    part->course.copies = reporter->copies;
+    lag_course_add(&part->course, sample->acknowledged_ns, sample->wait_ns);
+    if (sample->wait_ns != RP_TIME_NEVER) {
+        const bool is_late = sample->wait_ns > reporter->source->tolerance_ns;
+        counts->late_count += is_late;
+        counts->maybe_late_count += is_lower_bound && !is_late;
+        counts->has_lower_bound |= is_lower_bound;
+        if (sample->wait_ns > counts->longest.wait_ns) {
+            counts->longest = *sample;
+        }
     }
 }
 
-static void add_sample(struct part *part, const struct sim_visible_sample *sample)
+static void add_sample(const struct reporter *reporter, struct part *part,
+                       const struct sim_visible_sample *sample)
 {
-    add_wait(part, sample, false);
+    add_wait(reporter, part, sample);
     for (size_t stage = 0; sample->wait_ns != RP_TIME_NEVER && stage < SIM_VISIBLE_STAGE_COUNT;
          stage += 1) {
         part->stage_counts[stage] += sample->stages_ns[stage] != 0;
@@ -61,6 +83,18 @@ static json_t *append_row(json_t *list, struct rp_view window, struct rp_view no
     return row;
 }
 
+/* Adds what a report on one window needs to print its outcome and its chart. */
+static void set_window_members(json_t *row, const struct part *part)
+{
+    const struct sim_visible_counts *counts = &part->counts;
+    json_object_update_new(row, json_pack("{so so so sf}", "unacknowledged",
+                                          sim_json_count(counts->unacknowledged_count), "cut_short",
+                                          sim_json_count(counts->cut_short_count), "late",
+                                          sim_json_count(counts->late_count), "slowest_s",
+                                          lag_seconds(counts->longest.wait_ns)));
+    json_object_update_new(row, lag_course_json(&part->course));
+}
+
 /* Adds the part's rows to the report, and empties it. */
 static void report_part(struct reporter *reporter, struct part *part, size_t window, size_t node)
 {
@@ -68,13 +102,17 @@ static void report_part(struct reporter *reporter, struct part *part, size_t win
         return;
     }
     const struct rp_view name = reporter->copies->windows.items[window].name;
-    const struct rp_view label = reporter->source->nodes[node];
+    const struct rp_view *nodes = reporter->source->nodes;
+    const struct rp_view label = nodes != NULL ? nodes[node] : rp_view_text("");
     json_t *row = append_row(reporter->report->parts, name, label);
     sort_waits(part);
     json_object_set_new(row, "kind", json_string("visible"));
     lag_set_outcomes(row, &part->sums);
     lag_set_quantiles(row, &part->sums);
     lag_set_buckets(row, part->waits.items, part->waits.count, 1, SIZE_MAX);
+    if (nodes == NULL) {
+        set_window_members(row, part);
+    }
     for (size_t stage = 0; stage < SIM_VISIBLE_STAGE_COUNT; stage += 1) {
         if (part->stage_counts[stage] != 0) {
             row = append_row(reporter->report->stages, name, label);
@@ -101,24 +139,19 @@ static void report_node(struct reporter *reporter, size_t node)
             report_part(reporter, &in_window, window, node);
         }
         if (window != 0) {
-            add_sample(&in_window, &sample);
+            add_sample(reporter, &in_window, &sample);
         }
-        add_sample(&whole, &sample);
-        add_wait(&reporter->all, &sample,
-                 sample.is_cut_short || (copies->is_assisted && sample.end == SIM_LAG_AFTER_STORY));
-        if (has_time(&sample)) {
-            lag_course_add(&reporter->course, sample.acknowledged_ns, sample.wait_ns);
-        }
-        reporter->report->cut_short_count += sample.is_cut_short;
+        add_sample(reporter, &whole, &sample);
+        add_wait(reporter, &reporter->all, &sample);
         const rp_time_ns hidden_ns =
             sample.wait_ns - sample.stages_ns[SIM_VISIBLE_LAG_FIRST + (int)SIM_LAG_DOWN];
         if (sample.wait_ns != RP_TIME_NEVER && hidden_ns > reporter->report->hidden_ns) {
             reporter->report->hidden_ns = hidden_ns;
         }
         if (has_time(&sample) &&
-            (reporter->slowest_node == NULL || sample.wait_ns > reporter->slowest.wait_ns)) {
+            (!reporter->has_slowest || sample.wait_ns > reporter->slowest.wait_ns)) {
             reporter->slowest = sample;
-            reporter->slowest_node = &source->nodes[node];
+            reporter->has_slowest = true;
         }
     }
     report_part(reporter, &in_window, window, node);
@@ -134,7 +167,7 @@ static json_t *slowest_json(const struct reporter *reporter)
 {
     const struct sim_visible_sample *sample = &reporter->slowest;
     json_t *row =
-        json_pack("{so so so sf so}", "node", lag_view_json(*reporter->slowest_node), "writer",
+        json_pack("{so so so sf so}", "node", lag_view_json(sample->node), "writer",
                   name_json(sample->writer), "path", name_json(sample->path), "acknowledged_s",
                   lag_scenario_time_s(reporter->copies, sample->acknowledged_ns), "visible_s",
                   sim_json_real(lag_seconds(sample->wait_ns)));
@@ -149,19 +182,21 @@ void sim_visible_report(const struct sim_lag_copies *copies,
                         const struct sim_visible_source *source,
                         struct sim_visible_report *report_out)
 {
-    struct reporter reporter = {
-        .copies = copies, .source = source, .report = report_out, .course.copies = copies};
-    *report_out = (struct sim_visible_report){
-        .is_measured = true, .parts = json_array(), .stages = json_array()};
+    struct reporter reporter = {.copies = copies, .source = source, .report = report_out};
+    *report_out = (struct sim_visible_report){.is_measured = true,
+                                              .tolerance_ns = source->tolerance_ns,
+                                              .parts = json_array(),
+                                              .stages = json_array()};
     for (size_t node = 0; node < source->node_count; node += 1) {
         report_node(&reporter, node);
     }
     sort_waits(&reporter.all);
     free(reporter.all.waits.items);
     report_out->all = reporter.all.sums;
-    report_out->course = lag_course_json(&reporter.course);
+    report_out->counts = reporter.all.counts;
+    report_out->course = lag_course_json(&reporter.all.course);
     report_out->slowest_ns = reporter.slowest.wait_ns;
-    report_out->slowest = reporter.slowest_node == NULL ? NULL : slowest_json(&reporter);
+    report_out->slowest = reporter.has_slowest ? slowest_json(&reporter) : NULL;
 }
 
 void sim_visible_report_clear(struct sim_visible_report *report)
@@ -173,26 +208,35 @@ void sim_visible_report_clear(struct sim_visible_report *report)
     *report = (struct sim_visible_report){0};
 }
 
-json_t *sim_visible_report_json(const struct sim_visible_report *report)
+json_t *sim_visible_report_json(const struct sim_visible_report *report, const char *prefix)
 {
     json_t *all = NULL;
     if (report->is_measured) {
         all = lag_summary_json(&report->all);
-        json_object_set_new(all, "cut_short", sim_json_count(report->cut_short_count));
+        json_object_set_new(all, "cut_short", sim_json_count(report->counts.cut_short_count));
     }
-    return json_pack("{so? so so sO?}", "visible_seconds", all, "visible_parts",
-                     lag_share_list(report->parts), "visible_stages",
-                     lag_share_list(report->stages), "slowest_write", report->slowest);
+    return json_pack("{s+o? s+o s+o}", prefix, "_seconds", all, prefix, "_parts",
+                     lag_share_list(report->parts), prefix, "_stages",
+                     lag_share_list(report->stages));
 }
 
-/* ---- visible.csv ------------------------------------------------------------------------------ */
+/* ---- waits.csv and visible.csv ---------------------------------------------------------------- */
+
+/* Returns the stage in a column. "flushing" is last, so that the others have the columns of older files. */
+static size_t stage_in(size_t column)
+{
+    if (column + 1 == SIM_VISIBLE_STAGE_COUNT) {
+        return SIM_VISIBLE_FLUSHING;
+    }
+    return column < SIM_VISIBLE_FLUSHING ? column : column + 1;
+}
 
 /* The time and the stages stay empty for a write that did not become visible. */
-static void write_csv_row(const struct sim_lag_copies *copies, struct rp_view node,
+static void write_csv_row(const struct sim_lag_copies *copies,
                           const struct sim_visible_sample *sample, FILE *file)
 {
     const bool is_finite = sample->wait_ns != RP_TIME_NEVER;
-    sim_csv_write_escaped_bytes(node, file);
+    sim_csv_write_escaped_bytes(sample->node, file);
     fputc(',', file);
     sim_csv_write_escaped_bytes(sample->path, file);
     fprintf(file, ",%.9f,", lag_scenario_time_s(copies, sample->acknowledged_ns));
@@ -200,10 +244,10 @@ static void write_csv_row(const struct sim_lag_copies *copies, struct rp_view no
         fprintf(file, "%.9f", lag_seconds(sample->wait_ns));
     }
     fprintf(file, ",%s", sample->is_cut_short ? "cut_short" : sim_lag_end_keys[sample->end]);
-    for (size_t stage = 0; stage < SIM_VISIBLE_STAGE_COUNT; stage += 1) {
+    for (size_t column = 0; column < SIM_VISIBLE_STAGE_COUNT; column += 1) {
         fputc(',', file);
         if (is_finite) {
-            fprintf(file, "%.9f", lag_seconds(sample->stages_ns[stage]));
+            fprintf(file, "%.9f", lag_seconds(sample->stages_ns[stage_in(column)]));
         }
     }
     fputc('\n', file);
@@ -213,14 +257,14 @@ int sim_visible_write_csv(const struct sim_lag_copies *copies,
                           const struct sim_visible_source *source, FILE *file)
 {
     fputs("node,path,acknowledged_s,visible_s,end", file);
-    for (size_t stage = 0; stage < SIM_VISIBLE_STAGE_COUNT; stage += 1) {
-        fprintf(file, ",%s", sim_visible_stages[stage].key);
+    for (size_t column = 0; column < SIM_VISIBLE_STAGE_COUNT; column += 1) {
+        fprintf(file, ",%s", sim_visible_stages[stage_in(column)].key);
     }
     fputc('\n', file);
     struct sim_visible_sample sample;
     for (size_t node = 0; node < source->node_count; node += 1) {
         for (size_t cursor = 0; source->next(source->context, node, &cursor, &sample);) {
-            write_csv_row(copies, source->nodes[node], &sample, file);
+            write_csv_row(copies, &sample, file);
         }
     }
     return ferror(file) ? RP_ERR_IO : 0;

@@ -27,7 +27,7 @@ void sim_expect_limit(struct sim_expect *expect, const struct sim_limit *limit);
  * tolerated, but for a wait of the story (`liveness`) that names invariants which do not hold, all of them
  * awaited or excepted. Added as `scenario-check`: an awaited violation that was not seen, at the place
  * "expect/not-seen"; a measure above its limit, at "expect/at-most-" and its name;
- * and more lost files than there may be, at "expect/lost-" and the cause of the first. */
+ * and more lost writes or files than there may be, at "expect/lost-" and the cause of the first. */
 void sim_expect_apply(const struct sim_expect *expect, struct sim_result *result, void *context,
                       enum rp_release (*release_of)(void *context, const char *node));
 

@@ -73,19 +73,22 @@ static struct sim_measurement read_service(const struct sim_result *result,
 static struct sim_measurement read_visible(const struct sim_result *result,
                                            enum sim_measure measure)
 {
+    RP_ASSERT(measure >= SIM_MEASURE_VISIBLE_P50 && measure <= SIM_MEASURE_VISIBLE_MAX);
     struct sim_measurement found =
-        read_quantile(result, &result->visible.all, measure - SIM_MEASURE_VISIBLE_P50);
+        read_quantile(result, &result->waits.all, measure - SIM_MEASURE_VISIBLE_P50);
     if (measure == SIM_MEASURE_VISIBLE_MAX) {
-        found.node = sim_json_get_text(result->visible.slowest, "node");
-        found.time_s = number_at(result->visible.slowest, "acknowledged_s");
+        found.node = sim_json_get_text(result->waits.slowest, "node");
+        found.time_s = number_at(result->waits.slowest, "acknowledged_s");
     }
     return found;
 }
 
 struct sim_measurement sim_measurement_of(const struct sim_result *result, enum sim_measure measure)
 {
-    if (measure >= SIM_MEASURE_OUTCOME_FIRST) {
-        return sim_outcome_measurement(result, measure);
+    switch (sim_measure_source(measure)) {
+    case SIM_SOURCE_OUTCOME: return sim_outcome_measurement(result, measure);
+    case SIM_SOURCE_SERVICE: return read_service(result, measure);
+    case SIM_SOURCE_OWN: break;
     }
     switch (measure) {
     case SIM_MEASURE_LAG_P50:
@@ -97,9 +100,9 @@ struct sim_measurement sim_measurement_of(const struct sim_result *result, enum 
     case SIM_MEASURE_BEHIND: return read_staleness(result, measure);
     case SIM_MEASURE_BYTES: return exactly(result, (double)result->bytes_replicated);
     case SIM_MEASURE_MISSING: return exactly(result, (double)result->lag.all.ends[SIM_LAG_MISSING]);
-    case SIM_MEASURE_LOST: return exactly(result, (double)result->lost_count);
-    default:
-        return (measure < SIM_MEASURE_SERVICE_FIRST ? read_visible : read_service)(result, measure);
+    case SIM_MEASURE_LOST: return exactly(result, (double)result->lost_write_count);
+    case SIM_MEASURE_LOST_FILES: return exactly(result, (double)result->lost_count);
+    default: return read_visible(result, measure);
     }
 }
 

@@ -31,25 +31,33 @@ static void add_seconds(json_t *outcome, const char *key, double value_s, double
 
 static void add_writes(json_t *outcome, const struct sim_result *result)
 {
-    const struct sim_write_waits *waits = &result->waits;
+    const struct sim_visible_report *waits = &result->waits;
+    const struct sim_lag_statistics *all = &waits->all;
+    const struct sim_visible_counts *counts = &waits->counts;
+    const uint64_t timed_count =
+        all->ends[SIM_LAG_ARRIVED] + all->ends[SIM_LAG_AFTER_STORY] + all->ends[SIM_LAG_MISSING];
     add_count(outcome, "acknowledged", sim_json_get_count(result->writes, "acknowledged"));
     add_count(outcome, "refused", result->refused_write_count);
     add_count(outcome, "unanswered", sim_json_get_count(result->writes, "unanswered"));
-    add_count(outcome, "never_visible", waits->all.ends[SIM_LAG_MISSING]);
-    add_count(outcome, "timed", sim_lag_count(&waits->all));
-    RP_ASSERT(sim_lag_count(&waits->all) <= sim_json_get_count(outcome, "acknowledged"));
-    if (sim_lag_count(&waits->all) == 0) {
+    add_count(outcome, "never_visible", all->ends[SIM_LAG_MISSING] - counts->unacknowledged_count);
+    add_count(outcome, "unacknowledged", counts->unacknowledged_count);
+    add_count(outcome, "timed", timed_count);
+    add_count(outcome, "visible_definition", SIM_VISIBLE_DEFINITION);
+    RP_ASSERT(timed_count <=
+              sim_json_get_count(outcome, "acknowledged") + counts->unacknowledged_count);
+    if (timed_count == 0) {
         return;
     }
-    add_seconds(outcome, "p50_s", waits->all.p50_s, waits->all.ceilings_s[0]);
-    add_seconds(outcome, "p90_s", waits->all.p90_s, waits->all.ceilings_s[1]);
-    add_seconds(outcome, "max_s", waits->all.max_s, waits->all.ceilings_s[3]);
+    add_seconds(outcome, "p50_s", all->p50_s, all->ceilings_s[0]);
+    add_seconds(outcome, "p90_s", all->p90_s, all->ceilings_s[1]);
+    add_seconds(outcome, "p99_s", all->p99_s, all->ceilings_s[2]);
+    add_seconds(outcome, "max_s", all->max_s, all->ceilings_s[3]);
     add_seconds(outcome, "tolerance_s", (double)waits->tolerance_ns / 1e9, 0);
-    add_figure(outcome, "late", sim_json_count(waits->late_count), waits->maybe_late_count > 0);
-    (void)json_object_set(outcome, "held_up", waits->limit); /* NULL adds nothing. */
-    if (waits->all.ends[SIM_LAG_ARRIVED] > 0) {
-        add_figure(outcome, "slowest_s", json_real((double)waits->slowest_ns / 1e9),
-                   waits->has_lower_bound);
+    add_figure(outcome, "late", sim_json_count(counts->late_count), counts->maybe_late_count > 0);
+    (void)json_object_set(outcome, "held_up", result->held_up); /* NULL adds nothing. */
+    if (timed_count > all->ends[SIM_LAG_MISSING]) {
+        add_figure(outcome, "slowest_s", json_real((double)counts->longest.wait_ns / 1e9),
+                   counts->has_lower_bound);
     }
 }
 

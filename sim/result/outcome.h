@@ -7,7 +7,7 @@
 
 /* Returns an object that the caller releases, or JSON's null if the run has no verdict. */
 struct json_t *sim_outcome_json(const struct sim_result *result);
-/* Returns the value of a metric from SIM_MEASURE_OUTCOME_FIRST on. It is absent if the run has no verdict. */
+/* Returns the value of a metric with SIM_SOURCE_OUTCOME. It is absent if the run has no verdict. */
 struct sim_measurement sim_outcome_measurement(const struct sim_result *result,
                                                enum sim_measure measure);
 

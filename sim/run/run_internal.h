@@ -68,10 +68,10 @@ void sim_availability_end(struct sim_world *world);
 /* Adds the rest of the outages that were open at sim_availability_end. Call it before the final restarts. */
 void sim_availability_close(struct sim_world *world);
 
-/* Ends the measurement of `visible`, and stores it in the result. Rows that a node cannot return by now never become
- * visible there. */
+/* Ends the measurement of `visible`, and stores the samples of each node in the result. Rows that a node cannot return by
+ * now never become visible there. */
 void sim_run_note_visible(struct sim_run *run);
-/* Stores the waits of whole writes in the result. Call it right after sim_run_note_visible. */
+/* Stores `visible` in the result. Call it right after sim_run_note_visible. */
 void sim_run_note_waits(struct sim_run *run);
 
 #endif

@@ -1,11 +1,15 @@
-/* Counts what became of each write, for the outcome of a run (docs/reference/results.md, "The outcome").
+/* Measures `visible`, which has one sample for each write (docs/reference/results.md, "Visibility").
  *
- * run_visible.c takes a sample for each write on each node. Here a write counts once: its wait ends when some pod gets
- * queries, and all that do have the write. */
-#include <stdlib.h>
-
-#include "sim/lag/distribution.h"
+ * The wait ends when some pod answers with the write, and no node that existed at its acknowledgement will still answer
+ * before it first has it. A write that no writer ever acknowledged counts as never visible, so that a limit cannot pass
+ * because the worst writes have no samples. */
 #include "sim/run/run_visible.h"
+
+/* The node that decides when a write is visible. */
+struct wait_end {
+    const struct sim_pod *pod; /* NULL if no answer lacked the write */
+    rp_time_ns at_ns;
+};
 
 static rp_time_ns earlier(rp_time_ns left_ns, rp_time_ns right_ns)
 {
@@ -17,59 +21,93 @@ static rp_time_ns later(rp_time_ns left_ns, rp_time_ns right_ns)
     return left_ns > right_ns ? left_ns : right_ns;
 }
 
-/* Returns `at_ns` if the write was visible then, and otherwise the next time at which it could be. */
-static rp_time_ns next_chance_ns(const struct sim_ledger *ledger, const struct sim_write *write,
-                                 bool is_removed, rp_time_ns at_ns)
+/* Finds the last answer that lacked the write. Answers after `removed_ns` need not have it. */
+static struct wait_end find_last_lack(const struct sim_ledger *ledger,
+                                      const struct sim_write *write, rp_time_ns removed_ns)
 {
-    const bool needs_reader = sim_visible_needs_reader(ledger, write);
-    rp_time_ns answered_ns = RP_TIME_NEVER, lacked_ns = at_ns;
+    struct wait_end last = {NULL, write->acknowledged_ns};
     for (size_t index = 0; index < write->world->pod_count; index += 1) {
         const struct sim_pod *pod = write->world->pods[index];
         const struct ledger_node *node = sim_dense_get(&ledger->nodes, pod->number);
-        const rp_time_ns seen_ns = later(at_ns, sim_visible_sighting_ns(ledger, write, pod));
-        if (!needs_reader || strcmp(pod->role, "reader") == 0) {
-            answered_ns = earlier(answered_ns, sim_visible_next_ns(pod, true, seen_ns));
-        }
-        if (!node->is_queried || (pod == write->writer && write->is_plain)) {
+        if (!node->is_queried || node->first_start_ns >= write->acknowledged_ns ||
+            (pod == write->writer && write->is_plain)) {
             continue;
         }
-        /* A restart of a pod that never gets the write must not make it visible. */
-        if (seen_ns == RP_TIME_NEVER && !is_removed && node->first_start_ns <= at_ns &&
-            sim_visible_next_ns(pod, false, ledger->closed_ns) == RP_TIME_NEVER) {
-            return RP_TIME_NEVER;
+        const rp_time_ns seen_ns = earlier(sim_visible_sighting_ns(ledger, write, pod), removed_ns);
+        const rp_time_ns lacked_ns = sim_visible_last_answer_ns(pod, seen_ns);
+        if (lacked_ns > last.at_ns) {
+            last = (struct wait_end){pod, lacked_ns};
         }
-        lacked_ns = later(lacked_ns, earlier(seen_ns, sim_visible_next_ns(pod, false, at_ns)));
     }
-    return later(answered_ns, lacked_ns);
+    return last;
 }
 
-/* Returns when the write became visible, or `removed_ns` if it had not by then. */
-static rp_time_ns find_visible_ns(const struct sim_ledger *ledger, const struct sim_write *write,
-                                  rp_time_ns removed_ns)
+/* Finds the first answer that had the write, from the last one that lacked it on. */
+static struct wait_end find_end(const struct sim_ledger *ledger, const struct sim_write *write,
+                                rp_time_ns removed_ns)
 {
-    rp_time_ns at_ns = RP_TIME_NEVER, next_ns = write->acknowledged_ns;
-    while (next_ns != at_ns && next_ns < removed_ns) {
-        at_ns = next_ns;
-        next_ns = next_chance_ns(ledger, write, removed_ns != RP_TIME_NEVER, at_ns);
-        RP_ASSERT(next_ns >= at_ns);
+    const struct wait_end last = find_last_lack(ledger, write, removed_ns);
+    const struct sim_pod *intended = sim_visible_intended(ledger, write);
+    const bool needs_reader = strcmp(intended->role, "reader") == 0;
+    struct wait_end first = {last.pod != NULL ? last.pod : intended, RP_TIME_NEVER};
+    for (size_t index = 0; index < write->world->pod_count && first.at_ns > last.at_ns;
+         index += 1) {
+        const struct sim_pod *pod = write->world->pods[index];
+        const rp_time_ns seen_ns = later(last.at_ns, sim_visible_sighting_ns(ledger, write, pod));
+        const rp_time_ns answered_ns = sim_visible_next_ns(pod, true, seen_ns);
+        if (answered_ns < first.at_ns && (!needs_reader || strcmp(pod->role, "reader") == 0)) {
+            first = (struct wait_end){pod, answered_ns};
+        }
     }
-    return earlier(next_ns, removed_ns);
+    RP_ASSERT(first.at_ns >= last.at_ns);
+    return first.at_ns == last.at_ns && last.pod != NULL ? last : first;
 }
 
-/* Returns false if the write's rows were removed on purpose before its wait says anything. */
-static bool measure_wait(const struct sim_ledger *ledger, const struct sim_write *write,
-                         struct lag_entry *wait_out)
+static void take_sample(const struct sim_ledger *ledger, const struct sim_write *write,
+                        struct sim_visible_sample *sample_out)
 {
     const rp_time_ns removed_ns = sim_visible_removal_ns(ledger, write, write->places);
-    const rp_time_ns end_ns = find_visible_ns(ledger, write, removed_ns);
+    const struct wait_end end = find_end(ledger, write, removed_ns);
+    const rp_time_ns end_ns = later(earlier(end.at_ns, removed_ns), write->acknowledged_ns);
+    const rp_time_ns wait_ns = end_ns - write->acknowledged_ns;
+    const bool is_removed = removed_ns <= end.at_ns;
+    *sample_out = (struct sim_visible_sample){.wait_ns = RP_TIME_NEVER};
     if (end_ns == RP_TIME_NEVER) {
-        *wait_out = (struct lag_entry){RP_TIME_NEVER, false};
-        return true;
+        sample_out->end = SIM_LAG_MISSING;
+    } else if (is_removed && wait_ns <= ledger->ignored_wait_max_ns) {
+        sample_out->end = SIM_LAG_DELETED;
+    } else {
+        const bool is_after_story = end_ns > ledger->run->story_end_ns && !is_removed;
+        sample_out->end = is_after_story ? SIM_LAG_AFTER_STORY : SIM_LAG_ARRIVED;
+        sample_out->wait_ns = wait_ns;
+        sample_out->is_cut_short = is_removed;
     }
-    const rp_time_ns wait_ns = end_ns - earlier(end_ns, write->acknowledged_ns);
-    const bool was_helped = ledger->run->result.is_assisted && end_ns > ledger->run->story_end_ns;
-    *wait_out = (struct lag_entry){wait_ns, was_helped || end_ns == removed_ns};
-    return end_ns != removed_ns || wait_ns > ledger->ignored_wait_max_ns;
+    sim_visible_describe(ledger, write, end.pod, earlier(end_ns, ledger->closed_ns), sample_out);
+}
+
+/* The writes of the set-up have no sample, unless they never become visible. */
+static bool next_sample(void *context, size_t node, size_t *cursor,
+                        struct sim_visible_sample *sample_out)
+{
+    const struct sim_ledger *ledger = context;
+    RP_ASSERT(node == 0);
+    while (*cursor < ledger->writes.count) {
+        const struct sim_write *write = ledger->writes.items[(*cursor)++];
+        if (write->is_void) {
+            continue;
+        }
+        take_sample(ledger, write, sample_out);
+        if (*cursor > ledger->setup_write_count || sample_out->end == SIM_LAG_MISSING) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static struct sim_visible_source source_of(struct sim_ledger *ledger)
+{
+    return (struct sim_visible_source){ledger, NULL, 1,
+                                       ledger->run->worlds[0]->spec.lag_tolerance_ns, next_sample};
 }
 
 /* Returns how many writes precede the scenario's clients, or 0 if none follows them. */
@@ -83,54 +121,26 @@ static size_t count_setup_writes(const struct sim_ledger *ledger)
     return 0;
 }
 
-/* Returns what limited the node whose copy ended the write's wait, or NULL if no copy did. */
-static json_t *find_limit(const struct sim_ledger *ledger, const struct sim_write *write,
-                          rp_time_ns wait_ns)
-{
-    const rp_time_ns end_ns = write->acknowledged_ns + wait_ns;
-    for (size_t index = 0; index < write->world->pod_count; index += 1) {
-        const struct sim_pod *pod = write->world->pods[index];
-        if (sim_visible_sighting_ns(ledger, write, pod) == end_ns) {
-            return sim_usage_limit_json(ledger->run->usage, pod->number, write->acknowledged_ns,
-                                        end_ns);
-        }
-    }
-    return NULL;
-}
-
 void sim_run_note_waits(struct sim_run *run)
 {
-    const struct sim_ledger *ledger = run->ledger;
-    struct sim_write_waits *totals = &run->result.waits;
-    struct lag_entry *waits = sim_calloc(ledger->writes.count + 1, sizeof *waits), wait;
-    const size_t setup_count = count_setup_writes(ledger);
-    const struct sim_write *slowest = NULL;
-    size_t count = 0;
+    struct sim_ledger *ledger = run->ledger;
+    struct sim_visible_report *report = &run->result.waits;
     RP_ASSERT(ledger->closed_ns == sim_run_now(run));
-    totals->tolerance_ns = run->worlds[0]->spec.lag_tolerance_ns;
-    for (size_t index = 0; index < ledger->writes.count; index += 1) {
-        const struct sim_write *write = ledger->writes.items[index];
-        if (write->writer == NULL || write->is_void || !measure_wait(ledger, write, &wait)) {
-            continue;
-        }
-        if (wait.lag_ns == RP_TIME_NEVER) {
-            totals->all.ends[SIM_LAG_MISSING] += 1;
-            waits[count++] = wait;
-        } else if (index >= setup_count) {
-            totals->all.ends[SIM_LAG_ARRIVED] += 1;
-            totals->late_count += wait.lag_ns > totals->tolerance_ns;
-            totals->maybe_late_count += wait.is_lower_bound && wait.lag_ns <= totals->tolerance_ns;
-            totals->has_lower_bound |= wait.is_lower_bound;
-            slowest = wait.lag_ns > totals->slowest_ns ? write : slowest;
-            totals->slowest_ns = later(wait.lag_ns, totals->slowest_ns);
-            waits[count++] = wait;
-        }
+    ledger->setup_write_count = count_setup_writes(ledger);
+    sim_visible_report_source(ledger, source_of(ledger), &ledger->ignored_wait_max_ns, report);
+    if (report->counts.late_count > 0) {
+        const struct sim_visible_sample *longest = &report->counts.longest;
+        json_t *limit =
+            longest->is_ended_by_copy
+                ? sim_usage_limit_json(run->usage, longest->node_number, longest->acknowledged_ns,
+                                       longest->acknowledged_ns + longest->wait_ns)
+                : NULL;
+        run->result.held_up = limit != NULL ? limit : json_object();
     }
-    if (slowest != NULL && totals->late_count > 0) {
-        json_t *limit = find_limit(ledger, slowest, totals->slowest_ns);
-        totals->limit = limit != NULL ? limit : json_object();
-    }
-    waits = lag_sort(waits, count);
-    lag_find_quantiles(&totals->all, waits);
-    free(waits);
+}
+
+int sim_world_write_waits_csv(struct sim_world *world, FILE *file)
+{
+    const struct sim_visible_source source = source_of(world->run->ledger);
+    return sim_visible_write_csv(world->run->copies, &source, file);
 }

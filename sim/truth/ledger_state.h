@@ -1,5 +1,5 @@
 /* The state of the ledger (ledger.h). ledger.c records the writes, ledger_reads.c what nodes can return, and
- * sim/run/run_visible.c computes `visible` from both. All times are true virtual time. */
+ * sim/run/run_writes.c computes `visible` from both. All times are true virtual time. */
 #ifndef REPLISIM_SIM_TRUTH_LEDGER_STATE_H
 #define REPLISIM_SIM_TRUTH_LEDGER_STATE_H
 
@@ -71,8 +71,10 @@ struct sim_ledger {
     SIM_ARRAY(struct ledger_change) changes;     /* all reported at `changed_ns` */
     rp_time_ns changed_ns;                       /* RP_TIME_NEVER if there are none */
     rp_time_ns closed_ns;                        /* when `visible` was computed; 0 before that */
-    rp_time_ns ignored_wait_max_ns;              /* see end_unseen in run_visible.c */
-    struct rp_view *labels;                      /* of the nodes at that time, by number */
+    /* See sim_visible_report_source. The first is for writes, the second for the samples of nodes. */
+    rp_time_ns ignored_wait_max_ns, ignored_sample_max_ns;
+    size_t setup_write_count; /* the first writes, which precede the scenario's clients */
+    struct rp_view *labels;   /* of the nodes at that time, by number */
     size_t label_count;
 };
 

@@ -1,6 +1,8 @@
 -- Keeps a second account of the rows `writes` and `visible`, which knows nothing of the simulator's ledger. It flushes
--- files itself, and asks every ready pod each second whether it has them. test_naive_account.sh compares the two.
+-- files itself, and asks every pod whether it has them: each second, and when a pod begins or ceases to get queries.
+-- test_naive_account.sh compares the two.
 local WRITE_COUNT, TOLERANCE_S = 30, 10
+local FAULTS_END_S = 120 -- No pod is replaced after this time.
 
 local SETTINGS = { {}, {}, {}, { replication_enabled = false },
   { replication_catchup_enabled = false },
@@ -22,26 +24,49 @@ local function gets_queries(node)
   return is_running(node) and (node.release ~= "current" or node:ready()) -- Arc does not wait.
 end
 
+local has_started = {} -- by node id
+
+--- A write waits while no reader answers with it. Its wait begins again whenever a node that existed at the
+--- acknowledgement answers, and has never had it.
 local function poll(c, writes)
-  local ready, has_reader = {}, false
-  for _, node in ipairs(c:nodes()) do
-    if gets_queries(node) then
-      ready[#ready + 1], has_reader = node, has_reader or node.role == "reader"
-    end
-  end
+  local running = c:nodes { up = true }
+  for _, node in ipairs(running) do has_started[node.id] = true end
   for _, write in ipairs(writes) do
-    local is_everywhere = has_reader
-    for _, node in ipairs(c:nodes { up = true }) do
-      write.is_known[node.id] = write.is_known[node.id] or not write.wait_s
+    local is_answered, is_lacked = false, false
+    for _, node in ipairs(running) do
+      write.had[node.id] = write.had[node.id] or node:has(write.path)
+      if gets_queries(node) then
+        is_answered = is_answered or write.had[node.id] and node.role == "reader"
+        is_lacked = is_lacked or write.existed[node.id] and not write.had[node.id]
+      end
     end
-    write.is_overdue = false
-    for _, node in ipairs(ready) do
-      local has = node:has(write.path)
-      write.had[node.id], is_everywhere = write.had[node.id] or has, is_everywhere and has
-      if write.is_known[node.id] and not write.had[node.id] then write.is_overdue = true end
+    if is_lacked then
+      write.wait_s = nil
+    elseif is_answered and not write.wait_s then
+      write.wait_s = c:now() - write.at_s
     end
-    if is_everywhere and not write.wait_s then write.wait_s = c:now() - write.at_s end
   end
+end
+
+--- A pod that returns too early may lack a write for only some milliseconds.
+local function poll_on_changes(c, writes)
+  local known
+  c:always("poll", function()
+    if c:now() > FAULTS_END_S then return true end
+    local queried = ""
+    for _, node in ipairs(c:nodes { up = true }) do
+      queried = queried .. node.id .. (gets_queries(node) and "+" or "-")
+    end
+    if queried ~= known then poll(c, writes) end
+    known = queried
+    return true
+  end)
+end
+
+local function new_write(c, path)
+  local write = { path = path, at_s = c:now(), had = {}, existed = {} }
+  for id in pairs(has_started) do write.existed[id] = true end
+  return write
 end
 
 local function roll(c, kind, role)
@@ -54,14 +79,8 @@ local FAULTS = {
   function(c) roll(c, "statefulset", "writer") end,
   function(c) roll(c, "statefulset", "reader") end,
   function(c) roll(c, "deployment", "reader") end,
-  function(c, node, writes)
+  function(_, node)
     replaced = node
-    c:go(function() -- Arc's successor is ready at once, which could hide that a write was visible.
-      for _ = 1, 600 do
-        c:sleep(0.1)
-        poll(c, writes)
-      end
-    end)
     node:replace { start_delay = math.random(2, 20) }
   end,
   function(c, node)
@@ -91,7 +110,7 @@ local function report(c, writes)
   local waits, counts = {}, { lost = 0, never_visible = 0, surely_late = 0, maybe_late = 0 }
   local function count(key, applies) counts[key] = counts[key] + (applies and 1 or 0) end
   for index, write in ipairs(writes) do
-    local wait_s, is_stored = not write.is_overdue and write.wait_s, false
+    local wait_s, is_stored = write.wait_s, false
     for _, node in ipairs(c:nodes()) do is_stored = is_stored or node:has(write.path) end
     waits[index] = wait_s or math.huge
     count("lost", not is_stored)
@@ -100,7 +119,7 @@ local function report(c, writes)
     count("maybe_late", wait_s and wait_s > TOLERANCE_S)
   end
   table.sort(waits)
-  for key, percent in pairs { p50_s = 50, p90_s = 90, max_s = 100 } do
+  for key, percent in pairs { p50_s = 50, p90_s = 90, p99_s = 99, max_s = 100 } do
     local wait_s = waits[math.ceil(#waits * percent / 100)]
     counts[key] = wait_s ~= math.huge and wait_s or nil
   end
@@ -117,6 +136,7 @@ return {
   end,
   run = function(c)
     local writes, delayed = {}, 0
+    poll_on_changes(c, writes)
     c:go(function()
       while true do
         c:sleep(1)
@@ -125,14 +145,14 @@ return {
     end)
     c:at(math.random(2, 20) + math.random(), function()
       poll(c, writes) -- Otherwise the fault could hide that a write was visible just before it.
-      pick(FAULTS)(c, pick(c:nodes()), writes)
+      pick(FAULTS)(c, pick(c:nodes()))
     end)
     for _ = 1, WRITE_COUNT do
       c:sleep(3 * math.random())
       c:go(function()
         local sent_s = c:now()
         local path = pick(c:nodes { role = "writer", up = true }):flush { bytes = "1KiB" }[1]
-        writes[#writes + 1] = path and { path = path, at_s = c:now(), had = {}, is_known = {} }
+        writes[#writes + 1] = path and new_write(c, path)
         -- n:flush retries a refused write, which the caller notices only by the delay.
         if not path or c:now() - sent_s > 0.05 then delayed = delayed + 1 end
       end)

@@ -31,7 +31,7 @@ def outage_disagreements(run: dict[str, Any], naive: dict[str, float]) -> list[s
 def disagreements(outcome: dict[str, Any], naive: dict[str, float]) -> list[str]:
     """Returns the keys in which the two accounts differ by more than polling explains."""
     keys = [key for key in ("acknowledged", "lost", "never_visible") if outcome[key] != naive[key]]
-    for key in ("p50_s", "p90_s", "max_s"):
+    for key in ("p50_s", "p90_s", "p99_s", "max_s"):
         measured = math.inf if outcome[key] is None else outcome[key]
         if not math.isclose(measured, naive.get(key, math.inf), abs_tol=POLL_S):
             keys.append(key)

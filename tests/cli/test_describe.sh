@@ -25,7 +25,7 @@ while read -r name words; do
     expect 0 '' "describe $name"
     grep -q "$words" out.txt || fail "describe $name without '$words': $(cat out.txt)"
 done <<WORDS
-lost no query will return
+lost acknowledged writes were lost
 grace time for a graceful stop
 n:replace Replaces the pod
 settle Waits until all running nodes have all files
@@ -53,9 +53,9 @@ WORDS
 
 # What gates of a report are named after.
 run report --help
-tr '\n' ' ' <out.txt | sed -n 's/.* WHAT is \(visible[^;]*\);.*/\1/p' |
-    sed 's/\. *With .* also  *be /, /; s/ or /, /g' | tr -d ' ' | tr , '\n' | grep . >names.txt
-[ "$(wc -l <names.txt)" -ge 15 ] || fail "report --help names no figures: $(cat out.txt)"
+tr '\n' ' ' <out.txt | sed -n 's/.* WHAT is one of \([^`]*\), *which .*/\1/p' |
+    tr -d ' ' | tr , '\n' | grep . >names.txt
+[ "$(wc -l <names.txt)" -ge 25 ] || fail "report --help names no figures: $(cat out.txt)"
 while read -r name; do
     run describe "$name"
     expect 0 '' "describe $name"

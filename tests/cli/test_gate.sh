@@ -55,7 +55,7 @@ gate 1 '^FAIL  worse: refused writes; .*allowed: no writer' --gate refused=3 --g
 grep -Eq '^refused writes +0 in all +[0-9]+ in all +\+3 in all +worse$' out.txt || fail "a named count is no sum: $(cat out.txt)"
 gate 1 '^FAIL  worse: no writer; ' --gate refused=90% --gate no_writer=0s
 gate 1 '^FAIL  worse: refused writes, no writer' --gate visible.p50=1h
-[ "$(grep -Ec '^visible p50 .* \+100 ms|^visible.p50 per node .* \+60 min' out.txt)" -eq 2 ] || fail "a gate on visible replaces a row"
+[ "$(grep -E '^visible.p50 ' out.txt | grep -Eo '[+][0-9]+ [a-z]+')" = '+60 min' ] || fail "visible.p50 is not one row: $(cat out.txt)"
 run report new.db --against old.db --gate lag.p99=1h
 expect 0 '' 'another gate'
 has out.txt 'PASS  worse but not gated: refused writes, no writer'

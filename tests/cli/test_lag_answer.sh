@@ -58,10 +58,12 @@ while read -r wanted limit options; do
     expect "$wanted" "" "visible.max=$limit $options"
 done <<'END'
 0 2s
-1 8s --set all=true
+0 2s --set all=true
 1 35s --set readers=1 --set probe=30
 1 50s --set broken=true
 END
+run run pods.lua --at-most lag.max=8s --set all=true
+expect 1 "" "a limit on lag counts the pods that are down"
 
 run sweep pods.lua --seeds 1..2 --vary readers=1,3 --vary probe=0,30 --db grid.db
 run report grid.db

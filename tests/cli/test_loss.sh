@@ -105,7 +105,7 @@ run run --verbose lost.lua --no-loss
 expect 1 '' "--no-loss"
 has out.txt 'violated scenario-check \(data lost\)' "--no-loss"
 has out.txt ' at expect/lost-volume' "--no-loss"
-has out.txt 'db/cpu/.* is lost: writer-1 .*\(1 file lost, none allowed\)' "--no-loss"
+has out.txt 'db/cpu/.* is lost: writer-1 .*\(1 write lost, none allowed\)' "--no-loss"
 has out.txt 'reproduce: replisim run lost.lua --seed 1 --no-loss' "--no-loss"
 has out.txt 'explain: replisim explain lost.lua --seed 1 --no-loss' "--no-loss"
 run run --verbose none.lua

@@ -42,7 +42,12 @@ for options in '--seeds 1..7' '--seeds 6' '--seeds 4..7 --set fails=7'; do
     has a.xml "$(grep '^  visible ' out.txt || echo none)"
     swept=$(percentiles)
     run report a.db
-    same "$swept" "$(percentiles)" "$options: the sweep and the report"
+    same "${swept#*;*;}" "$(percentiles)" "$options: lag in the sweep and the report"
+    # shellcheck disable=SC2086
+    sweep one.lua --resume --db a.db --json $options
+    pooled=$(tail -n 1 out.txt | jq -c '.visible[0] | [.pooled_p50, .pooled_p99]')
+    run report a.db --json
+    same "$pooled" "$(jq -c '.scenarios[0].visible | [.p50[0], .p99[0]]' out.txt)" "$options: visible in both"
     sqlite3 a.db "DELETE FROM run WHERE end = 'error'" # Gates refuse such runs.
     run report a.db --against a.db --gate visible.p50=5% --gate visible.p99=5% --gate lag.p50=5% --gate lag.p99=5% --json
     pooled pooled_before

@@ -2,6 +2,7 @@
 #ifndef REPLISIM_SIM_CLI_COMMANDS_COMMANDS_H
 #define REPLISIM_SIM_CLI_COMMANDS_COMMANDS_H
 
+#include "sim/base/limit.h"
 #include "sim/cli/common/options.h"
 
 /* All commands of the program. The list ends with NULL. */
@@ -85,12 +86,10 @@ void cli_complete_described(void);
     {"--compare", .flag = (is_compared), \
      .help = "with --live, fails if the simulation of the same seed differs in verdict, " \
              "lost files, leader or lag"}
+#define CLI_METRIC_NAME(id, name, ...) name ", "
 #define CLI_METRICS \
-    "visible.p50, visible.p90, visible.p99, visible.max, lag.p50, lag.p90, lag.p99, lag.max, " \
-    "stale.max, behind, bytes, missing, lost, refused, never_visible, late, no_reader, no_writer, " \
-    "dead_endpoint, no_leader, wrong_rows, restarts, attacks or guarantees. With controllers or " \
-    "clients it can also be incomplete, unready, unregistered or avoidable_loss; `replisim " \
-    "describe WHAT` explains each"
+    "one of " SIM_EACH_MEASURE(CLI_METRIC_NAME) "which `replisim describe WHAT` explains. Some " \
+    "need controllers or clients"
 #define CLI_COMPARE_NEEDS_LIVE "--compare needs --live DRIVER, as in --live replisim --compare"
 #define CLI_NODE_OPTION(...) \
     {"--node", "HOST:PORT", __VA_ARGS__, \

@@ -204,7 +204,7 @@ json_t *cli_tables_json(void)
     for (enum sim_measure measure = 0; measure < SIM_MEASURE_COUNT; measure++) {
         add_row(tables, "measures", sim_measure_name(measure), sim_measure_about(measure),
                 json_pack("{ss sb}", "limit", limits[sim_measure_unit(measure)], "is_service",
-                          measure >= SIM_MEASURE_SERVICE_FIRST));
+                          sim_measure_source(measure) != SIM_SOURCE_OWN));
     }
     return tables;
 }

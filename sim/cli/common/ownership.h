@@ -12,7 +12,7 @@
 #include "sim/base/process/atomic_file.h"
 
 #define CLI_NAMES_RUN_PLOTS "@(staleness|stages|distribution|visible|visible-stages)"
-#define CLI_NAMES_RUN_CSV   "@(lag|visible|staleness|lanes|faults|usage).csv"
+#define CLI_NAMES_RUN_CSV   "@(lag|waits|visible|staleness|lanes|faults|usage).csv"
 #define CLI_NAMES_RUN                                                                              \
     "@(index.html|result.json|" CLI_NAMES_RUN_CSV "|" CLI_NAMES_RUN_PLOTS ".@(svg|png))"
 #define CLI_NAMES_LOGS   "?(*_)@(writer|reader|compactor)-+([0-9]).log"

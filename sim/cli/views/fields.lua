@@ -5,7 +5,7 @@ local outcome = require "reports.run.outcome"
 
 local FIGURES = table.concat(list.map(outcome.DEFINITIONS, function(each)
   local name = each.name and (" Limits and gates call it `%s`%s."):format(each.name,
-    each.plus and (", and add `%s` to it"):format(each.plus) or "")
+    each.plus and ("; they and summaries add `%s` to it"):format(each.plus) or "")
   return ("outcome.%s: %s%s\n"):format(each.key, each.about, name or "")
 end))
 
@@ -42,7 +42,7 @@ verdict, error: `pass`, `fail`, `error`, `measured` (with `--measure-only`), or 
   `inconclusive`; the text of an error
 reason: why the run failed, or why it passed although something went wrong; else null
 outcome: what clients got, with each write counted once; null without a verdict. A figure that was
-  not measured is absent, and `lower_bounds` names those that may be higher
+  not measured is absent, a time of null means never, and `lower_bounds` names those that may be higher
 ]] .. FIGURES .. [[
 outcome.held_up: if writes were late, what limited the copy that the slowest waited for: `{cause,
   limit, slow_disk, failing}` as in `load`, or an empty object
@@ -123,26 +123,26 @@ work, rescan_due, waiting_output: the kinds of its pending work; whether it will
 reached, missed: conditions of `c:sometimes` that were met; that were not
 reach: counts of `{checked, faults, states, acks_sent, acks_received}`
 without, not_judged: properties skipped by `--without`; those that a live run cannot check
-visible_seconds: the time from the acknowledgement of a write until a node can return its rows, in
-  the form of `lag_seconds`. A sample is one write on one node that had started before it. The nodes
-  are those that `c:clients` query, or else all but compactors and the writer. If no such node
-  stays, the first that can return the rows counts; if readers are queried, that must be a reader. A
-  pod that its controller still expects stays, as does a crashed node that clients query. Lost rows
-  are `missing`. So are writes that had been refused or unanswered for longer than `lag_tolerance`
-  at the end, and all writes if none was acknowledged. null in live runs
-cut_short: the samples of `visible_seconds` whose node or rows were removed after they had waited
-  longer than `lag_tolerance`, or than all others. They count as `arrived`, so their time is a lower
-  bound
+wait_seconds: `visible` in the form of `lag_seconds`, with one sample for each write. Those that
+  never became visible or were never acknowledged are `missing`. null in live runs
+wait_parts, wait_stages: like `lag_parts` and `stages`, by the window of the acknowledgement, with
+  an empty `node`. A part also has `{unacknowledged, late, slowest_s, cut_short}` and its `course`
+visible_seconds, visible_parts, visible_stages: likewise, with a sample for each write on each node
+  that had started before it, even if that node was down. Limits ignore these. The nodes are those
+  that `c:clients` query, or else all but compactors and the writer; `ready_replicas` omits some.
+  If no such node stays, the first that can return the rows counts
+cut_short: the samples whose node or rows were removed after they had waited longer than
+  `lag_tolerance`, or than all others. They count as `arrived`, so their time is a lower bound
 lower_bounds: `{ceiling}` by the name of each metric that is only a lower bound; null is no ceiling.
   Those of refills are `refill.p50` to `refill.max`
 measured: `{assisted, ready_replicas, cut_short, marks}`: whether the final checks ended a fault
-  that can delay the cluster, or took over an unready pod; which pods `visible` counts; up to 60
-  stops and faults as `[time_s, kind, pod]`
+  that can delay the cluster, or took over an unready pod; that option of `c:clients`; that number of
+  `visible_seconds`; up to 60 stops and faults as `[time_s, kind, pod]`
 course: `{slot_s, longest_us}` for `visible` and `lag`: the longest wait that began in each of up to
-  64 slots of time, in microseconds. 0 means none, and null one that never ended
-visible_parts, visible_stages: like `lag_parts` and `stages`, by the window of the acknowledgement
-slowest_write: `{node, writer, path, acknowledged_s, visible_s}` and its stages, or null. `writer`
-  is null if the write was never acknowledged
+  64 slots of time, in microseconds. 0 means none, and null one that never ended. If there is a
+  null, `ended_us` has the longest of the waits that ended
+slowest_write: `{node, writer, path, acknowledged_s, visible_s}` and its stages, or null. `node`
+  ended the wait, or lacks the write. `writer` is null if the write was never acknowledged
 writes: numbers of writes: `{acknowledged, refused, unanswered, lost, unflushed, lost_by_cause}`,
   and whether `clients` sent them. `refused` counts attempts. Clients still waited for `unanswered`
   writes when the scenario ended. `lost` writes never reached a file, and
@@ -256,10 +256,10 @@ end: `arrived`, `after_story` (in the final checks), `superseded`, `deleted`, `m
   `retired` (its node was removed first)
 down, unheard, queued, failed, transfer, verify: the stages of a copy: the node was down; had not
   learned of the commit; the file waited; attempts failed; it was transferred; verified and stored
-visible.csv: a row for each sample of `visible_seconds`: `node`, `path`, `acknowledged_s`,
-  `visible_s`, `end` and the stages
-buffered, uncommitted: the stages of a write that precede those of a copy: it was in the writer's
-  buffer; its file waited for the commit
+waits.csv, visible.csv: a row for each sample of `wait_seconds`; of `visible_seconds`: `node`,
+  `path`, `acknowledged_s`, `visible_s`, `end` and the stages
+buffered, flushing, uncommitted: the stages of a write that precede those of a copy: it was in the
+  writer's buffer; the writer was storing its file; that file waited for the commit
 staleness.csv: `node`, `time_s`, `staleness_s`: the corners of each node's curve
 lanes.csv: each node's `state` over time: `down`, `not-ready`, `ready`, or `behind` (ready, but
   missing a file for more than a second)
@@ -291,6 +291,7 @@ run: one run, by `path` and `seed`. With --vary, `path` ends with the run's `--s
   `broken` (an internal error), `crash`, `timeout`, `memory`, `sanitizer`, `lost` (no result) or
   `inconclusive`. `error_kind` is the first line of `error` without numbers
 violation, lag, counter, metric, stage, transfer, slow_copy, lag_part: as in result.json
+wait_part, wait_stage: `wait_parts` and `wait_stages`. Runs of 0.4.0 and earlier have no rows
 visible, visible_part, visible_stage, writes, outage: `visible_seconds`, `visible_parts`,
   `visible_stages`, `writes` and `availability`. Live runs have no rows, nor do some of 0.1.0
 service: the outages and numbers of files in `service`, by `name`, with `seconds` or `count`
@@ -310,7 +311,7 @@ scenarios: for each, `{scenario, path, params, value, seeds, without_result, cop
   lost_writes}` and the next seven rows
 scenarios.varied: the value of each key of `--vary` and `--by`, which `params` omits
 scenarios.visible: `{seeds, samples, missing, p50, p90, p99, max, stages, worst}`, with quantiles as
-  in `lag`; null if no run recorded it
+  in `lag`; null if no run recorded it. The samples are per node if some run is of 0.4.0 or earlier
 scenarios.no_reader, scenarios.no_writer, scenarios.incomplete, scenarios.unregistered: `{runs, max,
   seed, repeat}`: in how many runs the metric was above 0, and the worst; null if no run recorded it
 lag, median_run: `[value, low, high]` (95 % interval) over all copies; of the median run. null means
@@ -353,14 +354,15 @@ choices: along any other `key`: the `value` with the lowest `figure`, and the `v
 limits: `{scenario, figure, at_most, worst, seed, repeat, exceeded, undecided, lower_bound}` for
   each `--at-most`
 undecided: why a limit or change is: `lower bound`, `never arrived`, `absent` or `counted otherwise`
-scenarios.outcome: the `figures` of `sweep --json`; null with `--window`
+scenarios.outcome: the `figures` of `sweep --json`; with `--window`, those of its writes
 scenarios.lower_bounds: the names of the metrics whose values are only lower bounds
 ]] },
   { "sweep --json", [[
 summary, runs, ends, exit_code, stop: true on the last line; totals; why the sweep ended
 manifests_digest: with `--manifests`, a digest of what is simulated of them, even with `--budget 0`
 outcome: `{scenario, path, runs, figures}`, the worst harm first. Each figure of a run's `outcome`
-  is `{median, lower_bound, worst, worst_lower_bound, seed, runs}`, and null means never
+  is `{median, lower_bound, worst, worst_lower_bound, seed, runs}`, and null means never. The sums
+  that summaries print are `refused_or_unanswered` and `late_or_never_visible`
 leaderless: the runs that ended unable to elect a leader, so that only safety was required
 guarantees: `{name, status, cause, reason, runs}` for each guarantee and outcome, and `{scenario,
   seed, repeat}` of the first such run. `status` is `broken`, `tolerated`, `held`, `not-judged` (by
@@ -396,6 +398,7 @@ load: `{data_bytes, file_bytes, file_count, ingest_every_s, ingest_bytes, disk_b
   unmerged_files, walk_s}` from those and the manifests
 is_standalone: clustering is off, so no operation has time without a leader or unregistered files
 limits_s: the limits by measure. Those of an operation add its unavoidable downtime
+visible_definition: as in the `outcome` of a run
 is_exact, is_strict, fail_on: `--exact` and `--strict` were given; `all` or `manifests`
 not_judged: `{name, text, advice, file, line, is_accepted, digest, losses}`; `name` is the value for
   `--accept`. A baseline accepts an item while its `digest` stays and its `losses` do not grow

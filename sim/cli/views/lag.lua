@@ -14,7 +14,6 @@ local function unusual_ends(delay)
   return {
     { "missing", "red", delay.never },
     { "after_story", "red", delay.done .. " only in the final checks" },
-    { "cut_short", "red", "still waiting when their node or rows were removed" },
     { "superseded", "plain", "replaced before they arrived" },
     { "deleted", "plain", "deleted before they arrived" },
     { "retired", "plain", "for nodes that were removed" },
@@ -54,14 +53,6 @@ local function print_stages(out, label, stages, rows)
     return share >= 1 and ("%s %.0f %%"):format(stage.description, share)
   end)
   if total > 0 then out.raw("  %-12s %s", label, table.concat(shares, ", ")) end
-end
-
-local function print_visible(out, result)
-  local visible = result.visible_seconds
-  if visible.count == 0 then return end
-  out.raw("  per node     %s",
-    describe_totals(out, delays.visible, visible, results.lower_bounds(result, "visible")))
-  print_stages(out, "  stages", result.stage_names.visible, result.visible_stages)
 end
 
 local function print_lag(out, result)
@@ -115,7 +106,7 @@ end
 function lag.of_run(out, result)
   local read = results.read(result, {})
   out.item(result.live and "medium" or "verbose") -- The outcome of a live run has no delay.
-  if result.visible_seconds then print_visible(out, result) end
+  print_stages(out, "wait stages", result.stage_names.visible, result.wait_stages)
   print_lag(out, result)
   local stale = lag_sections.stale_nodes(read)
   out.item("verbose")

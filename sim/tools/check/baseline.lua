@@ -124,8 +124,10 @@ local function classify(context, known, outcome, symptom)
   end
   -- A failure that only the list of findings lacks was deleted there by the user.
   if not is_listed and size and size.is_failure then return "new" end
+  local must_remeasure = known.has_old_visible and symptom.kind == "visible"
   if old.scenario == outcome.operation.text then
-    return is_listed and "listed" or fails_stored_seeds(symptom, old) and "new" or "shared"
+    local is_new = fails_stored_seeds(symptom, old) and not must_remeasure
+    return is_listed and "listed" or is_new and "new" or "shared"
   end
   local small, is_small = outcome.exploration, symptom.is_small_only
   -- The harm of another workload may have moved here, or may remain as well. Only a comparison can tell.
@@ -141,6 +143,9 @@ local function classify(context, known, outcome, symptom)
   if is_small and small then
     new_text = small.text
     old_text = small.file_count == old.small_file_count and old.small_scenario or nil
+  end
+  if must_remeasure and is_listed and not old_text then
+    new_text, old_text = outcome.operation.text, old.scenario
   end
   if not (old_text or is_listed) and known.is_complete then return "new" end
   -- An older baseline shows only that an outage stayed within its limit, in a simulation that has changed since.
@@ -221,6 +226,7 @@ local function would_show(context, known, outcome, id)
   if id:find(safeguards.ID_PART, 1, true) then return false end
   if not old or outcome.name == "start" and kind ~= "no_room" then return true end
   if (context.baseline or {}).conflicts then return false end
+  if kind == "visible" and known.has_old_visible then return false end
   if outcome.operation.is_standalone and (kind == "unregistered" or kind == "no_leader") then
     return false
   end

@@ -66,6 +66,13 @@ function conditions.choose(context, request, known)
     context.is_exact = true
   end
   context.baseline = { path = request.baseline.path, inherited = inherited }
+  for measure in pairs(known.has_old_visible and known.limits or {}) do
+    if measure:find("^visible%.") then
+      table.insert(context.warnings, "The baseline defines visible as version 0.4.0 did, so its \z
+        scenarios are measured again instead of using its delays. Make a new baseline.")
+      break
+    end
+  end
   if not conflicts[1] then return nil end
   context.baseline.conflicts = conflicts
   table.insert(context.warnings, ("The baseline was not made with %s, so the sizes of its \z

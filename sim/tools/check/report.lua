@@ -276,7 +276,7 @@ end
 local function describe(source)
   local context = source.context
   return printable(pick(context.model, "release release_title is_arc is_standalone counts", {
-    version = stored.VERSION,
+    version = stored.VERSION, visible_definition = stored.VISIBLE_DEFINITION,
     verdict = source.verdict, stopped_by = source.stopped_by,
     work = pick(context.runner, "runs events"),
     command = "replisim check " .. source.arguments,

@@ -214,9 +214,9 @@ static const struct {
 } loss_rows[] = {
     {false, 0, 3, SIM_VERDICT_PASS, NULL},
     {true, 0, 0, SIM_VERDICT_PASS, NULL},
-    {true, 0, 1, SIM_VERDICT_FAIL, "(1 file lost, none allowed)"},
+    {true, 0, 1, SIM_VERDICT_FAIL, "(1 write lost, none allowed)"},
     {true, 2, 2, SIM_VERDICT_PASS, NULL},
-    {true, 2, 3, SIM_VERDICT_FAIL, "(3 files lost, at most 2 allowed)"},
+    {true, 2, 3, SIM_VERDICT_FAIL, "(3 writes lost, at most 2 allowed)"},
 };
 
 /* A loss fails the run only where it may not be, and says which, why, when and by whose disk. */
@@ -230,7 +230,8 @@ TEST(lost_files_fail_as_expected, .end = ROWS(loss_rows))
                             .reason = (char[]){"it went"}};
     struct sim_result result;
     memset(&result, 0, sizeof result);
-    result.lost_count = loss_rows[_i].lost;
+    result.lost_write_count = loss_rows[_i].lost;
+    result.lost_count = loss_rows[_i].lost > 0; /* One file holds them all. */
     result.lost_listed_count = 1;
     result.lost = &lost;
     struct sim_expect expect = {.has_violates = false};

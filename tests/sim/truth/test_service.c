@@ -66,7 +66,7 @@ static const struct {
     {{"story=writer_cut_off", LIMIT("unregistered=0"), "writers=3"}, NULL},
     {{"story=writer_cut_off", LIMIT("unregistered=1"), "release=arc-26.09", "writers=3"},
      "db-writer-0 acknowledges 2 files that the cluster never registers"},
-    {{"story=destroy", LIMIT("lost=0")}, "1 file lost"},
+    {{"story=destroy", LIMIT("lost=0")}, "1 write lost"},
     {{"story=destroy", LIMIT("avoidable_loss=0")}, NULL},
     {{"story=destroy", LIMIT("avoidable_loss=0"), "after=15"}, "1 file is lost with db-writer-0"},
     {{"story=merge", "release=arc-26.09", "properties=fail"}, "queries"},

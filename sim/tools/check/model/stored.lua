@@ -5,6 +5,7 @@ local list = require "sim.base.lua.list"
 local stored = {}
 
 stored.VERSION = 1
+stored.VISIBLE_DEFINITION = 2 -- as SIM_VISIBLE_DEFINITION
 
 ---@class preflight.Listed a failure that the baseline accepts
 ---@field full_ids table<string|table, true> has stored.ANY if the baseline has no full ids
@@ -36,6 +37,7 @@ stored.VERSION = 1
 ---@field counts table<string, integer>
 ---@field missing_safeguards table<string, string> see safeguards.list_missing
 ---@field is_exact boolean
+---@field has_old_visible boolean its delays are per node, so only runs of its scenarios can be compared
 ---@field has_plain_upgrade boolean it had --to, in a version that had only the operation upgrade for that
 ---@field unjudged table<string, preflight.KnownItem> by name
 ---@field mentions_zones? boolean
@@ -174,6 +176,7 @@ local function read(document)
     load = document.load ~= nil and read_load(need(document, "load", "object")) or nil,
     seeds = seeds[1] and seeds, limits = {}, counts = get_map(document, "counts", "count"),
     is_exact = document.is_exact == true,
+    has_old_visible = document.visible_definition ~= stored.VISIBLE_DEFINITION,
     has_plain_upgrade = document.target ~= nil and document.upgrade == nil,
     missing_safeguards = get_map(document, "missing_safeguards", "text"),
     unjudged = {}, mentions_zones = placement.mentions_zones,

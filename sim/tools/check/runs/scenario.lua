@@ -216,7 +216,9 @@ function scenario.write(context, operation, draft, file_count, is_sparse)
     limits[#limits + 1] = ('%s = "%ss"'):format(key, decimal(limit_s))
   end
   for measure, count in pairs(operation.file_limits) do
-    limits[#limits + 1] = ("%s = %d"):format(measure, count)
+    -- `check` counts files, because it may combine writes. No lost write means no lost file.
+    local name = measure == "lost" and count > 0 and "lost_files" or measure
+    limits[#limits + 1] = ("%s = %d"):format(name, count)
   end
   local configs = config_statements(model, draft)
   local values = {

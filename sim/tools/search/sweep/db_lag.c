@@ -7,7 +7,7 @@
 #include "sim/base/figure.h"
 #include "sim/tools/search/sweep/db_internal.h"
 
-#define COLUMNS_MAX 32
+#define COLUMNS_MAX 48
 
 struct column {
     const char *name, *type;
@@ -24,13 +24,14 @@ struct lag_table {
 };
 
 /* Rows refer to their measurement window by name, so two windows with the same name count as one. */
-#define WINDOW                 "stretch", "TEXT NOT NULL", "window"
-#define NAME(name)             name, "TEXT NOT NULL", name
-#define TEXT(name)             name, "TEXT", name
-#define COUNT(name)            name, "INTEGER", name
-#define REAL(name)             name, "REAL", name
-#define NUMBER                 "number", "INTEGER NOT NULL", NULL
-#define FIGURE(key, type, ...) {key, type, key},
+#define WINDOW                      "stretch", "TEXT NOT NULL", "window"
+#define NAME(name)                  name, "TEXT NOT NULL", name
+#define TEXT(name)                  name, "TEXT", name
+#define COUNT(name)                 name, "INTEGER", name
+#define REAL(name)                  name, "REAL", name
+#define NUMBER                      "number", "INTEGER NOT NULL", NULL
+#define FIGURE(key, type, ...)      {key, type, key},
+#define NAMED_FIGURE(id, name, ...) FIGURE(__VA_ARGS__)
 
 /* The two delays, `visible` and lag, have tables of the same shape. */
 #define TOTAL_COLUMNS                                                                              \
@@ -40,6 +41,7 @@ struct lag_table {
 #define PART_COLUMNS {WINDOW}, {NAME("node")}, {NAME("kind")}, TOTAL_COLUMNS{TEXT("buckets")},
 #define STAGE_COLUMNS                                                                              \
     {WINDOW}, {NAME("node")}, {NAME("stage")}, {COUNT("copies")}, {REAL("seconds")},
+#define COURSE_COLUMNS {"slot_seconds", "REAL", "slot_s"}, {TEXT("longest_us")}, {TEXT("ended_us")},
 
 static const struct lag_table lag_tables[] = {
     {"lag",
@@ -111,6 +113,15 @@ static const struct lag_table lag_tables[] = {
       {TEXT("releases")},
       {TEXT("warnings")},
       {COUNT("warnings_first")}}},
+    {"wait_part",
+     "wait_parts",
+     "stretch",
+     {PART_COLUMNS{COUNT("unacknowledged")},
+      {COUNT("cut_short")},
+      {COUNT("late")},
+      {"slowest_seconds", "REAL", "slowest_s"},
+      COURSE_COLUMNS}},
+    {"wait_stage", "wait_stages", "stretch, stage", {STAGE_COLUMNS}},
     {"visible", "visible_seconds", NULL, {TOTAL_COLUMNS}},
     {"visible_part", "visible_parts", "stretch, node, kind", {PART_COLUMNS}},
     {"visible_stage", "visible_stages", "stretch, node, stage", {STAGE_COLUMNS}},
@@ -121,7 +132,7 @@ static const struct lag_table lag_tables[] = {
     {"outcome",
      "outcome",
      NULL,
-     {SIM_FIGURE_TABLE(FIGURE){TEXT("lower_bounds")}, {TEXT("broken")}}},
+     {SIM_FIGURE_TABLE(FIGURE, NAMED_FIGURE){TEXT("lower_bounds")}, {TEXT("broken")}}},
     {"outage",
      "availability",
      "name",
@@ -147,10 +158,7 @@ static const struct lag_table lag_tables[] = {
      "measured",
      NULL,
      {{COUNT("assisted")}, {COUNT("ready_replicas")}, {COUNT("cut_short")}, {TEXT("marks")}}},
-    {"course",
-     "course",
-     "delay",
-     {{NAME("delay")}, {"slot_seconds", "REAL", "slot_s"}, {TEXT("longest_us")}}},
+    {"course", "course", "delay", {{NAME("delay")}, COURSE_COLUMNS}},
 };
 
 #define TABLE_COUNT (sizeof lag_tables / sizeof lag_tables[0])

@@ -92,7 +92,7 @@ static const char *select_column(struct sweep_db *db, const char *table, const c
     }
     const bool is_added = strcmp(column, "label") == 0 || strcmp(column, "commit_time") == 0 ||
                           strcmp(column, "stop") == 0 || strcmp(column, "lost_files") == 0 ||
-                          strcmp(table, "outcome") == 0;
+                          strcmp(column, "ended_us") == 0 || strcmp(table, "outcome") == 0;
     return is_added && !sweep_db_has_column(db, "source", table, column) ? "NULL" : column;
 }
 
