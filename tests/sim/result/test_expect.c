@@ -47,6 +47,7 @@ static void free_violations(struct sim_result *result)
         sim_subjects_clear(&result->violations[index].subjects);
     }
     free(result->violations);
+    json_decref(result->limits);
 }
 
 /* ---- Table -------------------------------------------------------------------------------------- */
