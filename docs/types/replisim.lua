@@ -93,7 +93,7 @@
 ---@class (exact) replisim.Scenario.expect
 ---@field violates? string # the run passes only if this property is violated, and no other except known violations of the release
 ---@field accept? any[] # releases, or ranges such as "arc..", whose known violations do not fail the run
----@field judge? "all"|"current" # "current" limits a run with Arc's releases to what nodes of `current` cause by themselves
+---@field judge? "all"|"current"|"clients" # "current" limits a run with Arc's releases to what nodes of `current` cause by themselves. "clients" judges Arc's releases by the limits instead of the properties
 ---@field lost? replisim.Count # how many acknowledged files may be lost
 ---@field at_most? table<string, number|string> # limits on metrics, with the names and values of `--at-most`
 ---@field lag_tolerance? replisim.Duration # how long a pod may answer without new rows before `incomplete` counts

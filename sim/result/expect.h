@@ -8,6 +8,9 @@
 
 struct sim_result;
 
+/* The values of `expect.judge`: see invariants.md, Releases. */
+enum sim_judge { SIM_JUDGE_ALL, SIM_JUDGE_CURRENT, SIM_JUDGE_CLIENTS };
+
 struct sim_expect {
     bool has_violates;
     bool may_be_unseen;         /* The run is too short or too lean to require that violation. */
@@ -15,7 +18,7 @@ struct sim_expect {
     bool accepts[RP_RELEASE_COUNT]; /* exceptions of these releases are no failures */
     bool
         is_reporting_properties; /* `properties = "report"`: their violations do not fail the run */
-    bool is_judging_current_only; /* `judge = "current"`: see invariants.md, Releases */
+    enum sim_judge judge;
     struct sim_limit at_most[SIM_MEASURE_COUNT]; /* by measure */
 };
 

@@ -108,9 +108,11 @@ local function explain_pass(result)
   local damage, parts, excuse = describe_damage(result), {}, nil
   parts[1] = damage and ("%s, which does not fail the run by itself%s."):format(damage,
     result.lost.count > 0 and " (--no-loss makes a loss fail it)" or "")
+  local tolerance = result.judges_clients and "judges Arc's releases only by its limits"
+    or "accepts the known defects of its release"
   for _, violation in ipairs(result.violations) do
     excuse = violation.is_expected and "expects the violation of " .. violation.property
-      or excuse or violation.tolerated and "accepts the known defects of its release" or nil
+      or excuse or violation.tolerated and tolerance or nil
   end
   parts[#parts + 1] = excuse and ("The run passes because the scenario %s."):format(excuse)
   return table.concat(parts, " ")

@@ -42,6 +42,7 @@ verdict, error: `pass`, `fail`, `error`, `measured` (with `--measure-only`), or 
   `inconclusive`; the text of an error
 limits: by the name of each limit, `met`, `exceeded`, `untested`, or `undecided` if the value is
   only a lower bound or a wait timed out
+judges_clients: whether the scenario has `expect.judge = "clients"`
 reason: why the run failed, or why it passed although something went wrong; else null
 outcome: what clients got, with each write counted once; null without a verdict. A figure that was
   not measured is absent, a time of null means never, and `lower_bounds` names those that may be higher

@@ -288,12 +288,48 @@ static const struct {
 /* The scenario has `expect = { judge = "current" }`. */
 TEST(judging_current_tolerates_only_what_arc_may_cause, .end = ROWS(judge_rows))
 {
-    const struct sim_expect expect = {.is_judging_current_only = true};
+    const struct sim_expect expect = {.judge = SIM_JUDGE_CURRENT};
     struct sim_result result = {.releases = 1U << RP_RELEASE_CURRENT};
     result.releases |= judge_rows[_i].has_arc ? 1U << RP_RELEASE_ARC : 0;
     add_violation(&result, judge_rows[_i].property, judge_rows[_i].node);
     sim_expect_apply(&expect, &result, NULL, release_of);
     ck_assert_msg(result.verdict == judge_rows[_i].verdict, "%s", judge_rows[_i].name);
+    free_violations(&result);
+}
+
+#define ARC     (1U << RP_RELEASE_ARC)
+#define CURRENT (1U << RP_RELEASE_CURRENT)
+static const struct {
+    const char *name, *property, *node;
+    uint32_t releases;
+    enum sim_measure limit; /* `lost` is met, and `attacks` is untested. */
+    enum sim_verdict verdict;
+} client_rows[] = {
+    {"a property on Arc", "atomic-publish", "old", ARC, SIM_MEASURE_LOST, SIM_VERDICT_PASS},
+    {"a guarantee on Arc", "readable", "old", ARC, SIM_MEASURE_LOST, SIM_VERDICT_PASS},
+    {"Arc's cluster", "last-copy", "", ARC, SIM_MEASURE_LOST, SIM_VERDICT_PASS},
+    {"a crash", "memory-safe", "old", ARC, SIM_MEASURE_LOST, SIM_VERDICT_FAIL},
+    {"a timeout", "liveness", "", ARC, SIM_MEASURE_LOST, SIM_VERDICT_FAIL},
+    {"a check", "scenario-check", "", ARC, SIM_MEASURE_LOST, SIM_VERDICT_FAIL},
+    {"an untested limit", "readable", "old", ARC, SIM_MEASURE_ATTACKS, SIM_VERDICT_FAIL},
+    {"current", "no-leaks", "new", CURRENT, SIM_MEASURE_LOST, SIM_VERDICT_FAIL},
+    {"mixed, on Arc", "converges", "old", ARC | CURRENT, SIM_MEASURE_LOST, SIM_VERDICT_PASS},
+    {"mixed, on current", "readable", "new", ARC | CURRENT, SIM_MEASURE_LOST, SIM_VERDICT_FAIL},
+    {"mixed, on no node", "last-copy", "", ARC | CURRENT, SIM_MEASURE_LOST, SIM_VERDICT_FAIL},
+};
+
+/* The scenario has `expect = { judge = "clients" }` and one limit. */
+TEST(judging_clients_tolerates_only_properties_on_arc, .end = ROWS(client_rows))
+{
+    struct sim_expect expect = {.judge = SIM_JUDGE_CLIENTS};
+    sim_expect_limit(&expect, &(struct sim_limit){client_rows[_i].limit, 0, "0"});
+    struct sim_result result = {.releases = client_rows[_i].releases};
+    add_violation(&result, client_rows[_i].property, client_rows[_i].node);
+    result.violations[0].has_release = client_rows[_i].node[0] != '\0';
+    result.violations[0].release = release_of(NULL, client_rows[_i].node);
+    sim_expect_apply(&expect, &result, NULL, release_of);
+    ck_assert_msg(result.verdict == client_rows[_i].verdict, "%s", client_rows[_i].name);
+    sim_warnings_clear(&result.warnings);
     free_violations(&result);
 }
 
