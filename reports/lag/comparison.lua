@@ -41,6 +41,7 @@ local function select_sides(match, is_unpaired)
   local old_count = count_runs(old, is_old) + count_runs(new, is_old)
   local early_count = count_runs(new, has_ended_early)
   return { old = old, new = new, is_unpaired = is_unpaired, is_partial = early_count > 0,
+    has_row = {}, -- by name, the rows so far that can replace a limit
     early_count = math.min(count_runs(old, has_ended_early), early_count),
     is_measure_only = count_runs(old, is_measure_only) + count_runs(new, is_measure_only) > 0,
     is_counted_otherwise = old[1] and new[1] and not old[1].counts_ready ~= not new[1].counts_ready,
@@ -49,11 +50,11 @@ local function select_sides(match, is_unpaired)
 end
 
 --- Reads a figure from the runs that have it. With `partners`, the run at the same position there must have it too.
-local function read_sample(runs, read, part, partners)
+local function read_sample(runs, read, partners)
   local sample = { values = {}, runs = {}, total = 0, greatest = 0 }
   for index, run in ipairs(runs) do
-    local value, is_bound, total = read(run, part)
-    if value and (not partners or read(partners[index], part)) then
+    local value, is_bound, total = read(run)
+    if value and (not partners or read(partners[index])) then
       table.insert(sample.values, value)
       table.insert(sample.runs, run)
       sample.total, sample.greatest = sample.total + (total or 0), math.max(sample.greatest, value)
@@ -75,11 +76,12 @@ end
 local function new_test(figure, part, sides)
   local test = { figure = figure, part = part, is_unpaired = sides.is_unpaired,
     is_legacy = is_legacy(figure, sides) }
-  local read = test.is_legacy and figure.legacy or figure.read
-  test.old = read_sample(sides.old, read, part, not test.is_unpaired and sides.new)
-  test.new = read_sample(sides.new, read, part, not test.is_unpaired and sides.old)
+  local reader = test.is_legacy and figure.legacy or figure.read
+  local function read(run) return reader(run, part, sides.has_row) end
+  test.old = read_sample(sides.old, read, not test.is_unpaired and sides.new)
+  test.new = read_sample(sides.new, read, not test.is_unpaired and sides.old)
   if not test.new.values[1] then
-    test.old, test.new = read_sample(sides.old, read, part), read_sample(sides.new, read, part)
+    test.old, test.new = read_sample(sides.old, read), read_sample(sides.new, read)
     test.is_unpaired = true
   end
   test.is_counted_otherwise = sides.is_counted_otherwise and figure.name:find("^visible%.") ~= nil
@@ -102,6 +104,7 @@ end
 local function test_match(match, used, sides)
   local tests, is_named = {}, {}
   for _, figure in ipairs(used) do is_named[figure.name] = is_named[figure.name] or figure.gate end
+  local is_gated = list.filter(used, function(figure) return figure.family end)[1] ~= nil
   local function add(figure)
     if figure.needs_full_run and sides.is_measure_only then
       return figure.family and native.refuse(("--gate: %s ran with --measure-only, which does not \z
@@ -109,6 +112,8 @@ local function test_match(match, used, sides)
     end
     local parts = list.map(figure.parts or { "" },
       function(part) return new_test(figure, part, sides) end)
+    local is_judged = figure.family ~= nil or not is_gated
+    sides.has_row[figure.name] = is_judged and parts[1].pairs > 0
     local harmed = list.filter(parts, function(test) return test.has_harm end)
     list.extend(tests, harmed[1] and harmed or { parts[1] })
     local lower = lower_figure(parts[1], is_named)

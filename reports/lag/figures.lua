@@ -9,7 +9,7 @@ local figures = {}
 
 --- A reader returns the value, or nil if the run lacks it, and whether it is a lower bound. For the unit "share", the
 --- value is a count, and the third result is the number of which it is a share.
----@alias lag.Reader fun(run: lag.Run, part: string?): number?, boolean?, number?
+---@alias lag.Reader fun(run: lag.Run, part: string?, has_row: table<string, boolean>?): number?, boolean?, number?
 
 ---@class lag.Gate A parsed --gate or --at-most.
 ---@field figure string
@@ -85,6 +85,14 @@ local function is_broken(run, name)
   return item and ({ held = 0, broken = 1 })[item.status]
 end
 
+--- With `expect.judge = "clients"`, a limit is not counted if the comparison judges a row of its metric.
+local function failed_checks(run, part, has_row)
+  if not run.own_failures then return nil end
+  local repeated = list.filter(part == "limits" and run.client_limits or {},
+    function(name) return has_row[name] end)
+  return (run.own_failures[part] or 0) - #repeated
+end
+
 --- These members complete the definitions in sim/base/figure.h for some rows.
 local PECULIARITIES = {
   lost = { legacy = lost_files, legacy_label = "lost files" },
@@ -130,8 +138,7 @@ local ALL = list.extend(list.map(compared, from_definition), {
     parts = { "kept", "readable", "nothing-else", "available" }, read = is_broken,
     needs_full_run = true },
   { name = "checks", label = "failed checks", unit = "failures", least = {},
-    parts = { "checks", "waits", "limits" },
-    read = function(run, part) return run.own_failures and (run.own_failures[part] or 0) end },
+    parts = { "checks", "waits", "limits" }, read = failed_checks },
   { name = "lag.p99", label = "lag p99", unit = "seconds", least = { amount = 1e-3, factor = 1.05 },
     read = of_metric("lag.p99"), is_delay = true, is_internal = true },
   { name = "missing", label = "missing copies", unit = "share", least = {}, read = missing_copies,

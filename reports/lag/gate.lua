@@ -4,23 +4,25 @@ local settings = require "reports.lag.settings"
 
 local gate = {}
 
-local function failed_run(group)
-  return list.filter(group.runs, function(run) return run.is_failed end)[1]
+--- If there is a baseline, the rows judge the limits of a scenario with `expect.judge = "clients"`.
+local function failed_run(group, has_baseline)
+  return list.filter(group.runs,
+    function(run) return run.is_failed and not (has_baseline and run.fails_only_limits) end)[1]
 end
 
 --- Returns the name of a failure of a whole scenario, its reason, and the command that shows it.
 local function find_problem(match)
   local old, new = match.old, match.new
+  local failed = failed_run(new, new.baseline)
   if match.is_one_sided then
     return "not-compared", ("it runs only on the %s manifests, as after a workload was renamed")
       :format(new.runs[1] and "new" or "old"), (new.without_result or old.without_result)["repeat"]
   elseif settings.has_new_mistake(new) then
     -- The row of failed checks would miss this if another mistake was corrected.
     return "newly-failing", "the manifests have a new mistake", new.runs[1]["repeat"]
-  elseif settings.value(new, "release") == "current" and failed_run(new)
-    and not (new.baseline and failed_run(old)) then
-    return "newly-failing", "a run fails on `current`, which has no known defects",
-      failed_run(new)["repeat"]
+  elseif settings.value(new, "release") == "current" and failed
+    and not (new.baseline and failed_run(old, true)) then
+    return "newly-failing", "a run fails on `current`, which has no known defects", failed["repeat"]
   end
 end
 
