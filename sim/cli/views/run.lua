@@ -35,10 +35,11 @@ local function print_run_header(out, result)
   local is_unjudged = result.verdict == "pass" and guarantees.are_unjudged(result.guarantees)
   local reservation = outcome.reservation({ figures }, is_unjudged and "")
   out.item("essential")
-  out.raw("%s  %s  seed %s%s",
+  out.raw("%s  %s  seed %s%s%s",
     out.paint(VERDICT_COLOURS[result.verdict] or "red", result.verdict:upper()),
     out.paint("bold", result.scenario or ""), result.seed,
-    is_success(result) and reservation or "")
+    is_success(result) and reservation or "",
+    guarantees.has_measure_only(result.guarantees) and verdict.limits(result.limits) or "")
   local rows = outcome.rows(figures)
   if result.verdict == "fail" and cause and cause.line then
     table.insert(rows, 1, { "failed check", { ("%s:%d"):format(cause.file, cause.line) } })
@@ -184,13 +185,14 @@ local function print_comparison(out, rows)
 end
 
 --- Prints the violations of one property, with one example and a count for each cause.
-local function print_property(out, causes)
+local function print_property(out, causes, judges_clients)
   local first, shown, rest = causes[1][1], head(causes, CAUSES_SHOWN)
   local label = first.tolerated and out.paint("yellow", "accepted") or out.paint("red", "violated")
   out.raw("\n  %s %s", label, out.paint("bold", violations.title(first)))
   if first.rule then out.raw("    rule: %s", first.rule) end
   if first.tolerated or first.is_expected then
     out.raw("    does not fail the run: %s", not first.tolerated and "the scenario expects it"
+      or judges_clients and "the scenario judges Arc's releases only by its limits"
       or guarantees.ORDER[first.property] and "the scenario accepts a violation that can break it"
       or "this release is known to violate the property")
   end
@@ -236,7 +238,9 @@ local function print_summary(out, result)
   if result.live and result.live.compared then print_comparison(out, result.live.compared) end
   out.item("verbose")
   if not result.live then out.raw("  fingerprint  %s", result.fingerprint) end
-  for _, causes in ipairs(violations.fold(result.violations)) do print_property(out, causes) end
+  for _, causes in ipairs(violations.fold(result.violations)) do
+    print_property(out, causes, result.judges_clients)
+  end
   if not is_success(result) or result.violations[1] then out.raw("") end
   verdict.late_warnings(out, result)
   out.item("essential")

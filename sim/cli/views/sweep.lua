@@ -91,9 +91,12 @@ local function print_sweep_header(out, sweep)
   end
   local reservation = outcome.reservation(map(sweep.outcome, function(row) return row.figures end),
     sweep.unjudged_runs > 0 and " in " .. count(sweep.unjudged_runs, "run"))
-  out.raw("%s  %s, %s%s%s%s", coloured_verdict(out, sweep), terminal.escape(subject), seeds,
+  local shows_limits = guarantees.has_measure_only(sweep.guarantees)
+    and sweep.ends.pass + sweep.ends.fail == sweep.runs
+  out.raw("%s  %s, %s%s%s%s%s", coloured_verdict(out, sweep), terminal.escape(subject), seeds,
     sweep.shard[2] > 1 and (", shard %d/%d"):format(table.unpack(sweep.shard)) or "",
-    describe_gaps(sweep), sweep.exit_code == EXIT_PASS and reservation or "")
+    describe_gaps(sweep), sweep.exit_code == EXIT_PASS and reservation or "",
+    shows_limits and verdict.limits(sweep.limits) or "")
 end
 
 local function print_runs(out, sweep)

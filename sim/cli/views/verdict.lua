@@ -37,6 +37,18 @@ function verdict.rows(out, rows)
   for _, line in ipairs(outcome.lines(rows)) do out.line("%s", line) end
 end
 
+--- Returns the end of a first line, as in "; limits exceeded: incomplete; met: lost", or "".
+---@param statuses table<string, string>? by the name of each limit
+---@return string
+function verdict.limits(statuses)
+  local names = { exceeded = {}, undecided = {}, untested = {}, met = {} }
+  for name, status in pairs(statuses or {}) do table.insert(names[status], name) end
+  local parts = list.map({ "exceeded", "undecided", "untested", "met" }, function(status)
+    return names[status][1] and ("%s: %s"):format(status, table.concat(names[status], ", "))
+  end)
+  return parts[1] and "; limits " .. table.concat(parts, "; ") or ""
+end
+
 --- Prints the lines below a verdict. If it has a reason, the caller prints the violations and then `late_warnings`.
 ---@param out terminal.Output
 ---@param document verdict.Document

@@ -130,6 +130,18 @@ function runs.keep_worst_reason(totals, run)
   end
 end
 
+local LIMIT_RANKS = { met = 1, untested = 2, undecided = 3, exceeded = 4 }
+
+--- Keeps the worst status that each limit has had in any run.
+---@param statuses table<string, string> by the name of each limit
+---@param run summary.Run
+function runs.keep_worst_limits(statuses, run)
+  for name, status in pairs(table_or_empty(run.limits)) do
+    local worst_rank = LIMIT_RANKS[statuses[name]] or 0
+    if (LIMIT_RANKS[status] or 0) > worst_rank then statuses[name] = status end
+  end
+end
+
 --- Returns how a run without a violation ended, with the first line of its error.
 ---@param run summary.Run
 ---@return string

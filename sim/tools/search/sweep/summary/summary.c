@@ -121,6 +121,7 @@ static json_t *run_json(const struct sweep_run *run)
         {"arguments", sim_arguments_of(result)},
         {"outcome", json_incref(json_object_get(result, "outcome"))},
         {"guarantees", json_incref(json_object_get(result, "guarantees"))},
+        {"limits", json_incref(json_object_get(result, "limits"))},
         {"releases", json_incref(json_object_get(result, "releases"))},
         {"reached", json_incref(json_object_get(result, "reached"))},
         {"missed", json_incref(json_object_get(result, "missed"))},

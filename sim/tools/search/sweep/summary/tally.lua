@@ -90,6 +90,7 @@ function tally.new(plan)
       only_name = file_count == 1 and all[1].base_name or nil,
       scenarios = file_count, vacuous = 0, leaderless = 0, events = 0, bytes_replicated = 0,
       virtual_seconds = 0.0, each_step = plan.each_step, guarantees = {}, unjudged_runs = 0,
+      limits = {},
     },
   }
 end
@@ -126,6 +127,7 @@ function tally.add(sum, index, run)
     document.unjudged_runs, scenario.is_unjudged = document.unjudged_runs + 1, true
   end
   runs.keep_worst_reason(document, run)
+  runs.keep_worst_limits(document.limits, run)
   if runs.GRAVITY[run.exit_code] > runs.GRAVITY[sum.exit_code] then
     sum.exit_code = run.exit_code
   end
