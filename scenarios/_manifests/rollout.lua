@@ -6,6 +6,11 @@ return {
   -- Set your own data and load here. A write has `bytes`, and each workload gets `timeout`.
   params = { files = 100, file_size = "20MiB", rate = "5/s", bytes = "64KiB", timeout = "10m" },
   cluster = function(p) return { files = { count = p.files, bytes = p.file_size } } end,
+  -- Set your own objectives here. `replisim run --help` lists the other limits, such as `no_reader`.
+  expect = {
+    judge = "clients", -- On Arc's releases, violations of properties are only reported.
+    at_most = { lost = 0, never_visible = 0, wrong_rows = "0s", incomplete = "10s" },
+  },
   closing = "short",
   limit = "24h",
 

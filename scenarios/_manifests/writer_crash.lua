@@ -6,6 +6,12 @@ return {
   -- Set your own data and load here. A write has `bytes`, and the pods get `timeout` to return.
   params = { files = 100, file_size = "20MiB", rate = "5/s", bytes = "64KiB", timeout = "10m" },
   cluster = function(p) return { files = { count = p.files, bytes = p.file_size } } end,
+  -- Set your own objectives here. `replisim run --help` lists the other limits, such as `no_writer`.
+  -- A crash can destroy the newest writes, so only the loss of files that had time to be copied counts.
+  expect = {
+    judge = "clients", -- On Arc's releases, violations of properties are only reported.
+    at_most = { avoidable_loss = 0, unregistered = 0, wrong_rows = "0s", incomplete = "10s" },
+  },
   closing = "short",
   limit = "24h",
 
