@@ -300,6 +300,9 @@ void sim_world_reached(struct sim_world *world, const char *name);
 void sim_world_missed(struct sim_world *world, const char *name);
 /* Adds a warning to the result (sim/result/warning.h). The text is copied; a repeated text is kept once. */
 void sim_world_warn(struct sim_world *world, const char *text);
+/* Ends the run at once with the verdict `error`. The text is copied. Call it, and do not merely warn, when a
+ * limit of replisim would stop what the scenario asked for. */
+void sim_world_story_error(struct sim_world *world, const char *text);
 /* What this run goes through, counted: whoever brings a fault about, counts it here. */
 struct sim_reach *sim_world_reach(struct sim_world *world);
 void sim_world_log(struct sim_world *world, struct rp_view node_id, const char *text);

@@ -101,7 +101,7 @@ static void wait_for_next(struct sim_nemesis *nemesis)
     struct sim_world *world = nemesis->world;
     rp_time_ns every_ns = sim_rng_range(&nemesis->rng, nemesis->spec.every_ns);
     rp_time_ns at_ns = whole_ms(sim_world_now(world) + every_ns);
-    if (at_ns < nemesis->spec.until_ns && nemesis->decision_count < NEMESIS_DECISIONS_MAX) {
+    if (at_ns < nemesis->spec.until_ns) {
         nemesis->tick_event = sim_world_at(world, at_ns, tick, nemesis, nemesis->decision_count);
     }
 }
@@ -133,6 +133,11 @@ static void draw_duration(struct sim_nemesis *nemesis, struct sim_decision *deci
 static void draw_decision(struct sim_nemesis *nemesis, enum sim_trouble wanted)
 {
     struct sim_world *world = nemesis->world;
+    if (nemesis->decision_count >= NEMESIS_DECISIONS_MAX) {
+        sim_world_story_error(world, "c:nemesis: reached replisim's limit of 100,000 faults; use a "
+                                     "longer `every`, or a shorter scenario");
+        return;
+    }
     struct sim_decision decision = {0};
     for (int try = 0; try < NEMESIS_TRIES && !decision.is_applied; try += 1) {
         sim_decision_clear(&decision);
@@ -159,8 +164,7 @@ void sim_nemesis_inject(struct sim_nemesis *nemesis, enum sim_trouble kind, stru
 {
     const rp_time_ns now_ns = sim_world_now(nemesis->world);
     /* A fault lasts for whole milliseconds, and ends by `until_ns`. */
-    if (nemesis->world->run->replayed == NULL && now_ns + RP_NS_PER_MS <= nemesis->spec.until_ns &&
-        nemesis->decision_count < NEMESIS_DECISIONS_MAX) {
+    if (nemesis->world->run->replayed == NULL && now_ns + RP_NS_PER_MS <= nemesis->spec.until_ns) {
         nemesis->target = target;
         draw_decision(nemesis, kind);
         nemesis->target = NULL;

@@ -24,8 +24,6 @@ RP_MUST_USE int sim_world_run(struct sim_world *world, const struct sim_story *s
                               char note_out[160]);
 /* Reports that the scenario's `run` function has returned. The final checks begin after the current event. */
 void sim_world_story_done(struct sim_world *world);
-/* Ends the run at once with the verdict `error`. The text is copied. */
-void sim_world_story_error(struct sim_world *world, const char *text);
 /* Records a violation of the `liveness` property. Takes the fields of the wait (sim/result/failure.h), and adds the
  * state of the cluster to them. */
 void sim_world_fail_liveness(struct sim_world *world, const char *place, json_t *fields);

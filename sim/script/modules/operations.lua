@@ -10,7 +10,7 @@ local operations = {}
 local FILE_ROWS = 50000 -- the default of Arc's ingest.max_buffer_size
 local BUFFER_WAIT_S = 6 -- a little more than the default of Arc's ingest.max_buffer_age_ms
 local SOAK_S = 30 -- Arc's leader tries three times in this period to turn staged compaction on.
-local WRITES_PER_S_MAX, WRITES_MAX = 1000, 1000000 -- the limits of c:clients
+local WRITES_PER_S_MAX = 1000 -- the limit of c:clients
 local JOIN_WAIT_S, PAUSE_ROUNDS = 15, 3
 
 --- An operation on the controllers of a cluster, under the load of clients.
@@ -469,9 +469,6 @@ function Operation:finish(tail_s)
   self.c:metric("takes", self.c:now() - self.began)
   self.c:sleep(tail_s)
   self:recover()
-  if self.options.measurements and self.clients:status().writes >= WRITES_MAX then
-    error("the load is too large to simulate: this operation needs over a million writes", 0)
-  end
 end
 
 --- Returns the number of files with which the pods begin.
