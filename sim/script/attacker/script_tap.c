@@ -16,9 +16,6 @@
 #define PREFIX_BYTES 4
 #define HEADER_BYTES SCRIPT_HEADER_BYTES
 
-/* Directions remembered; beyond it the oldest are forgotten. */
-#define STREAM_COUNT_MAX 512
-
 /* One direction of a connection. */
 struct script_stream {
     uint64_t key;             /* the connection and the direction */
@@ -62,9 +59,6 @@ static struct script_stream *stream_of(struct script_attacker *attacker,
     struct script_stream *stream = stream_find(attacker, passage);
     if (stream != NULL) {
         return stream;
-    }
-    if (rp_table_count(&attacker->streams) == STREAM_COUNT_MAX) {
-        forget_oldest(attacker);
     }
     stream = sim_calloc(1, sizeof *stream);
     stream->key = key_of(passage);
