@@ -34,9 +34,11 @@ static struct setting_value read_setting(struct sim_pod *pod, enum sim_setting s
                                       .number = (int64_t)disk.values[key]};
     case SIM_SETTING_HOSTILE:
         return (struct setting_value){pod->is_hostile, .hostile = pod->hostile_spec};
-    case SIM_SETTING_LINK:
-        return (struct setting_value){sim_link_is_impaired(sim_net_link(net, pod->site, key)),
-                                      .link = *sim_net_link(net, pod->site, key)};
+    case SIM_SETTING_LINK: {
+        const struct sim_link_faults *link = sim_net_link(net, pod->site, key);
+        return (struct setting_value){sim_link_is_impaired(link) && !link->is_lasting,
+                                      .link = *link};
+    }
     case SIM_SETTING_SKEW: number = sim_clock_face(pod->clock)->skew_ns; break;
     case SIM_SETTING_DRIFT: number = sim_clock_face(pod->clock)->drift_ppm; break;
     case SIM_SETTING_MEMORY: number = (int64_t)pod->memory_fault.chance; break;

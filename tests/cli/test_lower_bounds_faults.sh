@@ -7,8 +7,8 @@ cp "$sources/tests/data/cut_refill.lua" cut.lua
 
 # What the delays are if the scenario ends 1 s after the fault began. All other faults make them lower bounds.
 exact="segment reuse_handles stop kill replace rotate restore_volume corrupt remove send replay clock_ahead
-    disk.torn disk.lose_unsynced disk.lie_about_sync disk.no_timestamps"
-variants="link_latency link_loss link_stall clock_ahead clock_behind clock_drift clock_apart drop_stopped
+    disk.torn disk.lose_unsynced disk.lie_about_sync disk.no_timestamps link link_latency"
+variants="link_latency link_loss link_stall link_timed clock_ahead clock_behind clock_drift clock_apart drop_stopped
     flood_stopped nemesis"
 
 # judge ARGUMENT...: prints "bound" or "exact" if the refills and the lag agree, and both had to be followed.

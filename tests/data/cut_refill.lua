@@ -38,6 +38,7 @@ local function list_faults(c, writer, reader)
     link = link("bandwidth", "64KiB/s"),
     link_latency = link("latency", "200ms"),
     link_loss = link("loss", 0.2),
+    link_timed = function(for_) link("bandwidth", "64KiB/s")(for_ or "1m") end,
     link_stall = function(for_) c.net:link(writer, reader, { stall = for_ or "1m" }) end,
     refuse = function(for_) c.net:refuse(writer, { for_ = for_ }) end,
     blackhole = function(for_) c.net:blackhole(writer, { for_ = for_ }) end,

@@ -50,11 +50,12 @@ struct sim_line;
 typedef uint32_t sim_site; /* index, from 0, in order of sim_net_site */
 #define SIM_SITE_NONE UINT32_MAX
 
-/* Whether a link's own latency and jitter count as a fault. With the last value, its bandwidth does too. */
+/* Whether a link's own latency and jitter count as a fault. With the last value, latency, jitter and bandwidth count
+ * unless they are the link's distance (see `is_lasting`). */
 enum sim_net_distance {
     SIM_NET_DISTANCE_IS_FAULT,
     SIM_NET_DISTANCE_IS_NORMAL,
-    SIM_NET_SPEED_IS_FAULT
+    SIM_NET_TIMED_SPEED_IS_FAULT
 };
 
 struct sim_net_spec {
@@ -153,6 +154,8 @@ void sim_net_set_redial(struct sim_net *net, rp_time_ns pause_ns);
  * Latency and bandwidth replace the default, the rest adds to it. */
 struct sim_link_faults {
     bool has_latency, has_loss;
+    /* Set without a duration: latency, jitter and bandwidth are the link's distance, unless they are extreme. */
+    bool is_lasting;
     struct sim_range latency_ns;
     struct sim_range jitter_ns;     /* added to each latency */
     sim_chance loss;                /* of a piece; replaces the network's when has_loss */
@@ -217,6 +220,10 @@ void sim_net_firewall(struct sim_net *net, const sim_site *lefts, size_t left_co
                       const struct sim_firewall_spec *spec);
 /* Undoes everything set through this section. */
 void sim_net_heal(struct sim_net *net);
+/* Like sim_net_heal, but each link keeps its distance, or gets it back. */
+void sim_net_end_faults(struct sim_net *net);
+/* Returns the rate of one connection over the slowest distance, or 0 if no link has a distance. */
+uint64_t sim_net_distance_rate(const struct sim_net *net, rp_time_ns *latency_max_ns_out);
 bool sim_net_is_cut(struct sim_net *net, sim_site from, sim_site to);
 /* Is a dial answered, and does all that is sent there pass whole and in time? It may be slow all the same. */
 bool sim_net_is_clear(struct sim_net *net, sim_site from, sim_site to);

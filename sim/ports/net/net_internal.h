@@ -67,6 +67,7 @@ struct net_trouble {
     struct sim_line *line; /* NULL: never had a bandwidth of its own */
     rp_time_ns stalled_until_ns;
     struct sim_link_faults faults;
+    struct sim_link_faults distance; /* what remains after sim_net_end_faults */
     struct net_segment segment;
 };
 

@@ -219,11 +219,16 @@ static bool is_at_most_slow(const struct sim_net *net, const struct net_trouble 
                             enum sim_net_distance distance)
 {
     struct sim_link_faults faults = trouble->faults;
+    if (distance == SIM_NET_TIMED_SPEED_IS_FAULT && faults.is_lasting &&
+        trouble->distance.is_lasting) {
+        distance = SIM_NET_DISTANCE_IS_NORMAL;
+        faults.has_loss &= faults.loss != net->spec.loss;
+    }
     if (distance == SIM_NET_DISTANCE_IS_NORMAL) {
         faults.has_latency = false;
         faults.jitter_ns.high = 0;
     }
-    if (distance != SIM_NET_SPEED_IS_FAULT) {
+    if (distance != SIM_NET_TIMED_SPEED_IS_FAULT) {
         faults.bandwidth_bytes_per_s = 0;
         faults.pipe = NULL;
     }
@@ -345,10 +350,64 @@ void net_publish_fault(struct sim_net *net, sim_site site, struct sim_fault_reco
     sim_trace_fault(net->spec.trace, net_now(net), &fault);
 }
 
+/* Elections and handshakes time out on a slower link, so that is a fault however long it lasts. */
+#define DISTANCE_LATENCY_MAX_NS  RP_NS_PER_S
+#define DISTANCE_BYTES_PER_S_MIN UINT64_C(4000)
+
+static rp_time_ns highest_latency(const struct sim_link_faults *faults)
+{
+    return faults->latency_ns.high + faults->jitter_ns.high;
+}
+
+/* Returns UINT64_MAX if the link has no limit of its own. */
+static uint64_t lowest_bandwidth(const struct sim_link_faults *faults)
+{
+    const uint64_t own = faults->bandwidth_bytes_per_s;
+    const uint64_t shared = faults->pipe != NULL ? faults->pipe->bytes_per_s : UINT64_MAX;
+    return own != 0 && own < shared ? own : shared;
+}
+
+static struct sim_link_faults distance_of(const struct sim_net *net,
+                                          const struct sim_link_faults *faults)
+{
+    const uint64_t sharer_count = faults->pipe != NULL ? net->site_count : 1;
+    if (highest_latency(faults) > DISTANCE_LATENCY_MAX_NS ||
+        lowest_bandwidth(faults) < DISTANCE_BYTES_PER_S_MIN * sharer_count) {
+        return (struct sim_link_faults){0};
+    }
+    return (struct sim_link_faults){.is_lasting = true,
+                                    .has_latency = faults->has_latency,
+                                    .latency_ns = faults->latency_ns,
+                                    .jitter_ns = faults->jitter_ns,
+                                    .bandwidth_bytes_per_s = faults->bandwidth_bytes_per_s,
+                                    .pipe = faults->pipe};
+}
+
+uint64_t sim_net_distance_rate(const struct sim_net *net, rp_time_ns *latency_max_ns_out)
+{
+    uint64_t rate = UINT64_MAX;
+    rp_time_ns latency_ns = 0;
+    for (const struct net_trouble *each = net->troubles; each != NULL; each = each->next) {
+        const uint64_t bandwidth = lowest_bandwidth(&each->distance);
+        rate = bandwidth < rate ? bandwidth : rate;
+        latency_ns = net_later(latency_ns, highest_latency(&each->distance));
+    }
+    if (latency_ns > 0) {
+        const uint64_t window_rate = net->spec.window_bytes * RP_NS_PER_S / (2 * latency_ns);
+        rate = window_rate < rate ? window_rate : rate;
+    }
+    *latency_max_ns_out = latency_ns;
+    return rate == UINT64_MAX ? 0 : rate;
+}
+
 void sim_net_set_link(struct sim_net *net, sim_site from, sim_site to,
                       const struct sim_link_faults *faults)
 {
-    net_link_set_faults(net, troubled_link(net, from, to), faults);
+    struct net_link *link = troubled_link(net, from, to);
+    if (faults->is_lasting) {
+        link->trouble->distance = distance_of(net, faults);
+    }
+    net_link_set_faults(net, link, faults);
     net_publish_fault(
         net, from,
         (struct sim_fault_record){SIM_FAULT_LINK,
@@ -555,14 +614,14 @@ void sim_net_reuse_handles(struct sim_net *net, bool is_reused)
     }
 }
 
-void sim_net_heal(struct sim_net *net)
+void sim_net_end_faults(struct sim_net *net)
 {
     net_publish_fault(net, SIM_SITE_NONE,
                       (struct sim_fault_record){SIM_FAULT_NETWORK, .is_end = true});
     net_partitions_free(net);
     net_firewalls_free(net);
     for (struct net_trouble *trouble = net->troubles; trouble != NULL; trouble = trouble->next) {
-        net_link_set_faults(net, trouble->link, &(struct sim_link_faults){0});
+        net_link_set_faults(net, trouble->link, &trouble->distance);
         stall_until(net, trouble->link, 0);
         trouble->segment = (struct net_segment){0};
     }
@@ -572,4 +631,12 @@ void sim_net_heal(struct sim_net *net)
     net->is_handle_reused = false;
     sim_dns_set_stale(net->spec.dns, 0, NULL);
     net_kick(net);
+}
+
+void sim_net_heal(struct sim_net *net)
+{
+    for (struct net_trouble *trouble = net->troubles; trouble != NULL; trouble = trouble->next) {
+        trouble->distance = (struct sim_link_faults){0};
+    }
+    sim_net_end_faults(net);
 }

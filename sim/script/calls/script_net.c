@@ -139,6 +139,7 @@ static void change_link(struct sim_net *net, struct sim_pod *pod, sim_site to,
     const sim_site from = sim_pod_site(pod);
     struct sim_link_faults faults = change->faults;
     faults.late_ns = sim_net_link(net, from, to)->late_ns; /* c.net:late is its own call */
+    faults.is_lasting = change->duration_ns == 0;
     sim_timed_fault_begin(pod, SIM_SETTING_LINK, to, change->duration_ns);
     sim_net_set_link(net, from, to, &faults);
     faults.has_loss = faults.has_loss && faults.loss != 0; /* `loss = 0` ends a fault. */
