@@ -80,6 +80,13 @@ local function late_samples(run)
   return histogram.count_above(lags, run.tolerance_s), false, run.visible.copies
 end
 
+--- Returns the longest sample that ended. Only the histogram has it if another never did.
+local function longest_sample(run)
+  local longest_s, is_bound = of_metric("visible.max")(run)
+  local lags = longest_s == math.huge and run.visible.lags
+  return lags and histogram.quantile({ counts = lags.counts, missing = 0 }, 1) or longest_s, is_bound
+end
+
 local function is_broken(run, name)
   local item = list.filter(run.guarantees or {}, function(each) return each.name == name end)[1]
   return item and ({ held = 0, broken = 1 })[item.status]
@@ -99,8 +106,9 @@ local PECULIARITIES = {
   never_visible =
     { legacy = missing_samples, legacy_label = "per node never visible", is_of_visible = true },
   late = { legacy = late_samples, legacy_label = "per node late or never", is_of_visible = true },
-  ["visible.p99"] = { is_internal = true }, -- `all` gates the tail by the next two rows.
-  ["visible.max"] = { read = of_outcome("slowest_s") }, -- The waits that never ended have their own row.
+  ["visible.p99"] = { is_internal = true }, -- `all` gates the tail by `late` and the longest wait.
+  ["visible.max"] = -- The waits that never ended have a row of their own.
+    { read = of_outcome("slowest_s"), legacy = longest_sample, legacy_label = "per node longest" },
   refused = { legacy = refused_writes },
   -- Gates read these outages from the tables from which limits read them.
   incomplete = { read = of_metric("incomplete") }, no_reader = { read = of_metric("no_reader") },

@@ -69,7 +69,7 @@ bool sim_clients_combine(struct sim_clients *clients, uint64_t count);
 void sim_clients_stop(struct sim_clients *clients);
 struct sim_clients_status sim_clients_status(const struct sim_clients *clients);
 
-/* Records the writes that still wait for an answer. Call it once, when the scenario ends. */
+/* Records the writes that still wait for an answer, or to be sent. Call it once, when the scenario ends. */
 void sim_clients_end(struct sim_world *world);
 
 /* Returns true if all clients have stopped, and a running node has yet to flush some of their writes. */

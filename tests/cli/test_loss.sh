@@ -214,7 +214,7 @@ for words in 'log entr' 'to join' leader ready 'about the property'; do
 done
 sed 's/pause("1ms")/pause("1ms") c:check(false, "another failure")/' lost.lua >both.lua
 run run both.lua --no-loss -q
-[ "$(grep -c 'file lost' out.txt)" -eq 1 ] || fail "a loss is told once: $(cat out.txt)"
+[ "$(grep -c 'write lost' out.txt)" -eq 1 ] || fail "a loss is told once: $(cat out.txt)"
 run explain both.lua -q
 has out.txt '^scenario-check at story/check' "the first failure"
 has out.txt 'the run also lost 1 file, the first at' "a loss beside another failure"

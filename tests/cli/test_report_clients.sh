@@ -96,8 +96,8 @@ END
 # ---- One run ----
 run run --verbose outage.lua --out page
 expect 0 '' "a run"
-says '^  per node  .* max 2[0-9.]* s; 5 samples$' "a run"
-says '^    stages  .*waiting for commit (9[0-9]|100) %' "a run"
+says '^  visible  .* max 2[0-9.]* s, 3 took over' "a run"
+says '^  wait stages  .*waiting for commit (9[0-9]|100) %' "a run"
 precedes '^  visible' '^  lag ' "a run"
 says '^  no reader  *no reader answered queries for [0-9.]* s, from ' "a run"
 says '^  no writer  *writes were refused for 2[0-9.]* s, from ' "a run"
@@ -162,7 +162,7 @@ expect 1 '' "a buffer that is older than the tolerance"
 says '^  reason  *20 acknowledged writes were lost, .* 20 acknowledged writes are lost with' "an avoidable loss"
 run run --verbose buffer.lua --without kept --no-loss
 says '^  reason  *20 acknowledged writes were lost: writer-1 ' "--no-loss"
-says 'the write buffer of db/cpu/ is lost: .*\(1 buffer lost, none allowed\)' "--no-loss"
+says 'the write buffer of db/cpu/ is lost: .*\([0-9]+ writes lost, none allowed\)' "--no-loss"
 # The writes are flushed after 15 s, and the file is lost a second later.
 run run --verbose buffer.lua --without kept --at-most avoidable_loss=0 --set after=16s --set volume=lost --config ingest.max_buffer_size=15000
 expect 1 '' "a new file with writes that are older than the tolerance"
@@ -338,14 +338,15 @@ done
 run report b.db --against a.db
 says '^longest wait .* worse$' "a comparison without gates"
 run report a.db b.db --by cut
-says '^per node max +2[0-9.]* s +4[0-9.]* s$' "--by"
+says '^visible max +2[0-9.]* s +4[0-9.]* s$' "--by"
 
 # One run that loses a buffer does not change the median run.
 cp a.db lost.db
-sqlite3 lost.db 'UPDATE visible SET missing = 1, max = NULL WHERE run = 3'
+sqlite3 lost.db 'UPDATE wait_part SET missing = 1, max = NULL WHERE run = 3;
+    UPDATE outcome SET never_visible = 1, max_s = NULL WHERE run = 3'
 run report lost.db --against a.db --gate visible.p50=5%
 expect 1 '' "a write that never became visible"
-says '^visible.missing per node +0 in all +1 in all .* worse$' "a write that never became visible"
+says '^visible.missing +0 in all +1 in all .* worse$' "a write that never became visible"
 run report lost.db --against a.db --gate visible.p50=5% --gate missing=1
 expect 0 '' "a write that need not become visible"
 run report lost.db --at-most visible.max=1h

@@ -9,6 +9,8 @@ set -eu
 . "$2/tests/cli/lib_json.sh"
 # shellcheck source=tests/cli/lib_stored.sh
 . "$2/tests/cli/lib_stored.sh"
+# shellcheck source=tests/cli/lib_text.sh
+. "$2/tests/cli/lib_text.sh"
 
 # expect_limit FILE FIGURE BELOW ABOVE OPTION...: the stored figure exceeds the limit BELOW, and meets the limit ABOVE.
 expect_limit()
@@ -97,6 +99,26 @@ expect_limit windows.db lag.max 100ms 1s --window steady
 
 sweep_windows --seeds 1..12 --db windows-same.db
 expect_baseline windows-same.db windows.db "{'lost', 'never_visible', 'incomplete', 'no_reader', 'lag.p99'}"
+
+# ---- Its `visible` has another definition, so both sides are compared per node, and every view says so ----
+holds out.txt "an unchanged sweep" "[row['now'] for row in r['comparisons'][0]['rows'] if row['figure'] == 'visible.max']
+    == [row['before'] for row in r['comparisons'][0]['rows'] if row['figure'] == 'visible.max'] != []"
+for sides in 'windows-same.db --against windows.db' 'windows.db --against windows-same.db'; do
+    # shellcheck disable=SC2086 # a list of words
+    run_without_plots report $sides --gate visible.max=5% --out page
+    expect 0 '' "$sides"
+    for file in out.txt page/index.html page/report.md; do
+        has "$file" 'all are compared per node' 'per node longest'
+        lacks "$file" 'longest wait  '
+    done
+done
+run report windows.db
+has out.txt 'by another definition' '  per node  '
+run report windows-same.db
+lacks out.txt 'definition' 'per node'
+# The old outcome has a maximum of 5.53 s, and one of its nodes 15.3 s. The present figure is 15.3 s too.
+expect_limit windows.db visible.max 15s 16s
+expect_limit windows-same.db visible.max 15s 16s --against windows.db
 cmp -s windows.db original.db || fail "windows: reading changed the file"
 
 sweep_windows --seeds 13..13 --db windows-new.db

@@ -144,8 +144,9 @@ measured: `{assisted, ready_replicas, cut_short, marks}`: whether the final chec
 course: `{slot_s, longest_us}` for `visible` and `lag`: the longest wait that began in each of up to
   64 slots of time, in microseconds. 0 means none, and null one that never ended. If there is a
   null, `ended_us` has the longest of the waits that ended
-slowest_write: `{node, writer, path, acknowledged_s, visible_s}` and its stages, or null. `node`
-  ended the wait, or lacks the write. `writer` is null if the write was never acknowledged
+slowest_wait, slowest_write: the slowest sample of `wait_seconds`; of `visible_seconds`: `{node,
+  writer, path, acknowledged_s, visible_s}` and its stages, or null. `node` ended the wait, or lacks
+  the write. `writer` is null if the write was never acknowledged
 writes: numbers of writes: `{acknowledged, refused, unanswered, lost, unflushed, lost_by_cause}`,
   and whether `clients` sent them. `refused` counts attempts. Clients still waited for `unanswered`
   writes when the scenario ended. `lost` writes never reached a file, and

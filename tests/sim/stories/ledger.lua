@@ -23,6 +23,18 @@ function stories.reader_down(c)
   c:settle()
 end
 
+function stories.reader_added(c)
+  c:flush{ bytes = "1KiB" }
+  c:add{ role = "reader" }:disk{ slow = "10s", for_ = "20s" }
+  c:sleep(60)
+end
+
+function stories.slow_flush(c)
+  c:node("writer-1"):disk{ slow = "2s", for_ = "30s" }
+  stories.buffered(c)
+  c:sleep(30)
+end
+
 -- The reader has the small file at once, and refuses queries until it has fetched the large one again.
 function stories.gated(c)
   local reader = c:node("reader-1")

@@ -55,6 +55,7 @@ static const struct {
      {{"writes.acknowledged", 5, 5},
       {"visible_seconds.arrived", 10, 10},
       {"visible_seconds.max", 0.001, 0.1},
+      {"outcome.timed", 5, 5},
       {"availability.no_writer.seconds", 0, 0},
       {"availability.no_reader.seconds", 0, 0}}},
     {{"story=quiet", "readers=0"},
@@ -68,7 +69,22 @@ static const struct {
       {"slowest_write.uncommitted", 20, 20.9},
       {"lag_seconds.max", 0, 1},
       {"availability.no_writer.seconds", 0, 0}}},
-    {{"story=reader_down"}, {{"visible_seconds.max", 20, 23}, {"slowest_write.down", 19.9, 21}}},
+    /* A reader of `current` returns with the write. One of Arc answers before it has it, which extends the wait. */
+    {{"story=reader_down"},
+     {{"visible_seconds.max", 20, 23},
+      {"slowest_write.down", 19.9, 21},
+      {"outcome.max_s", 0, 0.1}}},
+    {{"story=reader_down", "release=arc-26.09"},
+     {{"outcome.max_s", 20, 35}, {"outcome.late", 1, 1}, {"slowest_wait.down", 19.9, 21}}},
+    /* A node that is added at the instant of the acknowledgement, or loses the write again, does not extend it. */
+    {{"story=reader_added", "release=arc-26.09"},
+     {{"outcome.max_s", 0, 0.1}, {"outcome.behind_s", 15, 40}}},
+    {{"story=refill", "release=arc-26.09"}, {{"outcome.max_s", 0, 1}, {"outcome.behind_s", 3, 20}}},
+    /* The buffer age is 5 s, and each call to the disk takes 2 s. */
+    {{"story=slow_flush", "release=arc-26.09"},
+     {{"slowest_wait.buffered", 5, 5.01},
+      {"slowest_wait.flushing", 6, 30},
+      {"slowest_write.buffered", 5, 5.01}}},
     {{"story=gated"},
      {{"visible_seconds.max", 12, 20}, {"slowest_write.down", 12, 20}, {"lag_seconds.max", 0, 5}}},
     {{"story=reader_replaced", "after=0.001"},
@@ -83,6 +99,9 @@ static const struct {
     {{"story=refused", "after=0", "down=5"},
      {{"visible_seconds.missing", 20, 20},
       {"writes.refused", 10, 10},
+      {"outcome.unacknowledged", 10, 10},
+      {"outcome.never_visible", 0, 0},
+      {"outcome.p50_s", NEVER},
       {"writes.acknowledged", 0, 0},
       {"writes.unflushed", 0, 0}}},
     {{"story=deleted", "after=30"},
@@ -166,10 +185,10 @@ TEST(write_belongs_to_the_window_of_its_acknowledgement)
 {
     struct script_outcome outcome;
     run((struct script_options){.seed = 1}, (const char *[]){"story=gated", NULL}, &outcome);
-    const json_t *part = json_array_get(outcome.result->visible.parts, 0);
+    const json_t *part = json_array_get(outcome.result->waits.parts, 0);
     ck_assert_str_eq(sim_json_get_text(part, "window"), "gated");
     ck_assert_uint_eq(sim_json_get_count(part, "arrived"), 1);
-    part = json_array_get(outcome.result->visible.parts, 1);
+    part = json_array_get(outcome.result->waits.parts, 1);
     ck_assert_str_eq(sim_json_get_text(part, "window"), "");
     ck_assert_uint_eq(sim_json_get_count(part, "arrived"), 2);
     script_outcome_clear(&outcome);
@@ -216,14 +235,13 @@ static const struct {
     {{"story=refused", "after=0", "down=5", LIMIT("visible.p50=1h")}, INVISIBLE, NULL},
     {{"story=refused", "after=5", LIMIT("visible.p50=1h")}, INVISIBLE, NULL},
     {{"story=refused", "after=5", "returns=true", LIMIT("visible.max=1h")}, NULL, NULL},
-    {{"story=reader_gone", "clients=true", LIMIT("visible.max=1h")}, INVISIBLE, NULL},
+    /* Clients do not wait for a reader that stays down, as long as another one answers. */
+    {{"story=reader_gone", "clients=true", LIMIT("visible.max=1s")}, NULL, NULL},
     {{"story=reader_gone", "clients=true", "stops=true", LIMIT("visible.max=1s")}, NULL, NULL},
     {{"story=reader_gone", "writers=3", "readers=1", LIMIT("visible.p90=1h")}, INVISIBLE, NULL},
     {{"story=reader_gone", LIMIT("visible.max=1s")}, NULL, NULL},
     {{"story=nobody_queried", "writers=3", LIMIT("visible.p50=1h")}, INVISIBLE, NULL},
-    {{"story=reader_replaced", "after=9", LIMIT("visible.max=8s")},
-     "visible.max is at least 9 s",
-     NULL},
+    {{"story=reader_replaced", "after=9", LIMIT("visible.max=8s")}, "visible.max is 9 s", NULL},
     {{"story=deleted", "after=9", LIMIT("visible.max=8s")}, "visible.max is at least 9", NULL},
     {{"story=writer_down", LIMIT("no_writer=6s")},
      "writes are refused or unanswered for 7 s",
@@ -231,6 +249,8 @@ static const struct {
     {{"story=crash", "release=arc-26.09", "after=4", LIMIT("lost=0")},
      "write-ahead log was off",
      NULL},
+    {{"story=crash", "release=arc-26.09", "after=4", LIMIT("lost=3")}, "4 writes lost", NULL},
+    {{"story=crash", "release=arc-26.09", "after=4", LIMIT("lost_files=0")}, "1 file lost", NULL},
     {{"story=reader_cut_off", LIMIT("incomplete=0")}, "on reader-1 miss 1 file for 20 s", NULL},
     {{"story=writer_down", LIMIT("no_writer=8s")}, NULL, NULL},
     {{"story=readers_paused", LIMIT("no_reader=3s")}, "no reader answers queries for 4 s", NULL},
@@ -278,12 +298,13 @@ static const char *next_field(char **line, const char *separators)
 }
 
 /* Reads the samples, and asserts that the stages of each one add up to its time. */
-static struct samples read_samples(struct sim_world *world)
+static struct samples read_samples(struct sim_world *world,
+                                   int (*write_csv)(struct sim_world *world, FILE *file))
 {
     struct samples samples = {0};
     char text[512];
     FILE *file = tmpfile();
-    ck_assert_int_eq(sim_world_write_visible_csv(world, file), 0);
+    ck_assert_int_eq(write_csv(world, file), 0);
     ck_assert_int_eq(fseek(file, 0, SEEK_SET), 0);
     ck_assert_ptr_nonnull(fgets(text, sizeof text, file));
     for (char *line; (line = fgets(text, sizeof text, file)) != NULL;) {
@@ -368,7 +389,8 @@ static void compare_run(uint64_t seed, struct tally *tally)
     char line[512];
     FILE *log = tmpfile();
     run((struct script_options){.seed = seed, .log = log}, sets, &outcome);
-    struct samples samples = read_samples(outcome.world);
+    free(read_samples(outcome.world, sim_world_write_waits_csv).items);
+    struct samples samples = read_samples(outcome.world, sim_world_write_visible_csv);
     ck_assert_int_eq(fseek(log, 0, SEEK_SET), 0);
     while (fgets(line, sizeof line, log) != NULL) {
         compare_line(&samples, line, seed, tally);
