@@ -94,7 +94,7 @@
 ---@field violates? string # the run passes only if this property is violated, and no other except known violations of the release
 ---@field accept? any[] # releases, or ranges such as "arc..", whose known violations do not fail the run
 ---@field judge? "all"|"current"|"clients" # "current" limits a run with Arc's releases to what nodes of `current` cause by themselves. "clients" judges Arc's releases by the limits instead of the properties
----@field lost? replisim.Count # how many acknowledged files may be lost
+---@field lost? replisim.Count # how many acknowledged writes may be lost; a file of `c:flush` is one write
 ---@field at_most? table<string, number|string> # limits on metrics, with the names and values of `--at-most`
 ---@field lag_tolerance? replisim.Duration # how long a pod may answer without new rows before `incomplete` counts
 ---@field properties? "fail"|"report" # "report" tolerates violations; only limits, the scenario's checks and timed-out waits fail the run
@@ -189,7 +189,7 @@
 ---@field buffer_age? replisim.Duration # overrides any shorter `ingest.max_buffer_age_ms`, in all nodes
 ---@field writes? replisim.Controller|string|(replisim.Controller|string)[]|(replisim.Controller|string)[][] # the controllers, or pods such as "pod/writer-0", that get writes; other roles than writers forward to the primary. For several Services, give a list for each; an outage of any one counts
 ---@field queries? replisim.Controller|string|(replisim.Controller|string)[]|(replisim.Controller|string)[][] # likewise for queries; `visible`, `incomplete` and `no_reader` count only these pods
----@field ready_replicas? boolean # in the whole run, `visible` ignores the writer itself, and a node that gets no queries until it has the write, unless no other can be queried
+---@field ready_replicas? boolean # the samples of each node (`visible_seconds`) omit the writer itself, and a node that gets no queries until it has the write; `visible` is not affected
 ---@field on_sigterm? "stay"|"leave" # clients stay connected to a terminating pod, or a balancer moves them away
 
 ---@class (exact) replisim.Cluster.assume_files

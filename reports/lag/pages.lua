@@ -241,8 +241,9 @@ local function write_overview(page, report, made, output)
   if report.has_clients then
     page:put("<h2>What clients saw</h2>\n")
     grid.put(page, tables.clients(report, true))
-    page:paragraph("soft", "Percentiles are over all writes of all runs. Outages and counts are \z
-      those of the worst run.")
+    page:paragraph("soft", report.is_per_node and "Percentiles are over all samples of all runs.")
+    page:paragraph("soft", "Maxima, outages and counts are those of the worst run, and other \z
+      figures those of the median run.")
   end
   page:put("<h2>Scenarios</h2>\n")
   grid.put(page, tables.scenarios(report, true))

@@ -87,11 +87,13 @@ local function client_rows(scenarios)
           words.value(found.max, kind.is_count and "count" or "seconds", found.is_lower_bound))
       end) }
   end)
-  local function visible_row(key, show)
-    return { words.visible_title(scenarios[1] or {}, key), if_known("visible", show) }
+  local function visible_row(key)
+    return { words.visible_title(scenarios[1] or {}, key), function(scenario)
+      return scenario.visible and estimate_cell(words.visible_estimate(scenario, key)) or "not known"
+    end }
   end
-  return { { "never visible", never_visible_cell }, visible_row("max", worst),
-    visible_row("p99", p99), visible_row("p50", p50), table.unpack(rows) }
+  return { { "never visible", never_visible_cell }, visible_row("max"), visible_row("p99"),
+    visible_row("p50"), table.unpack(rows) }
 end
 
 --- Returns the table of the time until writes were visible, and of the outages in the worst run.

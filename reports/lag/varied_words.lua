@@ -194,9 +194,14 @@ local function failures_cell(scenario)
   return parts[1] and bad_if(true, table.concat(parts, ", "))
 end
 
-local function quantile_cell(samples, key)
-  return samples and samples.copies > 0
-    and bad_if(samples.lag[key][1] == math.huge, words.estimate(samples.lag[key]))
+local function quantile_cell(estimate)
+  return estimate and bad_if(estimate[1] == math.huge, words.estimate(estimate))
+end
+
+local function visible_column(key)
+  return { key, is_of_visible = true, function(row)
+    return row.visible and row.visible.copies > 0 and quantile_cell(words.visible_estimate(row, key))
+  end }
 end
 
 --- Returns the longest outage of some kind in any run, if there was one.
@@ -220,9 +225,8 @@ local COLUMNS = {
     local bytes_per_s = row.load and row.load.zone_bytes_per_s or 0
     return bytes_per_s > 0 and format.bytes(bytes_per_s) .. "/s"
   end },
-  { "p50", function(row) return quantile_cell(row.visible, "p50") end, is_of_visible = true },
-  { "p99", function(row) return quantile_cell(row.visible, "p99") end, is_of_visible = true },
-  { "lag p99", function(row) return quantile_cell(row, "p99") end },
+  visible_column("p50"), visible_column("p99"),
+  { "lag p99", function(row) return row.copies > 0 and quantile_cell(row.lag.p99) end },
   { "recovery", function(row) return row.recovery and recovery_cell(row) end },
 }
 for _, kind in ipairs(clients.PROBLEMS) do table.insert(COLUMNS, outage_column(kind)) end
