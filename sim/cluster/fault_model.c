@@ -97,7 +97,8 @@ void sim_model_report(struct sim_world *world, const struct sim_breach *breach,
     if (counts) {
         add_violation(pod, breach, detail);
     } else if (result->guarantees.unmet[guarantee] == NULL) {
-        result->guarantees.unmet[guarantee] = sim_format("%s: %s", pod->label, detail);
+        result->guarantees.unmet[guarantee] =
+            sim_format("%s: %s", sim_pod_display_name(pod), detail);
     }
     free(detail);
 }

@@ -19,6 +19,8 @@ struct rp_view sim_pod_id(const struct sim_pod *pod);
 struct rp_view sim_pod_label(const struct sim_pod *pod);
 /* What names this pod alone in its cluster: its id, with its number once it has a twin ("reader-2#1"). */
 struct rp_view sim_pod_name(const struct sim_pod *pod);
+/* Returns the name for messages: that of its latest Kubernetes pod, or else its label. */
+const char *sim_pod_display_name(const struct sim_pod *pod);
 bool sim_pod_has_twin(const struct sim_pod *pod); /* another pod has its id, or had it */
 /* Returns true if a running twin advertises the same DNS name, so that each connection may reach either (behaviour.md 16). */
 bool sim_pod_shares_address(const struct sim_pod *pod);

@@ -37,6 +37,12 @@ struct rp_view sim_pod_name(const struct sim_pod *pod)
     return rp_view_text(pod->has_twin ? pod->rank_name : pod->id);
 }
 
+const char *sim_pod_display_name(const struct sim_pod *pod)
+{
+    const char *name = sim_service_pod_name(pod);
+    return name != NULL ? name : pod->label;
+}
+
 struct sim_pod *sim_world_pod(struct sim_world *world, struct rp_view node_id)
 {
     struct sim_pod *newest = rp_table_get(&world->pods_by_id, node_id);

@@ -145,9 +145,8 @@ struct sim_pod *sim_controller_explain_wait(const struct sim_controller *control
         sim_failure_add_missing(fields, "the run has reached its node limit");
     } else if (pod != NULL) {
         sim_failure_set(fields, "blocking_pod", pod->name);
-        sim_failure_add_missing(fields, "pod %s (%.100s, %u restarts) is %s%s", pod->name,
-                                pod->node->label, pod->restart_count, pod_status_text(pod),
-                                pod_wait_reason(pod));
+        sim_failure_add_missing(fields, "pod %s (%u restarts) is %s%s", pod->name,
+                                pod->restart_count, pod_status_text(pod), pod_wait_reason(pod));
     }
     return pod != NULL ? pod->node : NULL;
 }

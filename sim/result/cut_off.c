@@ -72,13 +72,14 @@ json_t *sim_cut_offs_json(const struct sim_cut_off *rows, size_t count, bool is_
     return list;
 }
 
-char *sim_cut_off_explain(const struct sim_cut_off_list *list)
+char *sim_cut_off_explain(const struct sim_cut_off_list *list, json_t *names)
 {
     if (list->count == 0) {
+        json_decref(names);
         return sim_copy_text("");
     }
     return sim_lua_text("sim.result.cut_off", "suffix",
-                        json_pack("{so so}", "cut_off",
+                        json_pack("{s{so} so so}", "service", "names", names, "cut_off",
                                   sim_cut_offs_json(list->rows, list->count, true), "alone",
                                   sim_cut_offs_json(list->rows, list->count, false)));
 }

@@ -101,7 +101,8 @@ static struct sim_builder describe(const json_t *fields, size_t missing_max)
         sim_builder_text(&text, sim_json_get_text(fields, "message"));
         return text;
     }
-    sim_builder_format(&text, "%s%s%s", wording->before, sim_json_get_text(fields, "awaited"),
+    const char *key = json_object_get(fields, "awaited_pod") != NULL ? "awaited_pod" : "awaited";
+    sim_builder_format(&text, "%s%s%s", wording->before, sim_json_get_text(fields, key),
                        wording->after);
     if (missing_max > 0) {
         sim_builder_text(&text, wording->open);

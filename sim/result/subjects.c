@@ -2,40 +2,13 @@
 
 #include <stdlib.h>
 
-#include "protocol/base/panic.h"
 #include "sim/base/json_value.h"
 #include "sim/base/memory.h"
 
-static void mention(struct sim_mentions *mentions, struct rp_view text)
+void sim_mentions_add(struct sim_mentions *mentions, struct rp_view text)
 {
     if (text.length_bytes != 0 && mentions->count < SIM_MENTION_MAX) {
         mentions->texts[mentions->count++] = text;
-    }
-}
-
-void sim_mentions_add_arguments(struct sim_mentions *mentions, const char *format,
-                                va_list arguments)
-{
-    for (const char *at = strchr(format, '%'); at != NULL; at = strchr(at + 1, '%')) {
-        at += 1 + strspn(at + 1, "0123456789.+- #");
-        const int precision = *at == '*' ? va_arg(arguments, int) : -1;
-        const size_t modifier_bytes = strspn(at, "*lz");
-        at += modifier_bytes;
-        RP_ASSERT(*at != '\0' && strchr("%sfgcdux", *at) != NULL);
-        /* NOLINTBEGIN(bugprone-branch-clone): the branches skip arguments of different types. */
-        if (*at == 's') {
-            const char *text = va_arg(arguments, const char *);
-            mention(mentions, rp_view_make(text, precision < 0 ? 0 : (size_t)precision));
-        } else if (*at == 'f' || *at == 'g') {
-            (void)va_arg(arguments, double);
-        } else if (at[-1] == 'l' && at[-2] == 'l') {
-            (void)va_arg(arguments, unsigned long long);
-        } else if (at[-1] == 'l' || at[-1] == 'z') {
-            (void)va_arg(arguments, size_t);
-        } else if (*at != '%') {
-            (void)va_arg(arguments, unsigned);
-        }
-        /* NOLINTEND(bugprone-branch-clone) */
     }
 }
 
@@ -47,8 +20,8 @@ void sim_mentions_add_observation(struct sim_mentions *mentions, const struct rp
             mentions->log_index = values[row].number;
         }
     }
-    mention(mentions, seen->path);
-    mention(mentions, seen->peer_id);
+    sim_mentions_add(mentions, seen->path);
+    sim_mentions_add(mentions, seen->peer_id);
 }
 
 void sim_subjects_add(char *list[SIM_SUBJECT_MAX + 1], struct rp_view name)

@@ -6,7 +6,6 @@
 #define REPLISIM_SIM_RESULT_SUBJECTS_H
 
 #include <jansson.h>
-#include <stdarg.h>
 
 #include "protocol/observe.h"
 
@@ -19,9 +18,8 @@ struct sim_mentions {
     uint64_t log_index; /* 0: none */
 };
 
-/* Both functions ignore texts beyond SIM_MENTION_MAX. This one consumes `arguments`. */
-void sim_mentions_add_arguments(struct sim_mentions *mentions, const char *format,
-                                va_list arguments);
+/* Both functions ignore texts beyond SIM_MENTION_MAX. */
+void sim_mentions_add(struct sim_mentions *mentions, struct rp_view text);
 void sim_mentions_add_observation(struct sim_mentions *mentions, const struct rp_observation *seen);
 
 /* Each list ends with NULL, and has the most important subject first. The texts are owned, and may hold any bytes. */

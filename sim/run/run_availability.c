@@ -41,8 +41,7 @@ static bool has_accepting_writer(struct sim_world *world, rp_time_ns true_ns)
 /* Records which node has a role from now on. `holder` is NULL if none has. */
 static void record_holder(struct sim_lane *lane, const struct sim_pod *holder, rp_time_ns now_ns)
 {
-    const char *name = sim_service_pod_name(holder);
-    name = name == NULL && holder != NULL ? holder->label : name;
+    const char *name = holder != NULL ? sim_pod_display_name(holder) : NULL;
     sim_lane_extend(lane, (struct sim_span){now_ns, name, name == NULL});
 }
 

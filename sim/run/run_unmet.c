@@ -38,7 +38,7 @@ static void append_cut_offs(struct sim_run *run, char *text, size_t text_bytes)
     for (size_t row = 0; row < run->world_count; row += 1) {
         sim_world_list_cut_offs(run->worlds[row], &list);
     }
-    char *sentences = sim_cut_off_explain(&list);
+    char *sentences = sim_cut_off_explain(&list, sim_service_names(run->worlds[0]));
     const size_t used = strlen(text);
     (void)snprintf(text + used, text_bytes - used, "%s", sentences);
     free(sentences);

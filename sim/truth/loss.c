@@ -142,8 +142,8 @@ static char *explain(const struct sim_copies *copies, const char *when, const ch
                             : PHRASES[copies->cause].after;
     char handover[128];
     format_handover(&copies->handover, handover);
-    return sim_format("%s%s%s %s %s%s", PHRASES[copies->cause].before, copies->pod->label, after,
-                      when, rest, handover);
+    return sim_format("%s%s%s %s %s%s", PHRASES[copies->cause].before,
+                      sim_pod_display_name(copies->pod), after, when, rest, handover);
 }
 
 char *sim_loss_explain_unregistered(const struct sim_copies *copies)
@@ -173,7 +173,7 @@ char *sim_loss_explain_buffer(const struct sim_copies *loss, uint64_t write_coun
     };
     RP_ASSERT(loss->cause >= SIM_LOSS_BUFFER);
     return sim_format("%s acknowledged %" PRIu64 " write%s that never reached a file, because %s",
-                      loss->pod->label, write_count, write_count == 1 ? "" : "s",
+                      sim_pod_display_name(loss->pod), write_count, write_count == 1 ? "" : "s",
                       CAUSES[loss->cause]);
 }
 
@@ -191,8 +191,8 @@ char *sim_loss_explain(const struct sim_truth_file *file)
             return sim_format("no disk had it when it was committed");
         }
         format_duration(copies->lost_ns - pod->volume_lost_ns, duration);
-        return sim_format("%s lost its volume with the only copy %s before the commit", pod->label,
-                          duration);
+        return sim_format("%s lost its volume with the only copy %s before the commit",
+                          sim_pod_display_name(pod), duration);
     }
     if (copies->lost_ns < file->commit_ns) {
         return explain(copies, "before", "it became current again");

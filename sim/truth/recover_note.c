@@ -138,7 +138,7 @@ static char *list_holders(const struct sim_world *world, const struct sim_truth_
     for (size_t index = 0; index < world->pod_count; index += 1) {
         const struct sim_pod *pod = world->pods[index];
         if (!pod->is_gone && sim_truth_holds(world->truth, pod, file)) {
-            sim_builder_format(&text, " %s", pod->label);
+            sim_builder_format(&text, " %s", sim_pod_display_name(pod));
         }
     }
     if (text.length_bytes > HOLDERS_BYTES_MAX) {

@@ -179,7 +179,10 @@ static void add_node(struct sim_service *service, struct sim_pod *node, const ch
                      const char *controller)
 {
     size_t index = 0;
-    while (index < service->pod_count && strcmp(service->pods[index]->name, name) != 0) {
+    /* A pod may get the name that another node had as its id, before a controller adopted both. */
+    while (index < service->pod_count &&
+           (strcmp(service->pods[index]->name, name) != 0 ||
+            strcmp(service->pods[index]->controller, controller) != 0)) {
         index += 1;
     }
     if (index == service->pod_count) {
@@ -471,6 +474,18 @@ static json_t *pod_json(const struct sim_service_pod *pod, rp_time_ns end_ns)
                      sim_lane_json(&pod->lane, "state", end_ns));
 }
 
+json_t *sim_service_names(const struct sim_world *world)
+{
+    json_t *names = json_object();
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        const struct sim_pod *node = world->pods[index];
+        if (sim_service_pod_name(node) != NULL) {
+            json_object_set_new(names, node->label, sim_json_text(sim_service_pod_name(node)));
+        }
+    }
+    return names;
+}
+
 void sim_service_end(struct sim_world *world)
 {
     struct sim_service *service = world->service;
@@ -497,8 +512,8 @@ void sim_service_end(struct sim_world *world)
     }
     json_object_set_new(incomplete, "pod", sim_json_text(worst));
     world->run->result.service =
-        json_pack("{sf so so}", "lag_tolerance_s", seconds(world->spec.lag_tolerance_ns),
-                  "incomplete", incomplete, "pods", pods);
+        json_pack("{sf so so so}", "lag_tolerance_s", seconds(world->spec.lag_tolerance_ns),
+                  "incomplete", incomplete, "pods", pods, "names", sim_service_names(world));
     for (size_t index = 0; index < world->pod_count; index += 1) {
         struct sim_pod *node = world->pods[index];
         const bool is_ready = sim_pod_has_process(node) && sim_pod_is_in_service(node);

@@ -27,6 +27,8 @@ struct sim_pod_answers {
 void sim_service_name_pod(struct sim_pod *node, const char *name, const char *controller);
 /* Returns the name of the node's latest pod. Returns NULL if it never had one, or if `node` is NULL. */
 const char *sim_service_pod_name(const struct sim_pod *node);
+/* Returns the member `service.names` of result.json. The caller releases it. */
+struct json_t *sim_service_names(const struct sim_world *world);
 
 /* The view of a scenario's clients that the measurements use. The functions must have no side effects. */
 struct sim_service_clients {

@@ -309,7 +309,8 @@ static void on_compacted(struct rp_compact_request *request, int error)
     compaction->is_busy = false;
     if (error == RP_ERR_NO_SPACE) {
         sim_warnings_add_named(&compaction->world->run->result.warnings,
-                               "A merge failed because the volume of ", compaction->pod->id,
+                               "A merge failed because the volume of ",
+                               sim_pod_display_name(compaction->pod),
                                " has no room for both the output and its sources. Enlarge the "
                                "volume, or merge fewer files at a time.",
                                false);
@@ -395,15 +396,15 @@ int sim_compact(struct sim_world *world, uint64_t input_count, bool takes_output
         return RP_ERR_STOPPED;
     }
     if (sim_pod_state(pod) == SIM_POD_PAUSED) {
-        (void)snprintf(note_out, 160, "%.60s is frozen", pod->id);
+        (void)snprintf(note_out, 160, "%.60s is frozen", sim_pod_display_name(pod));
         return RP_ERR_STOPPED;
     }
     struct input_list list = {0};
     list_inputs(pod, takes_outputs, &list);
     const size_t first = choose_measurement(&list, (size_t)input_count);
     if (first == list.count) {
-        (void)snprintf(note_out, 160, "%.60s does not have %llu files of one measurement", pod->id,
-                       (unsigned long long)input_count);
+        (void)snprintf(note_out, 160, "%.60s does not have %llu files of one measurement",
+                       sim_pod_display_name(pod), (unsigned long long)input_count);
         free((void *)list.items);
         return RP_ERR_NOT_FOUND;
     }

@@ -204,13 +204,13 @@ static void add_unsettled(json_t *fields, struct sim_pod *pod, int length_max)
     struct sim_pod *leader = sim_world_leader(pod->world);
     struct sim_builder text = {0};
     bool is_busy = false;
-    sim_builder_format(&text, "%s: ", pod->label);
+    sim_builder_format(&text, "%s: ", sim_pod_display_name(pod));
     if (pod->state != SIM_POD_UP) {
         sim_builder_text(&text, "not running");
     } else if (leader != NULL && !sim_world_can_talk(pod, leader)) {
         sim_builder_format(&text,
                            "differs from the leader, %s, in its secret, cluster name or MAC format",
-                           leader->label);
+                           sim_pod_display_name(leader));
     } else if (lacks_any(pod)) {
         add_missing(&text, pod);
     } else if (sim_workload_has_registrations(pod)) {

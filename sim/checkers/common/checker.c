@@ -5,6 +5,7 @@
 
 #include "sim/checkers/common/room.h"
 #include "sim/result/subjects.h"
+#include "sim/truth/service.h"
 
 /* ---- Verdicts --------------------------------------------------------------------------------- */
 
@@ -40,6 +41,58 @@ static bool is_judged(const struct check_pod *pod, enum sim_property property)
            (IS_JUDGED_IF_FOREIGN[property] || !sim_pod_is_foreign(pod->pod));
 }
 
+/* Takes the arguments of a conversion such as "%llu". Returns the text of a "%.*s", and otherwise an empty one. */
+static struct rp_view take_arguments(const char *conversion, va_list *arguments)
+{
+    const char type = conversion[strlen(conversion) - 1];
+    const int precision = strchr(conversion, '*') != NULL ? va_arg(*arguments, int) : 0;
+    RP_ASSERT(strchr("%sfgcdux", type) != NULL);
+    /* NOLINTBEGIN(bugprone-branch-clone): the branches skip arguments of different types. */
+    if (type == 's') {
+        return rp_view_make(va_arg(*arguments, const char *), (size_t)precision);
+    } else if (type == 'f' || type == 'g') {
+        (void)va_arg(*arguments, double);
+    } else if (strstr(conversion, "ll") != NULL) {
+        (void)va_arg(*arguments, unsigned long long);
+    } else if (strpbrk(conversion, "lz") != NULL) {
+        (void)va_arg(*arguments, size_t);
+    } else if (type != '%') {
+        (void)va_arg(*arguments, unsigned);
+    }
+    /* NOLINTEND(bugprone-branch-clone) */
+    return rp_view_text("");
+}
+
+void check_format_detail(char detail_out[CHECK_DETAIL_BYTES], struct sim_mentions *mentions,
+                         struct sim_world *world, const char *format, va_list arguments)
+{
+    struct sim_builder text = {0};
+    va_list rest, own;
+    va_copy(rest, arguments);
+    for (const char *at; (at = strchr(format, '%')) != NULL;) {
+        char conversion[16];
+        const size_t length = strspn(at + 1, "0123456789.+- #*lz") + 2;
+        (void)snprintf(conversion, sizeof conversion, "%.*s", (int)length, at);
+        sim_builder_append(&text, rp_view_make(format, (size_t)(at - format)));
+        format = at + length;
+        va_copy(own, rest);
+        const struct rp_view mention = take_arguments(conversion, &rest);
+        const char *pod_name = sim_service_pod_name(sim_world_named(world, mention));
+        sim_mentions_add(mentions, mention);
+        if (pod_name != NULL) {
+            sim_builder_text(&text, pod_name);
+        } else {
+#pragma GCC diagnostic ignored "-Wformat-nonliteral" /* It is part of a format that was checked. */
+            sim_builder_vformat(&text, conversion, own);
+        }
+        va_end(own);
+    }
+    va_end(rest);
+    sim_builder_text(&text, format);
+    (void)snprintf(detail_out, CHECK_DETAIL_BYTES, "%s", text.bytes);
+    sim_builder_clear(&text);
+}
+
 /* Without a `release`, the violation counts against that of the pod's latest process. */
 __attribute__((format(printf, 5, 0))) static void
 report(struct check_pod *pod, const enum rp_release *release, enum sim_property property,
@@ -48,17 +101,13 @@ report(struct check_pod *pod, const enum rp_release *release, enum sim_property 
     if (!is_judged(pod, property)) {
         return;
     }
-    char detail[512];
+    char detail[CHECK_DETAIL_BYTES];
     char place[128];
     struct sim_mentions mentions = {0};
-    va_list copy;
-    va_copy(copy, arguments);
-    sim_mentions_add_arguments(&mentions, format, copy);
-    va_end(copy);
+    check_format_detail(detail, &mentions, pod->checks->world, format, arguments);
     if (pod->checks->handled != NULL) {
         sim_mentions_add_observation(&mentions, pod->checks->handled);
     }
-    (void)vsnprintf(detail, sizeof detail, format, arguments);
     if (property == SIM_PROP_CONVERGES || property == SIM_PROP_STAYS_COMPLETE) {
         sim_pod_explain_disk_shortage(pod->pod, detail, sizeof detail);
     } else if (property == SIM_PROP_LAST_COPY) {

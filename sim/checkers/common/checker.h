@@ -369,6 +369,12 @@ CHECK_EVENTS(CHECK_RAISE)
 
 /* ---- Verdicts --------------------------------------------------------------------------------- */
 
+#define CHECK_DETAIL_BYTES 512
+
+/* Formats the detail of a violation, and adds each argument of a "%.*s" to `mentions`. If such an argument is the id of
+ * a node in a Kubernetes pod, the detail has the name of that pod. */
+void check_format_detail(char detail_out[CHECK_DETAIL_BYTES], struct sim_mentions *mentions,
+                         struct sim_world *world, const char *format, va_list arguments);
 /* Reports a violation of `property`. The violation's location is recorded as "ROLE/STATE/what", with the node's role
  * and process state. `format` gives the detail message. */
 void check_violate(struct check_pod *pod, enum sim_property property, const char *what,

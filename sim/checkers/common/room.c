@@ -66,7 +66,7 @@ static bool append_space_shortage(const struct sim_pod *pod, char *text, size_t 
     (void)snprintf(text + length, text_bytes - length,
                    "; the volume of %s is too small: %" PRIu64 " of %" PRIu64
                    " bytes are free, and the files that it lacks need %" PRIu64,
-                   pod->label, free_bytes, capacity_bytes, needed_bytes);
+                   sim_pod_display_name(pod), free_bytes, capacity_bytes, needed_bytes);
     return true;
 }
 

@@ -113,14 +113,11 @@ void judge_check(struct judge_pod *pod, enum sim_property property, bool holds, 
 {
     sim_reach_checked(sim_world_reach(pod->judge->world), property);
     if (!holds) {
-        char detail[512];
+        char detail[CHECK_DETAIL_BYTES];
+        struct sim_mentions mentions = {0};
         va_list arguments;
         va_start(arguments, format);
-        (void)vsnprintf(detail, sizeof detail, format, arguments);
-        va_end(arguments);
-        struct sim_mentions mentions = {0};
-        va_start(arguments, format);
-        sim_mentions_add_arguments(&mentions, format, arguments);
+        check_format_detail(detail, &mentions, pod->judge->world, format, arguments);
         va_end(arguments);
         violate(&(struct judge_suspicion){property, what, .pod = pod,
                                           .release = sim_pod_release(pod->pod)},

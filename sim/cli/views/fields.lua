@@ -100,6 +100,7 @@ violations.message, violations.file, violations.line: the text of a failed `c:ch
 violations.wait, violations.awaited: the kind of a wait that timed out; what it waited for. That is
   the scenario's text for `condition`, nothing for `unnamed`, a call for `call`, a controller for
   `rollout` and `deadline`, a node for `rotate` and `successor`, and seconds for `limit`
+violations.awaited_pod: the pod of that node, if it has one
 violations.missing, violations.blocking_pod, violations.failing: a list of what the wait was
   missing; the pod that blocked it; the properties that did not hold
 violations.no_leader: `{voters, available, permanent, why, text}`, if no leader could be elected
@@ -241,6 +242,7 @@ incomplete, no_reader, no_writer, no_leader: outages: `{seconds, longest_s, firs
 lag_tolerance_s: the value of `expect.lag_tolerance`
 pods: `{name, controller, role, node, incomplete_s, missing, doubled, lane}`; `missing` and
   `doubled` are `{seconds, files_max}`. With `c:clients`, `queried` says whether they query the pod
+names: an object with the name of each node's latest pod, by node id
 lane: up to 200 of `{from_s, to_s, state}`. The states are `answering`, `down`, `unready`,
   `refusing` (by the query gate), `doubled` and `missing`; merged entries get the later state
 leaders: up to 200 of `{from_s, to_s, pod}`; in `availability`, with `node` in place of `pod`

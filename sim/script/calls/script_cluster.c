@@ -6,6 +6,7 @@
 
 #include "protocol/base/quantity.h"
 #include "sim/truth/recover.h"
+#include "sim/truth/service.h"
 #include "sim/workload/rotate.h"
 #include "sim/workload/settle.h"
 
@@ -225,6 +226,7 @@ static bool rotation_holds(void *context, struct script *script)
     json_t *fields = sim_failure_of_wait(
         state == SIM_ROTATION_LATE ? SIM_WAIT_ROTATE : SIM_WAIT_SUCCESSOR, label);
     free(label);
+    sim_failure_set(fields, "awaited_pod", sim_service_pod_name(late));
     if (state == SIM_ROTATION_LATE) {
         sim_unsettled_describe(late, fields);
     }
@@ -290,7 +292,7 @@ static int call_rotate(lua_State *lua)
     for (size_t index = 0; index < spec.pod_count; index += 1) {
         if (sim_pod_is_gone(spec.pods[index])) {
             const char *subject =
-                lua_pushfstring(lua, "nodes: %s", script_push_label(lua, spec.pods[index]));
+                lua_pushfstring(lua, "nodes: %s", sim_pod_display_name(spec.pods[index]));
             return script_prevented_by_replacement(lua, spec.pods[index], subject);
         }
     }

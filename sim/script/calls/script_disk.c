@@ -170,7 +170,7 @@ static int node_restore_volume(lua_State *lua)
     if (error == RP_ERR_BUSY) {
         return script_prevented(lua, script_controls_alone(pod),
                                 "%s is running and using its volume: n:stop or n:kill it first",
-                                script_push_label(lua, pod));
+                                sim_pod_display_name(pod));
     }
     return error == 0 ? script_succeeded(lua) : luaL_error(lua, "%s: %s", call, rp_strerror(error));
 }

@@ -301,7 +301,7 @@ int script_refuse_reader(lua_State *lua, struct sim_pod *pod)
     return script_prevented(
         lua, !pod->has_led,
         "%s is a reader, whose files the leader does not register; %s on a writer",
-        script_push_label(lua, pod), script_call_method(script_running_call(lua)));
+        sim_pod_display_name(pod), script_call_method(script_running_call(lua)));
 }
 
 /* A real process is taken to accept files for as long as it says that it is ready. */

@@ -9,7 +9,7 @@
 static int refuse_without_pod(lua_State *lua, struct sim_pod *node)
 {
     const bool is_adopted = sim_kube_node_has_controller(node) || sim_pod_is_gone(node);
-    return script_prevented(lua, !is_adopted, "%s %s", script_push_label(lua, node),
+    return script_prevented(lua, !is_adopted, "%s %s", sim_pod_display_name(node),
                             is_adopted
                                 ? "has no pod at this moment"
                                 : "has no controller; c:statefulset or c:deployment adopts it");

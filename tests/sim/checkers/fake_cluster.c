@@ -3,6 +3,7 @@
 #include "sim/cluster/volume_snapshot.h"
 
 #include "sim/truth/recover.h"
+#include "sim/truth/service.h"
 #include "sim/ports/net/net.h"
 
 #include <stdio.h>
@@ -190,6 +191,25 @@ struct rp_view sim_pod_id(const struct sim_pod *pod)
 struct rp_view sim_pod_name(const struct sim_pod *pod)
 {
     return sim_pod_id(pod);
+}
+
+/* No node has a Kubernetes pod, so messages keep the ids. */
+struct sim_pod *sim_world_named(struct sim_world *world, struct rp_view name)
+{
+    (void)world;
+    (void)name;
+    return NULL;
+}
+
+const char *sim_service_pod_name(const struct sim_pod *node)
+{
+    (void)node;
+    return NULL;
+}
+
+const char *sim_pod_display_name(const struct sim_pod *pod)
+{
+    return (const char *)sim_pod_id(pod).bytes;
 }
 
 bool sim_pod_has_twin(const struct sim_pod *pod)

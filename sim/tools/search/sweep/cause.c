@@ -69,7 +69,15 @@ static size_t node_length(const json_t *nodes, const char *text)
 char *sweep_failure_kind(const json_t *result, const json_t *violation)
 {
     static const char node[] = "a node";
-    const json_t *nodes = json_object_get(result, "counters");
+    json_t *nodes = json_object(), *pod;
+    const char *id;
+    json_object_update(nodes, json_object_get(result, "counters"));
+    json_object_foreach(json_object_get(json_object_get(result, "service"), "names"), id, pod)
+    {
+        if (json_is_string(pod) && json_object_get(violation, "wait") != NULL) {
+            json_object_set(nodes, json_string_value(pod), pod); /* Waits name pods. */
+        }
+    }
     char *message = sim_failure_cause(violation);
     char general[MESSAGE_BYTES], kind[SWEEP_CAUSE_BYTES];
     size_t used = 0;
@@ -86,6 +94,7 @@ char *sweep_failure_kind(const json_t *result, const json_t *violation)
     }
     general[used] = '\0';
     free(message);
+    json_decref(nodes);
     sweep_error_kind(general, kind);
     struct sim_builder text = {0};
     sim_builder_text(&text, kind);

@@ -131,6 +131,7 @@ static json_t *run_json(const struct sweep_run *run)
         {"refill", json_incref(json_object_get(result, "refill_seconds"))},
         {"incomplete", json_incref(json_object_get(service, "incomplete"))},
         {"unregistered", json_incref(json_object_get(service, "unregistered"))},
+        {"names", json_incref(json_object_get(service, "names"))},
         {"no_reader", json_incref(json_object_get(availability, "no_reader"))},
         {"no_writer", json_incref(json_object_get(availability, "no_writer"))},
         {"lost_writes", json_incref(json_object_get(json_object_get(result, "writes"), "lost"))},
