@@ -60,8 +60,8 @@ local function describe_wait(cause)
   return lead .. excerpt(cause.message) .. (pod and "; " .. excerpt(pod) or "")
 end
 
-local function describe_violation(cause, pods)
-  local place, detail = cause.place, violations.name_pods(cause.detail, pods, cause)
+local function describe_violation(cause)
+  local place, detail = cause.place, cause.detail
   if cause.measure then return "a limit was exceeded: " .. excerpt(detail) end
   if place == "expect/not-seen" then return "the scenario " .. excerpt(detail) end
   if cause.wait then return describe_wait(cause) end
@@ -72,7 +72,7 @@ local function describe_violation(cause, pods)
     return ("a check of the scenario failed at %.3f s: %s"):format(cause.time_s,
       excerpt(cause.message))
   end
-  local pod = cause.pod or violations.name_pods(cause.node, pods, cause)
+  local pod = cause.pod or cause.node
   local where = ("%s at %.3f s%s"):format(
     cause.node == "" and "" or " on " .. pod:sub(1, 100), cause.time_s,
     cause.final_checks and ", in the final checks" or "")
@@ -85,9 +85,9 @@ end
 
 local function explain_failure(result, worst)
   local first, unseen = result.lost.files[1], result.outcome.never_visible or 0
-  local damage, text = describe_damage(result), describe_violation(worst, result.pods)
+  local damage, text = describe_damage(result), describe_violation(worst)
   local is_loss = worst.place:find("^expect/lost%-")
-  local why = first and excerpt(violations.name_pods(first.reason, result.pods, first))
+  local why = first and excerpt(first.reason)
   if is_loss and first.writes then
     text = ("%s%s %s"):format(damage, result.lost.count == 1 and ":" or ". At first,", why)
   elseif is_loss then
@@ -130,7 +130,7 @@ function reason.position(items)
 end
 
 --- Returns the reason in one line, or "" for a pass that needs no explanation.
----@param result table some members of result.json, `pods`, `no_leader` and `no_leader_since_s`
+---@param result table some members of result.json, `no_leader` and `no_leader_since_s`
 ---@return string
 function reason.text(result)
   local failures = list.map(violations.by_rank(result.violations),
