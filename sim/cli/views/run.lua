@@ -69,6 +69,11 @@ local function print_circumstances(out, result)
   out.item("verbose")
   out.raw("  cluster      %s, %s, %s replicated", count(result.nodes, "node"),
     count(result.files, "registered file"), format.bytes(result.bytes_replicated))
+  local ids = {}
+  for node, pod in pairs(result.service and result.service.names or {}) do
+    ids[#ids + 1] = pod .. " is " .. node
+  end
+  if ids[1] then out.line("  node ids     %s", table.concat(ids, ", ")) end
 end
 
 --- Returns the number of acknowledged writes that were lost from buffers. Live runs do not record it.
@@ -92,8 +97,7 @@ local function print_lost_files(out, result)
   end
   for _, file in ipairs((head(lost.files, SAMPLES_SHOWN))) do
     out.line("    %10.3f s  %s%s", file.time_s, label_prefix(file.cluster), file.path)
-    out.line("%18s%s%s", "", file.reason, file.pod and file.pod ~= file.node
-      and (" (%s ran in pod %s)"):format(file.node, file.pod) or "")
+    out.line("%18s%s", "", file.reason)
   end
   if lost.count > SAMPLES_SHOWN then
     out.raw("%18sand %d more; --json lists them under `lost`", "", lost.count - SAMPLES_SHOWN)
