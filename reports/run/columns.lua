@@ -2,7 +2,6 @@
 -- of the row. A cell whose value is nil stays empty.
 local format = require "sim.base.lua.format"
 local html = require "reports.run.html"
-local violations = require "reports.run.violations"
 
 local columns = {}
 
@@ -36,14 +35,5 @@ columns.percent = make_column_constructor("number", make_number_formatter("%.0f 
 columns.moment = make_column_constructor("number", make_number_formatter("%.3f s"))
 columns.seconds = make_column_constructor("number", format.seconds)
 columns.bytes = make_column_constructor("number", format.bytes)
-
---- Returns a column of nodes, which also names their pods.
----@param title string
----@param key string
----@param pods table<string, string|false>
----@return html.Column
-function columns.node(title, key, pods)
-  return columns.name(title, function(row) return violations.subject(row[key], pods[row[key]]) end)
-end
 
 return columns

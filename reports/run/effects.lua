@@ -14,7 +14,7 @@ end
 ---@param result table result.json, in which `effects` may be absent
 ---@return string[]
 function effects.summary(result)
-  local groups = list.group(read_effects(result.effects), function(record)
+  local groups = list.group(read_effects(result.effects, {}), function(record)
     return record.count > 0 and record.kind ~= "trigger" and record.unit .. " " .. record.outcome
   end)
   return list.map(groups, function(group)
@@ -27,8 +27,9 @@ end
 --- Adds the table of all records to the page of a run.
 ---@param page html.Page
 ---@param result table result.json
-function effects.put(page, result)
-  local records = read_effects(result.effects)
+---@param names pod_names.Names
+function effects.put(page, result, names)
+  local records = read_effects(result.effects, names)
   if #records == 0 then return end
   page:put("<h2>Effects of faults and attacks</h2>\n")
   page:section(records, {

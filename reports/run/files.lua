@@ -3,6 +3,7 @@
 local delays = require "reports.run.delays"
 local lag = require "reports.run.lag"
 local load = require "reports.run.load"
+local pod_names = require "reports.run.pod_names"
 local timeline = require "reports.run.timeline"
 
 local files = {}
@@ -77,9 +78,10 @@ end
 --- Reads the samples of a delay that ended or are missing, and skips those that were no longer needed.
 ---@param run run.Run
 ---@param delay run.Delay
+---@param names pod_names.Names
 ---@param output report.Output
 ---@return run.Samples
-local function read_samples(run, delay, output)
+local function read_samples(run, delay, names, output)
   local stages, start, duration = run.stages[delay.key], table.unpack(delay.columns)
   local samples = { stages = stages, count = 0, missing_count = 0, missing = {} }
   local copies = { nodes = {}, counts = {}, arrived_on = {}, lags_s = {}, stages_s = {} }
@@ -97,7 +99,7 @@ local function read_samples(run, delay, output)
     elseif row[duration] == "" and (row["end"] or "missing") == "missing" then
       samples.missing_count = samples.missing_count + 1
       samples.missing[samples.missing_count] = samples.missing_count <= MISSING_ROWS_MAX
-        and { node = row.node, path = row.path, from_s = row[start] } or nil
+        and { node = names[row.node], path = row.path, from_s = row[start] } or nil
     else
       return row[duration] == ""
     end
@@ -141,12 +143,13 @@ local function read_nodes(output, folder)
 end
 
 --- Reads each series as a step function.
-local function read_usage(output, folder)
+local function read_usage(output, folder, names)
   local usage, columns = {}, { "measure", "kind", "name", "from_s", "to_s", "value" }
   read_rows(output, folder, "usage.csv", columns, function(row)
     local series = usage[#usage] or {}
     if series.measure ~= row.measure or series.kind ~= row.kind or series.name ~= row.name then
-      series = { measure = row.measure, kind = row.kind, name = row.name, points = {} }
+      series = { measure = row.measure, kind = row.kind, name = row.name, points = {},
+        title = pod_names.in_list(row.name, names) }
       usage[#usage + 1] = series
     end
     add_point(series.points, row.from_s, row.value)
@@ -158,16 +161,19 @@ end
 
 ---@param output report.Output
 ---@param folder string the folder of a run
+---@param names pod_names.Names for the faults and the resources; lanes keep the ids, which choose their colours
 ---@return run.History
-function files.read_history(output, folder)
+function files.read_history(output, folder, names)
   local faults, attacks, columns = {}, {}, { "fault", "node", "detail", "from_s", "to_s" }
   read_rows(output, folder, "faults.csv", columns, function(row)
-    table.insert(ATTACKS[row.fault] and attacks or faults, { kind = row.fault, node = row.node,
-      detail = row.detail, from_s = row.from_s, to_s = row.to_s })
+    local lists_nodes = row.fault == "partition" or row.fault == "link"
+    table.insert(ATTACKS[row.fault] and attacks or faults, { kind = row.fault,
+      node = names[row.node], from_s = row.from_s, to_s = row.to_s,
+      detail = lists_nodes and pod_names.in_list(row.detail, names) or row.detail })
     return is_interval(row)
   end)
   return { nodes = read_nodes(output, folder), faults = faults, attacks = attacks,
-    usage = read_usage(output, folder) }
+    usage = read_usage(output, folder, names) }
 end
 
 --- Adds the contents of all CSV files to the run, condensed to what fits into plots.
@@ -175,14 +181,14 @@ end
 ---@param result table as result.read returns it
 ---@param output report.Output
 function files.read(run, result, output)
-  local history = files.read_history(output, output.folder)
+  local history = files.read_history(output, output.folder, result.names)
   local window = load.choose(result.load, result.recovery ~= nil)
   local is_healthy = (result.verdict == "pass" or result.verdict == "measured")
     and not (window and window.backlog == "growing")
     and result.lost.count + result.lag_seconds.unbounded == 0
   run.faults, run.timeline = history.faults, timeline.condense(history, result, is_healthy)
-  run.lag = read_samples(run, delays.lag, output)
-  run.visible = read_samples(run, delays.visible, output)
+  run.lag = read_samples(run, delays.lag, result.names, output)
+  run.visible = read_samples(run, delays.visible, result.names, output)
 end
 
 return files

@@ -4,7 +4,6 @@ local delays = require "reports.run.delays"
 local format = require "sim.base.lua.format"
 local gnuplot = require "reports.run.gnuplot"
 local list = require "sim.base.lua.list"
-local violations = require "reports.run.violations"
 
 local lag_sections = {}
 
@@ -22,8 +21,7 @@ function lag_sections.stale_nodes(result)
     end
   end
   return count > 0 and ("%d of %d nodes reported ready while more than 1 s behind, %s by up to %s")
-    :format(count, #result.staleness, violations.subject(worst, result.pods[worst]),
-      format.seconds(worst_s)) or nil
+    :format(count, #result.staleness, result.names[worst], format.seconds(worst_s)) or nil
 end
 
 --- Formats a quantile of a delay.
@@ -64,7 +62,7 @@ end
 local function put_node_staleness_section(page, result)
   local nodes = {}
   for index, node in ipairs(result.staleness) do
-    node.value.name, node.value.index = node.name, index
+    node.value.name, node.value.index = result.names[node.name], index
     nodes[index] = node.value
   end
   if #nodes == 0 then return end
@@ -77,7 +75,7 @@ local function put_node_staleness_section(page, result)
   page:section(nodes, {
     label = "How far each node was behind",
     rows_max = 20, more = "The first %d of %d nodes; result.json has all.",
-    columns.node("node", "name", result.pods),
+    columns.name("node", "name"),
     columns.seconds("ready but behind", "behind"),
     columns.seconds("max staleness while ready", "ready_max"),
     columns.seconds("not ready", "not_ready"),
@@ -87,14 +85,14 @@ local function put_node_staleness_section(page, result)
   })
 end
 
-local function put_faults(page, faults, pods)
+local function put_faults(page, faults)
   if #faults == 0 then return end
   page:put("<h2>Faults</h2>\n")
   page:section(faults, {
     label = "Faults",
     rows_max = 100, more = "The first %d of %d faults; faults.csv has all.",
     columns.name("fault", "kind"),
-    columns.node("node", "node", pods),
+    columns.name("node", "node"),
     columns.moment("from", "from_s"),
     columns.seconds("for", function(fault) return fault.to_s - fault.from_s end),
     columns.text("detail", "detail"),
@@ -134,9 +132,8 @@ local KINDS = { lag = "new files", fill = "older than the node", refill = "lost 
 ---@param page html.Page
 ---@param delay run.Delay
 ---@param all_parts table[] such as `lag_parts`
----@param pods table<string, string|false>
 ---@param output report.Output
-function lag_sections.put_distribution(page, delay, all_parts, pods, output)
+function lag_sections.put_distribution(page, delay, all_parts, output)
   gnuplot.put_figure(page, output, output.folder .. "/" .. delay.plots.distribution,
     ("The %s by percentile, for each node."):format(delay.name))
   local parts = list.map(all_parts, function(part) return part.window == "" and part end)
@@ -147,7 +144,7 @@ function lag_sections.put_distribution(page, delay, all_parts, pods, output)
   local section = {
     label = delay.name:gsub("^%l", string.upper) .. " by node",
     rows_max = 100, more = "The first %d of %d rows; result.json has all.",
-    columns.node("node", "node", pods),
+    columns.name("node", "node"),
     columns.count(delay.samples,
       function(part) return part.arrived + part.after_story + part.missing end),
     columns.seconds("median", quantile_getter("p50")),
@@ -172,36 +169,36 @@ local function put_lag_distribution(page, samples, result, output)
   end
   page:paragraph("soft", "Lag is the time from the commit of a file until another node has stored \z
     it durably.")
-  lag_sections.put_distribution(page, delays.lag, result.lag_parts, result.pods, output)
+  lag_sections.put_distribution(page, delays.lag, result.lag_parts, output)
 end
 
-local function put_slow_copies(page, copies, stages, pods)
+local function put_slow_copies(page, copies, stages)
   if #copies == 0 then return end
-  local section = { label = "The slowest copies", columns.node("node", "node", pods),
+  local section = { label = "The slowest copies", columns.name("node", "node"),
     columns.seconds("lag", "lag_s"), columns.path("file", "path") }
   for _, stage in ipairs(stages) do
     table.insert(section, columns.seconds(stage.label, stage.key))
   end
-  table.insert(section, columns.node("from", "server", pods))
+  table.insert(section, columns.name("from", "server"))
   table.insert(section,
     columns.keyword("last failure", function(copy) return format.fetch_failure(copy.last_code) end))
   page:put("<h2>The slowest copies</h2>\n")
   page:section(copies, section)
 end
 
-local function put_missing_copies(page, samples, pods)
+local function put_missing_copies(page, samples)
   if samples.missing_count == 0 then return end
   page:put("<h2>Never arrived (%d)</h2>\n", samples.missing_count)
   page:section(samples.missing, {
     label = "Copies that never arrived", total = samples.missing_count,
     more = "The first %d of %d copies; lag.csv has all, with an empty lag.",
-    columns.node("node", "node", pods),
+    columns.name("node", "node"),
     columns.moment("committed at", "from_s"),
     columns.path("file", "path"),
   })
 end
 
-local function put_transfers(page, transfers, pods)
+local function put_transfers(page, transfers)
   for _, pair in ipairs(transfers) do
     if pair.server == "" then pair.server = "all others" end
   end
@@ -210,8 +207,8 @@ local function put_transfers(page, transfers, pods)
   page:section(transfers, {
     label = "Transfers between nodes",
     rows_max = 50, more = "The %d pairs with the most bytes; result.json has more.",
-    columns.node("from", "server", pods),
-    columns.node("to", "puller", pods),
+    columns.name("from", "server"),
+    columns.name("to", "puller"),
     columns.count("files", "files"),
     columns.bytes("bytes", "bytes"),
     columns.bytes("wasted", "wasted_bytes"),
@@ -228,13 +225,12 @@ end
 ---@param output report.Output
 function lag_sections.put(page, run, result, output)
   put_node_staleness_section(page, result)
-  put_faults(page, run.faults, result.pods)
+  put_faults(page, run.faults)
   put_lag_stages_section(page, run.lag, output)
   put_lag_distribution(page, run.lag, result, output)
-  put_slow_copies(page, result.slow_copies, result.live.driver and {} or run.lag.stages,
-    result.pods)
-  put_missing_copies(page, run.lag, result.pods)
-  put_transfers(page, result.transfers, result.pods)
+  put_slow_copies(page, result.slow_copies, result.live.driver and {} or run.lag.stages)
+  put_missing_copies(page, run.lag)
+  put_transfers(page, result.transfers)
 end
 
 return lag_sections

@@ -7,6 +7,7 @@ local load = {}
 ---@class load.Resource
 ---@field kind string
 ---@field name string of a node, a zone or a route
+---@field title string? `name` with the names of pods in place of node ids
 ---@field size number? bytes or operations a second, or a number of workers
 ---@field busy number? the share of it that was in use
 
@@ -82,8 +83,8 @@ local KINDS = {
 ---@param resource load.Resource
 ---@return string
 function load.resource_name(resource)
-  local kind = KINDS[resource.kind]
-  return kind and kind[1]:format(resource.name) or resource.kind .. " " .. resource.name
+  local kind, name = KINDS[resource.kind], resource.title or resource.name
+  return kind and kind[1]:format(name) or resource.kind .. " " .. name
 end
 
 --- Returns the node that a resource belongs to, or nil.

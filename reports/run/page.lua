@@ -77,7 +77,7 @@ local function put_lost_files(page, lost, lost_writes, arguments)
       local separator = file.cluster == "" and "" or ": "
       return html.fragment("<code>%s%s%s</code>", file.cluster, separator, file.path)
     end),
-    columns.name("last copy on", function(file) return violations.subject(file.node, file.pod) end),
+    columns.name("last copy on", function(file) return file.pod or file.node end),
     columns.bytes("size", "size_bytes"),
   })
 end
@@ -142,9 +142,10 @@ end
 local COUNTERS_MAX = 64
 
 --- The columns are the counters of the first node, since all nodes have the same ones.
-local function put_counters(page, nodes, pods)
+local function put_counters(page, nodes, names)
   if #nodes == 0 or #nodes[1].value == 0 then return end
-  local section = { label = "Download counters", columns.node("node", "name", pods) }
+  local section = { label = "Download counters",
+    columns.name("node", function(node) return names[node.name] end) }
   for _, node in ipairs(nodes) do
     node.counts = {}
     for _, counter in ipairs(node.value) do node.counts[counter.name] = counter.value end
@@ -187,7 +188,7 @@ end
 function run_page.write(run, output)
   local page, result = html.page(), read_result(run.result, run.stages.lag)
   files.read(run, result, output)
-  local figure, warning = plots.draw(run, result.pods, output)
+  local figure, warning = plots.draw(run, result.names, output)
   put_header(page, run, result)
   if warning then page:put("<section>%s</section>\n", warning) end
   if figure and not warning then
@@ -202,13 +203,13 @@ function run_page.write(run, output)
   if #result.violations > 0 then put_violations(page, result) end
   lag_sections.put_answer(page, result)
   put_key_numbers(page, result)
-  effects.put(page, run.result)
+  effects.put(page, run.result, result.names)
   put_comparison(page, result.live.compared)
   client_sections.put(page, run, result, output)
   lag_sections.put(page, run, result, output)
   page:put("<h2>Reproduce this run</h2>\n<pre>%s</pre>\n", result["repeat"])
   page:paragraph("soft", not result.live.driver and "fingerprint " .. result.fingerprint or nil)
-  put_counters(page, result.counters, result.pods)
+  put_counters(page, result.counters, result.names)
   put_metrics(page, result.metrics)
   page:rows { { "conditions met", result.reached } }
   plots.remove_narrow(output)

@@ -29,38 +29,38 @@ local function draw_stages(script, name, stages, groups)
   end
 end
 
-local function draw_distribution(script, name, samples, pods)
+local function draw_distribution(script, name, samples, names)
   local nodes = list.sort_by(samples.distribution.nodes, function(curve) return curve.node end)
   local curves = list.map(nodes[2] and nodes or {}, function(curve)
     return list.copy(palette.node(curve.node),
-      { name = pods[curve.node] or curve.node, points = curve.points, count = curve.count })
+      { name = names[curve.node], points = curve.points, count = curve.count })
   end)
   table.insert(curves, { name = nodes[1] and "all nodes" or "all", colour = palette.light.ink, dash = 1,
     points = samples.distribution.all, count = samples.count })
   percentiles.draw(script, name, curves, VARIANTS)
 end
 
-local function draw_delay(script, delay, samples, pods)
+local function draw_delay(script, delay, samples, names)
   script:name_delay(delay)
   if #samples.groups > 0 then
     draw_stages(script, delay.plots.stages, samples.stages, samples.groups)
   end
   if samples.distribution then
-    draw_distribution(script, delay.plots.distribution, samples, pods)
+    draw_distribution(script, delay.plots.distribution, samples, names)
   end
 end
 
 --- Draws each plot that has data as NAME.svg, NAME-narrow.svg and NAME.png.
 ---@param run run.Run
----@param pods table<string, string|false> the pods of the nodes
+---@param names pod_names.Names
 ---@param output report.Output
 ---@return timeline.Figure? figure that of the timeline, whose files are named "staleness"
 ---@return string? warning if gnuplot is missing or failed
-function plots.draw(run, pods, output)
+function plots.draw(run, names, output)
   local script = gnuplot.script(output)
   local figure = run.timeline and timeline_plot.draw(script, "staleness", run.timeline,
     timeline_plot.axes { run.timeline }, VARIANTS)
-  for key, delay in pairs(delays) do draw_delay(script, delay, run[key], pods) end
+  for key, delay in pairs(delays) do draw_delay(script, delay, run[key], names) end
   return figure, script:run()
 end
 

@@ -1,6 +1,8 @@
 -- The members of result.json that the page of a run shows. The file may come from anywhere, so a member that is absent
--- or of another type reads as its default, and the page need not check types.
+-- or of another type reads as its default, and the page need not check types. A member that holds a node id reads
+-- as the name of its pod.
 local json = require "sim.base.lua.json"
+local pod_names = require "reports.run.pod_names"
 
 local result = {}
 
@@ -15,17 +17,17 @@ end
 local text, number, boolean = of_type("string"), of_type("number"), of_type("boolean")
 
 local function record(members)
-  return function(value)
+  return function(value, names)
     local read, object = {}, json.is_object(value) and value or {}
-    for key, member in next, members do read[key] = member(object[key]) end
+    for key, member in next, members do read[key] = member(object[key], names) end
     return read
   end
 end
 
 local function list(item)
-  return function(value)
+  return function(value, names)
     local read, array = {}, json.is_array(value) and value or {}
-    for index, element in ipairs(array) do read[index] = item(element) end
+    for index, element in ipairs(array) do read[index] = item(element, names) end
     return read
   end
 end
@@ -43,40 +45,52 @@ end
 
 --- Returns a reader that gives nil for anything but an object.
 local function optional(item)
-  return function(value) return json.is_object(value) and item(value) or nil end
+  return function(value, names) return json.is_object(value) and item(value, names) or nil end
+end
+
+local function node(default)
+  return function(value, names) return names[text(default)(value)] end
 end
 
 local NUMBER, TEXT, OPTIONAL_NUMBER, OPTIONAL_TEXT = number(0), text(""), number(nil), text(nil)
 
-result.effects = list(record { call = OPTIONAL_TEXT, kind = TEXT, nodes = list(TEXT),
+result.effects = list(record { call = OPTIONAL_TEXT, kind = TEXT, nodes = list(node("")),
   file = OPTIONAL_TEXT, line = NUMBER, count = NUMBER, unit = TEXT, outcome = TEXT })
 
-local PARTS = list(record { window = text("?"), node = text("?"), kind = TEXT, arrived = NUMBER,
+local PARTS = list(record { window = text("?"), node = node("?"), kind = TEXT, arrived = NUMBER,
   after_story = NUMBER, missing = NUMBER, p50 = OPTIONAL_NUMBER, p99 = OPTIONAL_NUMBER,
   max = OPTIONAL_NUMBER })
 local TERMS = list(record { node = text("?"), from_s = NUMBER, to_s = NUMBER })
 local OUTAGE = record { seconds = NUMBER, longest_s = NUMBER, first_s = NUMBER,
   at_end = boolean(false), lower_bound = boolean(nil) }
+local PODS = list(record { name = TEXT, node = TEXT, controller = TEXT, queried = boolean(true),
+  incomplete_s = NUMBER, lane = list(record { from_s = NUMBER }),
+  missing = record { seconds = NUMBER }, doubled = record { seconds = NUMBER } })
 local TOTALS = record { count = NUMBER, arrived = OPTIONAL_NUMBER, after_story = NUMBER,
   unbounded = NUMBER, p50 = number(math.huge), p99 = number(math.huge),
   p90 = number(math.huge), max = number(math.huge) }
 
-local RESOURCE = record { kind = text("?"), name = text("?"), size = NUMBER, busy = NUMBER }
+local USE = record { kind = text("?"), name = text("?"), size = NUMBER, busy = NUMBER }
+local function resource(value, names)
+  local read = USE(value)
+  read.title = pod_names.in_list(read.name, names)
+  return read
+end
 
 local BURST = record { seconds = NUMBER, drain_s = NUMBER, cause = OPTIONAL_TEXT,
-  limit = optional(RESOURCE), slow_disk = OPTIONAL_TEXT, failing = NUMBER }
+  limit = optional(resource), slow_disk = node(nil), failing = NUMBER }
 local MACHINE = record { link = NUMBER, zone_link = NUMBER, round_trip = NUMBER, window = NUMBER,
   write = NUMBER, read = NUMBER, iops = NUMBER, sync = NUMBER, cache = NUMBER, writers = NUMBER,
   readers = NUMBER, workers = NUMBER, hash = NUMBER }
 
---- These functions read the members `load` and `recovery` (load.lua).
+--- These functions read the members `load` and `recovery` (load.lua). The second argument is of pod_names.Names.
 result.load = list(record { window = TEXT, backlog = text("unknown"), files = NUMBER,
-  files_per_s = NUMBER, bytes_per_s = NUMBER, carried = number(1), node = OPTIONAL_TEXT,
-  cause = OPTIONAL_TEXT, limit = optional(RESOURCE), slow_disk = OPTIONAL_TEXT, failing = NUMBER,
-  hardware = optional(RESOURCE), wasted = NUMBER, failed = NUMBER, resources = list(RESOURCE),
+  files_per_s = NUMBER, bytes_per_s = NUMBER, carried = number(1), node = node(nil),
+  cause = OPTIONAL_TEXT, limit = optional(resource), slow_disk = node(nil), failing = NUMBER,
+  hardware = optional(resource), wasted = NUMBER, failed = NUMBER, resources = list(resource),
   zone_bytes_per_s = NUMBER, offered = number(1), bursts = NUMBER, burst = optional(BURST),
   machine = optional(MACHINE), disturbed = boolean(false) })
-result.recovery = optional(record { node = text("?"), bytes = NUMBER, seconds = OPTIONAL_NUMBER,
+result.recovery = optional(record { node = node("?"), bytes = NUMBER, seconds = OPTIONAL_NUMBER,
   load_ended_s = OPTIONAL_NUMBER, at_least_s = OPTIONAL_NUMBER })
 
 --- Reads the member `guarantees` (guarantees.lua).
@@ -108,14 +122,29 @@ function result.lower_bounds(document, delay)
   return keys
 end
 
+--- A term has the name of its node's pod, or the node's id if it began before a controller adopted the node.
+local function name_terms(read)
+  local created_s = {}
+  for _, pod in ipairs(read.service.pods) do
+    if pod.controller ~= "" and pod.lane[1] then created_s[pod.name] = pod.lane[1].from_s end
+  end
+  for _, terms in ipairs { read.availability.leaders, read.availability.primaries } do
+    for _, term in ipairs(terms) do
+      local is_id = term.from_s < (created_s[term.node] or math.huge)
+      term.node = is_id and read.names[term.node] or term.node
+    end
+  end
+end
+
 --- Returns the members of a result with their types checked.
 ---@param document table the content of result.json
 ---@param stages { key: string }[]
 ---@return table
 function result.read(document, stages)
-  local slow_copy = { node = text("?"), lag_s = number(math.huge), path = text("?"), server = TEXT,
-    last_code = TEXT }
+  local slow_copy = { node = node("?"), lag_s = number(math.huge), path = text("?"),
+    server = node(""), last_code = TEXT }
   for _, stage in ipairs(stages) do slow_copy[stage.key] = OPTIONAL_NUMBER end
+  local names = result.names(document.service)
   local read = record({
     scenario = OPTIONAL_TEXT, verdict = OPTIONAL_TEXT, reason = OPTIONAL_TEXT,
     about = OPTIONAL_TEXT,
@@ -128,13 +157,11 @@ function result.read(document, stages)
       final_checks = boolean(false), wait = TEXT, message = TEXT, file = TEXT, line = NUMBER,
       known_in = OPTIONAL_TEXT }),
     service = record { unregistered = record { count = NUMBER, path = text("?") },
-      incomplete = OUTAGE, pods = list(record { name = TEXT, node = TEXT, queried = boolean(true),
-        incomplete_s = NUMBER, missing = record { seconds = NUMBER },
-        doubled = record { seconds = NUMBER } }) },
+      incomplete = OUTAGE, pods = PODS },
     lost = record { count = NUMBER, files = list(record { time_s = NUMBER, reason = TEXT,
       cluster = TEXT, path = text("?"), node = TEXT, pod = OPTIONAL_TEXT, size_bytes = NUMBER }) },
     lag_seconds = totals, refill_seconds = totals, lag_parts = PARTS,
-    slowest_wait = optional(record { node = text("?"), writer = OPTIONAL_TEXT,
+    slowest_wait = optional(record { node = node("?"), writer = node(nil),
       acknowledged_s = NUMBER, visible_s = OPTIONAL_NUMBER }),
     writes = record { acknowledged = NUMBER, refused = NUMBER, unanswered = NUMBER, lost = NUMBER,
       unflushed = NUMBER },
@@ -142,7 +169,7 @@ function result.read(document, stages)
       primaries = TERMS, leaders = TERMS }),
     staleness = map(record { behind = NUMBER, ready_max = OPTIONAL_NUMBER, not_ready = NUMBER,
       down = NUMBER, max = NUMBER, max_at = OPTIONAL_NUMBER }),
-    transfers = list(record { server = TEXT, puller = TEXT, files = NUMBER, bytes = NUMBER,
+    transfers = list(record { server = node(""), puller = node(""), files = NUMBER, bytes = NUMBER,
       wasted_bytes = NUMBER, refused = NUMBER, broken = NUMBER, retries = NUMBER }),
     outcome = record { defects = list(TEXT), is_unfinished = boolean(nil),
       held_up = optional(BURST) },
@@ -151,23 +178,24 @@ function result.read(document, stages)
     live = record { driver = OPTIONAL_TEXT,
       compared = list(record { what = TEXT, simulated = TEXT, live = TEXT,
         agrees = boolean(false) }) },
-  })(document)
+  })(document, names)
   for _, delay in ipairs { "lag", "refill" } do
     read[delay .. "_seconds"].is_lower_bound = result.lower_bounds(document, delay)
   end
-  read.pods = result.pods(read.service)
+  read.names = names
+  if read.availability then name_terms(read) end
   return read
 end
 
---- Returns the name of each node's pod. A node that has run in several pods has none.
----@param service { pods: { name: string, node: string }[] }? the member of a result
----@return table<string, string|false>
-function result.pods(service)
+--- Older results have no `service.names`, but list the last node of each pod.
+---@param service any the member of a result
+---@return pod_names.Names
+function result.names(service)
+  local read = record { names = map(OPTIONAL_TEXT), pods = PODS }(service)
   local pods = {}
-  for _, pod in ipairs(service and service.pods or {}) do
-    pods[pod.node] = pods[pod.node] == nil and pod.name
-  end
-  return pods
+  for _, pod in ipairs(read.pods) do pods[pod.node] = pod.name end
+  for _, pair in ipairs(read.names) do pods[pair.name] = pair.value end
+  return pod_names.of(pods)
 end
 
 return result

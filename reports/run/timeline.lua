@@ -3,7 +3,6 @@ local format = require "sim.base.lua.format"
 local list = require "sim.base.lua.list"
 local load = require "reports.run.load"
 local palette = require "reports.run.palette"
-local violations = require "reports.run.violations"
 
 local timeline = {}
 
@@ -169,7 +168,7 @@ local function mark_normal_lag(node)
 end
 
 --- Returns the lanes of the nodes in their own order, and the names of those that were longest and farthest behind.
-local function make_node_lanes(nodes, pods, end_s)
+local function make_node_lanes(nodes, names, end_s)
   local ranked = list.sort_by(list.head(nodes, #nodes),
     function(node) return -time_behind_s(node), -timeline.highest(node.points) end)
   local stalest, is_shown, lanes, shared = {}, {}, {}, {}
@@ -179,7 +178,7 @@ local function make_node_lanes(nodes, pods, end_s)
   end
   for _, node in ipairs(nodes) do
     if is_shown[node] then
-      lanes[#lanes + 1] = { name = pods[node.name] or node.name, style = palette.node(node.name),
+      lanes[#lanes + 1] = { name = names[node.name], style = palette.node(node.name),
         spans = node.spans, points = condense_points(node.points, end_s) }
     else
       table.move(node.spans, 1, #node.spans, #shared + 1, shared)
@@ -194,14 +193,12 @@ local function make_node_lanes(nodes, pods, end_s)
   return lanes, stalest
 end
 
---- A term names its node, or its pod if that has a controller.
 local function role_spans(terms, result)
   local node_of_pod = {}
   for _, pod in ipairs(result.service.pods) do node_of_pod[pod.name] = pod.node end
   return list.map(terms, function(term)
-    local name = result.pods[term.node] or term.node
-    return { from_s = term.from_s, to_s = term.to_s, kind = "role", text = name, label = name,
-      style = palette.node(node_of_pod[term.node] or term.node) }
+    return { from_s = term.from_s, to_s = term.to_s, kind = "role", text = term.node,
+      label = term.node, style = palette.node(node_of_pod[term.node] or term.node) }
   end)
 end
 
@@ -210,8 +207,7 @@ local ANSWER_KINDS = { accepted = "violation", refused = "accepted" }
 
 local function make_event_lanes(result, history, end_s)
   local function interval(row, kind, preposition)
-    local label = row.kind
-      .. (row.node == "" and "" or preposition .. (result.pods[row.node] or row.node))
+    local label = row.kind .. (row.node == "" and "" or preposition .. row.node)
     return { from_s = row.from_s, to_s = row.to_s, kind = kind, label = label,
       text = label .. (row.detail == "" and "" or ": " .. row.detail) }
   end
@@ -234,7 +230,7 @@ local function make_event_lanes(result, history, end_s)
     end), { "violation" }, end_s) },
     { name = "violations", spans = condense_spans(list.map(result.violations, function(item)
       local label = item.property .. (item.tolerated and " (accepted)" or "")
-      local place = item.node == "" and "" or " on " .. violations.subject(item.node, item.pod)
+      local place = item.node == "" and "" or " on " .. (item.pod or item.node)
       return instant(item.time_s, item.final_checks, item.tolerated and "accepted" or "violation",
         label, label .. place)
     end), { "accepted", "violation" }, end_s) },
@@ -298,7 +294,7 @@ function timeline.condense(history, result, is_healthy)
   if end_s < 1e-9 then return nil end
   local made = { end_s = end_s, active_s = 0, usage = {},
     events = make_event_lanes(result, history, end_s) }
-  made.nodes, made.stalest = make_node_lanes(history.nodes, result.pods, end_s)
+  made.nodes, made.stalest = make_node_lanes(history.nodes, result.names, end_s)
   local busy = {}
   for _, series in ipairs(history.usage) do
     series.points = condense_points(series.points, end_s)

@@ -57,26 +57,6 @@ function violations.title(item)
   return item.property .. (item.rank and not is_guess and " (" .. item.rank .. ")" or "")
 end
 
---- Returns "arc-0 (writer-1)" for a node in a pod of another name, and else the node.
----@param node string
----@param pod string?
----@return string
-function violations.subject(node, pod)
-  return pod and pod ~= node and ("%s (%s)"):format(pod, node) or node
-end
-
---- Returns a text in which each word that is the name of a node is replaced by the name of that node's pod.
----@param text string
----@param pods { name: string, node: string? }[]? the member `service.pods` of a result
----@param subject { node: string, pod: string? } its pod takes precedence over later ones of the same node
----@return string
-function violations.name_pods(text, pods, subject)
-  local names = {}
-  for _, pod in ipairs(pods or {}) do names[pod.node or pod.name] = pod.name end
-  names[subject.node] = subject.pod or names[subject.node]
-  return (text:gsub("[%w_./-]*[%w_]", names))
-end
-
 --- Returns whether the detail of a violation is only the condition that a scenario waited for.
 ---@param item { wait: string? }
 ---@return boolean
@@ -89,7 +69,7 @@ end
 ---@return string
 function violations.sentence(item)
   if violations.is_condition(item) then return "timed out waiting until: " .. item.detail end
-  return (item.node == "" and "" or violations.subject(item.node, item.pod) .. ": ") .. item.detail
+  return (item.node == "" and "" or (item.pod or item.node) .. ": ") .. item.detail
 end
 
 --- Returns "3 violations on a, b, c; in the final checks; at PLACE" for the violations of one cause.

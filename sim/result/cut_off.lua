@@ -1,5 +1,6 @@
 -- Explains what kept nodes from talking to each other, for the summary of a run and for a wait that timed out.
 local list = require "sim.base.lua.list"
+local results = require "reports.run.result"
 
 local cut_off = {}
 
@@ -28,12 +29,13 @@ local function names(rows, key)
 end
 
 --- Describes a pair from the side of the node without which the cluster continues.
-local function orient(pair)
+local function orient(pair, pods)
   local own, off_s = pair.odd[1] == pair.nodes[1] and 1 or 2, pair.clock_off_s or { 0, 0 }
   return {
-    node = pair.nodes[own], release = pair.releases[own], off_s = off_s[own],
-    peer = pair.nodes[3 - own], peer_release = pair.releases[3 - own], peer_off_s = off_s[3 - own],
-    cause = pair.cause, refused = pair.refused, tolerance_s = pair.tolerance_s,
+    node = pods[pair.nodes[own]], release = pair.releases[own], off_s = off_s[own],
+    peer = pods[pair.nodes[3 - own]], peer_release = pair.releases[3 - own],
+    peer_off_s = off_s[3 - own], cause = pair.cause, refused = pair.refused,
+    tolerance_s = pair.tolerance_s,
   }
 end
 
@@ -60,19 +62,23 @@ local function explain_pairs(rows)
 end
 
 --- Returns one sentence for each node and cause.
----@param result { cut_off: table[], alone: table[] } these members of result.json
+---@param result { cut_off: table[], alone: table[], service: table? } these members of result.json
 ---@return string[]
 function cut_off.sentences(result)
-  local sentences = list.map(list.group(list.map(result.cut_off, orient),
+  local pods = results.names(result.service)
+  local oriented = list.map(result.cut_off, function(pair) return orient(pair, pods) end)
+  local alone = list.map(result.alone,
+    function(row) return list.copy(row, { node = pods[row.node] }) end)
+  local sentences = list.map(list.group(oriented,
     function(row) return row.cause .. " " .. row.release .. " " .. row.node end), explain_pairs)
-  for _, rows in ipairs(list.group(result.alone, function(row) return row.cause .. row.note end)) do
+  for _, rows in ipairs(list.group(alone, function(row) return row.cause .. row.note end)) do
     sentences[#sentences + 1] = names(rows, "node") .. ": " .. rows[1].note
   end
   return sentences
 end
 
 --- Returns the sentences, each after "; ".
----@param result { cut_off: table[], alone: table[] }
+---@param result { cut_off: table[], alone: table[], service: table? }
 ---@return string
 function cut_off.suffix(result)
   return table.concat(list.map(cut_off.sentences(result), function(text) return "; " .. text end))

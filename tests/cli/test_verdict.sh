@@ -196,7 +196,7 @@ has ranks/result.json '"tolerated":false,"rank":"data lost","final_checks":true,
 has ranks/result.json '"rank":"unavailable","final_checks":false,"pod":null' result.json
 run run --verbose ranks.lua
 in_order out.txt run
-has out.txt ' s  db-[0-2] \(writer-[1-3]\): db/' "the pod of a violation"
+has out.txt ' s  db-[0-2]: db/' "the pod of a violation"
 has out.txt '^ +2 violations on db-., db-.; in the final checks; at writer/' "repeated violations"
 has out.txt '^ +3 violations; at story/check$' "a repeated check"
 run sweep --verbose ranks.lua --seeds 1

@@ -6,7 +6,6 @@ local remarks = require "reports.run.remarks"
 local story = require "sim.tools.search.explain.story"
 local terminal = require "sim.cli.views.terminal"
 local verdict = require "sim.cli.views.verdict"
-local violations = require "reports.run.violations"
 
 local explain = {}
 
@@ -19,7 +18,7 @@ local FAULT_BYTES_MAX = 300
 ---@field template string the text of reports/page.html.in
 
 local function node_suffix(run)
-  return (run.node ~= "" and " on " .. violations.subject(run.node, run.pod) or "")
+  return (run.node ~= "" and " on " .. run.pod or "")
     .. (run.final_checks and ", in the final checks" or "")
 end
 

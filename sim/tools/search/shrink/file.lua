@@ -59,7 +59,7 @@ end
 ---@return string
 function file.text(small)
   local failure, last = small.failure, small.last
-  local node = last.node ~= "" and last.node .. ": " or ""
+  local node = last.node ~= "" and last.pod .. ": " or ""
   local caveat = "; the search was stopped early, so fewer may be enough"
   return table.concat {
     failure.is_crash and format_comment_line("The program crashes: %s", last.error)

@@ -26,6 +26,7 @@
 ---@field other_properties? string[] the violated properties, except that of `failure`
 ---@field time_s number
 ---@field node string
+---@field pod string the name of its pod, or else the same as `node`
 ---@field subjects { files: string[], nodes: string[], log_entries: integer[] }
 ---@field samples? table for a limit: the slowest `copy` and `write`, and the `staleness` and `service` of the result
 ---@field last_words? string the last line that a crashed run printed, such as a failed assertion

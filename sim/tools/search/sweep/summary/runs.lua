@@ -82,7 +82,9 @@ end
 ---@param run summary.Run
 ---@return { limit: string }?
 function runs.overload(run)
-  local window = load.choose(result.load(run.load), result.recovery(run.recovery) ~= nil)
+  local names = result.names(run)
+  local window =
+    load.choose(result.load(run.load, names), result.recovery(run.recovery, names) ~= nil)
   if not window or not load.is_overloaded(window) then return nil end
   return { limit = window.limit and load.resource(window.limit) or "the time of failed fetches" }
 end
