@@ -10,8 +10,9 @@ local timeline_plot = require "reports.run.timeline_plot"
 local reruns = {}
 
 local function read_timeline(side, output)
-  return side.rerun_folder and timeline.condense(files.read_history(output, side.rerun_folder),
-    read_result(side.rerun_result, {}), side.is_healthy and side.is_rerun_exact)
+  local result = side.rerun_folder and read_result(side.rerun_result, {})
+  return result and timeline.condense(files.read_history(output, side.rerun_folder, result.names),
+    result, side.is_healthy and side.is_rerun_exact)
 end
 
 --- Returns why the baseline's run cannot be drawn, or nil if it can.

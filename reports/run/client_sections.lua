@@ -5,21 +5,19 @@ local delays = require "reports.run.delays"
 local format = require "sim.base.lua.format"
 local gnuplot = require "reports.run.gnuplot"
 local lag_sections = require "reports.run.lag_sections"
-local violations = require "reports.run.violations"
 
 local client_sections = {}
 
-local function put_slowest_write(page, write, pods)
+local function put_slowest_write(page, write)
   if not write then return end
   if not write.writer then
     return page:put("<p>A write that was sent at %.3f s was never acknowledged.</p>\n",
       write.acknowledged_s)
   end
   page:put("<p>The slowest write was acknowledged by %s at %.3f s, and %s on %s.</p>\n",
-    violations.subject(write.writer, pods[write.writer]), write.acknowledged_s,
+    write.writer, write.acknowledged_s,
     write.visible_s and "was visible after " .. format.seconds(write.visible_s)
-      or delays.visible.never,
-    violations.subject(write.node, pods[write.node]))
+      or delays.visible.never, write.node)
 end
 
 local function put_primaries(page, primaries)
@@ -45,7 +43,7 @@ function client_sections.put(page, run, result, output)
   end
   if run.visible.count > 0 then
     page:put("<h2>How soon were writes visible?</h2>\n")
-    put_slowest_write(page, result.slowest_wait, result.pods)
+    put_slowest_write(page, result.slowest_wait)
     gnuplot.put_figure(page, output, output.folder .. "/" .. delays.visible.plots.distribution,
       "The time until visible by percentile.")
     lag_sections.put_stages(page, delays.visible, run.visible, output)

@@ -89,9 +89,8 @@ end
 ---@param out terminal.Output
 ---@param result run.Result
 function lag.load(out, result)
-  local importance, held_up = "verbose", result.outcome and result.outcome.held_up
-  for _, line in ipairs(
-    load.lines(results.load(result.load), results.recovery(result.recovery), held_up)) do
+  local importance, read = "verbose", results.read(result, {})
+  for _, line in ipairs(load.lines(read.load, read.recovery, read.outcome.held_up)) do
     if line.is_overload then importance = "high" end
     if line.label == "simulated" or line.label == "recovery" then importance = "verbose" end
     out.item(line.label == load.HELD_UP and "high" or importance)
