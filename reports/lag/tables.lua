@@ -217,13 +217,13 @@ local ROWS_MAX = 200
 ---@return grid.Grid
 function tables.stages(scenario, report)
   local delay, stages = delays[scenario.delay], report.stages[scenario.delay]
-  local rows, columns = {}, { left("node", member("node", name)) }
+  local rows, columns = {}, { left("node", member("title", name)) }
   for _, node in ipairs((list.head(scenario.nodes, ROWS_MAX))) do
     local sum_s, copies = 0, 0.0
     for _, stage in ipairs(stages) do sum_s = sum_s + node.stages[stage.key] end
     for _, key in ipairs(report.ends) do copies = copies + node[key] end
     if sum_s > 0 and copies > 0 then
-      rows[#rows + 1] = { node = node.node ~= "" and node.node or "all", stages = node.stages,
+      rows[#rows + 1] = { title = node.node ~= "" and node.title or "all", stages = node.stages,
         sum_s = sum_s, copies = copies }
     end
   end
@@ -244,7 +244,7 @@ function tables.nodes(scenario)
     return function(node) return seconds(node.runs > 0 and node[key] and node[key] / node.runs) end
   end
   return grid.new("Nodes", list.head(scenario.nodes, ROWS_MAX), {
-    left("node", member("node", name)),
+    left("node", member("title", name)),
     right("ready but behind", mean_cell_getter("behind")),
     right("max staleness while ready", member("ready_stalest", seconds)),
     right("max lag", member("max", seconds)),
@@ -263,8 +263,8 @@ end
 ---@return grid.Grid
 function tables.transfers(scenario)
   return grid.new("Transfers between nodes", list.head(scenario.transfers, ROWS_MAX), {
-    left("from", function(pair) return name(pair.server == "" and "all others" or pair.server) end),
-    left("to", member("puller", name)),
+    left("from", function(pair) return name(pair.server == "" and "all others" or pair.from) end),
+    left("to", member("to", name)),
     right("files", member("files", words.count)),
     right("bytes", member("bytes", format.bytes)),
     right("wasted", member("wasted_bytes", format.bytes)),
@@ -279,7 +279,7 @@ end
 ---@return grid.Grid
 function tables.slow_copies(scenario, report)
   local columns = {
-    left("node", member("node", name)),
+    left("node", member("title", name)),
     left("file", member("path", name)),
     right(scenario.is_traced and "run" or "seed", member("seed", words.count)),
     right("lag", member("lag_s", seconds)),
