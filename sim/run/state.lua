@@ -1,4 +1,6 @@
 -- Puts the state of one node (state.h) into words.
+local list = require "sim.base.lua.list"
+
 local state = {}
 
 ---@alias state.Node table an item of `states.nodes` in docs/reference/fields.md
@@ -10,6 +12,27 @@ local PULLS = {
   resolving = "the pull is looking for a peer", fetching = "fetching",
   backoff = "the pull waits to try again",
 }
+
+---@param nodes state.Node[]
+---@return table<string, string> pods by node id
+function state.pods(nodes)
+  local pods = {}
+  for _, node in ipairs(nodes) do pods[node.node] = node.pod end
+  return pods
+end
+
+--- Replaces the node ids in a state by the names of their pods. Only the scenario's own cluster has pods.
+---@param node state.Node
+---@param names pod_names.Names
+function state.name_pods(node, names)
+  if node.cluster then return end
+  node.node, node.leader = names[node.node], names[node.leader]
+  node.primary, node.compactor = names[node.primary], names[node.compactor]
+  for _, key in ipairs { "voters", "unhealthy_peers" } do
+    node[key] = node[key] and list.map(node[key], function(id) return names[id] end)
+  end
+  for _, file in ipairs(node.missing) do file.peer = names[file.peer] end
+end
 
 --- Returns a missing file with what the node is doing about it.
 ---@param node state.Node

@@ -1,6 +1,7 @@
 -- Prints the states of `run --at`: a table of the nodes, where they disagree, and what they are waiting for.
 local format = require "sim.base.lua.format"
 local list = require "sim.base.lua.list"
+local pod_names = require "reports.run.pod_names"
 local state = require "sim.run.state"
 local terminal = require "sim.cli.views.terminal"
 local states = {}
@@ -140,6 +141,8 @@ function states.all(out, document)
     out.raw("\n%s%s", out.paint("bold", "state at " .. format.exact_seconds(moment.time_s) .. " s"),
       moment.end_s and (": after the end of the run at %.3f s"):format(moment.end_s)
       or moment.phase == "final_checks" and ", in the final checks" or "")
+    local pods = pod_names.of(state.pods(moment.nodes))
+    for _, node in ipairs(moment.nodes) do state.name_pods(node, pods) end
     local clusters = list.group(moment.nodes, function(node) return node.cluster or "" end)
     for _, nodes in ipairs(clusters) do
       if nodes[1].cluster then out.line("  cluster %s", nodes[1].cluster) end

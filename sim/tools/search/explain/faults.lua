@@ -1,5 +1,6 @@
 -- Records each fault of a run as a time interval on a node (explain.Fault), and each lost file copy as an event.
 local events = require "sim.tools.search.explain.events"
+local list = require "sim.base.lua.list"
 
 local faults = {}
 
@@ -8,6 +9,7 @@ local faults = {}
 ---@field kind string a kind of band in the diagram, or "instant"
 ---@field node string
 ---@field description string
+---@field peers? string[] the nodes that complete the description
 ---@field begin_s number
 ---@field end_s? number
 ---@field is_link boolean
@@ -51,14 +53,11 @@ end
 local function begin_partition(witness, record)
   local smaller, larger, verb = record.first_side, record.second_side, "cannot reach"
   if #smaller > #larger then smaller, larger, verb = larger, smaller, "receives nothing from" end
-  local others = table.concat(larger, ", ")
-  local description = ("%s %s%s"):format(record.is_oneway and verb or "cut off from",
-    others:sub(1, 90), #others > 90 and "..." or "")
   for _, node in ipairs(smaller) do
     begin_interval(witness, {
       mark = "partition", kind = "cut", node = node, begin_s = record.time_s,
-      partition = record.id ~= 0 and record.id,
-    }, description)
+      partition = record.id ~= 0 and record.id, peers = larger,
+    }, record.is_oneway and verb or "cut off from")
   end
 end
 
@@ -68,7 +67,7 @@ local function merge_link(witness, record)
     local fault = witness.faults[index]
     if fault.begin_s ~= record.time_s then return false end
     if fault.is_link and fault.node == record.node then
-      fault.link_count = (fault.link_count or 1) + 1
+      fault.link_count, fault.peers = (fault.link_count or 1) + 1, nil
       fault.description = ("slow or lossy links to %d nodes"):format(fault.link_count)
       return true
     end
@@ -107,7 +106,19 @@ function faults.add(witness, record)
   elseif not (mark == "link" and merge_link(witness, record)) then
     if mark == "disk" then end_intervals(witness, mark, node, time_s) end -- It has all settings.
     local interval = { mark = mark, kind = kind[2], node = node, begin_s = time_s }
-    begin_interval(witness, interval, kind[1] .. describe_settings(record))
+    interval.peers = mark == "link" and { record.text } or nil
+    begin_interval(witness, interval,
+      kind[1] .. (interval.peers and "" or describe_settings(record)))
+  end
+end
+
+--- Completes the descriptions of partitions and links, once the pods of all nodes are known.
+---@param witness explain.Witness
+---@param names pod_names.Names
+function faults.describe_peers(witness, names)
+  for _, fault in ipairs(list.filter(witness.faults, function(each) return each.peers end)) do
+    local peers = table.concat(list.map(fault.peers, function(id) return names[id] end), ", ")
+    fault.description = ("%s %.90s%s"):format(fault.description, peers, #peers > 90 and "..." or "")
   end
 end
 

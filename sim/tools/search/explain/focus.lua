@@ -25,6 +25,7 @@ local OVERDUE_S = 1 -- A younger file is just on its way, and is not what a wait
 ---@field client? string the node that it was serving at that moment
 ---@field lacks_file boolean
 ---@field versions? table<string, table> by path and hash, the number of each version
+---@field names? pod_names.Names
 ---@field is_loss? boolean
 ---@field is_guess? boolean the violation names no file
 

@@ -1,6 +1,7 @@
 -- Draws the space-time diagram of a failure: the events that matter, their nodes, and the latest faults.
 local list = require "sim.base.lua.list"
 local markup = require "sim.base.lua.markup"
+local pod_names = require "reports.run.pod_names"
 local spacetime = require "reports.run.spacetime"
 local story = require "sim.tools.search.explain.story"
 
@@ -115,8 +116,10 @@ return function(seen, failure, run)
   mark_widespread(seen.faults)
   local names, column = find_columns(seen, events, run)
   if #names == 0 then return "" end
+  local pods = pod_names.of(seen.pods)
   local diagram = {
-    columns = names, arrows = {}, points = {}, bands = {},
+    columns = list.map(names, function(node) return pods[node] end),
+    arrows = {}, points = {}, bands = {},
     violation = violation_label(seen, failure, run.message), violated_s = seen.time_s,
     violated_column = run.node ~= "" and column(run.node) or nil,
   }

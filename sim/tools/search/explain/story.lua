@@ -1,8 +1,10 @@
 -- Selects the events that explain a failure, ranks them, and lays out as many as fit into a number of lines.
 local events = require "sim.tools.search.explain.events"
 local expected = require "sim.tools.search.explain.expected"
+local faults = require "sim.tools.search.explain.faults"
 local focus = require "sim.tools.search.explain.focus"
 local list = require "sim.base.lua.list"
+local pod_names = require "reports.run.pod_names"
 local state = require "sim.run.state"
 local words = require "sim.tools.search.explain.words"
 
@@ -11,6 +13,7 @@ local story = {}
 local STEPS_MAX = 80
 local WEIGHT_MIN = 2.5
 local PARTS_OF_PULL = { dial = true, ack = true, ["fetch-end"] = true } -- These name no version.
+local NODE_FIELDS = { peer = true, sender = true, subject = true }
 local COLUMNS_MAX = 160 -- A line takes further steps of its node while it stays this short.
 
 ---@class explain.Step an event in words
@@ -34,6 +37,7 @@ local COLUMNS_MAX = 160 -- A line takes further steps of its node while it stays
 ---@field event_count integer includes the events that are not steps
 ---@field faults explain.Fault[]
 ---@field node_count integer
+---@field pods table<string, string> by node id
 
 --- Numbers the versions of each file that has several, from 1.
 local function number_versions(all, found)
@@ -82,7 +86,7 @@ local function describe(found, event, is_general)
     local is_subject = found.files[value] or name == "index" and value == found.log_index
     if is_general and (math.type(value) or is_file) and not is_subject then return "" end
     return is_file and file_name(found, value, name == "file" and fields.sha256)
-      or tostring(value):sub(1, 120)
+      or tostring(NODE_FIELDS[name] and found.names[value] or value):sub(1, 120)
   end)
   return text .. (event.error and " (" .. event.error .. ")" or ""), where
 end
@@ -178,6 +182,7 @@ local function find_endings(witness, found, all)
       or found.node == "" and #endings < 2 and focus.is_waiting(node)
         and (not found.path or focus.find_missing(node, found.path))
     list.sort_by(node.missing, function(file) return file.path == found.path and 0 or 1 end)
+    state.name_pods(node, found.names)
     local voters = found.topics.votes and node.voters and node.voters[1]
       and "; voters: " .. table.concat(node.voters, ", ")
     if is_shown then
@@ -187,7 +192,7 @@ local function find_endings(witness, found, all)
   for _, duty in ipairs((list.head(expected.find(all, found, found.node), 2))) do
     local text, where = describe(found, duty)
     endings[#endings + 1] = ("still due since %.3f s: %s has to %s%s"):format(duty.time_s,
-      duty.node, text, place(where, {}))
+      found.names[duty.node], text, place(where, {}))
   end
   return endings
 end
@@ -203,14 +208,16 @@ function story.select(witness)
     return left.number < right.number
   end)
   local found = focus.find(witness, all)
-  found.versions = number_versions(all, found)
+  local pods = state.pods(witness.states)
+  found.versions, found.names = number_versions(all, found), pod_names.of(pods)
+  faults.describe_peers(witness, found.names)
   local ranked = rank_events(found, weigh_events(witness, found, all))
   return {
     steps = list.map(ranked, function(event) return make_step(found, event) end),
     time_s = found.time_s, path = found.path,
     endings = found.is_loss and {} or find_endings(witness, found, all),
     event_count = witness.number,
-    faults = witness.faults, node_count = witness.node_count,
+    faults = witness.faults, node_count = witness.node_count, pods = pods,
   }
 end
 
@@ -225,11 +232,11 @@ function story.label(step, is_shown)
     and (" (and %d like it since %.3f s)"):format(step.earlier_count, step.first_s) or "")
 end
 
-local function lay_out(steps, rank_max)
-  local lines, is_shown, named, before = {}, {}, {}, nil
-  for _, step in ipairs(steps) do
+local function lay_out(account, rank_max)
+  local lines, is_shown, named, before, names = {}, {}, {}, nil, pod_names.of(account.pods)
+  for _, step in ipairs(account.steps) do
     if step.rank <= rank_max then
-      local text = story.label(step, is_shown) .. (step.peer and " -> " .. step.peer
+      local text = story.label(step, is_shown) .. (step.peer and " -> " .. names[step.peer]
         .. (step.arrived_s and (" (arrives at %.3f s)"):format(step.arrived_s) or " (lost)") or "")
         .. place(step.where, named)
       local time = ("%.3f s"):format(step.time_s)
@@ -239,7 +246,7 @@ local function lay_out(steps, rank_max)
       if joined and #joined <= COLUMNS_MAX then
         lines[#lines] = joined
       else
-        lines[#lines + 1] = ("%s %s %s"):format(time, step.node, text)
+        lines[#lines + 1] = ("%s %s %s"):format(time, names[step.node], text)
       end
       before = step
     end
@@ -253,8 +260,8 @@ end
 ---@return string[], integer
 function story.lines(account, lines_max)
   local count = #account.steps
-  while count > 0 and #lay_out(account.steps, count) > lines_max do count = count - 1 end
-  return lay_out(account.steps, count), math.max(account.event_count - count, 0)
+  while count > 0 and #lay_out(account, count) > lines_max do count = count - 1 end
+  return lay_out(account, count), math.max(account.event_count - count, 0)
 end
 
 return story

@@ -36,7 +36,8 @@ return function(limit, run)
   if limit ~= "incomplete" then -- A lost write buffer has a path too, but it is not a file.
     return { path = not totals.buffers and totals.path or nil }
   end
-  local pod = list.filter(service.pods, function(each) return each.name == totals.pod end)[1]
+  local pod = list.filter(service.pods,
+    function(each) return each.name == totals.pod and each.incomplete_s > 0 end)[1]
   local first = list.filter(pod and pod.lane or {},
     function(span) return span.state == "missing" or span.state == "doubled" end)[1]
   return { time_s = first and first.from_s }
