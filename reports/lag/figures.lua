@@ -84,7 +84,8 @@ end
 local function longest_sample(run)
   local longest_s, is_bound = of_metric("visible.max")(run)
   local lags = longest_s == math.huge and run.visible.lags
-  return lags and histogram.quantile({ counts = lags.counts, missing = 0 }, 1) or longest_s, is_bound
+  local ended_s = lags and histogram.quantile({ counts = lags.counts, missing = 0 }, 1)
+  return ended_s or longest_s, is_bound
 end
 
 local function is_broken(run, name)

@@ -89,7 +89,8 @@ local function client_rows(scenarios)
   end)
   local function visible_row(key)
     return { words.visible_title(scenarios[1] or {}, key), function(scenario)
-      return scenario.visible and estimate_cell(words.visible_estimate(scenario, key)) or "not known"
+      if not scenario.visible then return "not known" end
+      return estimate_cell(words.visible_estimate(scenario, key))
     end }
   end
   return { { "never visible", never_visible_cell }, visible_row("max"), visible_row("p99"),

@@ -200,7 +200,8 @@ end
 
 local function visible_column(key)
   return { key, is_of_visible = true, function(row)
-    return row.visible and row.visible.copies > 0 and quantile_cell(words.visible_estimate(row, key))
+    local has_writes = row.visible and row.visible.copies > 0
+    return has_writes and quantile_cell(words.visible_estimate(row, key))
   end }
 end
 

@@ -1,6 +1,6 @@
 -- Reads `visible` from a database. Each run has one sample for each write in the tables wait_*, and one for each write
--- on each node in the tables visible_*. Version 0.4.0 and earlier stored only the latter. If any run of a report is that
--- old, the whole report therefore uses the samples of each node, and says so.
+-- on each node in the tables visible_*. Version 0.4.0 and earlier stored only the latter. If any run of a report is
+-- that old, the whole report therefore uses the samples of each node, and says so.
 local list = require "sim.base.lua.list"
 local measurement = require "reports.lag.measurement"
 local native = require "reports.lag.native"
@@ -31,6 +31,7 @@ local PER_NODE_TOTALS =
 --- Iterates over the id, the number of samples, the missing ones and the quantiles of each run that measured `visible`.
 --- Unless they are per node, these are of the window, and are followed by the numbers that waits.set_window needs.
 ---@param request lag.Request
+---@return function, userdata, nil, userdata
 function waits.totals(request)
   if request.definitions.has_old then return native.rows("iccnnnn", PER_NODE_TOTALS) end
   return native.rows("iccnnnncccn", TOTALS, request.window or "")

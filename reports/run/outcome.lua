@@ -128,8 +128,11 @@ local function show_value(key, value, is_lower_bound)
 end
 
 local function is_shown(definition, figures)
-  if definition.needs and outcome.worst(figures[definition.needs]) == 0 then return false end
-  return definition.row ~= nil and figures[definition.key] ~= nil
+  local is_needed = not definition.needs
+  for key in (definition.needs or ""):gmatch("%S+") do
+    is_needed = is_needed or outcome.worst(figures[key]) > 0
+  end
+  return is_needed and definition.row ~= nil and figures[definition.key] ~= nil
 end
 
 --- Returns the definitions of the figures that a summary shows, in one list for each row.

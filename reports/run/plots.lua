@@ -35,8 +35,8 @@ local function draw_distribution(script, name, samples, names)
     return list.copy(palette.node(curve.node),
       { name = names[curve.node], points = curve.points, count = curve.count })
   end)
-  table.insert(curves, { name = nodes[1] and "all nodes" or "all", colour = palette.light.ink, dash = 1,
-    points = samples.distribution.all, count = samples.count })
+  table.insert(curves, { name = nodes[1] and "all nodes" or "all", colour = palette.light.ink,
+    dash = 1, points = samples.distribution.all, count = samples.count })
   percentiles.draw(script, name, curves, VARIANTS)
 end
 

@@ -18,7 +18,7 @@ struct sim_figure {
     const char *key;   /* in JSON and the database; the keys of times end in "_s" */
     const char *row;   /* of a summary, which omits a figure without one */
     const char *text;  /* in that row, with "%s" for the value and then the tolerance */
-    const char *needs; /* the key of a figure that must be above 0 for a summary to show this one */
+    const char *needs; /* keys of which one must be above 0 for a summary to show the figure */
     int harm;          /* ranks scenarios, from 1 for the worst harm; 0 does not rank them */
     const char *name;  /* for --at-most and --gate */
     const char *plus;  /* the key of a figure that summaries, limits and gates add to this one */
@@ -73,7 +73,7 @@ struct sim_figure {
       .about = "How many writes became visible only after expect.lag_tolerance.") \
     X("tolerance_s", "REAL", .about = "The value of `expect.lag_tolerance`.") \
     X("slowest_s", "REAL", .row = "visible", .text = "longest wait that ended %s", \
-      .needs = "never_visible", .harm = 14, \
+      .needs = "never_visible unacknowledged", .harm = 14, \
       .about = "The longest time until a write that became visible did so.") \
     X("unacknowledged", "INTEGER", .row = "visible", .text = "%s never acknowledged", \
       .needs = "unacknowledged", \

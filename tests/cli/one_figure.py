@@ -82,7 +82,7 @@ def limits_around(figures: Figures, is_above: bool) -> dict[str, str]:
 
 def exceeded_in(answer: dict[str, list[dict[str, str]]]) -> set[str]:
     """Returns the limits that the JSON of a run or of a report has as exceeded."""
-    if "limits" in answer:
+    if "scenarios" in answer:
         return {limit["figure"] for limit in answer["limits"] if limit["exceeded"]}
     return {"lost" if each["place"].startswith("expect/lost-") else each["measure"]
             for each in answer["violations"] if each["place"].startswith("expect/")}

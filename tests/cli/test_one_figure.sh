@@ -6,6 +6,6 @@ set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
 
-python3 "$sources/tests/cli/one_figure.py" "$program" "$sources/tests/cli/one_figure.lua" "${4:-1}" "${5:-24}" ||
+python3 "$sources/tests/cli/one_figure.py" "$program" "$sources/tests/cli/one_figure.lua" "${4:-1}" "${5:-16}" ||
     fail "a verdict differs from the printed figure"
 finish

@@ -45,7 +45,8 @@ limits: by the name of each limit, `met`, `exceeded`, `untested`, or `undecided`
 judges_clients: whether the scenario has `expect.judge = "clients"`
 reason: why the run failed, or why it passed although something went wrong; else null
 outcome: what clients got, with each write counted once; null without a verdict. A figure that was
-  not measured is absent, a time of null means never, and `lower_bounds` names those that may be higher
+  not measured is absent, a time of null means never, and `lower_bounds` names those that
+  may be higher
 ]] .. FIGURES .. [[
 outcome.held_up: if writes were late, what limited the copy that the slowest waited for: `{cause,
   limit, slow_disk, failing}` as in `load`, or an empty object
@@ -140,8 +141,8 @@ cut_short: the samples whose node or rows were removed after they had waited lon
 lower_bounds: `{ceiling}` by the name of each metric that is only a lower bound; null is no ceiling.
   Those of refills are `refill.p50` to `refill.max`
 measured: `{assisted, ready_replicas, cut_short, marks}`: whether the final checks ended a fault
-  that can delay the cluster, or took over an unready pod; that option of `c:clients`; that number of
-  `visible_seconds`; up to 60 stops and faults as `[time_s, kind, pod]`
+  that can delay the cluster, or took over an unready pod; that option of `c:clients`; that number
+  of `visible_seconds`; up to 60 stops and faults as `[time_s, kind, pod]`
 course: `{slot_s, longest_us}` for `visible` and `lag`: the longest wait that began in each of up to
   64 slots of time, in microseconds. 0 means none, and null one that never ended. If there is a
   null, `ended_us` has the longest of the waits that ended
