@@ -3,7 +3,6 @@ local figures = require "reports.lag.figures"
 local guarantees = require "reports.run.guarantees"
 local list = require "sim.base.lua.list"
 local native = require "reports.lag.native"
-local outcome = require "reports.run.outcome"
 local rule = require "reports.lag.rule"
 
 local comparison = {}
@@ -37,15 +36,13 @@ local function select_sides(match, is_unpaired)
   local function has_outcome(run) return run.outcome and run.outcome.timed end
   local function has_ended_early(run) return run.has_ended_early end
   local function is_measure_only(run) return guarantees.has_measure_only(run.guarantees or {}) end
-  local function is_old(run) return outcome.is_old(run.outcome) end
-  local old_count = count_runs(old, is_old) + count_runs(new, is_old)
   local early_count = count_runs(new, has_ended_early)
   return { old = old, new = new, is_unpaired = is_unpaired, is_partial = early_count > 0,
     has_row = {}, -- by name, the rows so far that can replace a limit
     early_count = math.min(count_runs(old, has_ended_early), early_count),
     is_measure_only = count_runs(old, is_measure_only) + count_runs(new, is_measure_only) > 0,
     is_counted_otherwise = old[1] and new[1] and not old[1].counts_ready ~= not new[1].counts_ready,
-    is_mixed = old_count > 0 and old_count < #old + #new,
+    is_mixed = match.new.is_mixed,
     has_outcomes = count_runs(old, has_outcome) + count_runs(new, has_outcome) == #old + #new }
 end
 

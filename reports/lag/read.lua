@@ -79,6 +79,8 @@ local RUNS = [[
       WHERE document.run = run.id) END
   FROM run]]
 
+local WITH_WAITS, NO_RUNS = "SELECT DISTINCT run FROM wait_part", "SELECT 1 WHERE 0"
+
 --- Replaces each $NAME with that column of a table, or with NULL if an older database lacks it.
 local function with_optional_columns(sql, table_name)
   return (sql:gsub("%$([%l_]+)", function(column)
@@ -174,7 +176,7 @@ end
 --- Adds a run unless an earlier database had it, and returns whether it did.
 local function add_run(results, run)
   local known = run.group.by_seed[run.seed]
-  if known and known.fingerprint ~= run.fingerprint then
+  if known and (known.fingerprint ~= run.fingerprint or known.has_waits ~= run.has_waits) then
     native.refuse(("%s and %s have two results of %s with seed %s; --against compares two programs")
       :format(known.source, run.source, run.group.path, read.shown_seed(run.seed)))
   end
@@ -187,7 +189,10 @@ end
 
 --- Adds the runs of the current database, and returns the new ones by id.
 local function read_runs(results, source, groups, window)
-  local runs, highest = {}, 0
+  local runs, highest, has_waits = {}, 0, {}
+  for id in native.rows("i", native.has_column("wait_part", "run") and WITH_WAITS or NO_RUNS) do
+    has_waits[id] = true -- Equal events do not make two runs equal if they define `visible` differently.
+  end
   for id, sweep, path, seed, ending, fingerprint, command, wall_s, bytes, copies, missing, p50, p90,
     p99, max, lost, loss in native.rows("iituttsnnnnnnnnns", with_optional_columns(RUNS, "run")) do
     local group = groups[sweep .. " " .. path] -- A damaged database may lack the run's sweep.
@@ -198,7 +203,7 @@ local function read_runs(results, source, groups, window)
         group = group, source = source, seed = seed, fingerprint = fingerprint,
         is_failed = ending == "fail", ["repeat"] = printable(command), loss = printable(loss),
         values = { lost = lost, lost_files = lost }, ceilings = {}, copies = 0,
-        wall_s = wall_s or 0,
+        wall_s = wall_s or 0, has_waits = has_waits[id],
       }
       if not window then
         run.copies, run.values.bytes, run.values.missing = details.whole(copies), bytes, missing
@@ -319,6 +324,7 @@ end
 function read.results(paths, request, depth)
   local results = { groups = {}, by_key = {}, runs = {}, windows = {}, varied = {}, is_swept = {},
     digests = {}, is_unfinished = false, is_traced = false }
+  request.definitions = request.definitions or {}
   for _, path in ipairs(paths) do read_database(results, path, request, depth) end
   if #results.runs == 0 and not (request.against[1] and results.groups[1]) then
     native.refuse(paths[1] .. ": no run has finished with a result yet")

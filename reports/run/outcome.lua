@@ -128,6 +128,8 @@ local function show_value(key, value, is_lower_bound)
 end
 
 local function is_shown(definition, figures)
+  local is_mixed = figures.visible_definition and outcome.is_old(figures)
+  if is_mixed and definition.row == "visible" then return false end
   local is_needed = not definition.needs
   for key in (definition.needs or ""):gmatch("%S+") do
     is_needed = is_needed or outcome.worst(figures[key]) > 0
@@ -150,6 +152,9 @@ end
 local function footnote(row, figures)
   if row[1].key == "incomplete_s" and outcome.worst(figures.never_visible) > 0 then
     return INCOMPLETE_OMITS
+  end
+  if row[1].row == "writes" and figures.visible_definition and outcome.is_old(figures) then
+    return "visible is omitted, because version 0.4.0 or earlier measured some runs; sweep again"
   end
   return row[1].row == "visible" and outcome.is_old(figures)
     and "version 0.4.0 or earlier measured this, by another definition; sweep again" or nil

@@ -7,9 +7,9 @@ local pod_names = {}
 
 local IDENTITY = { __index = function(_, node) return node end }
 
----@param pods table<string, string> the nodes that have a pod, as in `service.names` of a result
+---@param pods table<string, string>? the nodes that have a pod, as in `service.names` of a result
 ---@return pod_names.Names
-function pod_names.of(pods) return setmetatable(list.copy(pods), IDENTITY) end
+function pod_names.of(pods) return setmetatable(list.copy(pods or {}), IDENTITY) end
 
 --- Names the nodes in a field that lists ids, such as the route "a (+2) to b" or the sides "a, b | c" of a partition.
 ---@param field string

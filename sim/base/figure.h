@@ -19,10 +19,10 @@ struct sim_figure {
     const char *row;   /* of a summary, which omits a figure without one */
     const char *text;  /* in that row, with "%s" for the value and then the tolerance */
     const char *needs; /* keys of which one must be above 0 for a summary to show the figure */
-    int harm;          /* ranks scenarios, from 1 for the worst harm; 0 does not rank them */
     const char *name;  /* for --at-most and --gate */
     const char *plus;  /* the key of a figure that summaries, limits and gates add to this one */
     enum sim_source source;
+    int harm; /* ranks scenarios, from 1 for the worst harm; 0 does not rank them */
     /* The remaining members describe the figure's row in a comparison, if it has one. */
     const char *label;
     const char *of;      /* the row has the figure's share of the sum of these keys */

@@ -77,7 +77,8 @@ static struct sim_measurement read_visible(const struct sim_result *result,
     struct sim_measurement found =
         read_quantile(result, &result->waits.all, measure - SIM_MEASURE_VISIBLE_P50);
     if (measure == SIM_MEASURE_VISIBLE_MAX) {
-        found.node = sim_json_get_text(result->waits.slowest, "node");
+        const bool has_writer = json_is_string(json_object_get(result->waits.slowest, "writer"));
+        found.node = has_writer ? sim_json_get_text(result->waits.slowest, "node") : "";
         found.time_s = number_at(result->waits.slowest, "acknowledged_s");
     }
     return found;

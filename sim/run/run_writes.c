@@ -104,9 +104,10 @@ static bool next_sample(void *context, size_t node, size_t *cursor,
     return false;
 }
 
+/* A ledger that was never closed, as in a live run, has no samples. */
 static struct sim_visible_source source_of(struct sim_ledger *ledger)
 {
-    return (struct sim_visible_source){ledger, NULL, 1,
+    return (struct sim_visible_source){ledger, NULL, ledger->labels != NULL ? 1 : 0,
                                        ledger->run->worlds[0]->spec.lag_tolerance_ns, next_sample};
 }
 

@@ -60,7 +60,7 @@ def printed_by_report(report: str) -> Figures:
     """Returns the column "worst run" of the outcome."""
     figures: Figures = {}
     for text, name in (BEFORE | AFTER).items():
-        if found := re.search(rf"^  .{{12}} {text} +{VALUE} +{VALUE}  \d+$", report, re.MULTILINE):
+        if found := re.search(rf"^  .{{12}} {text} +{VALUE} +{VALUE}  \d+( \(.*)?$", report, re.MULTILINE):
             figures[name] = parse(found[2])
         elif re.search(rf"0 in every run:.* {text}(,|$)", report, re.MULTILINE):
             figures[name] = 0

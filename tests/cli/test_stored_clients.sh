@@ -116,6 +116,8 @@ run report windows.db
 has out.txt 'by another definition' '  per node  '
 run report windows-same.db
 lacks out.txt 'definition' 'per node'
+run report windows.db windows-same.db --at-most visible.max=1h
+expect 2 'two results of' "the same runs in both definitions"
 # The old outcome has a maximum of 5.53 s, and one of its nodes 15.3 s. The present figure is 15.3 s too.
 expect_limit windows.db visible.max 15s 16s
 expect_limit windows-same.db visible.max 15s 16s --against windows.db
@@ -127,6 +129,8 @@ expect 0 '' "windows: merge with a new database"
 sweep_windows --seeds 1..13 --db windows.db --resume --force
 for database in windows-merged.db windows.db; do
     expect_rows "$database" violation metric lower_bound
+    run report "$database"
+    has out.txt 'visible is omitted' 'per node'
     expect_seeds "$database" 13
 done
 

@@ -35,6 +35,8 @@ local function new_group(name, columns, bounds)
       run.values[metric], run.ceilings[metric] = values[seed], is_bound and math.huge or nil
       run.outcome[key] = { median = values[seed], lower_bound = is_bound }
     end
+    run.outcome.refused_or_unanswered = run.outcome.refused
+    run.outcome.late_or_never_visible = run.outcome.late
     group.runs[seed], group.by_seed[seed] = run, run
   end
   return group

@@ -210,7 +210,8 @@ TEST(primaries_follow_a_failover)
 
 /* ---- Limits ----------------------------------------------------------------------------------- */
 
-#define INVISIBLE "writes never became visible"
+#define INVISIBLE      "writes never became visible"
+#define UNACKNOWLEDGED "writes were never acknowledged (at most"
 
 static const struct {
     const char *sets[SET_MAX];
@@ -225,15 +226,17 @@ static const struct {
     {{"story=lost", LIMIT("visible.p50=1h")}, INVISIBLE, NULL},
     {{"story=writer_down", LIMIT("visible.max=1s")}, NULL, "visible.max was not tested"},
     /* A limit does not pass because writes have no sample. */
-    {{"story=unanswered", "clients=true", "after=30", LIMIT("visible.p50=1h")}, INVISIBLE, NULL},
-    {{"story=unanswered", "clients=true", "after=30", "writers=2", LIMIT("visible.p90=1h")},
-     INVISIBLE,
+    {{"story=unanswered", "clients=true", "after=30", LIMIT("visible.p50=1h")},
+     UNACKNOWLEDGED,
      NULL},
-    {{"story=unanswered", "after=30", LIMIT("visible.max=1h")}, INVISIBLE, NULL},
+    {{"story=unanswered", "clients=true", "after=30", "writers=2", LIMIT("visible.p90=1h")},
+     UNACKNOWLEDGED,
+     NULL},
+    {{"story=unanswered", "after=30", LIMIT("visible.max=1h")}, UNACKNOWLEDGED, NULL},
     {{"story=unanswered", "after=5", LIMIT("visible.max=1s")}, NULL, NULL},
-    {{"story=paused_under_load", LIMIT("visible.max=1h")}, INVISIBLE, NULL},
-    {{"story=refused", "after=0", "down=5", LIMIT("visible.p50=1h")}, INVISIBLE, NULL},
-    {{"story=refused", "after=5", LIMIT("visible.p50=1h")}, INVISIBLE, NULL},
+    {{"story=paused_under_load", LIMIT("visible.max=1h")}, UNACKNOWLEDGED, NULL},
+    {{"story=refused", "after=0", "down=5", LIMIT("visible.p50=1h")}, UNACKNOWLEDGED, NULL},
+    {{"story=refused", "after=5", LIMIT("visible.p50=1h")}, UNACKNOWLEDGED, NULL},
     {{"story=refused", "after=5", "returns=true", LIMIT("visible.max=1h")}, NULL, NULL},
     /* Clients do not wait for a reader that stays down, as long as another one answers. */
     {{"story=reader_gone", "clients=true", LIMIT("visible.max=1s")}, NULL, NULL},
