@@ -1,113 +1,171 @@
--- Chooses what a page and report.md say first: the headline, the settings that the charts overlay, and the assumptions.
+-- Chooses the verdict of a report, the sentence that answers its question, and the lines that qualify the answer
+-- (docs/reference/results.md, "Reports").
 local comparison_view = require "reports.lag.comparison_view"
+local guarantees = require "reports.run.guarantees"
 local list = require "sim.base.lua.list"
-local load = require "reports.run.load"
-local palette = require "reports.run.palette"
+local outcome = require "reports.run.outcome"
 local remarks = require "reports.run.remarks"
 local varied_words = require "reports.lag.varied_words"
 local words = require "reports.lag.words"
 
 local answer = {}
 
----@alias lag.Side { name: string, scenario: table } `scenario` may be a baseline
+---@class lag.Statement
+---@field text string without a period
+---@field tone? "bad"|"warn"
+---@field command string? reproduces a run that shows it
 
----@class lag.Answer
----@field sentence string? without its period; nil if nothing is compared
----@field verdict string? that of the gates
----@field delay "visible"|"lag" that of the first chart
----@field study lag.Study? the one whose capacity the sentence gives
----@field sides lag.Side[]
----@field scenarios lag.Scenario[] those among the sides
+---@class lag.Answer: lag.Statement
+---@field verdict string? absent if values are compared without a gate or a limit
+---@field notes lag.Statement[]
 
-local function delay_of(scenario)
-  return scenario.visible and scenario.visible.copies > 0 and "visible" or "lag"
+local LIMITS_MAX, CAPACITIES_MAX, WARNINGS_MAX = 3, 4, 5
+local REASON_BYTES_MAX = 400
+local UNDECIDED = { ["lower bound"] = "measuring stopped during a wait or an outage",
+  absent = "there are no samples" }
+
+local function place(report, scenario_name, quote)
+  return report.scenarios[2] and " of " .. quote(scenario_name) or ""
 end
 
---- Returns one scenario, after its baseline if it has one.
----@param scenario lag.Scenario
----@return lag.Answer
-function answer.of_scenario(scenario)
-  local sides = { { name = scenario.name, scenario = scenario } }
-  if scenario.baseline then
-    sides = { { name = "before", scenario = scenario.baseline },
-      { name = "after", scenario = scenario } }
+--- Describes the limits that were exceeded, by the greatest ratio first.
+local function describe_exceeded(report, limits, quote)
+  local exceeded = list.sort_by(list.filter(limits, function(limit) return limit.exceeded end),
+    function(limit) return -limit.worst / math.max(limit.at_most, 1e-9) end)
+  local shown, rest = list.head(exceeded, LIMITS_MAX)
+  local statements = list.map(shown, function(limit)
+    return { tone = "bad", command = limit["repeat"], text = ("%s: over the limit of %s in %d of \z
+      %s%s, at worst %s"):format(words.metric(limit.figure), words.gate(limit.gate),
+      limit.exceeded_runs, words.counted(limit.runs, "run"), place(report, limit.scenario, quote),
+      words.value(limit.worst, limit.gate.unit, limit.lower_bound)) }
+  end)
+  statements[#statements + 1] = rest > 0
+    and { tone = "bad", text = words.counted(rest, "more limit") .. " exceeded" } or nil
+  return statements
+end
+
+local function describe_undecided(report, limits, quote)
+  local open = list.filter(limits, function(limit) return limit.undecided end)
+  return { open[1] and { tone = "warn", command = open[1]["repeat"],
+    text = ("the limit on %s%s is undecided%s, because %s"):format(words.metric(open[1].figure),
+      place(report, open[1].scenario, quote), open[2] and (", like %d more"):format(#open - 1) or "",
+      UNDECIDED[open[1].undecided]) } }
+end
+
+--- Describes the runs that failed, unless a limit is their worst failure, and those without a result.
+local function describe_failures(report, has_exceeded, quote)
+  return list.map(words.failures(report.scenarios), function(failure)
+    local reason = failure.reason and words.shorten(failure.reason:gsub("%.$", ""), REASON_BYTES_MAX)
+    return failure.kind ~= "lost" and not (has_exceeded and failure.is_limit) and { tone = "bad",
+      text = failure.text .. (reason and ": " .. quote(reason) or ""), command = failure.command }
+  end)
+end
+
+--- Describes the writes that were lost, or else never visible, in the worst run of any scenario.
+local function describe_loss(report, quote)
+  for _, harm in ipairs { { "lost", "were lost" }, { "never_visible", "never became visible" } } do
+    local worst = list.sort_by(list.extend({}, report.scenarios),
+      function(scenario) return -outcome.worst(scenario.outcome[harm[1]]) end)[1]
+    local figure = worst.outcome[harm[1]]
+    if outcome.worst(figure) > 0 then
+      return { { tone = "bad", command = (worst.troubles.lost or worst.example)["repeat"],
+        text = ("writes %s in %d of %s%s, at worst %s"):format(harm[2], figure.harmed_runs,
+          words.counted(figure.runs, "run"), place(report, worst.name, quote),
+          words.count(figure.worst)) } }
+    end
   end
-  return { delay = delay_of(scenario), sides = sides, scenarios = { scenario } }
+  return list.map(words.failures(report.scenarios), function(failure) -- Older results count files.
+    return failure.kind == "lost" and { tone = "bad", text = failure.text, command = failure.command }
+  end)
 end
 
---- Takes the first scenario, the last, and as many between them as there are colours left.
-local function overlay(scenarios)
-  local sides, count = {}, math.min(#scenarios, #palette.SERIES)
-  for at = 0, count - 1 do
-    local scenario = scenarios[1 + at * (#scenarios - 1) // math.max(count - 1, 1)]
-    local name = scenario.is_studied and words.combination(scenario.varied) or scenario.name
-    sides[at + 1] = { name = name, scenario = scenario }
+local function describe_delay(report, quote)
+  local scenario = report.ranked[1]
+  local samples = scenario.visible and scenario.visible.copies > 0 and scenario.visible or scenario
+  if samples.copies == 0 then return { text = "nothing was written or replicated" } end
+  local function show(key)
+    local row = words.quantile(scenario, samples.delay, key)
+    return ("%s is %s"):format(key, words.value(row.median, "seconds", row.lower_bound))
   end
-  return { delay = delay_of(scenarios[1]), sides = sides, scenarios = scenarios }
+  return { text = ("%s %s and %s in the %s%s"):format(words.delay_name(scenario, samples.delay),
+    show("p50"), show("p99"), scenario.seeds > 1 and "median run" or "only run",
+    place(report, scenario.name, quote)) }
 end
 
---- Describes the first capacity of a study.
-local function of_capacity(report, study, quote)
-  local capacity, other_key = study.capacities[1], 3 - study.load_key
-  local made = overlay(list.map(study.points,
-    function(point) return point.values[other_key] == capacity.with and point.scenario end))
-  local scope = { report.studies[2] and study.scenario }
-  scope[#scope + 1] = capacity.with and study.keys[other_key] .. "=" .. capacity.with
-  made.sentence = (scope[1] and ("With %s: "):format(quote(table.concat(scope, " "))) or "")
-    .. varied_words.bounds(study.keys[study.load_key], capacity, quote)
-    .. (capacity.exceeded and "; the limit is " .. load.limit(capacity, quote) or "")
-  made.study = study
-  return made
+--- Traces and sweeps with --measure-only can fail, but never pass, because no property is checked in them.
+local function judge(report, limits, is_compared)
+  local has = { unfinished = words.unfinished(report, tostring) }
+  for _, scenario in ipairs(report.scenarios) do
+    for key in pairs(scenario.troubles) do has[key] = true end
+    has.unchecked = has.unchecked or scenario.is_traced
+      or guarantees.has_measure_only(scenario.guarantees)
+  end
+  for _, limit in ipairs(limits) do
+    has.failed, has.undecided = has.failed or limit.exceeded, has.undecided or limit.undecided
+  end
+  if is_compared and not limits[1] then return nil end
+  if has.failed then return "fail" end
+  if has.without_result then return "error" end
+  if has.unfinished then return "incomplete" end
+  if has.undecided then return "undecided" end
+  return has.unchecked and "measured" or "pass"
+end
+
+--- Returns what holds for the runs themselves, the gravest first.
+local function describe_runs(report, limits, quote)
+  local statements = describe_exceeded(report, limits, quote)
+  local failures = describe_failures(report, statements[1] ~= nil, quote)
+  -- The limits of `report` decide its exit code. Those of a scenario rank like its other checks.
+  statements = report.exceeded[1] and list.extend(statements, failures)
+    or list.extend(failures, statements)
+  list.extend(statements, describe_undecided(report, limits, quote))
+  return list.extend(statements, describe_loss(report, quote))
+end
+
+--- Returns the statements about a comparison or a varied load, and those that the runs add to them.
+local function describe_comparison(report, quote)
+  local statements = report.comparison and {}
+    or list.head(varied_words.capacities(report, quote), CAPACITIES_MAX)
+  if report.comparison or report.comparisons[1] then
+    table.insert(statements, comparison_view.headline(report, quote))
+    list.extend(statements, comparison_view.notes(report, quote))
+  end
+  local exceeded = describe_exceeded(report, report.limits, quote)
+  local is_gate_first = report.failing[1] ~= nil
+  statements = is_gate_first and list.extend(statements, exceeded) or list.extend(exceeded, statements)
+  list.extend(statements, describe_undecided(report, report.limits, quote))
+  local failures = list.filter(words.failures(report.scenarios),
+    function(failure) return failure.kind ~= "lost" and not report.verdict end)
+  return list.extend(statements,
+    list.map(failures, function(failure) return { tone = "bad", text = failure.text } end))
 end
 
 ---@param report lag.Report
 ---@param quote lag.Quote
 ---@return lag.Answer
 function answer.of(report, quote)
-  local first = report.comparisons[1]
-  local study = list.filter(report.studies, function(each) return each.capacities[1] end)[1]
-  if study and not report.comparison then return of_capacity(report, study, quote) end
-  if not first then
-    local ranked = report.ranked[1] and report.ranked or report.scenarios
-    return overlay((list.head(ranked, #palette.SERIES)))
+  local is_compared = report.comparison or report.comparisons[1] or report.studies[1]
+  local limits = list.extend({}, report.limits)
+  for _, scenario in ipairs(is_compared and {} or report.scenarios) do
+    list.extend(limits, scenario.own_limits)
   end
-  local scenarios = list.map(first.indexes, function(index) return report.scenarios[index] end)
-  local made = report.comparison and answer.of_scenario(scenarios[1]) or overlay(scenarios)
-  made.sentence, made.verdict = comparison_view.headline(report, quote), report.verdict
-  if not report.comparison then
-    local has_several =
-      list.group(report.comparisons, function(each) return each.old .. each.new end)[2]
-    made.sentence = ("From %s to %s, %s"):format(
-      has_several and "the first value" or quote(first.old),
-      has_several and "the others" or quote(first.new), made.sentence)
+  local statements = is_compared and describe_comparison(report, quote)
+    or describe_runs(report, limits, quote)
+  local made = list.copy(table.remove(statements, 1) or describe_delay(report, quote))
+  local met = list.filter(limits, function(limit) return not (limit.exceeded or limit.undecided) end)
+  if limits[1] and #met == #limits then
+    made.text = made.text .. (limits[2] and "; all limits are met" or "; the limit is met")
+  end
+  made.verdict, made.notes = report.verdict or judge(report, limits, is_compared), statements
+  if made.verdict == "measured only" then made.verdict = "measured" end
+  local function note(tone, text) statements[#statements + 1] = text and { tone = tone, text = text } end
+  note("bad", varied_words.overload(report, quote))
+  note("warn", words.unfinished(report, quote))
+  note("warn", words.counted_otherwise(report))
+  for _, text in ipairs((list.head(remarks.warnings(report.remarks, true), WARNINGS_MAX))) do
+    note("warn", "warning: " .. quote(text))
   end
   return made
-end
-
---- Says what ran, and on which hardware.
----@param report lag.Report
----@param made lag.Answer
----@param quote lag.Quote
----@return string
-function answer.assumptions(report, made, quote)
-  local first = made.scenarios[1]
-  local rates = list.group(made.scenarios, function(scenario)
-    return scenario.load and ("%.2g"):format(scenario.load.files_per_s) or ""
-  end)
-  local params = (" " .. first.params):gsub(" release=%S+", ""):gsub(" $", "")
-  local rate = first.load and not rates[2]
-    and "; " .. load.rate(first.load.files_per_s, first.load.bytes_per_s)
-  local parts = { ("Scenario %s, %s; release %s%s%s."):format(
-    quote(first.base_name .. params),
-    words.counted(first.seeds, first.is_traced and "run" or "seed"),
-    quote(remarks.release(report.remarks)),
-    rate or "", report.window and "; only the window " .. quote(report.window) or "") }
-  parts[2] = varied_words.basis(made.scenarios, quote)
-  if made.delay == "visible" then
-    parts[#parts + 1] = first.counts_ready and "Only pods that get queries count."
-      or "Pods that are down may count too."
-  end
-  return table.concat(parts, " ")
 end
 
 return answer

@@ -12,7 +12,6 @@ local comparison = {}
 ---@field new lag.Group
 ---@field old_name string
 ---@field new_name string?
----@field indexes integer[] the scenarios that a chart overlays
 ---@field is_one_sided boolean? the same scenario runs on the manifests of only one side
 
 ---@class lag.Row
@@ -138,14 +137,15 @@ function comparison.judge(matches, used, is_unpaired)
   return judged
 end
 
---- Returns the command of the run whose value rose most.
-local function find_example(test)
-  local example, greatest = nil, 0
+--- Returns the command of the run whose value rose most, and in how many pairs the value rose.
+local function find_rises(test)
+  local example, greatest, count = nil, 0, 0
   for index, value in ipairs(test.new.values) do
     local rise = value - (not test.is_unpaired and test.old.values[index] or 0)
     if rise > greatest then example, greatest = test.new.runs[index]["repeat"], rise end
+    if rise > 0 then count = count + 1 end
   end
-  return example
+  return example, not test.is_unpaired and count or nil
 end
 
 --- Returns the value that was tested, and that which --json has as `before` or `now`.
@@ -168,7 +168,8 @@ local function new_row(test, sides)
     is_gated = figure.family ~= nil, closed = figure.family ~= nil and test.is_exceeded == true,
     is_sum = test.is_sum, allowance = test.allowed, is_weak = test.is_weak,
     probability = test.probability, seeds_needed = test.seeds_needed,
-    is_suspect = test.is_suspect, ["repeat"] = find_example(test) }
+    is_suspect = test.is_suspect, is_named = is_named, least_change = figure.least.amount }
+  row["repeat"], row.risen_count = find_rises(test)
   if test.pairs == 0 and sides.old[1] and sides.new[1] and (is_named or not test.new.values[1]) then
     row.is_suspect, row["repeat"] = true, sides.new[1]["repeat"]
   end
@@ -195,10 +196,18 @@ function comparison.tables(judged, is_gated)
       function(row) return gravity(row, is_gated) end)[1] or {}
     local rank = gravity(lead, is_gated)
     return { scenario = match.new.name, old = match.old_name, new = match.new_name, rows = rows,
-      indexes = match.indexes, seeds = math.min(#sides.old, #sides.new), gravity = rank,
+      index = match.new.index, seeds = math.min(#sides.old, #sides.new), gravity = rank,
       ended_early = sides.early_count, is_counted_otherwise = sides.is_counted_otherwise,
-      is_notable = rank < 5, ["repeat"] = rank < 4 and lead["repeat"] or nil }
+      ["repeat"] = rank < 4 and lead["repeat"] or nil }
   end), function(each) return each.gravity end)
+end
+
+--- Returns the rows that a comparison would have for a group. `tested_now` has its means.
+---@param group lag.Group
+---@return lag.Row[]
+function comparison.means(group)
+  local judged = comparison.judge({ { old = group, new = group } }, figures.with_gates({}))
+  return comparison.tables(judged)[1].rows
 end
 
 return comparison

@@ -1,13 +1,17 @@
--- The headline and the tables of a comparison (comparison.lua), which all formats share.
-local grid = require "reports.lag.grid"
+-- The verdict, the answer and the cells of a comparison (comparison.lua), which all formats share.
 local guarantees = require "reports.run.guarantees"
 local list = require "sim.base.lua.list"
 local words = require "reports.lag.words"
 
 local view = {}
 
-local NAMES_MAX, SCENARIOS_MAX = 5, 3
-local TONES = { worse = "bad", better = "good", ["cannot tell"] = "warn" }
+local NAMES_MAX, FINDINGS_MAX = 4, 10
+local TONES = { worse = "bad", better = "good" }
+local LOSSES = { lost = "lose writes", never_visible = "have writes that never become visible" }
+
+--- The kinds of changes, from the one that an answer names first.
+local KINDS = { "worse", "not compared", "unproven", "worse but allowed", "worse but not gated",
+  "better", "unproven change" }
 
 local function join(names)
   local shown, rest = list.head(names, NAMES_MAX)
@@ -15,7 +19,9 @@ local function join(names)
     and table.concat(shown, ", ") .. (rest > 0 and (" and %d more"):format(rest) or "")
 end
 
-local function label(row) return row.label .. (row.part and (" (%s)"):format(row.part) or "") end
+---@param row lag.Row
+---@return string
+function view.label(row) return row.label .. (row.part and (" (%s)"):format(row.part) or "") end
 
 local function is_gated(report) return (report.comparison or {}).is_gated end
 
@@ -43,7 +49,7 @@ function view.verdict(report)
   local rows = deciding_rows(report)
   local open_count = count_with(rows, "is_suspect") + count_with(rows, "is_weak")
     + count_with(report.limits, "undecided") + count_early(report)
-  if open_count > 0 or report.comparison.is_empty or words.unfinished(report) then
+  if open_count > 0 or report.comparison.is_empty or words.unfinished(report, tostring) then
     return "undecided"
   end
   for _, scenario in ipairs(report.scenarios) do
@@ -52,63 +58,7 @@ function view.verdict(report)
   return "pass"
 end
 
---- Returns the words under which the headline names a row, if it does.
-local function kind_of(row, has_gates)
-  if row.is_accepted then return nil end
-  if row.closed or row.verdict == "worse" and not has_gates then return "worse" end
-  if row.is_suspect and (row.is_gated or not has_gates) then
-    return row.verdict == "not compared" and row.verdict or "cannot tell"
-  end
-  if row.verdict == "worse" then
-    return row.is_gated and "worse but allowed" or "worse but not gated"
-  end
-  -- Further healthy nodes dilute a percentile of all copies, although no client gains anything.
-  local may_be_diluted = row.figure == "lag.p99" and not row.is_gated
-  return row.verdict == "better" and not may_be_diluted and "better" or nil
-end
-
---- Returns a clause for each scenario that has rows of this kind.
-local function name_rows(report, kind, quote)
-  local clauses, rest = list.head(list.map(report.comparisons, function(each)
-    local names = join(list.map(each.rows,
-      function(row) return kind_of(row, is_gated(report)) == kind and label(row) end))
-    local place = report.comparisons[2] and " in " .. quote(each.scenario) or ""
-    return names and ("%s%s: %s"):format(kind, place, names)
-  end), SCENARIOS_MAX)
-  clauses[#clauses + 1] = rest > 0 and kind .. " in " .. words.counted(rest, "more scenario") or nil
-  return clauses
-end
-
---- Names the rows that changed, the worse ones first, and counts the scenarios that were not compared in full.
----@param report lag.Report
----@param quote lag.Quote
----@return string
-function view.headline(report, quote)
-  local facts, parts = report.comparison or {}, name_rows(report, "worse", quote)
-  local function add(template, text) parts[#parts + 1] = text and template:format(text) or nil end
-  local function add_count(template, count)
-    add(template, (count or 0) > 0 and words.counted(count, "scenario"))
-  end
-  add("newly failing: %s", join(list.map(report.newly_failing, quote)))
-  add("not compared: %s", join(list.map(report.not_compared, quote)))
-  local rows, seeds_needed = parts[1] and {} or deciding_rows(report), 0
-  for _, row in ipairs(rows) do seeds_needed = math.max(seeds_needed, row.seeds_needed or 0) end
-  list.extend(parts, name_rows(report, "cannot tell", quote))
-  list.extend(parts, name_rows(report, "not compared", quote))
-  add("accepted: %s", report.accepted[1] and quote(table.concat(report.accepted, ", ")))
-  for _, kind in ipairs { "worse but allowed", "worse but not gated", "better" } do
-    list.extend(parts, name_rows(report, kind, quote))
-  end
-  parts[1] = parts[1] or facts.is_empty and "nothing was compared" or "no significant change"
-  add("%s", count_with(rows, "is_weak") > 0 and "too few seeds")
-  add("try %d seeds", seeds_needed > 0 and seeds_needed)
-  add_count("%s added", facts.only_new)
-  add_count("%s removed", facts.only_old)
-  add_count("%s ended early on both sides", count_early(report))
-  add("%s", words.unfinished(report) and "a sweep has not finished")
-  add("only the window %s", report.window and quote(report.window))
-  return table.concat(parts, "; ")
-end
+---- Cells
 
 local function show_amount(row, value, is_bound)
   if row.unit == "seconds" or row.unit == "bytes" then
@@ -121,59 +71,187 @@ end
 local function show_side(row, side)
   if not side then return "-" end
   if side.value == math.huge then return "never" end
-  local never = side.never_count > 0 and (", %d never"):format(side.never_count) or ""
+  local never = side.never_count > 0 and (" (never in %d)"):format(side.never_count) or ""
   return show_amount(row, side.value, side.is_bound) .. never
 end
 
-local function verdict_cell(row)
-  local remark = row.verdict == "worse" and row.is_gated and not row.closed
-    and (row.is_suspect and ", may exceed its allowance" or " but allowed")
-  return { text = row.verdict .. (row.is_accepted and ", accepted" or remark or ""),
-    tone = TONES[row.verdict] }
+--- Returns whether a row is 0 in every run of both sides. One that a gate names is shown nevertheless.
+---@param row lag.Row
+---@return boolean
+function view.is_zero(row)
+  local function is_zero(side)
+    return side and side.value == 0 and side.never_count == 0 and not side.is_bound
+  end
+  return is_zero(row.tested_before) and is_zero(row.tested_now) and not row.is_named
 end
 
-local function columns(has_gates)
-  return list.filter({
-    { text = "figure", cell_of = label },
-    { text = "before", is_number = true,
-      cell_of = function(row) return show_side(row, row.tested_before) end },
-    { text = "after", is_number = true,
-      cell_of = function(row) return show_side(row, row.tested_now) end },
-    { text = "allowed", is_number = true, needs_gates = true, cell_of = function(row)
-      return row.is_gated and row.allowance and "+" .. show_amount(row, row.allowance) or "-"
-    end },
-    { text = "verdict", cell_of = verdict_cell },
-  }, function(column) return has_gates or not column.needs_gates end)
+--- Returns the cells of a row after its label.
+---@param row lag.Row
+---@param seeds integer
+---@param has_gates boolean?
+---@return grid.Cell[]
+function view.cells(row, seeds, has_gates)
+  local text = row.verdict == "cannot tell" and "unproven" or row.verdict
+  if row.verdict == "worse" then
+    text = text .. (row.risen_count and (" in %d of %d seeds"):format(row.risen_count, seeds) or "")
+    if row.is_gated and not (row.closed or row.is_accepted) then
+      text = text .. (row.is_suspect and ", may exceed its allowance" or ", but allowed")
+    end
+  end
+  local allowed = row.is_gated and row.allowance and "+" .. show_amount(row, row.allowance) or "-"
+  return list.filter({ { text = show_side(row, row.tested_before) },
+    { text = show_side(row, row.tested_now) }, { text = has_gates and allowed },
+    { text = text .. (row.is_accepted and ", accepted" or ""), tone = TONES[row.verdict] },
+  }, function(cell) return cell.text end)
 end
 
---- Returns the tables, the gravest first. `command` reproduces the run in which the gravest row rose most.
----@param report lag.Report
----@return { heading: string, grid: grid.Grid, command: string?, is_notable: boolean }[]
-function view.tables(report)
-  local used = columns(is_gated(report))
-  return list.map(report.comparisons, function(each)
-    local heading = ("%s against %s, %s"):format(each.scenario, each.old,
-      each.seeds > 0 and "mean of " .. words.counted(each.seeds, "seed")
-      or "with no seeds to compare")
-    return { heading = heading, grid = grid.new(heading, each.rows, used),
-      command = each["repeat"], is_notable = each.is_notable }
+--- Returns the mean of one scenario. A proven change from the first value adds its word and its colour.
+---@param row lag.Row
+---@param compared lag.Row?
+---@return grid.Cell
+function view.mean_cell(row, compared)
+  local tone = compared and TONES[compared.verdict]
+  local text = show_side(row, row.tested_now)
+  if compared and tone then
+    local seeds = tone == "bad" and compared.risen_count and " in " .. compared.risen_count or ""
+    text = ("%s (%s%s)"):format(text, compared.verdict, seeds)
+  end
+  return { text = text, tone = tone }
+end
+
+---- The answer
+
+--- Returns the kind of a row's change, if it has one.
+local function kind_of(row, has_gates)
+  if row.is_accepted then return nil end
+  if row.closed or row.verdict == "worse" and not has_gates then return "worse" end
+  if row.is_suspect and row.verdict == "not compared" and (row.is_gated or not has_gates) then
+    return row.verdict
+  end
+  if row.is_suspect and row.is_gated then return "unproven" end
+  if row.verdict == "worse" then
+    return row.is_gated and "worse but allowed" or "worse but not gated"
+  end
+  return ({ better = "better", ["cannot tell"] = "unproven change" })[row.verdict]
+end
+
+--- Returns the size of a change as the logarithm of its ratio. Adding the least change that matters keeps a small
+--- number from giving a large ratio. Rounding lets the first of several similar values lead.
+local function size_of(row)
+  local before, now = row.tested_before, row.tested_now
+  if not (before and now) or before.value == now.value and before.value < math.huge then return 0 end
+  if now.value == math.huge or before.value == math.huge then
+    return now.value == before.value and 0 or math.huge
+  end
+  local least = math.max(row.least_change or 0, 0.01)
+  return math.abs(10 * math.log((now.value + least) / (before.value + least))) // 1
+end
+
+--- Returns the changed rows of all scenarios, in one list for each kind. The greatest change of a kind is first, but
+--- lag comes after what clients saw.
+local function list_changes(report)
+  local changes, rank = {}, {}
+  for index, kind in ipairs(KINDS) do rank[kind] = index end
+  for _, each in ipairs(report.comparisons) do
+    list.extend(changes, list.map(each.rows, function(row)
+      local kind = kind_of(row, is_gated(report))
+      return kind and { kind = kind, row = row, of = each }
+    end))
+  end
+  list.sort_by(changes, function(change)
+    return rank[change.kind], change.row.figure == "lag.p99" and 1 or 0, -size_of(change.row)
   end)
+  return list.group(changes, function(change) return change.kind end)
 end
 
---- Returns a sentence for each scenario that fails its gate or leaves it undecided, with a command that shows why.
+local function show_change(row)
+  return ("%s from %s to %s"):format(view.label(row), show_side(row, row.tested_before),
+    show_side(row, row.tested_now))
+end
+
+--- Gives the numbers of the greatest change of a kind, and names the other rows of its scenario.
+local function describe_kind(report, alike, quote)
+  local lead = alike[1]
+  local others = join(list.map(alike,
+    function(change) return change.of == lead.of and change ~= lead and view.label(change.row) end))
+  local place = report.comparison and report.comparisons[2] and " in " .. quote(lead.of.scenario)
+  local text = ("%s%s: %s%s"):format(lead.kind:gsub(" change$", ""), place or "",
+    show_change(lead.row), others and "; also " .. others or "")
+  if report.comparison then return text end
+  return ("From %s to %s, %s"):format(quote(lead.of.old), quote(lead.of.new), text)
+end
+
+--- Names the gravest change with its numbers, and counts the scenarios that were not compared in full.
+---@param report lag.Report
+---@param quote lag.Quote
+---@return lag.Statement
+function view.headline(report, quote)
+  local facts, gravest, parts = report.comparison or {}, list_changes(report)[1], {}
+  local function add(template, text) parts[#parts + 1] = text and template:format(text) or nil end
+  local function add_count(template, count)
+    add(template, (count or 0) > 0 and words.counted(count, "scenario"))
+  end
+  add("newly failing: %s", join(list.map(report.newly_failing, quote)))
+  add("not compared: %s", join(list.map(report.not_compared, quote)))
+  add("%s", gravest and describe_kind(report, gravest, quote))
+  add("accepted: %s", report.accepted[1] and quote(table.concat(report.accepted, ", ")))
+  local rows, seeds_needed = report.failing[1] and {} or deciding_rows(report), 0
+  local is_same = #list.filter(rows, function(row) return row.verdict ~= "same" end) == 0
+  if not parts[1] then
+    parts[1] = not rows[1] and "nothing was compared" or is_same and "no change"
+      or "no change in the metrics that both sides have"
+  end
+  for _, row in ipairs(rows) do seeds_needed = math.max(seeds_needed, row.seeds_needed or 0) end
+  if gravest and gravest[1].kind == "worse" then rows, seeds_needed = {}, 0 end
+  add("%s", count_with(rows, "is_weak") > 0 and "too few seeds")
+  add("try %d seeds", seeds_needed > 0 and seeds_needed)
+  add_count("%s added", facts.only_new)
+  add_count("%s removed", facts.only_old)
+  add_count("%s ended early on both sides", count_early(report))
+  return { text = table.concat(parts, "; "), command = gravest and gravest[1].row["repeat"] }
+end
+
+--- Returns the scenarios that fail their gate or leave it undecided, each with a command that shows why.
 ---@param report lag.Report
 ---@return { scenario: string, text: string, command: string? }[]
 function view.findings(report)
   return list.extend(list.extend({}, report.problems), list.map(report.comparisons, function(each)
     local texts = list.map(each.rows, function(row)
-      return (row.closed or row.is_suspect and row.is_gated) and ("%s from %s to %s%s"):format(
-        label(row), show_side(row, row.tested_before), show_side(row, row.tested_now),
-        row.closed and "" or " (not proven)")
+      return (row.closed or row.is_suspect and row.is_gated)
+        and show_change(row) .. (row.closed and "" or " (unproven)")
     end)
-    return texts[1] and { scenario = each.scenario, command = each["repeat"],
-      text = ("%s, in the mean of %s"):format(table.concat(texts, "; "),
-        words.counted(each.seeds, "run")) }
+    return texts[1]
+      and { scenario = each.scenario, command = each["repeat"], text = table.concat(texts, "; ") }
   end))
+end
+
+local function describe_shared_loss(report, quote)
+  for _, each in ipairs(report.comparisons) do
+    for _, row in ipairs(each.rows) do
+      if LOSSES[row.figure] and (row.before or 0) > 0 and (row.now or 0) > 0 then
+        local place = report.comparison and report.comparisons[2] and " of " .. quote(each.scenario)
+        return { tone = "bad", text = ("both sides%s %s: %s and %s in a mean run"):format(place or "",
+          LOSSES[row.figure], show_side(row, row.tested_before), show_side(row, row.tested_now)) }
+      end
+    end
+  end
+end
+
+--- Returns the lines below the headline: the loss that both sides have, the findings that the table does not show, and
+--- the next kind of change.
+---@param report lag.Report
+---@param quote lag.Quote
+---@return lag.Statement[]
+function view.notes(report, quote)
+  local notes, findings = { describe_shared_loss(report, quote) }, view.findings(report)
+  local shown, rest = list.head((findings[2] or report.problems[1]) and findings or {}, FINDINGS_MAX)
+  list.extend(notes, list.map(shown, function(each)
+    return { tone = "bad", text = ("in %s: %s"):format(quote(each.scenario), each.text) }
+  end))
+  notes[#notes + 1] = rest > 0 and { text = ("The details have %d more."):format(rest) } or nil
+  local second = list_changes(report)[2]
+  notes[#notes + 1] = second and { text = describe_kind(report, second, quote) }
+  return notes
 end
 
 return view

@@ -7,7 +7,6 @@ local course = {}
 
 ---@class lag.Course
 ---@field rows number[][] { time, median over the runs, least, greatest }, by time
----@field span_s number A row has the longest wait that began within this time before it.
 ---@field peak_s number the median of each run's longest wait that ended
 ---@field never_s number[] the times at which some run began a wait that never ended
 ---@field never_runs integer the runs with such a wait
@@ -108,7 +107,7 @@ function course.combine(runs)
     rows[#rows + 1] = median_s and { (slot + 1) * slot_s, median_s, values[1], values[#values] }
     never_s[#never_s + 1] = is_never[slot] and (slot + 1) * slot_s
   end
-  return rows[1] and { rows = rows, span_s = SPAN_SLOTS * slot_s, never_s = never_s,
+  return rows[1] and { rows = rows, never_s = never_s,
     never_runs = never_runs, peak_s = statistics.upper_median(peaks_s) or math.huge }
 end
 

@@ -27,7 +27,7 @@ local document = {}
 
 ---@class lag.Report
 ---@field scenarios lag.Scenario[]
----@field ranked lag.Scenario[] those with writes or copies: by harm, then by missing copies, then by lag
+---@field ranked lag.Scenario[] by harm, then by missing copies, then by lag
 ---@field studies lag.Study[]
 ---@field totals lag.Totals
 ---@field [string] any
@@ -83,9 +83,9 @@ local function sum_scenario_totals(scenarios)
 end
 
 local function rank_scenarios_worst_first(scenarios)
-  local ranked =
-    list.filter(scenarios, function(each) return each.copies > 0 or each.outcome.max_s end)
-  list.sort_by(ranked, function(each) return -each.missing, -(each.slowest_s or 0) end)
+  local ranked = list.sort_by(list.extend({}, scenarios), function(each)
+    return -each.failed_runs - each.without_result, -each.missing, -(each.slowest_s or 0)
+  end)
   return list.sort_by(ranked, function(each) return outcome.harm(each.outcome) end)
 end
 
@@ -118,7 +118,6 @@ function document.load(report)
       scenario.visible.slowest_s = scenario.visible.lag.max[1] or nil
     end
     mark_lower_bounds(scenario)
-    report.has_clients = report.has_clients or (scenario.visible or next(scenario.outcome)) ~= nil
     has_traces = has_traces or scenario.is_traced
   end
   assign_page_file_names(scenarios)
@@ -130,14 +129,31 @@ function document.load(report)
     end
   end
   -- Sums over different loads mean nothing, so the studies replace them.
-  report.is_study = studied_count == #scenarios and not report.comparison and not report.by
+  report.is_study = studied_count == #scenarios and not report.comparison
   report.totals = #scenarios == 1 and scenarios[1] or sum_scenario_totals(scenarios)
   report.ranked = rank_scenarios_worst_first(scenarios)
   report.is_side_by_side = has_traces and #scenarios > 1
   report.exceeded = list.map(report.limits, function(limit) return limit.exceeded and limit end)
-  report.undecided = list.filter(report.limits, function(limit) return limit.undecided end)
-  report.unmet = list.extend(list.extend({}, report.exceeded), report.undecided)
   return report
+end
+
+--- Returns the report of one scenario's page.
+---@param report lag.Report
+---@param scenario lag.Scenario
+---@return lag.Report
+function document.of_scenario(report, scenario)
+  local function own(rows)
+    return list.filter(rows, function(row) return row.scenario == scenario.name end)
+  end
+  local part = list.copy(report, { scenarios = { scenario }, ranked = { scenario }, totals = scenario,
+    remarks = scenario.remarks, limits = own(report.limits), exceeded = own(report.exceeded),
+    comparisons = list.map(report.comparison and own(report.comparisons) or {},
+      function(each) return list.copy(each, { index = 1 }) end),
+    problems = own(report.problems), studies = {}, failing = {}, accepted = {}, newly_failing = {},
+    not_compared = {}, is_study = false, is_side_by_side = false, by = false, verdict = false })
+  part.comparison = part.comparisons[1]
+    and { is_gated = report.comparison.is_gated, wall_before_s = 0 }
+  return part
 end
 
 local CAUSE = "([%l-]+)=([%l ]*)=([^=]*)=([^=]*)=(%d)" -- as the query in details.lua joins its fields
@@ -165,20 +181,9 @@ function document.violated(scenarios)
       is_counted[cause.found] = true
     end
     return { property = worst.property, rank = worst.rank, runs = runs,
+      is_limit = worst.place:find("^expect/[al]") ~= nil,
       reason = worst.found.reason, ["repeat"] = worst.found["repeat"] }
   end)
-end
-
---- Returns the scenarios with lost files first, then by their worst violation, then the others.
----@param report lag.Report
----@return lag.Scenario[]
-function document.by_rank(report)
-  for _, scenario in ipairs(report.scenarios) do
-    local worst = document.violated({ scenario })[1] or {}
-    scenario.rank = scenario.lost_files > 0 and "data lost" or worst.rank
-    scenario.is_expected = next(scenario.troubles) == nil
-  end
-  return violations.by_rank(report.scenarios)
 end
 
 --- Returns the lists of a study's points along a key, in each of which the other key has one value.

@@ -106,10 +106,11 @@ local PECULIARITIES = {
   lost = { legacy = lost_files, legacy_label = "lost files" },
   never_visible =
     { legacy = missing_samples, legacy_label = "per node never visible", is_of_visible = true },
-  late = { legacy = late_samples, legacy_label = "per node late or never", is_of_visible = true },
+  late = { legacy = late_samples, legacy_label = "per node not in time", is_of_visible = true },
   ["visible.p99"] = { is_internal = true }, -- `all` gates the tail by `late` and the longest wait.
   ["visible.max"] = -- The waits that never ended have a row of their own.
-    { read = of_outcome("slowest_s"), legacy = longest_sample, legacy_label = "per node longest" },
+    { read = of_outcome("slowest_s"), label = "slowest visible write", legacy = longest_sample,
+      legacy_label = "per node slowest" },
   refused = { legacy = refused_writes },
   -- Gates read these outages from the tables from which limits read them.
   incomplete = { read = of_metric("incomplete") }, no_reader = { read = of_metric("no_reader") },
@@ -138,7 +139,7 @@ end
 
 --- The counts of writes come first, beginning with those in which any change matters.
 local compared = list.sort_by(
-  list.filter(outcome.DEFINITIONS, function(each) return each.label end),
+  list.filter(outcome.DEFINITIONS, function(each) return each.label and each.name end),
   function(each) return each.of and each.row ~= "attacks" and each.least_change or math.huge end)
 
 ---@type lag.Figure[]

@@ -36,6 +36,19 @@ function grid.new(title, items, columns)
   return { title = title, columns = columns, rows = rows }
 end
 
+--- Exchanges the rows and the columns of a table.
+---@param source grid.Grid
+---@return grid.Grid
+function grid.transpose(source)
+  local columns = { list.copy(source.columns[1], { cell_of = function(at) return source.columns[at] end }) }
+  for _, row in ipairs(source.rows) do
+    columns[#columns + 1] =
+      list.copy(row[1], { is_number = true, cell_of = function(at) return row[at] end })
+  end
+  return grid.new(source.title,
+    list.map(source.columns, function(_, at) return at > 1 and at end), columns)
+end
+
 --- Counts the characters of UTF-8 text, which need not be valid.
 ---@param text string
 ---@return integer
@@ -140,7 +153,7 @@ function grid.put(page, source)
   local columns = {}
   for at, column in ipairs(source.columns) do
     local kind = column.is_number and "number" or at == 1 and "name" or "text"
-    columns[at] = { column.text, kind, function(row)
+    columns[at] = { column.text, kind, link = column.link, function(row)
       local cell = row[at]
       local content = column.is_number and html_number(cell.text)
         or #cell.text > WHOLE_BYTES_MAX and html.path(cell.text) or cell.text

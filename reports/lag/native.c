@@ -246,9 +246,10 @@ static int collect_remarks(lua_State *lua)
 static json_t *constants(void)
 {
     json_t *measures = json_array(), *ends = json_array(), *defaults = json_object();
-    json_t *is_of_service = json_object();
+    json_t *is_of_service = json_object(), *units = json_object();
     for (enum sim_measure i = 0; i < SIM_MEASURE_COUNT; i++) {
         json_array_append_new(measures, json_string(sim_measure_name(i)));
+        json_object_set_new(units, sim_measure_name(i), json_string(sim_measure_unit_name(i)));
         if (sim_measure_source(i) != SIM_SOURCE_OWN) {
             json_object_set_new(is_of_service, sim_measure_name(i), json_true());
         }
@@ -260,9 +261,9 @@ static json_t *constants(void)
         const struct rp_config_key *key = rp_config_key_at(i);
         json_object_set_new(defaults, key->name, json_string(key->default_text));
     }
-    return json_pack("{so so so so so si}", "measures", measures, "is_of_service", is_of_service,
-                     "stages", report_stages(), "ends", ends, "config_defaults", defaults,
-                     "BUCKET_COUNT", SIM_LAG_MERGED_BUCKET_COUNT);
+    return json_pack("{so so so so so so si}", "measures", measures, "units", units,
+                     "is_of_service", is_of_service, "stages", report_stages(), "ends", ends,
+                     "config_defaults", defaults, "BUCKET_COUNT", SIM_LAG_MERGED_BUCKET_COUNT);
 }
 
 static void install_module_and_call_body(lua_State *lua, void *context)

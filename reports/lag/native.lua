@@ -5,6 +5,7 @@
 ---@class lag.Native
 ---@field measures string[] the metrics of a run
 ---@field is_of_service table<string, true> the metrics that are members of a result's `service`
+---@field units table<string, "seconds"|"bytes"|"count"> by metric
 ---@field stages table<string, run.Stage[]> by delay
 ---@field ends string[] the possible outcomes of a copy
 ---@field config_defaults table<string, string>

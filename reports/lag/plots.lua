@@ -10,7 +10,7 @@ local words = require "reports.lag.words"
 local plots = {}
 
 local VARIANTS = { gnuplot.WIDE, gnuplot.NARROW }
-local KEY_LINES_MAX = 3 -- Each line of the key names several marks.
+local NAMED_MARKS_MAX = 6 -- The chart names this many events. If it has more, it only marks them.
 
 --- Returns a curve for each side whose delay has the member `kind`.
 local function curves_of(sides, key, kind)
@@ -23,123 +23,104 @@ local function curves_of(sides, key, kind)
   end)
 end
 
---- Numbers the marks. Sides share a number for the same step.
-local function number_marks(curves)
-  local numbers, texts = {}, {}
-  for _, curve in ipairs(curves) do
-    for _, mark in ipairs(curve.marks) do
-      if not numbers[mark.text] then
-        numbers[mark.text] = #texts + 1
-        texts[#texts + 1] = ("%d %s"):format(#texts + 1, gnuplot.shorten(mark.text, 32))
-      end
-    end
-  end
-  return numbers, texts
+--- Returns the events of a curve that the axis has room for. Each name takes the first lane in which it fits.
+local function place_marks(curve, from_s, to_s, variant)
+  local marks = list.filter(curve.marks or {},
+    function(mark) return mark.at_s >= from_s and mark.at_s <= to_s end)
+  local free_at, plot_width = {}, variant.width - 7.4 * variant.font
+  return list.map(marks, function(mark)
+    local text = #marks <= NAMED_MARKS_MAX and gnuplot.shorten(mark.text, 24) or ""
+    local at, width = (mark.at_s - from_s) / (to_s - from_s), (#text + 2) * 0.62 * variant.font / plot_width
+    local is_left, lane = at + width > 1, 1
+    local begin = is_left and at - width or at
+    while text ~= "" and (free_at[lane] or -1) > begin do lane = lane + 1 end
+    free_at[lane] = begin + width
+    return { at = mark.at_s, lane = lane, text = text, is_left = is_left and 1 or 0 }
+  end), #marks <= NAMED_MARKS_MAX and #free_at or 0
 end
 
-local function wrap_key(texts, letters_max)
-  local lines = {}
-  for _, text in ipairs(texts) do
-    local last = lines[#lines]
-    if last and #last.text + #text + 6 <= letters_max then
-      last.text = last.text .. ", " .. text
-    elseif #lines < KEY_LINES_MAX then
-      lines[#lines + 1] = { text = text }
-    else
-      last.text = last.text .. " ..."
-      break
-    end
-  end
-  return lines
+--- Returns the entries of the legend that are not curves. Each is something that the chart draws.
+local function describe_symbols(never_runs, marks, limit_s)
+  local texts = { never_runs > 0 and "x never, in " .. words.counted(never_runs, "run") or nil }
+  texts[#texts + 1] = #marks > NAMED_MARKS_MAX and ("| %d stops and faults"):format(#marks) or nil
+  texts[#texts + 1] = limit_s and "-- limit " .. format.seconds(limit_s)
+  return table.concat(texts, "   ")
 end
 
---- Returns the marks of all sides. A number is omitted if it would touch the one before it.
-local function place_marks(curves, numbers, from_s, to_s, variant)
-  local placed = {}
-  for lane, curve in ipairs(curves) do
-    local free_s = -math.huge
-    for _, mark in ipairs(curve.marks) do
-      if mark.at_s >= from_s and mark.at_s <= to_s then
-        placed[#placed + 1] = { at = mark.at_s, lane = lane,
-          text = mark.at_s >= free_s and tostring(numbers[mark.text]) or "" }
-        if mark.at_s >= free_s then free_s = mark.at_s + 24 * (to_s - from_s) / variant.width end
-      end
-    end
-  end
-  return placed
-end
-
-local function draw_course(script, name, curves, is_window)
-  local from_s, to_s, values, nevers = is_window and math.huge or 0, 0, {}, {}
-  local slowest = 1 -- The marks of this curve continue through the chart.
+--- The events are those of the slowest curve, because other settings shift them.
+local function draw_course(script, name, curves, is_window, limit_s)
+  local from_s, to_s, values, nevers = is_window and math.huge or 0, 0, { limit_s }, {}
+  local slowest, never_runs = curves[1], 0
   for index, curve in ipairs(curves) do
-    local rows, peak_s, never_runs = curve.points.rows, curve.points.peak_s, curve.points.never_runs
-    if peak_s > curves[slowest].points.peak_s then slowest = index end
+    local rows = curve.points.rows
+    if curve.points.peak_s > slowest.points.peak_s then slowest = curve end
     from_s, to_s = math.min(from_s, 0.99 * rows[1][1]), math.max(to_s, 1.02 * rows[#rows][1])
-    for _, mark in ipairs(is_window and {} or curve.marks) do to_s = math.max(to_s, mark.at_s) end
     for _, row in ipairs(rows) do list.extend(values, { table.unpack(row, 2) }) end
     for _, at_s in ipairs(curve.points.never_s) do
       nevers[#nevers + 1], values[#values + 1] = { at = at_s, lane = index }, math.huge
     end
-    curve.peak = "typical peak: " .. format.seconds(peak_s)
-      .. (never_runs > 0 and "; never in " .. words.counted(never_runs, "run") or "")
+    never_runs = never_runs + curve.points.never_runs
   end
+  for _, mark in ipairs(not is_window and slowest.marks or {}) do to_s = math.max(to_s, mark.at_s) end
   local place = percentiles.delay_axis(script, values, true)
   script:line("$course << EOD")
   for _, curve in ipairs(curves) do
-    for _, row in ipairs(curve.points.rows) do
-      script:line("%.6g %.5g %.5g %.5g", row[1], place(row[2]), place(row[3]), place(row[4]))
+    local rows = curve.points.rows -- A single point is drawn as a short line.
+    for index, row in ipairs(rows[2] and rows or { rows[1], rows[1] }) do
+      script:line("%.6g %.5g %.5g %.5g", row[1] * (rows[2] and 1 or 0.98 + index / 100), place(row[2]),
+        place(row[3]), place(row[4]))
     end
     script:line("\n")
   end
-  script:line("EOD\nfrom_s = %.6e\nto_s = %.6e\nslowest = %d", from_s, to_s, slowest)
-  script:columns("curve", curves, { "name", "peak", "colour", "dash" })
+  script:line("EOD\nfrom_s = %.6e\nto_s = %.6e\nlimit_s = %.6e", from_s, to_s, limit_s or -1)
+  script:columns("curve", curves, { "name", "colour", "dash" })
   script:columns("never", nevers, { "at", "lane" })
-  local numbers, texts = number_marks(curves)
   for _, variant in ipairs(VARIANTS) do
-    local marks = place_marks(curves, numbers, from_s, to_s, variant)
-    local key = wrap_key(marks[1] and texts or {}, variant.is_narrow and 50 or 110)
-    local lines = #curves * ((variant.is_narrow and 2 or 1) + (marks[1] and 1 or 0)) + #key
-    script:columns("mark", marks, { "at", "lane", "text" })
-    script:columns("key", key, { "text" })
-    script:draw("course", name, variant, (20 + 1.3 * lines) * variant.font)
+    local marks, lanes = place_marks(slowest, from_s, to_s, variant)
+    local symbols = describe_symbols(never_runs, marks, limit_s)
+    local per_line = variant.is_narrow and 1 or 2
+    local legend_lines = curves[2] and (#curves + per_line - 1) // per_line or 0
+    script:columns("mark", marks, { "at", "lane", "text", "is_left" })
+    script:line("lanes = %d\nper_line = %d\nlegend_lines = %d\nsymbols = %s", lanes, per_line,
+      legend_lines, gnuplot.quote(symbols))
+    local lines = lanes + legend_lines + (symbols == "" and 0 or 1) + (variant.is_narrow and 1 or 0)
+    script:draw("course", name, variant, (14 + 1.25 * lines) * variant.font)
   end
 end
 
---- Draws DELAY-over-time and DELAY-percentiles for both delays, as far as the results have their data.
+--- Draws DELAY-over-time and DELAY-percentiles for both delays, as far as the results have their data. Returns the
+--- plot that a page shows first, which is the one over time if every side has it.
 ---@param script gnuplot.Script
----@param sides lag.Side[]
+---@param chart lag.Chart
 ---@param suffix string ends the names of the plots
----@param is_window boolean
-function plots.draw(script, sides, suffix, is_window)
+---@param window string?
+---@return { delay: string, kind: string }
+function plots.draw(script, chart, suffix, window)
+  local first = nil
   for key, delay in pairs(delays) do
-    local courses, curves = curves_of(sides, key, "course"), curves_of(sides, key, "curve")
+    local courses, curves = curves_of(chart.sides, key, "course"), curves_of(chart.sides, key, "curve")
+    local has_course = courses[1] and #courses >= #curves
     script:name_delay(delay)
-    if courses[1] then draw_course(script, key .. "-over-time" .. suffix, courses, is_window) end
+    if has_course then
+      draw_course(script, key .. "-over-time" .. suffix, courses, window ~= nil,
+        key == chart.delay and chart.limit_s or nil)
+    end
     if curves[1] then
       percentiles.draw(script, key .. "-percentiles" .. suffix, curves, VARIANTS)
     end
+    if key == chart.delay then
+      first = { delay = key, kind = has_course and "over-time" or "percentiles" }
+    end
   end
+  return assert(first)
 end
 
---- Explains the chart over time, and names the sides that it lacks.
----@param sides lag.Side[]
----@param key "visible"|"lag"
----@return string?
-function plots.caption(sides, key)
-  local absent = list.map(sides, function(side)
-    return curves_of({ side }, key, "curve")[1] and not curves_of({ side }, key, "course")[1]
-  end)
-  local spans = list.group(list.map(curves_of(sides, key, "course"),
-    function(curve) return format.seconds(curve.points.span_s) end), tostring)
-  local parts = { spans[1] and ("Each point is the longest wait of the %s in the %s before it. \z
-    A dot marks waits that never ended in some run. A line ends with its load. The typical \z
-    peak, and the time of any numbered stop or fault, are medians over the seeds.")
-    :format(key == "lag" and "copies due" or "writes acknowledged",
-      table.concat(list.map(spans, function(alike) return alike[1] end), " or ")) }
-  parts[#parts + 1] = absent[1] and ("%d of %d settings have no curve over time, because traces \z
-    and older sweeps do not record one."):format(#absent, #sides)
-  return parts[1] and table.concat(parts, " ")
+--- Describes a plot for screen readers.
+---@param plot { delay: string, kind: string }
+---@return string
+function plots.title(plot)
+  return ("The %s %s. The tables have the numbers."):format(delays[plot.delay].name,
+    plot.kind == "over-time" and "during the scenario" or "by percentile")
 end
 
 return plots

@@ -10,10 +10,8 @@
 
 static json_t *new_gate(enum sim_measure measure, double factor, double amount)
 {
-    static const char *const units[] = {
-        [SIM_UNIT_SECONDS] = "seconds", [SIM_UNIT_BYTES] = "bytes", [SIM_UNIT_COUNT] = "count"};
     return json_pack("{ss sf sf ss}", "figure", sim_measure_name(measure), "factor", factor,
-                     "amount", amount, "unit", units[sim_measure_unit(measure)]);
+                     "amount", amount, "unit", sim_measure_unit_name(measure));
 }
 
 static json_t *refuse_option(const char *option, const char *text, const char *why,

@@ -203,9 +203,8 @@ end
 
 --- Matches each value of a key with its first.
 local function match_with_first(series, key, name)
-  local indexes = list.map(series, function(point) return point.index end)
   return list.map(series, function(point, at)
-    return at > 1 and { old = series[1].group, new = point.group, indexes = indexes,
+    return at > 1 and { old = series[1].group, new = point.group,
       old_name = name .. "=" .. series[1].values[key], new_name = point.values[key] }
   end)
 end

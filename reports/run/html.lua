@@ -12,6 +12,7 @@ local html = {}
 ---@field [1] string the title
 ---@field [2] "text"|"path"|"name"|"number" names and numbers never wrap; a path gets more room than text
 ---@field [3] fun(item: any): html.Cell
+---@field link string? the page to which the title leads
 
 ---@class html.Page
 ---@field parts string[]
@@ -115,14 +116,6 @@ function Page:header(header, rows)
   for _, text in ipairs(collected and remarks.warnings(collected, true) or {}) do
     self:paragraph("answer warn", text)
   end
-  self:circumstances(header, rows)
-end
-
---- Adds only the rows of a header.
----@param header html.Header
----@param rows html.Row[]
-function Page:circumstances(header, rows)
-  local collected = header.remarks
   if collected then
     table.insert(rows, 1, { "release", { remarks.release(collected) } })
     table.insert(rows, 2, { "manifests", { remarks.manifests(collected) } })
@@ -150,7 +143,8 @@ function Page:table(label, columns, items)
   self:put("<thead><tr>")
   for _, column in ipairs(columns) do
     local is_long_name = column[2] == "name" and #column[1] > TITLE_BYTES_MAX
-    self:put('<th scope="col"%s>%s</th>', CLASSES[is_long_name and "path" or column[2]], column[1])
+    self:put('<th scope="col"%s>%s</th>', CLASSES[is_long_name and "path" or column[2]],
+      column.link and html.fragment('<a href="%s">%s</a>', column.link, column[1]) or column[1])
   end
   self:put("</tr></thead>\n<tbody>\n")
   for _, item in ipairs(items) do

@@ -11,6 +11,7 @@ local outcome = {}
 ---@field median number? nil or math.huge means "never", also in `worst`
 ---@field lower_bound boolean?
 ---@field runs integer? those that measured the figure
+---@field harmed_runs integer? those in which it is above 0
 ---@field worst number?
 ---@field worst_lower_bound boolean?
 ---@field seed integer|string|nil that of the first run with the worst value
@@ -101,7 +102,8 @@ function outcome.combine(columns)
     local median = column[#column // 2 + 1]
     local function is_bound(value) return value < math.huge and column.least_bound <= value end
     figures[key] = { median = median, lower_bound = is_bound(median), worst = column.worst,
-      worst_lower_bound = is_bound(column.worst), seed = column.seed, runs = #column }
+      worst_lower_bound = is_bound(column.worst), seed = column.seed, runs = #column,
+      harmed_runs = #list.filter(column, function(value) return value > 0 end) }
   end
   return figures
 end
@@ -143,6 +145,13 @@ local function shown_by_row(figures)
     function(each) return is_shown(each, figures) and each.row end)
 end
 
+--- Returns the definitions of the figures that a summary shows.
+---@param figures outcome.Figures
+---@return outcome.Definition[]
+function outcome.shown(figures)
+  return list.filter(outcome.DEFINITIONS, function(each) return is_shown(each, figures) end)
+end
+
 local function show_text(definition, figures, value)
   local text = definition.text:format(value, format.seconds(outcome.worst(figures.tolerance_s)))
   return text:match("^ ?(.-) ?$")
@@ -157,7 +166,14 @@ local function footnote(row, figures)
     return "visible is omitted, because version 0.4.0 or earlier measured some runs; sweep again"
   end
   return row[1].row == "visible" and outcome.is_old(figures)
-    and "version 0.4.0 or earlier measured this, by another definition; sweep again" or nil
+    and "version 0.4.0 or earlier measured visible, by another definition; sweep again" or nil
+end
+
+--- Returns the lines that qualify some figures.
+---@param figures outcome.Figures
+---@return string[]
+function outcome.footnotes(figures)
+  return list.map(shown_by_row(figures), function(row) return footnote(row, figures) end)
 end
 
 --- Returns the rows of one run. They contain no text of a user.

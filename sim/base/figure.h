@@ -23,8 +23,8 @@ struct sim_figure {
     const char *plus;  /* the key of a figure that summaries, limits and gates add to this one */
     enum sim_source source;
     int harm; /* ranks scenarios, from 1 for the worst harm; 0 does not rank them */
-    /* The remaining members describe the figure's row in a comparison, if it has one. */
-    const char *label;
+    const char *label; /* of the figure's row in a report; a comparison also needs `name` */
+    /* The next two members describe the row in a comparison. */
     const char *of;      /* the row has the figure's share of the sum of these keys */
     double least_change; /* a smaller difference between two runs does not matter */
     const char *about;   /* for the reference */
@@ -65,18 +65,18 @@ struct sim_figure {
       .source = SIM_SOURCE_OWN, .label = "visible p99", .least_change = 1, \
       .about = "99 % of the writes were visible within this time after their acknowledgement.") \
     N(SIM_MEASURE_VISIBLE_MAX, "visible.max", "max_s", "REAL", .row = "visible", .text = "max %s", \
-      .harm = 18, .source = SIM_SOURCE_OWN, .label = "longest wait", .least_change = 2, \
+      .harm = 18, .source = SIM_SOURCE_OWN, .label = "visible max", .least_change = 2, \
       .about = "All writes were visible within this time after their acknowledgement.") \
-    N(SIM_MEASURE_LATE, "late", "late", "INTEGER", .row = "visible", .text = "%s took over %s", \
-      .needs = "late", .harm = 6, .plus = "never_visible", .label = "late or never", \
+    N(SIM_MEASURE_LATE, "late", "late", "INTEGER", .row = "visible", .text = "%s not within %s", \
+      .needs = "late", .harm = 6, .plus = "never_visible", .label = "not visible in time", \
       .of = "timed", .least_change = 0.005, \
       .about = "How many writes became visible only after expect.lag_tolerance.") \
     X("tolerance_s", "REAL", .about = "The value of `expect.lag_tolerance`.") \
-    X("slowest_s", "REAL", .row = "visible", .text = "longest wait that ended %s", \
-      .needs = "never_visible unacknowledged", .harm = 14, \
+    X("slowest_s", "REAL", .row = "visible", .text = "slowest visible write %s", \
+      .needs = "never_visible unacknowledged", .harm = 14, .label = "slowest visible write", \
       .about = "The longest time until a write that became visible did so.") \
-    X("unacknowledged", "INTEGER", .row = "visible", .text = "%s never acknowledged", \
-      .needs = "unacknowledged", \
+    X("unacknowledged", "INTEGER", .row = "visible", .text = "%s refused to the end", \
+      .needs = "unacknowledged", .label = "refused to the end", \
       .about = "How many writes had found no writer for longer than `lag_tolerance` when the " \
                "scenario ended. The percentiles count them as never visible.") \
     N(SIM_MEASURE_INCOMPLETE, "incomplete", "incomplete_s", "REAL", .row = "outages", \

@@ -35,6 +35,13 @@ enum sim_unit sim_measure_unit(enum sim_measure measure)
                                                                     : SIM_UNIT_COUNT;
 }
 
+const char *sim_measure_unit_name(enum sim_measure measure)
+{
+    static const char *const names[] = {
+        [SIM_UNIT_SECONDS] = "seconds", [SIM_UNIT_BYTES] = "bytes", [SIM_UNIT_COUNT] = "count"};
+    return names[sim_measure_unit(measure)];
+}
+
 const char *sim_measure_about(enum sim_measure measure)
 {
     const struct sim_figure *figure = sim_figure_named(measures[measure].name);

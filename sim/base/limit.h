@@ -47,6 +47,8 @@ enum sim_measure { SIM_EACH_MEASURE(SIM_MEASURE_ENUM) SIM_MEASURE_COUNT };
 enum sim_source sim_measure_source(enum sim_measure measure);
 const char *sim_measure_name(enum sim_measure measure);
 enum sim_unit sim_measure_unit(enum sim_measure measure);
+/* Returns "seconds", "bytes" or "count". */
+const char *sim_measure_unit_name(enum sim_measure measure);
 const char *sim_measure_about(enum sim_measure measure);
 
 #define SIM_LIMIT_TEXT_BYTES 48

@@ -1,11 +1,11 @@
 -- Formats quantities in the same way on pages, in plots and on the terminal.
 local format = {}
 
---- Returns "0 s", "12.5 us", "181 ms", "9.1 s", "5 min 02 s" or "3 days 4 h", and "never arrived" for infinity.
+--- Returns "0 s", "12.5 us", "181 ms", "9.1 s", "5 min 02 s" or "3 days 4 h", and "never" for infinity.
 ---@param s number seconds, not negative
 ---@return string
 function format.seconds(s)
-  if math.abs(s) == math.huge then return "never arrived" end
+  if math.abs(s) == math.huge then return "never" end
   if s == 0 then return "0 s" end
   -- Switch units at 0.9995, because rounding to three digits would otherwise print 1000 of the smaller unit.
   if s < 0.9995e-3 then return ("%.3g us"):format(s * 1e6) end

@@ -19,7 +19,7 @@ static struct {
     const char *window, *by, *out; /* may be NULL */
     const char *form;              /* NULL for the terminal */
     double fresh_s;
-    bool is_unpaired;
+    bool is_unpaired, is_verbose;
 } given = {.fresh_s = 1};
 
 /* ---- Options ----------------------------------------------------------------------------------- */
@@ -142,14 +142,14 @@ static json_t *paths_to_json(const struct cli_words *paths)
 static json_t *request_to_json(const char *form)
 {
     const bool has_window = given.window != NULL && given.window[0] != '\0';
-    return json_pack("{so so so so so so? so? sf sb ss sb}", "paths", paths_to_json(&given.paths),
-                     "accepts", paths_to_json(&given.accepts), "against",
-                     paths_to_json(&given.against), "gates",
-                     given.gates != NULL ? json_incref(given.gates) : json_array(), "limits",
-                     given.limits != NULL ? json_incref(given.limits) : json_array(), "window",
-                     json_string_nocheck(has_window ? given.window : NULL), "by",
-                     json_string_nocheck(given.by), "fresh_s", given.fresh_s, "is_unpaired",
-                     given.is_unpaired, "form", form, "has_pages", given.out != NULL);
+    return json_pack(
+        "{so so so so so so? so? sf sb ss sb sb}", "paths", paths_to_json(&given.paths), "accepts",
+        paths_to_json(&given.accepts), "against", paths_to_json(&given.against), "gates",
+        given.gates != NULL ? json_incref(given.gates) : json_array(), "limits",
+        given.limits != NULL ? json_incref(given.limits) : json_array(), "window",
+        json_string_nocheck(has_window ? given.window : NULL), "by", json_string_nocheck(given.by),
+        "fresh_s", given.fresh_s, "is_unpaired", given.is_unpaired, "form", form, "has_pages",
+        given.out != NULL, "is_verbose", given.is_verbose);
 }
 
 /* Returns false after printing an error. */
@@ -236,7 +236,7 @@ static int write_report(const json_t *outcome, const char *form)
         return cli_watch_is_interrupted() ? CLI_EXIT_INTERRUPTED : CLI_EXIT_BROKEN;
     }
     if (given.out != NULL && given.form == NULL) {
-        printf("\nreport: %s/index.html\n", given.out);
+        printf("report: %s/index.html\n", given.out);
     }
     return json_is_false(json_object_get(outcome, "has_failed")) ? CLI_EXIT_PASS : CLI_EXIT_FAIL;
 }
@@ -300,7 +300,7 @@ static const struct cli_option option_rows[] = {
     {"--against", "FILE", .list = &given.against, .complete = cli_complete_files,
      .help = "compares with these baseline results, seed by seed; repeatable"},
     {"--gate", "WHAT=LIMIT", .take = parse_gate_option, .complete = cli_complete_limits,
-     .help = "`--gate all` fails if any figure of the outcome is worse. Another gate sets by how "
+     .help = "`--gate all` fails if any metric of the outcome is worse. Another gate sets by how "
              "much WHAT may rise, as in lag.p99=5% or no_writer=5s; repeatable. Needs --against"},
     {"--accept", "SCENARIO/ROW", .list = &given.accepts,
      .help = "accepts a row that fails its gate, as in rollout/no_writer; repeatable, or separated "
@@ -314,7 +314,7 @@ static const struct cli_option option_rows[] = {
          "WHAT is " CLI_METRICS ". A limit is refused if a run lacks its metric, as "
          "older databases, traces and live runs lack visible. A gate can also allow a percentage "
          "more of a count of the outcome other than lost, or of checks.\n\n"
-         "Runs are paired by scenario, seed and the values of `sweep --vary`. A figure is worse if "
+         "Runs are paired by scenario, seed and the values of `sweep --vary`. A metric is worse if "
          "its mean rose by more than its allowance, and chance is excluded. A gate on a count, "
          "such as lost=3, compares the sums of all runs, and needs no proof. Without `all`, a gate "
          "also fails if more copies are missing than before, and a gate on visible if more writes "
@@ -329,6 +329,8 @@ static const struct cli_option option_rows[] = {
              "both work offline. The plots rerun the "
              "worst run of each scenario, and with --against the baseline's run with that seed, so "
              "use the folder in which the sweep ran"},
+    {"--verbose", .flag = &given.is_verbose,
+     .help = "also prints what the page folds: failures, lag by node, hardware and settings"},
     CLI_HEADING("formats that replace the summary on standard output:"),
     {"--markdown", .take = parse_output_format_option,
      .help = "Markdown that fits into a GitHub comment"},
@@ -349,14 +351,12 @@ const struct cli_command cli_report_command = {
         "sweep --db`, a folder of `replisim run --out`, a trace of `replisim run --trace "
         "FILE.jsonl`, or a folder with one `replisim node --trace` file for each node. A folder of "
         "such folders counts as several runs.\n\n"
-        "The report first gives the outcome: what became of the writes, and the outages. It then "
-        "says whether a ready node was ever behind, "
-        "how long replication took, and why. In \"p99 9.1 s (8.8..9.5)\", 99 % of all copies "
-        "arrived within 9.1 s, and the range is the 95 % confidence interval. A copy that never "
-        "arrived has infinite lag.\n\n"
-        "For a sweep with --vary, it says which load is sustained, which resource limits it, and "
-        "how long a recovery takes. For a key that does not change the load, it compares each "
-        "value with the first.\n",
+        "The report begins with its answer: a failure or an exceeded limit, else the writes that "
+        "were lost or never visible, else how soon writes were visible. One table and the stages "
+        "of that time follow. A comparison begins with its greatest change.\n\n"
+        "For a sweep with --vary, the table has a column for each value. If the values change the "
+        "load, the answer is the highest one that is sustained. Otherwise each value is compared "
+        "with the first.\n",
     .examples =
         "examples:\n"
         "  replisim sweep model-rollout --seeds 1..20 --db main.db\n"
