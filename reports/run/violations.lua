@@ -7,6 +7,7 @@ local violations = {}
 
 -- The names and the order are those of enum sim_rank.
 local RANKS = { ["data lost"] = 1, ["wrong results"] = 2, unavailable = 3, security = 4 }
+local UNRANKED = 5
 -- Within a rank, the criteria that the user defined come first.
 local ORIGINS = { ["expect/lost"] = 1, ["expect/at"] = 2, ["story/check"] = 3, ["story/wait"] = 3 }
 -- The text of these kinds of waits is introduced by "waiting until".
@@ -31,17 +32,26 @@ function violations.is_only_known(item)
   return item.known_in ~= nil and not violations.is_harm(item)
 end
 
---- Returns a copy of a list in which the items that fail a run come first. Among them, harm to clients is first, and
---- known violations are last, especially those of the final checks. The rank decides otherwise. The sort is stable.
----@generic T: { rank: string?, tolerated: boolean?, is_expected: boolean? }
+--- A scenario's own checks have a nominal rank, because their cost to a user is unknown.
+local function has_nominal_rank(item)
+  return item.property == "scenario-check" and item.rank == "wrong results"
+end
+
+--- Returns a copy of a list in which the items that fail a run come first. Among them, data that clients lost is first,
+--- then the items of runs that can never elect a leader again, then other harm to clients. Known violations are last,
+--- especially those of the final checks. The rank decides otherwise. The sort is stable.
+---@generic T: { rank: string?, tolerated: boolean?, is_expected: boolean?, is_leaderless: boolean? }
 ---@param items T[]
 ---@return T[]
 function violations.by_rank(items)
   return list.sort_by(list.extend({}, items), function(item)
     local class = violations.is_harm(item) and 1 or 2
     if violations.is_only_known(item) then class = item.final_checks and 4 or 3 end
-    return (item.tolerated or item.is_expected) and 1 or 0, class, RANKS[item.rank] or 5,
-      origin_of(item)
+    local tier = item.is_leaderless and 2 or 3
+    if class == 1 and violations.is_data_loss(item) then tier = 1 end
+    local rank = RANKS[item.rank] or UNRANKED
+    if class > 1 and has_nominal_rank(item) then rank = UNRANKED end
+    return (item.tolerated or item.is_expected) and 1 or 0, tier, class, rank, origin_of(item)
   end)
 end
 
@@ -49,12 +59,12 @@ end
 ---@return boolean
 function violations.is_data_loss(item) return RANKS[item.rank] == 1 end
 
---- Returns "last-copy (data lost)". The rank of a scenario's own check is a guess, so it is not shown.
+--- Returns "last-copy (data lost)". A nominal rank is not shown.
 ---@param item { property: string, rank: string? }
 ---@return string
 function violations.title(item)
-  local is_guess = item.property == "scenario-check" and item.rank == "wrong results"
-  return item.property .. (item.rank and not is_guess and " (" .. item.rank .. ")" or "")
+  if not item.rank or has_nominal_rank(item) then return item.property end
+  return ("%s (%s)"):format(item.property, item.rank)
 end
 
 --- Returns whether the detail of a violation is only the condition that a scenario waited for.

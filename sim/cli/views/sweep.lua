@@ -180,15 +180,6 @@ local function print_failure_group(out, group, sweep)
   if group["end"] == "fail" then verdict.next_commands(out, group, "    ") end
 end
 
---- Returns the causes of failures: crashes and other internal errors, then violations by rank, then scenario errors.
-local function groups_by_rank(sweep)
-  local sorted = {}
-  for _, groups in ipairs(terminal.group(sweep.groups, function(group) return group["end"] end)) do
-    table.move(violations.by_rank(groups), 1, #groups, #sorted + 1, sorted)
-  end
-  return sorted
-end
-
 local function print_losses(out, sweep)
   local lost = sweep.lost
   local shown, rest = head(lost.scenarios, rows_shown(sweep))
@@ -295,7 +286,7 @@ local function print_reasons(out, sweep)
 end
 
 local function print_groups(out, sweep)
-  local groups, rest = head(groups_by_rank(sweep), GROUPS_SHOWN)
+  local groups, rest = head(sweep.groups, GROUPS_SHOWN)
   for _, group in ipairs(groups) do print_failure_group(out, group, sweep) end
   if rest > 0 then out.raw("\n  and %d more causes; --json, --junit and --db list all", rest) end
 end

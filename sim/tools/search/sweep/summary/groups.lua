@@ -26,15 +26,16 @@ local function precedes(left, right)
   return false
 end
 
---- Counts the run. A group's example is a run with the highest `preference`, and then the shortest. Real time is not
---- compared, because it varies. In a tie, the earlier run stays.
+--- Counts the run. A group's example is a run without a leader if there is one, then one with the highest `preference`,
+--- and then the shortest. Real time is not compared, because it varies. In a tie, the earlier run stays.
 local function count_run(by_key, path, run, cause, is_first, preference)
   local key = table.concat({ run["end"], cause.property, cause.place, cause.message,
     cause.is_own_check and run.base_name or "" }, "\0")
   local group = by_key[key] or { runs = 0, first = 0, scenarios = {} }
   by_key[key], group.scenarios[run.scenario] = group, true
   group.runs, group.first = group.runs + 1, group.first + (is_first and 1 or 0)
-  local size = { -preference, run.events > 0 and run.events or math.huge, run.virtual_s }
+  local size = { run.is_leaderless and 0 or 1, -preference,
+    run.events > 0 and run.events or math.huge, run.virtual_s }
   if not group.size or precedes(size, group.size) then
     group.size, group.path, group.run, group.cause = size, path, run, cause
   end
@@ -71,6 +72,7 @@ function groups.sorted(by_key)
       path = group.path, scenario = run.scenario, seed = run.seed, ["end"] = run["end"],
       ["repeat"] = run["repeat"], arguments = run.arguments, reason = run.reason,
       releases = run.releases, index = run.index, outcome = run.outcome,
+      is_leaderless = run.is_leaderless,
       example = { releases = run.releases, events = run.events, lost = run.lost,
         lag_seconds = run.lag, violations = run.violations }, -- for search_known_defects
     }

@@ -22,6 +22,7 @@ local runs = {}
 ---@field rank string
 ---@field known_in? string
 ---@field is_expected? boolean
+---@field is_leaderless? boolean its run ended unable to elect a leader
 
 ---@alias summary.Run table see run_json in summary.c
 

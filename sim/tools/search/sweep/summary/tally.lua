@@ -109,6 +109,7 @@ end
 function tally.add(sum, index, run)
   local document, scenario, ending = sum.document, sum.scenarios[index], run["end"]
   run.index = index
+  for _, violation in ipairs(run.violations) do violation.is_leaderless = run.is_leaderless end
   run.base_name, run.scenario = run.scenario, scenario.varied and scenario.name or run.scenario
   document.runs, document.ends[ending] = document.runs + 1, document.ends[ending] + 1
   document.vacuous = document.vacuous + (run.is_vacuous and 1 or 0)
@@ -219,6 +220,7 @@ function tally.finish(sum, totals)
   document.remarks, document.releases, document.previews, document.warnings =
     remarks, remarks.releases, remarks.previews, remarks.warnings
   local line = project(document, LINE, sum.combinations)
+  document.groups = groups.worst_first(document.groups)
   for _, range in ipairs(line.not_reached) do -- A count beyond 2^63-1 is a string until here.
     if type(range.runs) == "string" then range.runs = math.maxinteger end
   end
