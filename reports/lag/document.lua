@@ -156,7 +156,7 @@ function document.of_scenario(report, scenario)
   return part
 end
 
-local CAUSE = "([%l-]+)=([%l ]*)=([^=]*)=([^=]*)=(%d)" -- as the query in details.lua joins its fields
+local CAUSE = "([%l-]+)=([%l ]*)=([^=]*)=([^=]*)=(%d)=(%d)" -- as details.lua joins its fields
 
 --- Returns the violated properties of some scenarios, worst first, each with its number of runs and one of them.
 ---@param scenarios lag.Scenario[]
@@ -165,10 +165,10 @@ function document.violated(scenarios)
   local causes = {}
   for _, scenario in ipairs(scenarios) do
     for _, found in ipairs(scenario.violations) do
-      for property, rank, place, known_in, is_final in found.names:gmatch(CAUSE) do
+      for property, rank, place, known_in, is_final, is_leaderless in found.names:gmatch(CAUSE) do
         causes[#causes + 1] = { property = property, rank = rank ~= "" and rank or nil,
           place = place, known_in = known_in ~= "" and known_in or nil,
-          final_checks = is_final == "1", found = found }
+          final_checks = is_final == "1", is_leaderless = is_leaderless == "1", found = found }
       end
     end
   end
@@ -180,9 +180,8 @@ function document.violated(scenarios)
       runs = runs + (is_counted[cause.found] and 0 or cause.found.runs)
       is_counted[cause.found] = true
     end
-    return { property = worst.property, rank = worst.rank, runs = runs,
-      is_limit = worst.place:find("^expect/[al]") ~= nil,
-      reason = worst.found.reason, ["repeat"] = worst.found["repeat"] }
+    return list.copy(worst, { runs = runs, is_limit = worst.place:find("^expect/[al]") ~= nil,
+      reason = worst.found.reason, ["repeat"] = worst.found["repeat"] })
   end)
 end
 

@@ -167,7 +167,7 @@ line out.txt 2 'reason +The run passes because the scenario expects' "an expecte
 
 # ---- Ranks
 
-# The wait fails first and the check next, but the files that arc never registers matter most.
+# The checks fail first and the wait next, but the files that arc never registers matter most.
 cat >ranks.lua <<'END'
 return { name = "ranks", closing = "short", cluster = { writers = 3, readers = 0, release = "arc" },
   run = function(c)
@@ -183,7 +183,7 @@ in_order()
 {
     tr -d '\n' <"$1" >joined.txt
     has joined.txt 'kept (\(|in|at).*readable (\(|in|at).*registers-all' "$2"
-    has joined.txt 'scenario-check.*liveness.*registers-all' "$2"
+    has joined.txt 'liveness.*scenario-check.*registers-all' "$2"
 }
 config='--config replication_pull_workers=3'
 # shellcheck disable=SC2086
