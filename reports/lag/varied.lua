@@ -103,9 +103,7 @@ local function estimate_weight(below, above)
   local prefers_above = kind == "workers" or kind == "registrar" or kind == "log"
     or (from_below or math.huge) > high or above and above.backlog == "full"
   local weight = prefers_above and from_above or from_below or from_above
-  if not weight or above and above.backlog ~= "overloaded" and weight > 1.1 * high then
-    return nil
-  end
+  if not weight or weight > 1.1 * high then return nil end
   return math.max(low, math.min(weight, high)), weight == from_below
 end
 
@@ -136,6 +134,19 @@ local function add_estimate(capacity, series, key, below, above)
   end
 end
 
+--- Raises the capacity of each overloaded point to the highest lower load that is sustained.
+---@param series lag.Point[] in ascending order of load
+local function raise_to_sustained(series)
+  local sustained = 0
+  for _, point in ipairs(series) do
+    local load = assert(point.scenario.load)
+    if load.backlog == "sustained" then sustained = document.weight(load) end
+    if load.backlog == "overloaded" and load.capacity then
+      load.capacity = math.max(load.capacity, sustained / document.weight(load))
+    end
+  end
+end
+
 ---@param points lag.Point[]
 ---@param key integer
 ---@return lag.Capacity?
@@ -145,6 +156,7 @@ local function find_capacity(points, key)
   end)
   if #series == 0 then return nil end
   list.sort_by(series, function(point) return document.weight(point.scenario.load) end)
+  raise_to_sustained(series)
   local count = 0
   while series[count + 1] and series[count + 1].scenario.load.backlog == "sustained" do
     count = count + 1
