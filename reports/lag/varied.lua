@@ -68,17 +68,26 @@ local function elasticity(first, last, key, measure)
   return math.log(load_of(last, measure) / load_of(first, measure)) / math.log(to / from)
 end
 
---- A key changes the load if the load follows its value. A faster disk also raises a load that waits for each flush,
---- but by much less.
+--- Returns whether a measure of the load rises from one point to another, and follows the value of the key. A faster
+--- disk also raises a load that waits for each flush, but by much less.
+local function follows_value(low, high, key, measure)
+  local factor = load_of(high, measure) / load_of(low, measure)
+  local power = elasticity(low, high, key, measure)
+  if power then return factor > 1 and math.abs(power) >= 0.5 end
+  return split_value(low.values[key]) ~= nil and factor > 1.1
+end
+
+--- A key is a load if it changes what clients offer. Behind a buffer, the rate of files also depends on settings and
+--- on the number of writers, so the clients must have written more in total.
 local function changes_load(points, key, measure)
   local series = list.map(document.series(points, key)[1],
     function(point) return (load_of(point, measure) or 0) > 0 and point end)
   if #series < 2 then return false end
   list.sort_by(series, function(point) return load_of(point, measure) end)
-  local power = elasticity(series[1], series[#series], key, measure)
-  if power then return math.abs(power) >= 0.5 end
-  return split_value(series[1].values[key]) ~= nil
-    and load_of(series[#series], measure) > 1.1 * load_of(series[1], measure)
+  local low, high = series[1], series[#series]
+  if not follows_value(low, high, key, measure) then return false end
+  if not (load_of(low, "is_buffered") or load_of(high, "is_buffered")) then return true end
+  return follows_value(low, high, key, measure == "files_per_s" and "total_writes" or "total_bytes")
 end
 
 local function find_load_key(points, key_count)
