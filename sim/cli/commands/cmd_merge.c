@@ -1,5 +1,6 @@
 /* replisim merge: result databases of many shards become one. */
 #include <inttypes.h>
+#include <stdlib.h>
 
 #include "sim/cli/commands/commands.h"
 #include "sim/tools/search/sweep/db.h"
@@ -20,6 +21,10 @@ static int merge(void)
     struct sweep_merge_counts counts;
     int status =
         sweep_db_merge(paths.items[0], paths.items + 1, paths.count - 1, is_forced, &counts, note);
+    for (size_t index = 0; index < counts.unfinished.count; index += 1) {
+        cli_refuse("warning: %s: its sweep has not finished", counts.unfinished.items[index]);
+    }
+    free((void *)counts.unfinished.items);
     if (status == SWEEP_OK) {
         printf("%s: %" PRIu64 " run%s of %zu database%s", paths.items[0], counts.runs,
                counts.runs == 1 ? "" : "s", paths.count - 1, paths.count == 2 ? "" : "s");

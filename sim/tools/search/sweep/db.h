@@ -6,6 +6,7 @@
 #ifndef REPLISIM_SIM_SEARCH_SWEEP_DB_H
 #define REPLISIM_SIM_SEARCH_SWEEP_DB_H
 
+#include "sim/base/memory.h"
 #include "sim/tools/search/sweep/run.h"
 
 struct sweep_db;
@@ -98,6 +99,8 @@ SWEEP_MUST_USE int sweep_db_count_missing_shards(struct sweep_db *db, uint64_t *
  * LOCKED, OTHER. */
 struct sweep_merge_counts {
     uint64_t runs, duplicates;
+    /* The sources whose sweep has not finished. The caller frees `items`, also after an error. */
+    SIM_ARRAY(const char *) unfinished;
 };
 SWEEP_MUST_USE int sweep_db_merge(const char *target, const char *const *sources,
                                   size_t source_count, bool is_forced,

@@ -144,13 +144,19 @@ static bool copy_rows(struct sweep_db *db, struct sweep_merge_counts *counts)
 }
 
 /* After an error the source stays attached and the transaction open, because the whole file is discarded. */
-static bool copy_source(struct sweep_db *db, const char *uri, bool is_forced,
+static bool copy_source(struct sweep_db *db, const char *path, const char *uri, bool is_forced,
                         struct sweep_merge_counts *counts)
 {
+    sqlite3_int64 is_finished = 0;
     (void)sweep_db_next(db, sweep_db_query(db, "ATTACH ? AS source", "s", uri));
     if (db->status != SWEEP_OK || !sweep_db_exec(db, "BEGIN") || !check_sweeps(db, is_forced) ||
-        !check_runs(db) || !copy_rows(db, counts)) {
+        !check_runs(db) || !copy_rows(db, counts) ||
+        !sweep_db_ask(db, "SELECT (SELECT complete FROM source.sweep ORDER BY id DESC LIMIT 1)",
+                      &is_finished)) {
         return false;
+    }
+    if (!is_finished) {
+        *SIM_APPEND(counts->unfinished) = path;
     }
     sweep_db_finalize_all(db); /* The next source may have other columns. */
     return sweep_db_exec(db, "COMMIT; DETACH source");
@@ -170,6 +176,14 @@ static bool join_shards(struct sweep_db *db)
             " HAVING count(DISTINCT program) = 1 AND count(DISTINCT scenarios) = 1"
             " AND count(DISTINCT params) = 1 AND count(DISTINCT seed_first) = 1"
             " AND count(DISTINCT seed_last) = 1 AND max(shards) > 1");
+}
+
+/* Reports take the latest sweep for the state of the file. If join_shards has just added it, it is right already. */
+static bool mark_unfinished(struct sweep_db *db)
+{
+    return sqlite3_changes(db->handle) > 0 ||
+           sweep_db_exec(db,
+                         "UPDATE sweep SET complete = 0 WHERE id = (SELECT max(id) FROM sweep)");
 }
 
 int sweep_db_count_missing_shards(struct sweep_db *db, uint64_t *count_out,
@@ -214,7 +228,8 @@ static int add_source(struct sweep_db *db, const char *target, const char *path,
     if (status == SWEEP_OK) {
         free(db->path);
         db->path = sim_copy_text(path);
-        status = outcome(db, copy_source(db, source->uri, is_forced, counts), target, note_out);
+        status =
+            outcome(db, copy_source(db, path, source->uri, is_forced, counts), target, note_out);
     }
     sweep_db_drop(source);
     return status;
@@ -268,9 +283,11 @@ int sweep_db_merge(const char *target, const char *const *sources, size_t source
     for (size_t i = 0; i < source_count && status == SWEEP_OK; i++) {
         status = add_source(db, target, sources[i], is_forced, counts_out, note_out);
     }
-    status = status == SWEEP_OK
-                 ? outcome(db, sweep_db_update_messages(db) && join_shards(db), target, note_out)
-                 : status;
+    if (status == SWEEP_OK) {
+        const bool is_done = sweep_db_update_messages(db) && join_shards(db) &&
+                             (counts_out->unfinished.count == 0 || mark_unfinished(db));
+        status = outcome(db, is_done, target, note_out);
+    }
     sweep_db_drop(db);
     if (status == SWEEP_OK) {
         status = flush(temporary) ? sweep_db_move(temporary, target, SWEEP_DB_PUBLISH, note_out)

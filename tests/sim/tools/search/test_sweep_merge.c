@@ -13,7 +13,9 @@ static struct sweep_merge_counts counts;
 static int merge(const char *target, bool is_forced, const char *first, const char *second)
 {
     const char *const sources[] = {first, second};
-    return sweep_db_merge(target, sources, 2, is_forced, &counts, note);
+    const int status = sweep_db_merge(target, sources, 2, is_forced, &counts, note);
+    free((void *)counts.unfinished.items);
+    return status;
 }
 
 /* All that a database says of runs, as text. */
