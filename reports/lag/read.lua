@@ -39,7 +39,7 @@ local read = {}
 ---@field is_swept table<string, true> the keys of --vary
 ---@field digests table the digests of --manifests in the order of reading, and the position of each
 ---@field runs lag.Run[] in the order of reading
----@field is_unfinished boolean Some runs come from a sweep that has not ended.
+---@field unfinished string[] the paths of the databases whose sweep has not finished
 ---@field is_traced boolean Some runs come from traces, and have names instead of seeds.
 ---@field [string] any
 
@@ -244,8 +244,10 @@ local function read_database(results, path, request, depth)
     results.is_traced, first.is_traced = true, true
     read_trace_notes(first.notes)
   end
-  for complete in native.rows("i", "SELECT complete FROM sweep ORDER BY id DESC LIMIT 1") do
-    results.is_unfinished = results.is_unfinished or complete == 0
+  -- A copy that lacks its -wal file may have no sweep at all.
+  local latest = "SELECT (SELECT complete FROM sweep ORDER BY id DESC LIMIT 1)"
+  for complete in native.rows("i", latest) do
+    if complete == 0 then table.insert(results.unfinished, printable(path)) end
   end
 end
 
@@ -323,7 +325,7 @@ end
 ---@return lag.Results
 function read.results(paths, request, depth)
   local results = { groups = {}, by_key = {}, runs = {}, windows = {}, varied = {}, is_swept = {},
-    digests = {}, is_unfinished = false, is_traced = false }
+    digests = {}, unfinished = {}, is_traced = false }
   request.definitions = request.definitions or {}
   for _, path in ipairs(paths) do read_database(results, path, request, depth) end
   if #results.runs == 0 and not (request.against[1] and results.groups[1]) then

@@ -47,7 +47,7 @@ local function report(pairs_of_groups, gates)
   local matches = list.map(pairs_of_groups, function(pair) return { old = pair[1], new = pair[2] } end)
   local used = list.filter(figures.with_gates(list.map(gates, parse_gate)),
     function(figure) return figure.read(matches[#matches].new.runs[1]) end)
-  local made = { comparison = { is_gated = true }, limits = {}, scenarios = {},
+  local made = { unfinished = {}, comparison = { is_gated = true }, limits = {}, scenarios = {},
     comparisons = comparison.tables(comparison.judge(matches, used), true) }
   gate.apply(made, {}, {})
   made.has_failed = made.failing[1]

@@ -336,6 +336,7 @@ newly_failing, not_compared: the scenarios that fail `--gate all` because a seed
   `current` or the manifests have a new mistake; because they run on only one side's manifests
 verdict, failing, accepted: of the gates: `pass`, `undecided`, `measured only`, `fail` or null; the
   names for `--accept` of what fails them; those that `--accept` has accepted
+unfinished: the inputs, including those of `--against`, whose sweep has not finished
 changes: for each gate on a metric, or else for p50 and p99 of each delay: `{scenario, figure,
   before, now, change, change_is, pairs, verdict, closed, probability, seeds_needed}`. The verdict
   is that of the row. `before`, `now` and `change` are medians of runs; `change_is` is `factor` or
