@@ -94,7 +94,7 @@ end
 
 --- Traces and sweeps with --measure-only can fail, but never pass, because no property is checked in them.
 local function judge(report, limits, is_compared)
-  local has = { unfinished = words.unfinished(report, tostring) }
+  local has = { unfinished = report.unfinished[1] }
   for _, scenario in ipairs(report.scenarios) do
     for key in pairs(scenario.troubles) do has[key] = true end
     has.unchecked = has.unchecked or scenario.is_traced

@@ -49,7 +49,7 @@ function view.verdict(report)
   local rows = deciding_rows(report)
   local open_count = count_with(rows, "is_suspect") + count_with(rows, "is_weak")
     + count_with(report.limits, "undecided") + count_early(report)
-  if open_count > 0 or report.comparison.is_empty or words.unfinished(report, tostring) then
+  if open_count > 0 or report.comparison.is_empty or report.unfinished[1] then
     return "undecided"
   end
   for _, scenario in ipairs(report.scenarios) do
@@ -169,15 +169,16 @@ local function show_change(row)
     show_side(row, row.tested_now))
 end
 
---- Gives the numbers of the greatest change of a kind, and names the other rows of its scenario.
-local function describe_kind(report, alike, quote)
+--- Gives the numbers of the greatest change of a kind, and names the other rows of its scenario. `named` is the
+--- comparison whose values an earlier line has named.
+local function describe_kind(report, alike, quote, named)
   local lead = alike[1]
   local others = join(list.map(alike,
     function(change) return change.of == lead.of and change ~= lead and view.label(change.row) end))
   local place = report.comparison and report.comparisons[2] and " in " .. quote(lead.of.scenario)
   local text = ("%s%s: %s%s"):format(lead.kind:gsub(" change$", ""), place or "",
     show_change(lead.row), others and "; also " .. others or "")
-  if report.comparison then return text end
+  if report.comparison or lead.of == named then return text end
   return ("From %s to %s, %s"):format(quote(lead.of.old), quote(lead.of.new), text)
 end
 
@@ -249,8 +250,8 @@ function view.notes(report, quote)
     return { tone = "bad", text = ("in %s: %s"):format(quote(each.scenario), each.text) }
   end))
   notes[#notes + 1] = rest > 0 and { text = ("The details have %d more."):format(rest) } or nil
-  local second = list_changes(report)[2]
-  notes[#notes + 1] = second and { text = describe_kind(report, second, quote) }
+  local first, second = table.unpack(list_changes(report), 1, 2)
+  notes[#notes + 1] = second and { text = describe_kind(report, second, quote, first[1].of) }
   return notes
 end
 

@@ -90,7 +90,7 @@ function grid.terminal(source, paint, key_count)
       local blank = (" "):rep(widths[at] - grid.width(cell.text))
       local padded = place < #columns and text .. blank or text
       return source.columns[at].is_number and blank .. text or padded
-    end), "  ")
+    end), "  "):match("^(.-) *$")
   end
   local parts = split_columns(widths, math.min(key_count or #widths, #widths - 1))
   return table.concat(list.map(parts, function(columns)

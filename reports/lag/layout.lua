@@ -124,7 +124,7 @@ local function new_time(report, shown, delay, quote)
   local texts =
     list.map(shares, function(share) return share.name .. " " .. load.percent(share.percent / 100) end)
   return { shares = shares, text = ("Where the time goes%s: %s."):format(
-    shown[2] and " with " .. quote(name) or slowest.baseline and " now" or "",
+    shown[2] and " with " .. quote(name) or slowest.baseline and " after the change" or "",
     table.concat(texts, ", ")) }
 end
 

@@ -72,7 +72,7 @@ local function render(report, made, template, pictures)
     list.extend(list.extend(folded, { blocks[1] and "#### " .. section.title }), blocks)
   end
   comment[#comment + 1] = "<details><summary>Details</summary>"
-  comment[#comment + 1] = not (append(comment, folded) and is_whole) and OMITTED or nil
+  if not (append(comment, folded) and is_whole) then comment[#comment + 1] = OMITTED end
   return table.concat(comment, "\n\n") .. "\n\n</details>\n"
 end
 

@@ -156,10 +156,24 @@ local function rate_cell(bytes_per_s)
   return (bytes_per_s or 0) > 0 and { text = format.bytes(bytes_per_s) .. "/s" }
 end
 
+--- Omits the estimate of a steady column that another column disproves: it extrapolated from too small a load.
+local function capacity_cell(scenario, scenarios)
+  local estimate = scenario.load.bytes_per_s * (scenario.load.capacity or 0)
+  local higher = list.filter(scenario.load.backlog == "sustained" and scenarios or {}, function(each)
+    return each.load and each.load.backlog == "sustained" and each.load.bytes_per_s > estimate
+  end)
+  return not higher[1] and rate_cell(estimate)
+end
+
 local function bottleneck_cell(scenario)
   local busiest = scenario.load.limit or scenario.load.busiest
+  return busiest and { text = load.kind_name(busiest) }
+end
+
+local function utilization_cell(scenario)
+  local busiest = scenario.load.limit or scenario.load.busiest
   return busiest and { is_name = true,
-    text = ("%s (%s)"):format(load.resource_name(busiest), load.percent(busiest.busy)) }
+    text = ("%s (%s)"):format(load.percent(busiest.busy), busiest.title or busiest.name) }
 end
 
 local function recovery_cell(scenario)
@@ -174,9 +188,9 @@ end
 --- Each row has its label, the member of a scenario that it needs, and the function that makes a cell.
 local ROWS = {
   { "backlog", "load", backlog_cell },
-  { "capacity", "load",
-    function(row) return rate_cell(row.load.bytes_per_s * (row.load.capacity or 0)) end },
+  { "capacity", "load", capacity_cell },
   { "bottleneck", "load", bottleneck_cell },
+  { "its utilization", "load", utilization_cell },
   { "load", "load", function(row) return rate_cell(row.load.bytes_per_s) end, is_varying = true },
   { "between zones", "load", function(row) return rate_cell(row.load.zone_bytes_per_s) end },
   { "recovery", "recovery", recovery_cell },
@@ -191,7 +205,7 @@ function varied_words.rows(scenarios)
   return list.map(ROWS, function(row)
     local cells, texts = {}, {}
     for at, scenario in ipairs(has[row[2]] and scenarios or {}) do
-      cells[at] = scenario[row[2]] and row[3](scenario) or false
+      cells[at] = scenario[row[2]] and row[3](scenario, scenarios) or false
       texts[#texts + 1] = cells[at] and cells[at].text or nil
     end
     return list.group(texts, tostring)[row.is_varying and 2 or 1] and { label = row[1], cells = cells }

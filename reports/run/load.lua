@@ -63,8 +63,10 @@ local KINDS = {
     advice = "Add bandwidth to that node." },
   link = { "link from %s", is_link = true, advice = FASTER_LINK },
   ["shared-link"] = { "shared link from %s", is_link = true, advice = FASTER_LINK },
-  ["zone-out"] = { "link out of %s", is_link = true, advice = FASTER_LINK },
-  ["zone-in"] = { "link into %s", is_link = true, advice = FASTER_LINK },
+  ["zone-out"] = { "link out of %s", short = "link of a zone", is_link = true,
+    advice = FASTER_LINK },
+  ["zone-in"] = { "link into %s", short = "link of a zone", is_link = true,
+    advice = FASTER_LINK },
   disk = { "disk of %s", of_node = true,
     advice = "Every node stores every file, so give all of them disks with more throughput." },
   ["disk-operations"] = { "disk operations of %s", of_node = true, unit = " a second",
@@ -76,7 +78,7 @@ local KINDS = {
   registrar = { "registrations of %s in the leader's log", of_node = true,
     advice = "Each file waits for a commit. Flush fewer and larger files, or shorten the commit \z
       with faster syncs or closer voters." },
-  log = { "log of the leader %s", of_node = true,
+  log = { "log of the leader %s", short = "leader's log", of_node = true,
     advice = "Flush fewer and larger files, or give the voters faster disks." },
 }
 
@@ -85,6 +87,14 @@ local KINDS = {
 function load.resource_name(resource)
   local kind, name = KINDS[resource.kind], resource.title or resource.name
   return kind and kind[1]:format(name) or resource.kind .. " " .. name
+end
+
+--- Returns "outgoing link" for the outgoing link of any node.
+---@param resource load.Resource
+---@return string
+function load.kind_name(resource)
+  local kind = KINDS[resource.kind]
+  return kind and (kind.short or kind[1]:match("^(.-) %l+ %%s")) or resource.kind
 end
 
 --- Returns the node that a resource belongs to, or nil.

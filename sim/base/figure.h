@@ -52,7 +52,7 @@ struct sim_figure {
     N(SIM_MEASURE_NEVER_VISIBLE, "never_visible", "never_visible", "INTEGER", .row = "writes", \
       .text = "%s never visible", .harm = 2, .label = "never visible", .of = "timed", \
       .about = "How many acknowledged writes never became visible.") \
-    X("timed", "INTEGER", .about = "How many writes the figures of the row `visible` cover.") \
+    X("timed", "INTEGER", .about = "How many writes the metrics of the row `visible` cover.") \
     X("visible_definition", "INTEGER", \
       .about = "2 for the present definition of `visible`. Version 0.4.0 and earlier omit it.") \
     N(SIM_MEASURE_VISIBLE_P50, "visible.p50", "p50_s", "REAL", .row = "visible", .text = "p50 %s", \
