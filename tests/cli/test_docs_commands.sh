@@ -21,6 +21,24 @@ enter()
     echo 'setup_build_packages=; setup_packages() { :; }; setup_say() { :; }; setup_jobs() { :; }; cmake() { :; }' >sim/setup.sh
 }
 
+# These are synonyms of the words in docs/reference/results.md, "Reports". "Ready but behind" is a metric of its own.
+synonyms='late|delays?|delayed|waits?|took over|behind|stale|staleness|fresh|per node|missing|arrived|gone|dropped|unanswered'
+synonyms="$synonyms|figures?|cannot tell|significant|SIMULATED"
+
+# check_wording: in the output of the last page, run, sweep and report use no synonym, and a report has at most 25 lines.
+check_wording()
+{
+    for output in "$steps"/*.out; do
+        command=$(cat "${output%.out}.sh")
+        echo "$command" | grep -Eq '^replisim (run|sweep|report) |quickstart' || continue
+        found=$(sed 's/ready but behind//' "$output" | grep -E "(^| )($synonyms)([ ,.:;]|\$)") &&
+            fail "$command uses a synonym: $found"
+        case $command in
+        *'replisim report '*) [ "$(wc -l <"$output")" -le 25 ] || fail "$command is too long: $(cat "$output")" ;;
+        esac
+    done
+}
+
 # ---- The runner reports planted mistakes ----
 enter planted
 cat >page.md <<'END'
@@ -36,16 +54,19 @@ two
 one
 $ echo FAIL
 FAIL
+$ replisim report --help; echo 3 copies missing
 ```
 END
-(run_page page.md 6) >found.txt
-for text in 'false: exit code 1' 'x warns' "print 'two ... four'" "print 'one'" 'echo FAIL: exit code 0' 'only 5 commands'; do
+(run_page page.md 7 && check_wording) >found.txt
+for text in 'false: exit code 1' 'x warns' "print 'two ... four'" "print 'one'" 'echo FAIL: exit code 0' 'only 6 commands' \
+    'uses a synonym' 'is too long'; do
     grep -qF "$text" found.txt || fail "the runner does not report \"$text\": $(cat found.txt)"
 done
 
 # ---- The pages ----
 enter readme
 run_page "$sources/README.md" 2 "tests/run.sh${slow:+|$slow}"
+check_wording
 [ "$(command -v replisim)" = "$PWD/build/release/sim/cli/replisim" ] || fail "the README does not set PATH"
 sh sim/quickstart.sh | grep -qF "export PATH=\"$PWD/build/release/sim/cli:" || fail "the quick start does not show PATH"
 
@@ -89,7 +110,8 @@ mock helm 'case $* in
 run_page "$sources/docs/guides/rotations.md" 9 "${slow:+^sh gate}"
 
 enter lag
-run_page "$sources/docs/guides/lag.md" 6 "${slow:+ load}"
+run_page "$sources/docs/guides/lag.md" 8
+check_wording
 
 enter reference
 mock kubectl '[ "$*" = "create configmap replisim-scenarios --from-file=my-scenarios" ]'

@@ -42,9 +42,10 @@ verdict, error: `pass`, `fail`, `error`, `measured` (with `--measure-only`), or 
   `inconclusive`; the text of an error
 limits: by the name of each limit, `met`, `exceeded`, `untested`, or `undecided` if the value is
   only a lower bound or a wait timed out
+at_most: by the name of each limit, its value in seconds, bytes or as a count
 judges_clients: whether the scenario has `expect.judge = "clients"`
 reason: why the run failed, or why it passed although something went wrong; else null
-outcome: what clients got, with each write counted once; null without a verdict. A figure that was
+outcome: what clients got, with each write counted once; null without a verdict. A metric that was
   not measured is absent, a time of null means never, and `lower_bounds` names those that
   may be higher
 ]] .. FIGURES .. [[
@@ -368,8 +369,9 @@ scenarios.lower_bounds: the names of the metrics whose values are only lower bou
   { "sweep --json", [[
 summary, runs, ends, exit_code, stop: true on the last line; totals; why the sweep ended
 manifests_digest: with `--manifests`, a digest of what is simulated of them, even with `--budget 0`
-outcome: `{scenario, path, runs, figures}`, the worst harm first. Each figure of a run's `outcome`
-  is `{median, lower_bound, worst, worst_lower_bound, seed, runs}`, and null means never. The sums
+outcome: `{scenario, path, runs, figures}`, the worst harm first. Each metric of a run's `outcome`
+  is `{median, lower_bound, worst, worst_lower_bound, seed, runs, harmed_runs}`; null means never,
+  and `harmed_runs` counts the runs with a value above 0. The sums
   that summaries print are `refused_or_unanswered` and `late_or_never_visible`
 leaderless: the runs that ended unable to elect a leader, so that only safety was required
 guarantees: `{name, status, cause, reason, runs}` for each guarantee and outcome, and `{scenario,
