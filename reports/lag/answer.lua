@@ -61,7 +61,8 @@ local function describe_failures(report, has_exceeded, quote)
   end)
 end
 
---- Describes the writes that were lost, or else never visible, in the worst run of any scenario.
+--- Describes the writes that were lost, or else never visible, in the worst run of any scenario. Without such writes,
+--- it describes files and copies, which are all that traces and older results count.
 local function describe_loss(report, quote)
   for _, harm in ipairs { { "lost", "were lost" }, { "never_visible", "never became visible" } } do
     local worst = list.sort_by(list.extend({}, report.scenarios),
@@ -74,9 +75,16 @@ local function describe_loss(report, quote)
           words.count(figure.worst)) } }
     end
   end
-  return list.map(words.failures(report.scenarios), function(failure) -- Older results count files.
+  local statements = list.map(words.failures(report.scenarios), function(failure)
     return failure.kind == "lost" and { tone = "bad", text = failure.text, command = failure.command }
   end)
+  local totals = report.totals
+  statements[#statements + 1] = totals.missing > 0 and { tone = "bad",
+    text = ("%s of %s copies are missing"):format(words.count(totals.missing),
+      words.count(totals.copies)) } or nil
+  statements[#statements + 1] = totals.refill_max == math.huge
+    and { tone = "bad", text = "some copies that nodes had lost were never refilled" } or nil
+  return statements
 end
 
 local function describe_delay(report, quote)
@@ -94,7 +102,7 @@ end
 
 --- Traces and sweeps with --measure-only can fail, but never pass, because no property is checked in them.
 local function judge(report, limits, is_compared)
-  local has = { unfinished = report.unfinished[1] }
+  local has = { unfinished = report.unfinished[1], overload = varied_words.overload(report, tostring) }
   for _, scenario in ipairs(report.scenarios) do
     for key in pairs(scenario.troubles) do has[key] = true end
     has.unchecked = has.unchecked or scenario.is_traced
@@ -108,6 +116,7 @@ local function judge(report, limits, is_compared)
   if has.without_result then return "error" end
   if has.unfinished then return "incomplete" end
   if has.undecided then return "undecided" end
+  if has.overload and not limits[1] then return "overloaded" end
   return has.unchecked and "measured" or "pass"
 end
 
@@ -130,14 +139,25 @@ local function describe_comparison(report, quote)
     table.insert(statements, comparison_view.headline(report, quote))
     list.extend(statements, comparison_view.notes(report, quote))
   end
+  list.extend(statements, report.comparison and {} or varied_words.notes(report, quote))
+  list.extend(statements, report.comparisons[1] and {} or describe_loss(report, quote))
   local exceeded = describe_exceeded(report, report.limits, quote)
   local is_gate_first = report.failing[1] ~= nil
   statements = is_gate_first and list.extend(statements, exceeded) or list.extend(exceeded, statements)
   list.extend(statements, describe_undecided(report, report.limits, quote))
   local failures = list.filter(words.failures(report.scenarios),
     function(failure) return failure.kind ~= "lost" and not report.verdict end)
-  return list.extend(statements,
-    list.map(failures, function(failure) return { tone = "bad", text = failure.text } end))
+  return list.extend(statements, list.map(failures,
+    function(failure) return { tone = "bad", text = failure.text, command = failure.command } end))
+end
+
+local function identify_limit(limit)
+  return ("%s %s %s"):format(limit.figure, limit.at_most, limit.scenario)
+end
+
+local function are_met(limits)
+  local unmet = list.filter(limits, function(limit) return limit.exceeded or limit.undecided end)
+  return limits[1] and not unmet[1]
 end
 
 ---@param report lag.Report
@@ -149,14 +169,17 @@ function answer.of(report, quote)
   for _, scenario in ipairs(is_compared and {} or report.scenarios) do
     list.extend(limits, scenario.own_limits)
   end
+  limits = list.map(list.group(limits, identify_limit), function(alike) return alike[1] end)
   local statements = is_compared and describe_comparison(report, quote)
     or describe_runs(report, limits, quote)
   local made = list.copy(table.remove(statements, 1) or describe_delay(report, quote))
-  local met = list.filter(limits, function(limit) return not (limit.exceeded or limit.undecided) end)
-  if limits[1] and #met == #limits then
+  if are_met(limits) then
     made.text = made.text .. (limits[2] and "; all limits are met" or "; the limit is met")
+  elseif are_met(report.limits) then
+    table.insert(statements, 1, { text = "all limits that were given to report are met" })
   end
   made.verdict, made.notes = report.verdict or judge(report, limits, is_compared), statements
+  for _, statement in ipairs(statements) do made.command = made.command or statement.command end
   if made.verdict == "measured only" then made.verdict = "measured" end
   local function note(tone, text) statements[#statements + 1] = text and { tone = tone, text = text } end
   note("bad", varied_words.overload(report, quote))
@@ -165,6 +188,9 @@ function answer.of(report, quote)
   for _, text in ipairs((list.head(remarks.warnings(report.remarks, true), WARNINGS_MAX))) do
     note("warn", "warning: " .. quote(text))
   end
+  local caveats = {}
+  for _, scenario in ipairs(report.scenarios) do list.extend(caveats, scenario.notes) end
+  for _, text in ipairs((list.head(caveats, WARNINGS_MAX))) do note(nil, quote(text)) end
   return made
 end
 

@@ -176,7 +176,10 @@ local function describe_kind(report, alike, quote, named)
   local others = join(list.map(alike,
     function(change) return change.of == lead.of and change ~= lead and view.label(change.row) end))
   local place = report.comparison and report.comparisons[2] and " in " .. quote(lead.of.scenario)
-  local text = ("%s%s: %s%s"):format(lead.kind:gsub(" change$", ""), place or "",
+  -- Further healthy nodes dilute a percentile of all copies, although no client gains anything.
+  local may_be_diluted = lead.kind == "better" and lead.row.figure == "lag.p99" and not lead.row.is_gated
+  local kind = may_be_diluted and "no proven gain for clients" or lead.kind:gsub(" change$", "")
+  local text = ("%s%s: %s%s"):format(kind, place or "",
     show_change(lead.row), others and "; also " .. others or "")
   if report.comparison or lead.of == named then return text end
   return ("From %s to %s, %s"):format(quote(lead.of.old), quote(lead.of.new), text)

@@ -78,7 +78,8 @@ local function describe_setup(report, scenario)
   local machine, found = scenario.machine or {}, scenario.load
   local function counted(count, noun) return words.counted(math.tointeger(count) or 0, noun) end
   local phrases = list.map({
-    { text = remarks.release(report.remarks), is_name = true, is_essential = true },
+    { text = (report.remarks.releases[1] and "" or "release ") .. remarks.release(report.remarks),
+      is_name = true, is_essential = true },
     { text = report.window and "only the window " .. report.window, is_name = true,
       is_essential = true },
     { text = machine.writers and machine.readers

@@ -57,8 +57,9 @@ local function of_sweep(report, scenario)
   for _, limit in ipairs(list.sort_by(limits, function(each) return -each.at_most end)) do
     local name = limit.figure
     if not limit_of[name] and not list.filter(metrics, function(each) return each.name == name end)[1] then
+      local median = scenario.median_run[name] or {}
       metrics[#metrics + 1] = { name = name, label = words.metric(name), unit = limit.gate.unit,
-        figure = { median = (scenario.median_run[name] or {})[1], worst = limit.worst,
+        figure = { median = median[1], lower_bound = median.is_lower_bound, worst = limit.worst,
           worst_lower_bound = limit.lower_bound, seed = limit.seed } }
     end
     limit_of[name] = limit
@@ -102,7 +103,8 @@ local function mean_rows(report, scenarios)
         row.cells[each.at] = comparison_view.mean_cell(each.row, compared)
         row.is_zero = row.is_zero and comparison_view.is_zero(each.row)
       end
-      return row
+      -- The line of zeros would also speak for the scenarios that lack this metric.
+      return (#alike == #scenarios or not row.is_zero) and row
     end)
 end
 

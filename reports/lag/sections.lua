@@ -99,7 +99,7 @@ local function common_text(scenarios, quote, text_of)
 end
 
 local function describe_settings(scenario)
-  local config = list.copy(scenario.config)
+  local config = setmetatable(list.copy(scenario.config), {}) -- A JSON object has a metatable.
   for _, key in ipairs(scenario.varied) do config[key.name] = nil end
   return remarks.settings(config)
 end

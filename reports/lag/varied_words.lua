@@ -98,9 +98,31 @@ function varied_words.capacities(report, quote)
     return describe_bounds(key, capacity, quote)
       .. (capacity.exceeded and "; the bottleneck is " .. load.limit(capacity, quote) or "")
   end)
+  return list.map(texts, function(text) return { text = text } end)
+end
+
+--- Names the values of a setting that are equally fast, if there are several and each other value is proven slower.
+local function describe_plateau(choice, quote)
+  local values = { same = { choice.value }, slower = {} }
+  for _, other in ipairs(choice.verdict == "same" and choice.others or {}) do
+    table.insert(values[other.outcome], other.value)
+  end
+  list.sort_by(values.same, function(value) return tonumber(value:match("^%d+")) or 0 end)
+  return values.slower[1] and ("%s is the same with %s, and higher with %s"):format(
+    words.metric(choice.figure), setting(choice.key, table.concat(values.same, ","), quote),
+    quote(table.concat(values.slower, ",")))
+end
+
+--- Returns the statements that follow the comparison of varied values.
+---@param report lag.Report
+---@param quote lag.Quote
+---@return lag.Statement[]
+function varied_words.notes(report, quote)
   local unjudged = list.filter(report.studies,
     function(study) return study.load_key and not study.capacities[1] end)
-  texts[#texts + 1] = unjudged[1] and "No value is judged for overload, because " .. TOO_SHORT
+  local texts = { unjudged[1] and "no value is judged for overload, because " .. TOO_SHORT }
+  local choices = #report.studies == 1 and report.studies[1].choices or {}
+  texts[#texts + 1] = #choices == 1 and describe_plateau(choices[1], quote) or nil
   return list.map(texts, function(text) return { text = text } end)
 end
 
