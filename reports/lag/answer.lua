@@ -181,6 +181,7 @@ function answer.of(report, quote)
   made.verdict, made.notes = report.verdict or judge(report, limits, is_compared), statements
   for _, statement in ipairs(statements) do made.command = made.command or statement.command end
   if made.verdict == "measured only" then made.verdict = "measured" end
+  if made.verdict == "pass" and made.tone == "bad" then made.text = "but " .. made.text end
   local function note(tone, text) statements[#statements + 1] = text and { tone = tone, text = text } end
   note("bad", varied_words.overload(report, quote))
   note("warn", words.unfinished(report, quote))

@@ -73,7 +73,9 @@ local function of_sweep(report, scenario)
         tone = (is_over or figure.worst == math.huge) and "bad" or nil },
       has_many and not scenario.is_traced and { text = tostring(figure.seed or "") },
       has_limits and { text = limit and words.gate(limit.gate) or "" } }
-    return { label = metric.label, cells = list.map(cells, function(cell) return cell end),
+    local part = (figure.runs or scenario.seeds) < scenario.seeds
+      and (" (measured in %d of %d runs)"):format(figure.runs, scenario.seeds) or ""
+    return { label = metric.label .. part, cells = list.map(cells, function(cell) return cell end),
       is_zero = figure.worst == 0 and not (figure.worst_lower_bound or limit) }
   end)
   local heads = list.map({ has_many and "median run", has_many and "worst run" or "value",

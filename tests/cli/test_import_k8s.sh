@@ -61,7 +61,7 @@ replay node_drain --pods "$data/node_drain.pods.json" <<'END'
 14:01:30 volume-lost reader-2
 14:01:36 life-begins reader-4
 END
-! grep -q 'never arrived' out.txt || fail "pods that are gone still owe files: $(cat out.txt)"
+! grep -Eq 'never arrived|max never' out.txt || fail "pods that are gone still owe files: $(cat out.txt)"
 
 # Five starts from 23:58:05 to 00:01:03: one at once, then waits of 10, 20 and 40 s.
 replay crash_loop <<'END'

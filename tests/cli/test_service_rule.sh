@@ -144,7 +144,7 @@ done
 run run s.lua --at-most attacks=0 --at-most wrong_rows=0s
 has out.txt 'The limit on attacks was not tested'
 run report new.db --at-most attacks=0
-lacks out.txt 'all limits met'
+has out.txt 'UNDECIDED  the limit on accepted attacks is undecided'
 
 # ---- Nothing that is unknown counts as met ----
 title='an attack without an answer'
