@@ -48,6 +48,7 @@ static void free_violations(struct sim_result *result)
     }
     free(result->violations);
     json_decref(result->limits);
+    json_decref(result->at_most);
 }
 
 /* ---- Table -------------------------------------------------------------------------------------- */
@@ -205,6 +206,7 @@ TEST(error_stays_an_error)
     sim_expect_apply(&expect, &result, NULL, release_of);
     ck_assert_int_eq(result.verdict, SIM_VERDICT_ERROR);
     ck_assert_uint_eq(result.violation_count, 0);
+    free_violations(&result);
 }
 
 static const struct {
