@@ -99,9 +99,10 @@ local function common_text(scenarios, quote, text_of)
 end
 
 local function describe_settings(scenario)
-  local config = setmetatable(list.copy(scenario.config), {}) -- A JSON object has a metatable.
+  local config, parts = list.copy(scenario.config), {}
   for _, key in ipairs(scenario.varied) do config[key.name] = nil end
-  return remarks.settings(config)
+  for key, value in pairs(config) do parts[#parts + 1] = key .. "=" .. value end
+  return table.concat(parts, " ")
 end
 
 local function circumstances(report, shown, quote)
