@@ -17,9 +17,15 @@ BEFORE = {
     "p50": "visible.p50", "p90": "visible.p90", "p99": "visible.p99", "max": "visible.max",
     "incomplete answers": "incomplete", "no reader": "no_reader", "no writer": "no_writer",
     "dead endpoint": "dead_endpoint", "no leader": "no_leader", "deleted or damaged rows": "wrong_rows",
-    "restarts": "restarts", "unready at the end": "unready", "longest wait that ended": "longest",
+    "restarts": "restarts", "unready at the end": "unready", "slowest visible write": "longest",
 }
-AFTER = {"refused": "refused", "lost": "lost", "never visible": "never_visible", "took over 10 s": "late"}
+AFTER = {"refused": "refused", "lost": "lost", "never visible": "never_visible", "not within 10 s": "late"}
+# The labels in the table of a report, where they differ.
+LABELS = {
+    "visible.p50": "visible p50", "visible.p90": "visible p90", "visible.p99": "visible p99",
+    "visible.max": "visible max", "refused": "refused writes", "lost": "lost writes", "late": "not visible in time",
+    "unready": "unready pods",
+}
 COUNTS = {*AFTER.values(), "restarts", "unready"}
 VALUE = r"(?:at least )?(never|\d+ min \d+ s|\d+ h \d+ min|[\d.]+ [mu]?s|\d+)"
 UNITS_S = {"us": 1e-6, "ms": 1e-3, "s": 1, "min": 60, "h": 3600}
@@ -57,12 +63,13 @@ def printed_by_run(summary: str) -> Figures:
 
 
 def printed_by_report(report: str) -> Figures:
-    """Returns the column "worst run" of the outcome."""
+    """Returns the column "worst run" of the table."""
     figures: Figures = {}
     for text, name in (BEFORE | AFTER).items():
-        if found := re.search(rf"^  .{{12}} {text} +{VALUE} +{VALUE}  \d+( \(.*)?$", report, re.MULTILINE):
+        label = LABELS.get(name, text)
+        if found := re.search(rf"^{label} +{VALUE} +{VALUE} +\d+$", report, re.MULTILINE):
             figures[name] = parse(found[2])
-        elif re.search(rf"0 in every run:.* {text}(,|$)", report, re.MULTILINE):
+        elif re.search(rf"Zero in every run:[^.]* {label}[,.]", " ".join(report.split())):
             figures[name] = 0
     return figures
 

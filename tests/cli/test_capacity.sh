@@ -92,7 +92,7 @@ says_nothing_about_load '"backlog":"unknown"' --set case=pause
 run sweep load.lua --set case=isolated --seeds 1 --db fault.db
 omits overloaded "a sweep with a partition"
 run report fault.db
-omits '[Oo]verloaded' "the report of a partition"
+omits 'OVERLOADED|backlog' "the report of a partition"
 run run --verbose load.lua --set case=stopped
 says 'load +1(19|2[0-9]) files/min .*sustained' "a node that stopped before the load"
 run run --verbose load.lua --set case=link --set rate=100/s
@@ -112,12 +112,17 @@ small="--set cluster.voters=1 --set readers=1 --set link=20Mbit/s --set file_siz
 # shellcheck disable=SC2086 # The variable holds several options.
 run sweep capacity $small --set refill=10MB --seeds 1..2 --vary rate=1/s,1.6/s,3/s --db rates.db
 says 'rate=3/s +2 of 2 seeds; the limit is the (outgoing|incoming) link' "the summary of a sweep"
-run report rates.db --out rates
-[ "$(grep -c '<figure' rates/index.html)" -eq 7 ] || fail "two plots of each delay, and those of load, use and recovery: $(cat err.txt)"
+run report rates.db --out rates --verbose
+[ "$(grep -c '<figure' rates/index.html)" -eq 4 ] || fail "not two plots of each delay: $(cat err.txt)"
+says '^rate +1/s +1.6/s +3/s$' "a column for each value"
+[ "$(grep -A 3 '^rate  ' out.txt | cut -d ' ' -f 1 | xargs)" = 'rate backlog capacity bottleneck' ] ||
+    fail "the first rows: $(cat out.txt)"
+says '^capacity( +2.3[89] MiB/s){3}$' "the capacity"
 says '^The cluster sustains rate=1.6/s, but rate=3/s overloads it' "the highest rate"
 says 'at about 1(19|20) files/min' "the estimate"
-says '^  Simulated with files of 1.19 MiB, .*links 20 Mbit/s' "the basis of the estimate"
-says '^3/s +growing .* never recovers ' "no recovery under overload"
+says '^hardware: Simulated with files of 1.19 MiB, .*links 20 Mbit/s' "the basis of the estimate"
+says '^backlog +steady +steady +grows$' "the backlog"
+says '^recovery .* s +never$' "no recovery under overload"
 grep -q '<h1>The cluster sustains rate=1.6/s, but rate=3/s overloads it' rates/index.html || fail "the title: $(grep '<h1>' rates/index.html)"
 ! grep -q 'class="verdict pass"' rates/index.html || fail "the page says PASS"
 run report rates.db --json
@@ -135,30 +140,33 @@ says 'sustains none of the loads: even `rate=2/s` overloads it' "values in any o
 # shellcheck disable=SC2016
 says '`` shared link from writer-1 to r`<b> ``' "a name in Markdown"
 run sweep load.lua --set case=link --set link=1Gbit/s --seeds 1 --vary rate=1/s,2/s,50/s --db under.db -q
-run report under.db
+run report under.db --verbose
 says 'sustains rate=2/s, the highest load that was judged' "no overload"
+tr -s ' \n' ' ' <out.txt >joined.txt && mv joined.txt out.txt
 says 'To confirm that, try values around rate=1[0-9][0-9]/s' "no overload"
 says 'rate=50/s is not judged' "a short load"
 run sweep load.lua --set case=link --seeds 1 --db plain.db -q
 run report plain.db --out plain
-says '^Overloaded\. .* The limit is the link from writer-1' "a report without --vary"
+says '^OVERLOADED  visible p50 is ' "a report without --vary"
+says '^  the backlog grows in 1 of 1 run; the bottleneck is the link from writer-1' "a report without --vary"
 grep -q 'class="verdict [a-z]*">overloaded' plain/index.html || fail "the verdict: $(grep '<h1>' plain/index.html)"
 
 far="--set zones=2 --set readers=1 --set zone_latency=50ms --set file_size=64KiB --set rate=8/s --set duration=25s"
 # shellcheck disable=SC2086
 run sweep capacity $far --seeds 1..8 --vary replication_pull_workers=4,1,8 --db workers.db -q
 run report workers.db
-sed -n '/=8 against/,/^$/p' out.txt | grep -q '^visible p90 .* same$' || fail "enough workers: $(cat out.txt)"
-says '^visible p90 .* worse$' "too few workers"
+says '^  visible p99 is the same with replication_pull_workers=4,8, and higher with 1$' "enough workers"
+says '^visible p90 +[0-9]+ ms +[0-9.]+ s \(worse in 8\) +[0-9]+ ms$' "too few workers"
 # shellcheck disable=SC2086
 run sweep capacity $far --seeds 1..2 --vary replication_pull_workers=1,4 --db few.db -q
 run report few.db
-says '^4 +sustained' "overload in every run"
-says '^1 +growing' "overload in every run"
+says '^backlog +grows +steady$' "overload in every run"
+says 'the backlog grows in 2 of 2 runs with replication_pull_workers=1' "overload in every run"
 run sweep load.lua --set case=link --seeds 1..2 --vary link=50Mbit/s,100Mbit/s --db close.db -q
 run report close.db
-says '^From link=50Mbit/s to 100Mbit/s, .*too few seeds' "two seeds"
-says 'try [0-9]+' "two seeds"
+says '^From link=50Mbit/s to 100Mbit/s, unproven: visible p50 from [0-9]+ ms to [0-9]+ ms' "two seeds"
+says 'too few seeds; try [0-9]+' "two seeds"
+omits 'is the same with' "two seeds"
 # shellcheck disable=SC2086
 run run --verbose capacity $far --config replication_pull_workers=1
 says 'advice +Raise replication_pull_workers' "too few workers"

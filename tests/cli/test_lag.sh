@@ -110,7 +110,7 @@ for story in late deleted cut_off lost none rewritten; do
 done
 awk -F , '$6 == "fill" && $4 < 5 { count++ } END { exit count != 5 }' late/lag.csv ||
     fail "late: a new reader owes files of before its birth: $(cat late/lag.csv)"
-[ ! -f none/index.html ] || grep -q 'median lag</dt><dd[^>]*>never arrived<' none/index.html || fail 'none: a median on the page'
+[ ! -f none/index.html ] || grep -q 'median lag</dt><dd[^>]*>never<' none/index.html || fail 'none: a median on the page'
 
 run run --verbose "$here/story.lua" --set story=cut_off
 for words in 'max at least 60.* s; 24 copies, 2 arrived only in the final checks$' 'stale .* 1 of 3 nodes reported ready while more than 1 s behind, reader-2 by up to 60' \

@@ -9,13 +9,13 @@ has() { grep -Eq -- "$2" "$1" || fail "$1 lacks $2"; }
 # The README's picture is the one that its command draws.
 # shellcheck disable=SC2046 # a list of words
 run $(sed -n 's/^\$ replisim \(sweep model-rollout .*--vary.*\)/\1/p' "$sources/README.md")
-has out.txt '^effect: .*=300 to 30, better: longest wait'
-has lag/index.html '^<h1>From [a-z_]*=300 to 30, better: [a-z, ]*</h1>'
-has lag/index.html '^<p><span class="verdict fail">fail</span> 40 of 40 runs failed'
+has out.txt '^effect: .*=300 to 30, better: slowest visible write from 4 min'
+has lag/index.html '^<h1>From [a-z_]*=300 to 30, better: slowest visible write from 4 min [0-9]+ s to [0-9.]+ s'
+has lag/index.html '^<p class="bad">40 of 40 runs failed'
 has lag/report.md '^!\[.*\]\(over-time.svg\)'
 has lag/percentiles.svg '>99\.9<'
-has lag/over-time.svg '5 stop arc-writer-0'
-has lag/over-time.svg "=30; .*never in $(sed -n 's/.* in \([0-9]*\) of the 20 runs.*/\1/p' "$sources/README.md") runs"
+has lag/over-time.svg '>stop arc-writer-0'
+has lag/over-time.svg 'never, in 32 runs'
 texts() { grep -o '<text>.*</text>' "$1"; }
 [ "$(texts lag/over-time.svg)" = "$(texts "$sources/docs/over-time.svg")" ] || fail "docs/over-time.svg is outdated"
 
@@ -88,12 +88,12 @@ return { name = "one", closing = "short", params = { rate = "1/s" }, cluster = {
   end }
 END
 run sweep one.lua --vary cluster.readers=2,8 --out kept
-grep -q '^effect: .* no significant change' out.txt || fail "healthy readers dilute a percentile: $(cat out.txt)"
+grep -q '^effect: .* no proven gain for clients: lag p99' out.txt || fail "healthy readers dilute a percentile: $(cat out.txt)"
 echo notes >kept/report.md
 run sweep one.lua --seeds 1 --set rate=bad --out kept
 run sweep one.lua --seeds 1 --set rate=bad --out kept
 run report kept/previous.db --window after --markdown --out kept
 expect 0 'report.md was not written by replisim' "results outlast sweeps that end with errors"
 [ "$(cat kept/report.md)" = notes ] || fail "the user's report.md is gone"
-head -n 1 out.txt | grep -q 'window .after' || fail "Markdown does not name the window: $(cat out.txt)"
+head -n 5 out.txt | grep -q 'only the window after' || fail "Markdown does not name the window: $(cat out.txt)"
 finish

@@ -32,7 +32,9 @@ while read -r kind metrics; do
         jq -se 'map(select(.seed)) | length == 4 and all(.verdict == "fail" or any(.warnings[]; test("undecided")))' \
             out.txt >/dev/null || fail "$kind: a cut run meets its limit on $metric"
         run report "$kind-$metric.db" --at-most "$metric=150s"
-        grep -Eq '^1 of 1 limit (exceeded|undecided)' out.txt || fail "$kind, $metric: $(cat out.txt err.txt)"
+        grep -Eq '^(FAIL  .*: over the limit of 2 min 30 s|UNDECIDED  the limit on .* is undecided, because)' out.txt ||
+            fail "$kind, $metric: $(cat out.txt err.txt)"
+        [ "$(grep -c ': over the limit' out.txt)" -le 1 ] || fail "a limit of both commands is listed twice: $(cat out.txt)"
     done
 done <<'END'
 rescan incomplete visible.max lag.max stale.max behind
@@ -46,7 +48,10 @@ END
 outage() { "$program" run cut.lua --set kind=rescan --set tail="$1" --json | jq -c '.service.incomplete | [(.seconds | round), .lower_bound]'; }
 [ "$(outage 20s)" = "$(outage 310s)" ] || fail "a followed outage is $(outage 20s), and not $(outage 310s)"
 run report rescan-incomplete.db --at-most incomplete=10m --at-most stale.max=10m
-grep -q '^all limits met' out.txt || fail "limits above the whole outage: $(cat out.txt)"
+expect 0 '' "limits above the whole outage"
+grep -q '^  all limits that were given to report are met' out.txt || fail "limits above the whole outage: $(cat out.txt)"
+run report disk-lag.p99.db
+grep -Eq '^lag p99 +at least .* at least ' out.txt || fail "the median run of a limit: $(cat out.txt)"
 
 run_without_plots report disk-incomplete.db --against disk-incomplete.db --gate incomplete=5% --at-most incomplete=10m --out page
 expect 0 '' "two lower bounds"
@@ -57,11 +62,13 @@ grep -q 'verdict open">undecided' page/index.html || fail "the page of an undeci
 cp rescan-incomplete.db old.db
 sqlite3 old.db 'DROP TABLE measured; DROP TABLE lower_bound; DROP TABLE course; UPDATE visible SET p50 = 30 * p50'
 run report old.db --at-most incomplete=10m
-grep -q 'limit undecided' out.txt || fail "an open outage of an older sweep: $(cat out.txt)"
+grep -q 'the limit on incomplete answers is undecided' out.txt || fail "an open outage of an older sweep: $(cat out.txt)"
 run report rescan-incomplete.db --against old.db --gate visible.p50=5% --out page
 expect 0 '' "a baseline that counted otherwise"
 grep -q 'Only one side is known to count' out.txt || fail "a baseline that counted otherwise: $(cat out.txt)"
-grep -q '1 of 2 settings have no curve' page/index.html || fail "the page does not name the absent curve"
+if grep -q '<svg' page/index.html; then
+    grep -m 1 '<svg' page/index.html | grep -q 'by percentile' || fail "the first chart lacks the curve of the baseline"
+fi
 
 run run cut.lua --set kind=link --set tail=1s --at-most incomplete=0s
 grep -q undecided out.txt || fail "a fault that the final checks end within the tolerance: $(cat out.txt err.txt)"

@@ -50,8 +50,10 @@ while read -r ended marks; do
     run sweep cut.lua --set kind=slow-drip --set ended="$ended" --seeds 1..2 --verbose --db "$ended.db"
     grep -A 1 '^  refill' out.txt >refill.txt
     expect_marks "sweep" 'p99 at least .*max at least' refill.txt
-    run_without_plots report "$ended.db" --out page
-    expect_marks "report" 'refill .*p99 at least .*max at least' out.txt
+    run_without_plots report "$ended.db" --out page --verbose
+    tr -s ' \n' ' ' <out.txt >joined.txt
+    expect_marks "report" 'The slowest refill took at least' joined.txt
+    expect_marks "the refill p99 of a report" '^cut-refill .* at least [0-9.]+ s +[0-9]+$' out.txt
     expect_marks "page of the report" 'The slowest refill took at least' page/index.html
     expect_marks "report.md" 'The slowest refill took at least' page/report.md
     run report "$ended.db" --json

@@ -27,10 +27,10 @@ for side in arc worse equal; do
 done
 run report equal.db --against arc.db --gate all
 expect 0 '' 'an annotation'
-lacks out.txt 'What differs: manifests'
+says 'changed nothing'
 run report worse.db --against arc.db --gate all
 expect 1 '' 'a longer buffer age'
-says 'What differs: arc-writer ingest.max_buffer_age_ms: 5000 -> 30000'
+says 'changed arc-writer ingest.max_buffer_age_ms: 5000 -> 30000'
 for order in 'arc.db worse.db:worse' 'worse.db arc.db:better'; do
     # shellcheck disable=SC2086
     run report ${order%:*}
@@ -92,7 +92,7 @@ run sweep s.lua --manifests - --vary ingest.max_buffer_age_ms=5000,30000 --seeds
 expect 0 '' "$title"
 says 'arc-writer: --config overrides ingest.max_buffer_age_ms: 5000 -> 30000'
 run report vary.db
-says 'to 30000, worse: late or never, visible p50'
+says 'to 30000, worse: not visible in time from 0 to '
 
 title='secrets'
 {

@@ -22,7 +22,7 @@ try()
 
 try cut_off
 for file in out.txt page/index.html; do
-    has "$file" '20 acknowledged, 0 refused, 0 lost, 0 never visible' 'p90 2 min' '5 took over 10 s'
+    has "$file" '20 acknowledged, 0 refused, 0 lost, 0 never visible' 'p90 2 min' '5 not within 10 s'
 done
 lacks out.txt ', but' kept attacks 'held up'
 try refused
@@ -52,13 +52,34 @@ run sweep outcome.lua --seeds 1..3 --vary replication_enabled=true,false
 has out.txt 'but writes never became visible' 'pass, writes never visible'
 grep '^  outcome  *of' out.txt | head -n 1 | grep -q '=false' || fail "the worst harm is not first: $(cat out.txt)"
 
+# answers PATTERN OPTION...: the first line of the report of a sweep matches.
+answers()
+{
+    pattern=$1
+    shift
+    rm -f answer.db
+    run sweep outcome.lua --seeds 1..2 --db answer.db "$@"
+    run report answer.db
+    head -n 1 out.txt | grep -Eq "$pattern" || fail "the answer for $*: $(cat out.txt err.txt)"
+}
+answers '^PASS  visible p50 is [0-9.]+ ms and p99 is 2 min [0-9]+ s in the median run$' --set case=cut_off
+answers '^PASS  writes never became visible in 2 of 2 runs, at worst 3$' --set case=plain --config replication_enabled=false
+answers '^PASS  writes were lost in 2 of 2 runs, at worst 4$' --set case=lost_merge
+answers '^FAIL  2 of 2 runs failed: ' --set case=stuck
+answers '^FAIL  visible max: over the limit of 1 s' --set case=plain --config replication_enabled=false --at-most visible.max=1s
+
 title="a sweep that fails"
 GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=job.md run_without_plots sweep outcome.lua --set case=cut_off --seeds 1..3 \
     --at-most visible.max=10s --junit junit.xml --out sweep
 grep -h '^::error' out.txt err.txt >annotations.txt || fail "no annotation"
 "$program" report sweep/results.db >report.txt
 has annotations.txt 'A limit was exceeded' '20 acknowledged, 0 refused, 0 lost, 0 never visible'
-for file in job.md junit.xml report.txt sweep/index.html sweep/report.md; do
+for file in report.txt sweep/index.html sweep/report.md; do
+    has "$file" 'visible max: over the limit of 10 s in 3 of 3 runs, at worst 2 min' \
+        'Zero in every run: refused writes, lost writes, never visible'
+    sed 's/<[^>]*>/ /g; s/|/ /g' "$file" | grep -Eq 'not visible in time +5 +5 +1' || fail "$title: $file has no table"
+done
+for file in job.md junit.xml; do
     has "$file" 'A limit was exceeded' '0 in every run: refused, lost, never visible'
     grep -Eq 'acknowledged +20 +20  1' "$file" || fail "$title: $file has no table: $(cat "$file")"
 done

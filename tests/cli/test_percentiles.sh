@@ -25,8 +25,10 @@ sed 's/"one"/"two"/' one.lua >two.lua
 sweep() { run sweep --jobs 1 "$@"; }
 same() { if [ -z "$1" ] || [ "$1" != "$2" ]; then fail "$3: '$1' and '$2'"; fi; }
 number='[0-9.]+ m?s'
-# percentiles: prints the p50 and p99 of visible and lag, from a sweep or a report.
+# percentiles: prints the p50 and p99 of visible and lag, from a sweep.
 percentiles() { sed -E 's/ \([^)]*\)//g' out.txt | sed -En "s/.* p50 ($number), p99 ($number), max.*/\\1;\\2/p" | tr '\n' ';'; }
+# reported_lag: prints the p50 and p99 of lag, from the details of a report.
+reported_lag() { sed -E 's/ \([^)]*\)//g' out.txt | sed -En "s/^one .* runs? +($number) +($number) .*/\\1;\\2;/p"; }
 # pooled MEMBER: checks that member of `changes` against the quantiles of the report.
 pooled()
 {
@@ -41,8 +43,8 @@ for options in '--seeds 1..7' '--seeds 6' '--seeds 4..7 --set fails=7'; do
     sweep one.lua $options --db a.db --junit a.xml --verbose
     has a.xml "$(grep '^  visible ' out.txt || echo none)"
     swept=$(percentiles)
-    run report a.db
-    same "${swept#*;*;}" "$(percentiles)" "$options: lag in the sweep and the report"
+    run report a.db --verbose
+    same "${swept#*;*;}" "$(reported_lag)" "$options: lag in the sweep and the report"
     # shellcheck disable=SC2086
     sweep one.lua --resume --db a.db --json $options
     pooled=$(tail -n 1 out.txt | jq -c '.visible[0] | [.pooled_p50, .pooled_p99]')
@@ -59,7 +61,7 @@ sweep one.lua --seeds 1..10 --db old.db
 sweep one.lua --seeds 1..10 --set odd_scale=3 --db odd.db
 run report odd.db --against old.db --gate lag.p50=5%
 expect 0 '' "one slow seed"
-grep -Eq '^lag.p50 .* cannot tell$' out.txt || fail "one slow seed: $(cat out.txt)"
+grep -Eq '^lag.p50 .* unproven$' out.txt || fail "one slow seed: $(cat out.txt)"
 
 # ---- Gates ----
 sweep one.lua two.lua --seeds 1..7 --set scale=3 --db slow.db

@@ -32,7 +32,8 @@ expect_report varied.csv varied.db
 expect_runs 2
 run report varied.db --by bytes --out page
 expect 0 '' "--by"
-has out.txt 'stored-varied replication_pull_workers=1' 'stored-varied replication_pull_workers=4'
+has out.txt '1KiB, 1  1KiB, 4  1MiB, 1  1MiB, 4' '4 of 8 runs failed' 'reproduce: replisim run varied.lua --seed 1 --set bytes=1MiB'
+! sed -n '/Zero in every run/,$p' out.txt | tr -s ' \n' ' ' | grep -q 'failed checks' || fail "failed checks are called zero"
 has page/index.html 1KiB 1MiB
 cmp -s varied.db original.db || fail "reading changed the file"
 

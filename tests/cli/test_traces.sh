@@ -73,12 +73,15 @@ starts()
     see 1100 registered 1 10 && see 1110 absent 1 0
     see 1200 registered 2 11 && see 1210 present 2 0
 } >replayed.jsonl
-run report replayed.jsonl
-says '2 copies, none missing' "a replayed log"
-! grep -q refill out.txt || fail "a replayed log counts as a lost disk: $(cat out.txt)"
+run report replayed.jsonl --verbose
+says '^replayed.jsonl +0 .* 2$' "a replayed log has 2 copies, and none is missing"
+! grep -q refilled out.txt || fail "a replayed log counts as a lost disk: $(cat out.txt)"
 { see 2000 absent 2 0 && see 2300 published 2 0; } >>replayed.jsonl
+run report replayed.jsonl --verbose
+says '^replayed.jsonl .* 3[0-9][0-9] ms +2$' "the refill of a copy that is really lost"
+{ see 3000 registered 3 12 && see 3010 absent 3 0 && see 90000 absent 3 0; } >>replayed.jsonl
 run report replayed.jsonl
-says 'refill .* 3[0-9][0-9] ms' "a copy that is really lost"
+says '^MEASURED  1 of 3 copies are missing$' "a copy that never arrives"
 
 # ---- Clocks: a reader's is 3 s ahead, which is found and corrected ----
 mkdir ahead
@@ -86,7 +89,7 @@ awk -v dir=ahead -v ahead=reader-2:3 -f "$sources/tests/cli/lag/real.awk" 1.json
 run report ahead
 expect 0 '' "a wrong clock"
 says 'The clock of reader-2 was 3 s ahead of the others' "a wrong clock"
-says "worst $("$program" report one-1 | sed -n 's/.* worst \([^ ]* [a-z]*\) .*/\1/p') " "a wrong clock"
+says "^lag max +$("$program" report 1.jsonl | sed -n 's/^lag max  *//p')\$" "a wrong clock"
 run report real/night-1
 says 'Clocks agree within [0-9]* ms' "right clocks"
 
@@ -100,23 +103,24 @@ figures stamps | diff wanted.txt - >difference.txt || fail "wrong stamps: other 
 
 # ---- A folder with one run per subfolder, together with simulated runs ----
 run sweep one.lua --seeds 1..3 --db sim.db -q
-run report real sim.db --out pages
+run report real sim.db --out pages --verbose
 expect 0 '' "side by side"
 says '^real .* 3  *real *$' "side by side"
 says '^one .* 3  *simulated *$' "side by side"
-says '^real   3 runs, ' "several runs"
-says ', max .* \(night-[123]\)$' "the worst run by its name"
-grep -q 'Side by side' pages/index.html || fail "the pages do not set them side by side"
+says '^Each number is the mean of 3 runs' "several runs"
+! sed -n '/Zero in every run/,/^Where/p' out.txt | grep -q 'lost writes' || fail "traces do not count lost writes"
+grep -q 'replisim report real/night-[123]' pages/scenario-real.html || fail "the worst run is not named"
+grep -q 'real and simulated runs' pages/index.html || fail "the pages do not set them side by side"
 if command -v gnuplot >/dev/null 2>&1; then
     grep -q '<svg.* aria-label="Staleness of nodes' pages/scenario-real.html || fail "the worst run has no curves: $(cat err.txt)"
 fi
 # The page of a single run is self-contained.
 run report real/night-1 --out alone
 grep -q 'The slowest copies' alone/index.html || fail "the page of one run has no slow copies"
-! grep -q 'many runs' alone/index.html || fail "one run is called many"
+grep -q '<h1>.* in the only run' alone/index.html || fail "one run is called many"
 run report real --against sim.db --gate lag.p99=5%
 expect 0 '' "real against simulated"
-says '^What differs: nodes: simulated -> real$' "real against simulated"
+says '^changed +nodes: simulated -> real$' "real against simulated"
 run report real --at-most lag.max=1ms
 expect 1 '' "a limit"
 
@@ -215,7 +219,7 @@ has_all()
 }
 has_traced()
 {
-    "$program" report traces | grep -q "^traces   1 run, $1 copies, none missing"
+    "$program" report traces --verbose | grep -Eq "^traces +0 .* $1\$"
 }
 mkdir traces
 start writer --role writer --trace traces/writer.jsonl --config shutdown_timeout=0
@@ -244,8 +248,9 @@ done
 for pid in $all; do
     stop "$pid"
 done
-run report traces
+run report traces --verbose --out traces-page
 expect 0 '' "real nodes"
-says "^traces   1 run, $((4 * $#)) copies, none missing" "real nodes"
+says "^traces +0 .* $((4 * $#))\$" "real nodes: all copies, and none is missing"
 says 'node down [0-9]+ %' "real nodes"
+grep -q '<h1>.*>measured</span> lag p50 is .* and p99 is ' traces-page/index.html || fail "real nodes: the page has no answer"
 finish

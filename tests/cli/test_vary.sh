@@ -138,8 +138,10 @@ jq '.limits[].scenario' out.txt >limits.txt
 same "$(column limits.txt '.*"tiny (.*)"')" "$order" "--at-most"
 has out.txt '"varied":{"rate":"20/min","replication_pull_workers":"8"}'
 run report grid.db --by rate
-same "$(column out.txt '^rate +(600/min) +20/min$')" '600/min;600/min;' "--by a varied key"
-has out.txt 'tiny replication_pull_workers=8' 'tiny replication_pull_workers=1'
+grep -Eq '^rate, replication_pull_workers +600/min, 8 +600/min, 1 +20/min, 8 +20/min, 1$' out.txt ||
+    fail "--by a varied key: $(cat out.txt)"
+grep -q '^From rate=600/min to 20/min, ' out.txt || fail "a load that is too short is not compared: $(cat out.txt)"
+has out.txt 'no value is judged for overload'
 
 # A value counts once, whether --set or --vary gave it. Values of several lists are sorted.
 sweep --vary files=3,1 --seeds 1 --db a.db
@@ -153,7 +155,7 @@ sweep --vary bytes=1Ki,2Ki --seeds 1 --db old.db
 sweep --vary bytes=4Ki,1024 --seeds 1 --db new.db
 run report new.db --against old.db
 expect 0 '' "a comparison"
-has out.txt 'What differs: nothing' '1 scenario added; 1 scenario removed'
+has out.txt 'changed    nothing' '1 scenario added; 1 scenario removed'
 sweep --vary bytes=4Ki,8Ki --seeds 1 --db apart.db
 run report apart.db --against old.db
 expect 2 'no value of --vary in common: bytes=4Ki here, and bytes=1Ki' "no common value"

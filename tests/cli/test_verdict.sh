@@ -95,7 +95,7 @@ resume --json
 has out.txt '"warnings":\[\{"text":"Not reproduced.","first":true,"runs":2,"scenario":"warned"\}' "sweep --json"
 everywhere 'a <guess> of' "a warning" warned.db
 run report warned.db --out pages
-line out.txt 1 '^warning +Not reproduced' report
+line out.txt 2 '^  warning: Not reproduced' report
 has pages/index.html 'Not reproduced' "report --out"
 has pages/scenario-warned.html 'Not reproduced' "report --out"
 lacks pages/scenario-plain.html 'Not reproduced' "the page of another scenario"
@@ -108,13 +108,13 @@ has out.txt "^  release +$own$" run
 has warned/index.html "<dd>$own" "the page of a run"
 has step.md "^  release +$own$" sweep
 has warned.xml "<property name=\"release\" value=\"$own\"" JUnit
-has pages/index.html "<dd>$own" "report --out"
+has pages/index.html ">simulated: $own" "report --out"
 scenario upgrade 'c:node("reader-1"):replace{ release = "arc-26.09" }' 'expect = { accept = { "arc", "arc-26.09" } },'
 both='arc \(a model of Arc\), arc-26.09 \(a model of Arc\)$'
 run run upgrade.lua --set release=arc --trace upgrade.jsonl
 has out.txt "^  release +$both" "an upgrade"
 run report upgrade.jsonl
-has out.txt "^release +$both" "the trace of an upgrade"
+has out.txt "^simulated +$both" "the trace of an upgrade"
 run sweep upgrade.lua --set release=arc --seeds 1 --db upgrade.db
 has out.txt "^  release +$both" "a sweep of an upgrade"
 everywhere 'arc-26.09' "a release" upgrade.db
@@ -137,8 +137,10 @@ fails()
     expect 1 '' "the sweep of $name"
     line out.txt 2 "^  reason +$reason" "the sweep of $name"
     has "$name.xml" "<failure message=\"$reason" "JUnit of $name"
-    run report "$name.db"
-    has out.txt "^  $reason" "the report of $name"
+    run report "$name.db" --verbose
+    line out.txt 1 '^FAIL  (1 of 1 run failed: |.*: over the limit of )' "the report of $name"
+    tr -s ' \n' ' ' <out.txt >joined.txt
+    has joined.txt "1 of 1 run failed: $reason" "the report of $name"
 }
 
 scenario check 'c:sleep(2) c:check(false, "the sky is green")'
@@ -159,8 +161,8 @@ cat out.txt passed/index.html lossy-pages/*.html >all.txt
 lacks all.txt 'No copy is missing|none missing|had to be|Every property held|No node reported' "lost files"
 scenario failing 'c:node("writer-1"):flush{}; c:sleep("5s"); c:check(false)'
 run sweep failing.lua --seeds 1..2 --db failing.db
-run report failing.db
-lacks out.txt 'none missing' "failed runs, whose unregistered files are not counted"
+run report failing.db --verbose
+lacks out.txt 'No copy is missing' "failed runs, whose unregistered files are not counted"
 scenario awaited 'c:check(false)' 'expect = { violates = "scenario-check" },'
 run run awaited.lua
 line out.txt 2 'reason +The run passes because the scenario expects' "an expected violation"
@@ -204,12 +206,12 @@ in_order out.txt sweep
 has out.txt 'for example in the final checks:' sweep
 run_without_plots report ranks.db --out ranks-pages
 has ranks-pages/index.html '<h1><span class="verdict fail">' "the page of failed runs"
-has ranks-pages/index.html '<dd>replication_pull_workers=3<' "the page of failed runs"
+has ranks-pages/index.html '<dt>settings</dt><dd>replication_pull_workers=3<' "the page of failed runs"
 has pages/index.html '<h1><span class="verdict pass">' "the page of runs that passed"
 run_without_plots report warned.db --at-most lag.max=1us --out exceeded
 has exceeded/index.html '<h1><span class="verdict fail">' "the page of an exceeded limit"
 run_without_plots report upgrade.jsonl --out traced
-has traced/index.html '<h1><span class="verdict open">simulated<' "the page of a simulated trace"
+has traced/index.html '<h1><span class="verdict open">measured<' "the page of a simulated trace"
 
 # ---- Limits
 
