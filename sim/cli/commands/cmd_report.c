@@ -329,7 +329,7 @@ static const struct cli_option option_rows[] = {
              "both work offline. The plots rerun the "
              "worst run of each scenario, and with --against the baseline's run with that seed, so "
              "use the folder in which the sweep ran"},
-    {"--verbose", .flag = &given.is_verbose,
+    {CLI_VERBOSE, .flag = &given.is_verbose,
      .help = "also prints what the page folds: failures, lag by node, hardware and settings"},
     CLI_HEADING("formats that replace the summary on standard output:"),
     {"--markdown", .take = parse_output_format_option,
