@@ -48,14 +48,17 @@ local function describe_symbols(never_runs, marks, limit_s)
 end
 
 --- The events are those of the slowest curve, because other settings shift them.
-local function draw_course(script, name, curves, is_window, limit_s)
+local function draw_course(script, name, curves, has_legend, is_window, limit_s)
   local from_s, to_s, values, nevers = is_window and math.huge or 0, 0, { limit_s }, {}
-  local slowest, never_runs = curves[1], 0
+  local slowest, never_runs, has_band = curves[1], 0, false
   for index, curve in ipairs(curves) do
     local rows = curve.points.rows
     if curve.points.peak_s > slowest.points.peak_s then slowest = curve end
     from_s, to_s = math.min(from_s, 0.99 * rows[1][1]), math.max(to_s, 1.02 * rows[#rows][1])
-    for _, row in ipairs(rows) do list.extend(values, { table.unpack(row, 2) }) end
+    for _, row in ipairs(rows) do
+      list.extend(values, { table.unpack(row, 2) })
+      has_band = has_band or row[3] < row[4]
+    end
     for _, at_s in ipairs(curve.points.never_s) do
       nevers[#nevers + 1], values[#values + 1] = { at = at_s, lane = index }, math.huge
     end
@@ -72,14 +75,15 @@ local function draw_course(script, name, curves, is_window, limit_s)
     end
     script:line("\n")
   end
-  script:line("EOD\nfrom_s = %.6e\nto_s = %.6e\nlimit_s = %.6e", from_s, to_s, limit_s or -1)
+  script:line("EOD\nfrom_s = %.6e\nto_s = %.6e\nlimit_s = %.6e\nhas_band = %d", from_s, to_s,
+    limit_s or -1, has_band and 1 or 0)
   script:columns("curve", curves, { "name", "colour", "dash" })
   script:columns("never", nevers, { "at", "lane" })
   for _, variant in ipairs(VARIANTS) do
     local marks, lanes = place_marks(slowest, from_s, to_s, variant)
     local symbols = describe_symbols(never_runs, marks, limit_s)
     local per_line = variant.is_narrow and 1 or 2
-    local legend_lines = curves[2] and (#curves + per_line - 1) // per_line or 0
+    local legend_lines = has_legend and (#curves + per_line - 1) // per_line or 0
     script:columns("mark", marks, { "at", "lane", "text", "is_left" })
     script:line("lanes = %d\nper_line = %d\nlegend_lines = %d\nsymbols = %s", lanes, per_line,
       legend_lines, gnuplot.quote(symbols))
@@ -102,7 +106,7 @@ function plots.draw(script, chart, suffix, window)
     local has_course = courses[1] and #courses >= #curves
     script:name_delay(delay)
     if has_course then
-      draw_course(script, key .. "-over-time" .. suffix, courses, window ~= nil,
+      draw_course(script, key .. "-over-time" .. suffix, courses, #chart.sides > 1, window ~= nil,
         key == chart.delay and chart.limit_s or nil)
     end
     if curves[1] then

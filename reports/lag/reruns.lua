@@ -39,7 +39,7 @@ function reruns.put(page, scenario, output)
   page:paragraph("soft", obstacle and "No timeline of the baseline: " .. obstacle)
   local sides = list.filter({
     { title = "Before", old and not obstacle and read_timeline(old, output) },
-    { title = "Now", read_timeline(scenario, output) },
+    { title = "After", read_timeline(scenario, output) },
   }, function(side) return side[1] end)
   local script = gnuplot.script(output)
   local axes = timeline_plot.axes(list.map(sides, function(side) return side[1] end))

@@ -1,21 +1,21 @@
 # The longest delay over time: the median and the range over the seeds of each setting, with stops and faults below.
 load here.'/delay_axis.gp'
 line = 1.25 * font
-title_lines = is_narrow ? 2 : 1
+title_lines = is_narrow && has_band ? 2 : 1
 key_y(row) = font + (title_lines + row) * line
 bottom = height - 2.4 * font - lanes * line
 set tmargin at screen y(key_y(legend_lines + (symbols ne '')) + 0.2 * font)
 set bmargin at screen y(bottom)
 heading = delay.', the longest at each moment'
 about = 'line: median run; band: all runs'
-set label (is_narrow ? heading : heading.' ('.about.')') at screen x(font), y(font) left textcolor rgb ink
-if (is_narrow) { set label about at screen x(font), y(font + line) left textcolor rgb soft }
+set label (is_narrow || !has_band ? heading : heading.' ('.about.')') at screen x(font), y(font) left textcolor rgb ink
+if (title_lines > 1) { set label about at screen x(font), y(font + line) left textcolor rgb soft }
 if (symbols ne '') { set label symbols at screen x(font), y(key_y(legend_lines)) left textcolor rgb soft }
 unset key
 set xrange [from_s:to_s]
 unit = unit_of(to_s)
 step = round_up((to_s - from_s) / unit / (is_narrow ? 5 : 12))
-set xtics ()
+set xtics () offset 0, 0.5
 set for [i = ceil(from_s / unit / step):int(to_s / unit / step)] xtics add (sprintf('%g %s', i * step, unit_name(unit)) i * step * unit)
 do for [i = 1:(legend_lines > 0 ? curve_count : 0)] {
     at_x = font + ((i - 1) % per_line) * width / per_line

@@ -45,7 +45,7 @@ run sweep story.lua --seeds 1 --db old.db --json
 run sweep story.lua --seeds 1 --set down=40s --db new.db --json
 run report new.db --against old.db --out both
 for page in both/index.html both/scenario-story.html; do
-    has "$page" '<text>before; typical peak' '<text>after<' '>Before: seed 1<' '>Now: seed 1<'
+    has "$page" '<text>before<' '<text>after<' '>Before: seed 1<' '>After: seed 1<'
     [ "$(grep -o '{&quot;shown&quot;:[0-9.]*' "$page" | uniq -c | awk '{ print $1 }')" = 2 ] || fail "$page: the axes differ"
     ! grep -q 'more workers' "$page" || fail "$page gives advice that follows from nothing"
 done
@@ -61,13 +61,13 @@ done <colours.txt
 # A baseline that ran differently is not drawn as if it were the same run.
 sqlite3 old.db "UPDATE run SET fingerprint = 'other'"
 run report new.db --against old.db --out changed
-has changed/index.html 'percentile of all' 'No timeline of the baseline: this replisim does not reproduce' '>Now: seed 1<'
+has changed/index.html 'percentile of all' 'No timeline of the baseline: this replisim does not reproduce' '>After: seed 1<'
 ! grep -q '>Before: seed' changed/index.html || fail "another run is drawn as the baseline's"
 sqlite3 old.db 'UPDATE run SET seed = 2'
 run report new.db --against old.db --unpaired --out unpaired
 has unpaired/index.html 'No timeline of the baseline: it has no run with this seed'
 
-# Only results of real nodes are called measured. Each copy takes over a second, and the cluster keeps up.
+# A page says whether its nodes were simulated or real. Each copy takes over a second, and the cluster keeps up.
 cat >steady.lua <<'LUA'
 return { name = "steady", closing = "short", params = { link = "8KiB/s", rate = "20/min", files = 2 },
   cluster = { writers = 1, readers = 1 },
@@ -79,10 +79,10 @@ return { name = "steady", closing = "short", params = { link = "8KiB/s", rate = 
 LUA
 run sweep steady.lua --seeds 1 --vary rate=20/min,60/min --set files=25 --db varied.db
 run report varied.db --out varied
-has varied/index.html '<p><span class="verdict open">simulated<'
+has varied/index.html '<p class="soft">simulated: '
 sqlite3 varied.db "UPDATE document SET result = json_set(result, '\$.live.driver', 'replisim')"
 run_without_plots report varied.db --out live
-has live/index.html '<p><span class="verdict open">measured<'
+has live/index.html '<p class="soft">real nodes: '
 
 # A comparison begins with its verdict.
 run sweep steady.lua --seeds 1..8 --label a --db a.db
@@ -92,9 +92,9 @@ has sides/index.html '<h1>From the default configuration to link=1MiB/s, better:
 head -n 1 out.txt | grep -q 'link=1MiB/s, better: visible' || fail "no verdict first: $(cat out.txt)"
 run report a.db b.db --by label --markdown
 head -n 1 out.txt | grep -q 'From .label=a. to .label=b.*, better' || fail "no verdict first: $(cat out.txt)"
-has both/index.html '<h1>cannot tell: [^<]*; try [0-9]+ seeds'
+has both/index.html '<h1>unproven: [^<]* from [^<]* to [^<]*; try [0-9]+ seeds'
 run report varied.db --against varied.db --markdown
-head -n 1 out.txt | grep -q '^..no significant change' || fail "no verdict first: $(cat out.txt)"
+head -n 1 out.txt | grep -q '^..no change' || fail "no verdict first: $(cat out.txt)"
 
 # The colours of alarms are reserved for problems.
 orange='stroke="#ee7410"'
@@ -105,4 +105,77 @@ for page in steady/index.html rotation/index.html sides/index.html varied/scenar
 done
 has steady/index.html '>over 1 s behind, keeping up<'
 has varied/scenario-steady.2.html " $orange"
+
+# ---- The chart over time ----
+cat >chart.lua <<'LUA'
+return { name = "chart", closing = "short", params = { restarts = 1, ending = "visible" },
+  cluster = { writers = 1, readers = 1 },
+  run = function(c)
+    local writer, reader = c:node("writer-1"), c:node("reader-1")
+    for _ = 1, c.params.restarts do
+      c:flush{}
+      c:sleep("2s")
+      reader:kill{}
+      c:flush{}
+      c:sleep("3s")
+      reader:start()
+      c:settle("1m")
+    end
+    if c.params.ending == "lost" then reader:disk{ full = true } end
+    if c.params.ending == "late" then c.net:isolate("reader-1") end
+    local path = c:flush{}[1]
+    c:sleep("4s")
+    if c.params.ending == "lost" then writer:remove(path) end
+  end }
+LUA
+
+# chart TITLE SWEEP_OPTIONS [REPORT_OPTION...]: draws the chart of a sweep.
+chart()
+{
+    title=$1 options=$2
+    shift 2
+    rm -rf chart chart.db
+    # shellcheck disable=SC2086 # several options
+    run sweep chart.lua --db chart.db $options
+    run report chart.db --out chart "$@"
+    has chart/over-time.svg 'the longest at each moment'
+}
+
+# count NUMBER PATTERN...: the chart has this many matches of each pattern. Consecutive lines of one style are one path.
+count()
+{
+    wanted=$1
+    shift
+    for pattern; do
+        found=$(grep -Eo -- "$pattern" chart/over-time.svg | wc -l)
+        [ "$found" -eq "$wanted" ] || fail "$title: the chart has $pattern $found times, not $wanted"
+    done
+}
+
+event_line="stroke='rgb\(217, 177, +0\)' stroke-dasharray"
+limit_line="stroke='rgb\(179, +38, +30\)' stroke-dasharray"
+cross="stroke='rgb\( 34, +40, 143\)' +d='M[0-9.,]+ L[0-9.,]+ M" # in the colour of the first curve
+
+chart "one event" '--seeds 1' --at-most visible.max=1s
+count 1 '>kill reader-1<' "$event_line" 'limit 1 s<' "$limit_line"
+count 0 'stops and faults' never "$cross" band
+
+chart "many events" '--seeds 1..2 --set restarts=7' --at-most visible.p99=1s --at-most lag.max=1s
+count 1 "$event_line" '7 stops and faults' 'band: all runs'
+count 0 '>kill' limit "$limit_line"
+
+chart "a lost write" '--seeds 1..2 --set ending=lost'
+count 1 '>never<' 'x never, in 2 runs' "$cross"
+
+chart "a wait that the end of the run cuts short" '--seeds 1 --set ending=late'
+count 0 never "$cross"
+
+chart "one value loses a write" '--seeds 1 --vary ending=lost,visible'
+count 1 '>ending=lost<' '>ending=visible<' 'x never, in 1 run' "$cross"
+
+sed -i 's/closing = "short",/& expect = { at_most = { ["visible.max"] = "2s" } },/' chart.lua
+chart "the limit of a scenario" '--seeds 1'
+count 1 'limit 2 s<' "$limit_line"
+chart "the limit on several values" '--seeds 1 --vary restarts=1,2' --at-most visible.max=3s
+count 1 'limit 3 s<' "$limit_line"
 finish
