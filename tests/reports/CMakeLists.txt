@@ -9,6 +9,8 @@ replisim_add_test(reports.many
 replisim_add_test(reports.timeline SOURCES test_timeline.c LINK replisim_lua LABELS unit)
 add_test(NAME reports.interaction COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_interaction.py $<TARGET_FILE:replisim>)
 set_tests_properties(reports.interaction PROPERTIES LABELS slow SKIP_RETURN_CODE 77)
+add_test(NAME reports.first_screen COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_first_screen.py $<TARGET_FILE:replisim>)
+set_tests_properties(reports.first_screen PROPERTIES LABELS slow SKIP_RETURN_CODE 77)
 add_test(NAME reports.pages COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_pages.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
 set_tests_properties(reports.pages PROPERTIES LABELS sim SKIP_RETURN_CODE 77)
 replisim_assign_shares()

@@ -2,9 +2,14 @@
 import fcntl
 import json
 import os
+import shutil
 import subprocess
 from pathlib import Path
 from typing import Any
+
+
+def find_program() -> str | None:
+    return shutil.which("chromium") or shutil.which("chromium-browser") or shutil.which("google-chrome")
 
 
 class Chromium:
@@ -68,8 +73,9 @@ class Chromium:
             raise RuntimeError(f"{expression}: {answer['result']}")
         return answer["result"].get("value")
 
-    def open(self, page: Path, width: int, has_scripts: bool = True, has_touch: bool = False) -> None:
-        self.call("Emulation.setDeviceMetricsOverride", width=width, height=1200, deviceScaleFactor=1, mobile=False)
+    def open(self, page: Path, width: int, *, height: int = 1200,
+             has_scripts: bool = True, has_touch: bool = False) -> None:
+        self.call("Emulation.setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=1, mobile=False)
         self.call("Emulation.setScriptExecutionDisabled", value=not has_scripts)
         self.call("Emulation.setTouchEmulationEnabled", enabled=has_touch)
         self.is_loaded = False

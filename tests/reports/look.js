@@ -71,6 +71,7 @@ function lookAtColours(frame, page) {
 /** @param {HTMLIFrameElement} frame */
 function look(frame) {
     const page = /** @type {Document} */ (frame.contentDocument);
+    page.querySelectorAll("details").forEach((section) => { section.open = true; });
     if (page.documentElement.scrollWidth > page.documentElement.clientWidth) {
         found.push(frame.title + ": the page is wider than its window");
     }
@@ -79,7 +80,9 @@ function look(frame) {
         words.selectNodeContents(name);
         /* A link inside has a place of its own, on the same line. */
         const lines = new Set(Array.from(words.getClientRects(), (place) => Math.round(place.top)));
-        if (lines.size > 1) {
+        /* On a phone, the main table of a report wraps the labels of its rows, so that it need not scroll. */
+        const mayWrap = frame.clientWidth < 1000 && name.matches(".report > section th");
+        if (lines.size > 1 && !mayWrap) {
             say(frame, "a name is broken", name);
         }
     }

@@ -3,14 +3,13 @@
 usage: test_interaction.py PROGRAM
 """
 import csv
-import shutil
 import subprocess
 import sys
 import tempfile
 from pathlib import Path
 from typing import Any
 
-from chromium import Chromium
+from chromium import Chromium, find_program
 
 MARKUP = "</script><img src=x>&'\""
 # reader-1 is missing a file from about 1 s until it starts at 21 s. The last file is lost at the end.
@@ -42,6 +41,7 @@ class Page:
     def __init__(self, browser: Chromium, path: Path, width: int, **options: bool) -> None:
         self.browser = browser
         browser.open(path, width, **options)
+        browser.evaluate("document.querySelector('details:has([data-timeline]) summary')?.click()")
         browser.evaluate("document.querySelector('[data-timeline]').scrollIntoView()")
         self.y = browser.evaluate(f"{SVG}[0].getBoundingClientRect().top") + 100
 
@@ -207,7 +207,7 @@ def test_comparison(page: Page) -> None:
 
 
 def main() -> int:
-    program = shutil.which("chromium") or shutil.which("chromium-browser") or shutil.which("google-chrome")
+    program = find_program()
     if not program:
         print("skipped: no Chromium is installed")
         return 77
