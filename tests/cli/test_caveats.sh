@@ -48,7 +48,7 @@ has out.txt 'held in the end: readable' 'ready but behind at least 19 s'
 try incomplete 0
 has out.txt 'held in the end: readable' 'incomplete answers at least 10'
 try uncommitted 0
-has out.txt 'held in the end: readable' '1 took over 10 s'
+has out.txt 'held in the end: readable' '1 not within 10 s'
 try deleted 0
 has out.txt 'held in the end: nothing-else' 'deleted or damaged rows at least 25 s'
 try one_writer_refuses 0

@@ -49,8 +49,8 @@ run report one.db --out one
 has one/index.html "$escaped"
 has one/scenario-attack.html "$escaped"
 # shellcheck disable=SC2016 # The backticks are Markdown.
-grep -q '^About `attack`: `` A <b>replay</b> & `more` \[x\](y)\..*# Next ``$' one/report.md ||
-    fail "report.md: $(grep -A 1 About one/report.md)"
+grep -q '^about: `` attack: A <b>replay</b> & `more` \[x\](y)\..*# Next ``$' one/report.md ||
+    fail "report.md: $(grep -A 1 ^about one/report.md)"
 if command -v gnuplot >/dev/null; then
     for page in run/index.html one/scenario-attack.html; do
         has "$page" '>attacks<' 'replay on writer-1: accepted' 'send on reader-1: refused' 'flood on reader-1'
@@ -59,7 +59,7 @@ fi
 
 run_without_plots sweep attack.lua plain.lua --seeds 1..1 --db two.db
 run_without_plots report two.db --out two
-has two/index.html "<dt>attack</dt><dd>$escaped"
+has two/index.html "<dt>about</dt><dd>attack: $escaped"
 ! grep -q '<dt>about</dt>' two/scenario-plain.html || fail "a scenario without an about has such a row"
 
 # Older results have no member `about`.

@@ -9,18 +9,18 @@ command -v gnuplot >/dev/null 2>&1 || { echo "SKIPPED: no gnuplot" && exit 77; }
 echo 'return { name = "tiny", closing = "short", params = { text = "" }, cluster = { writers = 1, readers = 1 },
   run = function(c) c:flush{} c:sleep("1s") c:step(c.params.text) c:flush{} c:sleep("2s") end }' >tiny.lua
 
-# drawn PAGE TEXT...: every chart of the page is well-formed XML. Each text is a whole label, and a part of another.
+# drawn PAGE TEXT...: every chart of the page is well-formed XML. Each text is the value in a legend.
 drawn()
 {
     python3 -c 'import re, sys, xml.etree.ElementTree as tree
 charts = re.findall("<svg.*?</svg>", open(sys.argv[1], encoding="utf-8").read(), re.S)
 labels = {"".join(text.itertext()).strip().replace("\u2060", "")
           for chart in charts for text in tree.fromstring(chart).findall(".//{*}text")}
-missing = [text for text in sys.argv[2:] if text not in labels or sum(text in label for label in labels) < 2]
+missing = [text for text in sys.argv[2:] if "text=" + text not in labels]
 sys.exit(f"{missing} are not in {labels}" if missing else 0)' "$@" || fail "$1 does not show its text"
 }
 
-# vary TEXT...: the texts are tics and legends.
+# vary TEXT...: the texts are the values of a varied parameter.
 vary()
 {
     run sweep tiny.lua --seeds 1 --vary "text=$(IFS=, && printf %s "$*")" --out out
