@@ -48,14 +48,16 @@ local function describe_undecided(report, limits, quote)
   local open = list.filter(limits, function(limit) return limit.undecided end)
   return { open[1] and { tone = "warn", command = open[1]["repeat"],
     text = ("the limit on %s%s is undecided%s, because %s"):format(words.metric(open[1].figure),
-      place(report, open[1].scenario, quote), open[2] and (", like %d more"):format(#open - 1) or "",
+      place(report, open[1].scenario, quote),
+      open[2] and (", like %d more"):format(#open - 1) or "",
       UNDECIDED[open[1].undecided]) } }
 end
 
 --- Describes the runs that failed, unless a limit is their worst failure, and those without a result.
 local function describe_failures(report, has_exceeded, quote)
   return list.map(words.failures(report.scenarios), function(failure)
-    local reason = failure.reason and words.shorten(failure.reason:gsub("%.$", ""), REASON_BYTES_MAX)
+    local reason = failure.reason
+      and words.shorten(failure.reason:gsub("%.$", ""), REASON_BYTES_MAX)
     return failure.kind ~= "lost" and not (has_exceeded and failure.is_limit) and { tone = "bad",
       text = failure.text .. (reason and ": " .. quote(reason) or ""), command = failure.command }
   end)
@@ -76,7 +78,8 @@ local function describe_loss(report, quote)
     end
   end
   local statements = list.map(words.failures(report.scenarios), function(failure)
-    return failure.kind == "lost" and { tone = "bad", text = failure.text, command = failure.command }
+    return failure.kind == "lost"
+      and { tone = "bad", text = failure.text, command = failure.command }
   end)
   local totals = report.totals
   statements[#statements + 1] = totals.missing > 0 and { tone = "bad",
@@ -102,7 +105,8 @@ end
 
 --- Traces and sweeps with --measure-only can fail, but never pass, because no property is checked in them.
 local function judge(report, limits, is_compared)
-  local has = { unfinished = report.unfinished[1], overload = varied_words.overload(report, tostring) }
+  local has = { unfinished = report.unfinished[1],
+    overload = varied_words.overload(report, tostring) }
   for _, scenario in ipairs(report.scenarios) do
     for key in pairs(scenario.troubles) do has[key] = true end
     has.unchecked = has.unchecked or scenario.is_traced
@@ -143,7 +147,8 @@ local function describe_comparison(report, quote)
   list.extend(statements, report.comparisons[1] and {} or describe_loss(report, quote))
   local exceeded = describe_exceeded(report, report.limits, quote)
   local is_gate_first = report.failing[1] ~= nil
-  statements = is_gate_first and list.extend(statements, exceeded) or list.extend(exceeded, statements)
+  statements = is_gate_first and list.extend(statements, exceeded)
+    or list.extend(exceeded, statements)
   list.extend(statements, describe_undecided(report, report.limits, quote))
   local failures = list.filter(words.failures(report.scenarios),
     function(failure) return failure.kind ~= "lost" and not report.verdict end)
@@ -182,7 +187,9 @@ function answer.of(report, quote)
   for _, statement in ipairs(statements) do made.command = made.command or statement.command end
   if made.verdict == "measured only" then made.verdict = "measured" end
   if made.verdict == "pass" and made.tone == "bad" then made.text = "but " .. made.text end
-  local function note(tone, text) statements[#statements + 1] = text and { tone = tone, text = text } end
+  local function note(tone, text)
+    statements[#statements + 1] = text and { tone = tone, text = text }
+  end
   note("bad", varied_words.overload(report, quote))
   note("warn", words.unfinished(report, quote))
   note("warn", words.counted_otherwise(report))

@@ -145,7 +145,8 @@ function document.of_scenario(report, scenario)
   local function own(rows)
     return list.filter(rows, function(row) return row.scenario == scenario.name end)
   end
-  local part = list.copy(report, { scenarios = { scenario }, ranked = { scenario }, totals = scenario,
+  local part = list.copy(report, {
+    scenarios = { scenario }, ranked = { scenario }, totals = scenario,
     remarks = scenario.remarks, limits = own(report.limits), exceeded = own(report.exceeded),
     comparisons = list.map(report.comparison and own(report.comparisons) or {},
       function(each) return list.copy(each, { index = 1 }) end),

@@ -94,7 +94,8 @@ local function describe_setup(report, scenario)
 end
 
 local function new_context(report, shown, quote)
-  local first, subject = shown[1], nil
+  local first = shown[1]
+  local subject
   if report.comparison then
     subject = { label = "changed", text = quote(words.differences(report, LINE_BYTES_MAX)) }
   elseif #list.group(shown, function(each) return each.base_name end) == 1 then
@@ -111,8 +112,9 @@ end
 local function new_time(report, shown, delay, quote)
   local function samples_of(scenario) return delay == "visible" and scenario.visible or scenario end
   local timed = list.filter(shown, function(each) return samples_of(each).stage_sum_s > 0 end)
-  local slowest = list.sort_by(timed,
-    function(each) return -samples_of(each).stage_sum_s / math.max(samples_of(each).copies, 1) end)[1]
+  local slowest = list.sort_by(timed, function(each)
+    return -samples_of(each).stage_sum_s / math.max(samples_of(each).copies, 1)
+  end)[1]
   if not slowest then return nil end
   local samples, rest = samples_of(slowest), 100
   local shares = list.map(report.stages[samples.delay], function(stage)
@@ -123,8 +125,8 @@ local function new_time(report, shown, delay, quote)
   for _, share in ipairs(shares) do rest = rest - share.percent end
   shares[#shares + 1] = rest >= 1 and { name = "other", percent = rest } or nil
   local name = slowest.is_studied and words.combination(slowest.varied) or slowest.name
-  local texts =
-    list.map(shares, function(share) return share.name .. " " .. load.percent(share.percent / 100) end)
+  local texts = list.map(shares,
+    function(share) return share.name .. " " .. load.percent(share.percent / 100) end)
   return { shares = shares, text = ("Where the time goes%s: %s."):format(
     shown[2] and " with " .. quote(name) or slowest.baseline and " after the change" or "",
     table.concat(texts, ", ")) }

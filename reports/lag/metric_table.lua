@@ -28,7 +28,8 @@ local function finish(corner, heads, rows)
   end
   local zeros = list.map(rows, function(row) return row.is_zero and row.label end)
   return { notes = { zeros[1] and "Zero in every run: " .. table.concat(zeros, ", ") .. "." },
-    grid = grid.new("Metrics", list.filter(rows, function(row) return not row.is_zero end), columns) }
+    grid = grid.new("Metrics",
+      list.filter(rows, function(row) return not row.is_zero end), columns) }
 end
 
 ---- One scenario
@@ -36,13 +37,15 @@ end
 --- Lists the metrics of the outcome. Results without one have their quantiles instead.
 local function list_metrics(scenario)
   local metrics = list.map(outcome.shown(scenario.outcome), function(each)
-    return each.label and { name = each.name, label = each.label, figure = scenario.outcome[each.total],
+    return each.label and { name = each.name, label = each.label,
+      figure = scenario.outcome[each.total],
       unit = each.key:find("_s$") and "seconds" or "count" }
   end)
   for _, delay in ipairs { "visible", "lag" } do
     local samples = delay == "lag" and scenario or scenario.visible
     local is_needed = delay == "visible" and scenario.is_per_node or not scenario.outcome.p50_s
-    for _, key in ipairs(is_needed and samples and samples.copies > 0 and { "p50", "p99", "max" } or {}) do
+    local has_samples = samples and samples.copies > 0
+    for _, key in ipairs(is_needed and has_samples and { "p50", "p99", "max" } or {}) do
       metrics[#metrics + 1] = { name = delay .. "." .. key, unit = "seconds",
         label = words.delay_name(scenario, delay) .. " " .. key,
         figure = words.quantile(scenario, delay, key) }
@@ -56,7 +59,8 @@ local function of_sweep(report, scenario)
   local limits = list.extend(list.extend({}, scenario.own_limits), report.limits)
   for _, limit in ipairs(list.sort_by(limits, function(each) return -each.at_most end)) do
     local name = limit.figure
-    if not limit_of[name] and not list.filter(metrics, function(each) return each.name == name end)[1] then
+    if not limit_of[name]
+      and not list.filter(metrics, function(each) return each.name == name end)[1] then
       local median = scenario.median_run[name] or {}
       metrics[#metrics + 1] = { name = name, label = words.metric(name), unit = limit.gate.unit,
         figure = { median = median[1], lower_bound = median.is_lower_bound, worst = limit.worst,
@@ -68,7 +72,8 @@ local function of_sweep(report, scenario)
   local rows = list.map(metrics, function(metric)
     local figure, limit = metric.figure, limit_of[metric.name]
     local is_over = limit and (figure.worst or 0) > limit.at_most
-    local cells = { has_many and { text = words.value(figure.median, metric.unit, figure.lower_bound) },
+    local cells = {
+      has_many and { text = words.value(figure.median, metric.unit, figure.lower_bound) },
       { text = words.value(figure.worst, metric.unit, figure.worst_lower_bound),
         tone = (is_over or figure.worst == math.huge) and "bad" or nil },
       has_many and not scenario.is_traced and { text = tostring(figure.seed or "") },
@@ -124,7 +129,8 @@ local function failure_rows(report, scenarios)
   local by_gate = list.group(report.limits, function(each) return each.figure .. each.at_most end)
   return list.extend({ not failed.is_zero and failed or nil }, list.map(by_gate, function(alike)
     local row = { cells = {},
-      label = ("runs with %s over %s"):format(words.metric(alike[1].figure), words.gate(alike[1].gate)) }
+      label = ("runs with %s over %s"):format(words.metric(alike[1].figure),
+        words.gate(alike[1].gate)) }
     for _, limit in ipairs(alike) do
       row.cells[at_of[limit.scenario] or 0] = share(limit.exceeded_runs, limit.runs)
     end
@@ -134,7 +140,8 @@ end
 
 --- Returns the cells that head the scenarios, and the one above the metrics. Values of one scenario need no name.
 local function heads_of(scenarios)
-  local is_one = #list.group(scenarios, function(each) return each.base_name .. each.params end) == 1
+  local is_one =
+    #list.group(scenarios, function(each) return each.base_name .. each.params end) == 1
   local function joined(scenario, member)
     return table.concat(list.map(scenario.varied, function(key) return key[member] end), ", ")
   end

@@ -19,7 +19,9 @@ end
 --- `colours` has the escape sequence that begins each tone, and `plain`, which ends it.
 local function new_screen(colours)
   local screen = { lines = {} }
-  function screen.paint(tone, text) return tone and colours[tone] .. text .. colours.plain or text end
+  function screen.paint(tone, text)
+    return tone and colours[tone] .. text .. colours.plain or text
+  end
   function screen.raw(text) table.insert(screen.lines, text) end
   function screen.text(text, tone) screen.raw(screen.paint(tone, wrap(text))) end
   function screen.grid(source)

@@ -79,11 +79,14 @@ local function for_each_capacity(report, quote, describe)
     local found = list.map(study.capacities, function(capacity)
       return { with = capacity.with, text = describe(study.keys[study.load_key], capacity) }
     end)
-    list.extend(all, list.map(list.group(found, function(each) return each.text end), function(alike)
+    local by_text = list.group(found, function(each) return each.text end)
+    list.extend(all, list.map(by_text, function(alike)
       local values = list.map(alike, function(each) return each.with end)
       local scope = { report.studies[2] and study.scenario }
-      scope[#scope + 1] = values[1] and study.keys[3 - study.load_key] .. "=" .. table.concat(values, ",")
-      return (scope[1] and ("With %s: "):format(quote(table.concat(scope, " "))) or "") .. alike[1].text
+      scope[#scope + 1] = values[1]
+        and study.keys[3 - study.load_key] .. "=" .. table.concat(values, ",")
+      return (scope[1] and ("With %s: "):format(quote(table.concat(scope, " "))) or "")
+        .. alike[1].text
     end))
   end
   return all
@@ -130,7 +133,8 @@ local function advise(key, capacity, quote)
   local rate = capacity.files_per_s and load.rate(capacity.files_per_s, capacity.bytes_per_s)
     or capacity.bytes_per_s and format.bytes(capacity.bytes_per_s) .. "/s"
   local resource = capacity.limit and load.resource(capacity.limit, quote)
-  local parts = { resource and rate and ("The load would fill %s at about %s."):format(resource, rate) }
+  local parts = { resource and rate
+    and ("The load would fill %s at about %s."):format(resource, rate) }
   parts[#parts + 1] = capacity.exceeded and load.advice(capacity, quote)
   parts[#parts + 1] = capacity.exceeded and capacity.next
     and ("The next limit is close: %s."):format(load.resource(capacity.next, quote))
@@ -150,8 +154,8 @@ end
 ---@param quote lag.Quote
 ---@return string[]
 function varied_words.advice(report, quote)
-  local texts =
-    for_each_capacity(report, quote, function(key, capacity) return advise(key, capacity, quote) end)
+  local texts = for_each_capacity(report, quote,
+    function(key, capacity) return advise(key, capacity, quote) end)
   local overloaded, first = list_overloaded(report)[1], report.scenarios[1]
   texts[#texts + 1] = overloaded and load.advice(overloaded.load, quote)
   if first.recovery and report.window then
@@ -181,7 +185,8 @@ end
 --- Omits the estimate of a steady column that another column disproves: it extrapolated from too small a load.
 local function capacity_cell(scenario, scenarios)
   local estimate = scenario.load.bytes_per_s * (scenario.load.capacity or 0)
-  local higher = list.filter(scenario.load.backlog == "sustained" and scenarios or {}, function(each)
+  local is_steady = scenario.load.backlog == "sustained"
+  local higher = list.filter(is_steady and scenarios or {}, function(each)
     return each.load and each.load.backlog == "sustained" and each.load.bytes_per_s > estimate
   end)
   return not higher[1] and rate_cell(estimate)
@@ -230,7 +235,8 @@ function varied_words.rows(scenarios)
       cells[at] = scenario[row[2]] and row[3](scenario, scenarios) or false
       texts[#texts + 1] = cells[at] and cells[at].text or nil
     end
-    return list.group(texts, tostring)[row.is_varying and 2 or 1] and { label = row[1], cells = cells }
+    return list.group(texts, tostring)[row.is_varying and 2 or 1]
+      and { label = row[1], cells = cells }
   end)
 end
 
