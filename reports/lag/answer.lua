@@ -93,7 +93,11 @@ end
 local function describe_delay(report, quote)
   local scenario = report.ranked[1]
   local samples = scenario.visible and scenario.visible.copies > 0 and scenario.visible or scenario
-  if samples.copies == 0 then return { text = "nothing was written or replicated" } end
+  if samples.copies == 0 then
+    local refills = words.value(report.totals.refill_max, "seconds", report.totals.is_refill_max_open)
+    return { text = refills == "" and "nothing was written or replicated"
+      or "nothing was written; the slowest refill of a lost copy: " .. refills }
+  end
   local function show(key)
     local row = words.quantile(scenario, samples.delay, key)
     return ("%s is %s"):format(key, words.value(row.median, "seconds", row.lower_bound))
@@ -115,7 +119,7 @@ local function judge(report, limits, is_compared)
   for _, limit in ipairs(limits) do
     has.failed, has.undecided = has.failed or limit.exceeded, has.undecided or limit.undecided
   end
-  if is_compared and not limits[1] then return nil end
+  if is_compared and not limits[1] then return has.unfinished and "incomplete" end
   if has.failed then return "fail" end
   if has.without_result then return "error" end
   if has.unfinished then return "incomplete" end

@@ -25,11 +25,15 @@ function view.label(row) return row.label .. (row.part and (" (%s)"):format(row.
 
 local function is_gated(report) return (report.comparison or {}).is_gated end
 
---- Returns the rows that can fail a gate, or all rows if there are no gates.
-local function deciding_rows(report)
+local function all_rows(report)
   local rows = {}
   for _, each in ipairs(report.comparisons) do list.extend(rows, each.rows) end
-  return list.filter(rows, function(row) return row.is_gated or not is_gated(report) end)
+  return rows
+end
+
+--- Returns the rows that can fail a gate, or all rows if there are no gates.
+local function deciding_rows(report)
+  return list.filter(all_rows(report), function(row) return row.is_gated or not is_gated(report) end)
 end
 
 local function count_with(items, key)
@@ -123,7 +127,10 @@ end
 
 --- Returns the kind of a row's change, if it has one.
 local function kind_of(row, has_gates)
-  if row.is_accepted then return nil end
+  local is_equal = show_side(row, row.tested_before) == show_side(row, row.tested_now)
+  if row.is_accepted or row.verdict == "cannot tell" and is_equal and not row.is_suspect then
+    return nil
+  end
   if row.closed or row.verdict == "worse" and not has_gates then return "worse" end
   if row.is_suspect and row.verdict == "not compared" and (row.is_gated or not has_gates) then
     return row.verdict
@@ -165,8 +172,9 @@ local function list_changes(report)
 end
 
 local function show_change(row)
-  return ("%s from %s to %s"):format(view.label(row), show_side(row, row.tested_before),
-    show_side(row, row.tested_now))
+  if row.verdict == "not compared" then return view.label(row) end
+  return ("%s from %s to %s"):format(view.label(row),
+    show_side(list.copy(row, { is_sum = false }), row.tested_before), show_side(row, row.tested_now))
 end
 
 --- Gives the numbers of the greatest change of a kind, and names the other rows of its scenario. `named` is the
@@ -185,6 +193,15 @@ local function describe_kind(report, alike, quote, named)
   return ("From %s to %s, %s"):format(quote(lead.of.old), quote(lead.of.new), text)
 end
 
+--- Describes a comparison in which no row has a change to name.
+local function describe_no_change(report)
+  local has = {}
+  for _, row in ipairs(all_rows(report)) do has[row.verdict] = true end
+  if has["cannot tell"] then return "equal numbers, but unproven" end
+  if not has.same then return "nothing was compared" end
+  return has["not compared"] and "no change in the metrics that both sides have" or "no change"
+end
+
 --- Names the gravest change with its numbers, and counts the scenarios that were not compared in full.
 ---@param report lag.Report
 ---@param quote lag.Quote
@@ -200,11 +217,7 @@ function view.headline(report, quote)
   add("%s", gravest and describe_kind(report, gravest, quote))
   add("accepted: %s", report.accepted[1] and quote(table.concat(report.accepted, ", ")))
   local rows, seeds_needed = report.failing[1] and {} or deciding_rows(report), 0
-  local is_same = #list.filter(rows, function(row) return row.verdict ~= "same" end) == 0
-  if not parts[1] then
-    parts[1] = not rows[1] and "nothing was compared" or is_same and "no change"
-      or "no change in the metrics that both sides have"
-  end
+  parts[1] = parts[1] or describe_no_change(report)
   for _, row in ipairs(rows) do seeds_needed = math.max(seeds_needed, row.seeds_needed or 0) end
   if gravest and gravest[1].kind == "worse" then rows, seeds_needed = {}, 0 end
   add("%s", count_with(rows, "is_weak") > 0 and "too few seeds")

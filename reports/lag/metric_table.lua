@@ -203,6 +203,7 @@ function metric_table.of(report, shown)
     return made
   end
   local made = of_sweep(report, shown[1])
+  made.notes[#made.notes + 1] = not shown[1].visible and "These results do not record visible." or nil
   list.extend(made.notes, outcome.footnotes(shown[1].outcome))
   return made
 end
