@@ -106,14 +106,15 @@ def check_harm(sources: str) -> None:
     code, lines = run_job(sources, slower)
     assert code == 1 and lines[0] == "### replisim: FAIL" and len(lines) <= 20, lines
     assert lines[1].startswith("replisim check: PASS") and has(lines, "Changed:.*BUFFER_AGE"), lines
-    assert has(lines, r"^- `load`: visible p90 from [\d.]+ s to [\d.]+ s.* Reproduce: `replisim run scenarios/load.lua "), lines
+    assert has(lines, r"\*\*FAIL: worse: visible p\d+ from [\d.]+ s to [\d.]+ s"), lines
+    assert has(lines, "^reproduce: `replisim run scenarios/load.lua "), lines
     accepting = next(line for line in lines if line.startswith("replisim-accept: load/visible.p90,"))
     assert run_job(sources, slower, "replisim-accept: load/visible.p90")[0] == 1
     code, lines = run_job(sources, slower, accepting)
     assert code == 0 and has(lines, "accepted: `load/visible.p90") and "matches nothing" not in comments[0]["body"], lines
 
     code, lines = run_job(sources, {"prod.yaml": "reader: arc-query-node\n"})
-    assert code == 1 and has(lines, "^- `named`: it runs only on the old manifests"), lines
+    assert code == 1 and has(lines, "^in `named`: it runs only on the old manifests"), lines
     accepting = "\n".join(line for line in lines if line.startswith("replisim-accept: "))
     assert "named/not-compared" in accepting
     assert run_job(sources, {"prod.yaml": "reader: arc-query-node\n"}, accepting)[0] == 0

@@ -66,5 +66,5 @@ title="one leading cause"
 run sweep model-rollout --release arc-26.09 --seeds 1 --db r.db --junit r.xml --json
 has r.xml 'type="scenario-check">seed 1: scenario-check' 'also last-copy'
 run report r.db --markdown
-has out.txt 'Violated: scenario-check'
+has out.txt '**FAIL: visible max: over the limit' 'violated: scenario-check'
 finish

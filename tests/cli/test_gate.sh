@@ -43,36 +43,43 @@ gate()
     cat out.txt err.txt | head -n 1 | grep -Eq -- "$title" || fail "not '$title': $(cat out.txt err.txt)"
 }
 
+refusals='refused writes from 0 to [0-9.]+; also no writer$'
 sweep old
 sweep new --set idle=1
-gate 0 '^PASS  no significant change$'
+gate 0 '^PASS  no change$'
 sweep new --set fault=refuse --set every=3
-gate 1 '^FAIL  worse: refused writes, no writer'
+gate 1 "^FAIL  worse: $refusals"
+grep -Eq '^refused writes .* worse in 10 of 30 seeds$' out.txt || fail "a worse row counts no seeds: $(cat out.txt)"
+has out.txt 'Zero in every run: lost writes, never visible, '
+! grep -E '^(lost writes|never visible) ' out.txt || fail "a row of zeros is in the table"
 gate 1 '^FAIL' --gate no_writer=1m --gate refused=5%
-gate 0 '^PASS  worse but allowed: refused writes, no writer$' --gate no_writer=1m --gate refused=90%
+gate 0 "^PASS  worse but allowed: $refusals" --gate no_writer=1m --gate refused=90%
 gate 2 'not a percentage' --gate refused=x%
-gate 1 '^FAIL  worse: refused writes; .*allowed: no writer' --gate refused=3 --gate no_writer=1m
-grep -Eq '^refused writes +0 in all +[0-9]+ in all +\+3 in all +worse$' out.txt || fail "a named count is no sum: $(cat out.txt)"
-gate 1 '^FAIL  worse: no writer; ' --gate refused=90% --gate no_writer=0s
-gate 1 '^FAIL  worse: refused writes, no writer' --gate visible.p50=1h
+gate 1 '^FAIL  worse: refused writes from 0 to [0-9]+ in all$' --gate refused=3 --gate no_writer=1m
+has out.txt '  worse but allowed: no writer from 0 s to '
+grep -Eq '^refused writes +0 in all +[0-9]+ in all +\+3 in all +worse in' out.txt || fail "a named count is no sum: $(cat out.txt)"
+gate 1 '^FAIL  worse: no writer from 0 s to [0-9.]+ s$' --gate refused=90% --gate no_writer=0s
+gate 1 "^FAIL  worse: $refusals" --gate visible.p50=1h
 [ "$(grep -E '^visible.p50 ' out.txt | grep -Eo '[+][0-9]+ [a-z]+')" = '+60 min' ] || fail "visible.p50 is not one row: $(cat out.txt)"
 run report new.db --against old.db --gate lag.p99=1h
 expect 0 '' 'another gate'
-has out.txt 'PASS  worse but not gated: refused writes, no writer'
+grep -Eq "^PASS  worse but not gated: $refusals" out.txt || fail "another gate: $(cat out.txt)"
 gate 1 '"figure":"refused","unit":"share","before":0.0,[^}]*"verdict":"worse","closed":true' --json
 run_without_plots report new.db --against old.db --gate all --markdown --out page
-for file in out.txt page/report.md page/index.html; do has "$file" 'worse: refused writes, no writer' 'late or never'; done
+for file in out.txt page/report.md page/index.html; do
+    has "$file" 'worse: refused writes from 0 to ' '; also no writer' 'not visible in time'
+done
 sweep new --set fault=refuse --set every=15
-gate 0 '^UNDECIDED  cannot tell: refused writes; try 1[0-9][0-9] seeds'
+gate 0 '^UNDECIDED  unproven: refused writes from 0 to 0[.][0-9]+; try 1[0-9][0-9] seeds'
 grep -Eq '^reproduce: replisim run a.lua --seed (15|30) ' out.txt || fail "UNDECIDED names no run: $(cat out.txt)"
 sweep often --set fault=refuse --set every=4
 sweep seldom --set fault=refuse --set every=28
 run report often.db --against seldom.db --gate all
-head -n 1 out.txt | grep -q '^UNDECIDED  cannot tell: refused' || fail "more frequent harm: $(cat out.txt)"
+head -n 1 out.txt | grep -q '^UNDECIDED  unproven: refused' || fail "more frequent harm: $(cat out.txt)"
 cp a.lua renamed.lua
 rm new.db
 run sweep renamed.lua --seeds 1..30 --config replication_enabled=false --db new.db
-gate 1 '^FAIL  worse: never visible'
+gate 1 '^FAIL  worse: visible p50 from .* to never; also .*never visible'
 has out.txt 'replication_enabled: true -> false'
 
 # ---- Each row fails the gate alone
@@ -81,20 +88,20 @@ while IFS='|' read -r label change; do
     sqlite3 new.db "UPDATE $change"
     gate 1 "^FAIL  worse: $label\$"
 done <<'END'
-lost writes|outcome SET lost = 1
-never visible, late or never|outcome SET never_visible = 1
-refused writes|outcome SET unanswered = 5
-late or never|outcome SET late = 1
-visible p50|outcome SET p50_s = 1
-visible p90|outcome SET p90_s = NULL
-longest wait|outcome SET slowest_s = 5
-wrong rows|outcome SET wrong_rows_s = 20
-incomplete answers|service SET seconds = 2 WHERE name = 'incomplete'
-no reader|outage SET seconds = 2 WHERE name = 'no_reader'
-dead endpoint|outcome SET dead_endpoint_s = 2
-restarts|outcome SET restarts = 1
-unready pods|outcome SET unready = 1
-broken guarantees .kept.|guarantee SET status = 'broken' WHERE name = 'kept'
+lost writes from 0 to 1|outcome SET lost = 1
+never visible from 0 to 1; also not visible in time|outcome SET never_visible = 1
+refused writes from 0 to 5|outcome SET unanswered = 5
+not visible in time from 0 to 1|outcome SET late = 1
+visible p50 from [0-9.]+ ms to 1 s|outcome SET p50_s = 1
+visible p90 from [0-9.]+ ms to never|outcome SET p90_s = NULL
+slowest visible write from [0-9.]+ ms to 5 s|outcome SET slowest_s = 5
+wrong rows from 0 s to 20 s|outcome SET wrong_rows_s = 20
+incomplete answers from 0 s to 2 s|service SET seconds = 2 WHERE name = 'incomplete'
+no reader from 0 s to 2 s|outage SET seconds = 2 WHERE name = 'no_reader'
+dead endpoint from 0 s to 2 s|outcome SET dead_endpoint_s = 2
+restarts from 0 to 1|outcome SET restarts = 1
+unready pods from 0 to 1|outcome SET unready = 1
+broken guarantees .kept. from 0 to 1|guarantee SET status = 'broken' WHERE name = 'kept'
 END
 cp old.db plain.db
 cp old.db long.db
@@ -103,6 +110,7 @@ cp long.db short.db
 sqlite3 short.db 'UPDATE outcome SET timed = timed / 2'
 run report short.db --against long.db --gate all
 expect 0 '' "the same loss in a shorter scenario"
+[ "$(sed -n 2p out.txt)" = '  both sides lose writes: 1 and 1 in a mean run' ] || fail "a shared loss: $(cat out.txt)"
 cp long.db more.db
 sqlite3 more.db 'UPDATE outcome SET lost = 2'
 run report more.db --against long.db --gate all
@@ -117,17 +125,18 @@ expect 1 '' "more lost writes, but a smaller share"
 sqlite3 old.db "UPDATE guarantee SET status = 'broken' WHERE name = 'available';
     UPDATE outcome SET attacks = 2, attacks_accepted = 1, behind_s = 0"
 sqlite3 new.db 'UPDATE outcome SET attacks = 2, attacks_accepted = 2, behind_s = 9'
-gate 1 '^FAIL  worse: ready but behind, accepted attacks, broken guarantees .kept.; better: broken guarantees .available.$'
+gate 1 '^FAIL  worse: broken guarantees .kept. from 0 to 1; also ready but behind, accepted attacks$'
+has out.txt '  better: broken guarantees (available) from 1 to 0'
 cp plain.db new.db
-gate 0 '^UNDECIDED  not compared: ready but behind, accepted attacks'
+gate 0 '^UNDECIDED  not compared: ready but behind; also accepted attacks'
 
 # ---- A baseline without an outcome is compared in what it has
 cp plain.db old.db
 sqlite3 old.db 'DROP TABLE outcome'
-gate 0 '^PASS  no significant change$'
+gate 0 '^PASS  no change in the metrics that both sides have$'
 has out.txt 'not compared'
 sweep new --set fault=refuse
-gate 1 '^FAIL  worse: refused writes, no writer'
+gate 1 "^FAIL  worse: $refusals"
 
 # ---- Whole scenarios
 cp plain.db old.db
@@ -136,10 +145,13 @@ gate 1 '^FAIL  newly failing: a'
 sweep new b.lua
 gate 1 '^FAIL  newly failing: b.*1 scenario added'
 cp new.db old.db
-gate 0 '^UNDECIDED .*1 scenario ended early on both sides'
-! sed -n '/^b against/,/^$/p' out.txt | grep -w same || fail "a scenario that ended early is the same"
+gate 0 '^UNDECIDED  equal numbers, but unproven; 1 scenario ended early on both sides$' --verbose
+sed -n '/^-- b$/,/^$/p' out.txt >b.txt
+has b.txt unproven
+lacks b.txt same
 sweep new b.lua --set fault=refuse
-gate 1 '^FAIL  worse in (a|b): refused writes, no writer; worse in (a|b): '
+gate 1 "^FAIL  worse in (a|b): $refusals"
+has out.txt '  in a: refused writes from 0 to ' '  in b: refused writes from 0 to '
 cp plain.db new.db
 gate 0 '1 scenario removed'
 sweep new --set fault=error --set every=30
@@ -153,8 +165,8 @@ sed 's/"a"/"c"/; s/c:sleep(5)/c:nap()/' a.lua >c.lua
 sweep old c.lua
 sed 's/"a"/"c"/' a.lua >c.lua
 sweep new c.lua
-gate 0 '^PASS  no significant change; 1 scenario added$'
-has out.txt 'c against the baseline, with no seeds to compare'
+gate 0 '^PASS  no change in the metrics that both sides have; 1 scenario added$' --verbose
+grep -A 1 '^-- c$' out.txt | grep -q '^no seeds ' || fail "an added scenario has seeds to compare: $(cat out.txt)"
 
 # ---- A key that no release of the run uses
 run run a.lua --config cluster.replication_reconciliation_interval_seconds=30 --config wal.enabled=true

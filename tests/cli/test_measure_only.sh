@@ -59,7 +59,7 @@ for gate in all guarantees=0% wrong_rows=0%; do
     expect 2 'ran with --measure-only' "the gate $gate"
 done
 run report measured/results.db --against full/results.db --gate lost=0
-grep -q '^MEASURED ONLY' out.txt || fail "a gate on measured runs: $(cat out.txt err.txt)"
+grep -q '^MEASURED  ' out.txt || fail "a gate on measured runs: $(cat out.txt err.txt)"
 grep -q '6 runs, 6 measured' junit.xml || fail "JUnit: $(cat junit.xml)"
 run sweep s.lua --seeds 1..6 --resume --db measured/results.db
 expect 2 'its parameters are .*--measure-only' "a full sweep that resumes a measurement"

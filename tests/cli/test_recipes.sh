@@ -193,7 +193,9 @@ code=0
 GH_CODE=4 PULL=7 "$shell" -e script.sh >out.txt 2>err.txt || code=$?
 [ "$code" -eq 1 ] || fail "a harmful pull request: exit code $code: $(cat err.txt)"
 # shellcheck disable=SC2016 # Markdown
-grep -q '^\*\*FAIL: worse in `model-hostile-peer`: never visible' lag.md || fail "a harmful pull request: $(cat lag.md)"
+grep -q '^\*\*FAIL: worse in `model-[a-z0-9-]*`: .*never' lag.md || fail "a harmful pull request: $(cat lag.md)"
+# shellcheck disable=SC2016 # Markdown
+grep -q '^in `model-hostile-peer`: .*never visible from' lag.md || fail "a harmful pull request: $(cat lag.md)"
 [ -e gh.txt ] || fail "a harmful pull request has no comment"
 
 # ---- Kubernetes ----

@@ -46,12 +46,13 @@ run sweep one.lua long.lua --seeds 1
     fail "lags of a sweep are no columns: $(cat out.txt)"
 
 # ---- The summary; its command reproduces the worst run ----
-run report a.db
+run report a.db --verbose
 expect 0 '' "the summary"
-says '^one   12 seeds, 2,400 copies, none missing$' "the summary"
-worst=$(sqlite3 a.db 'SELECT seed FROM run ORDER BY lag_max DESC, seed LIMIT 1')
-says "max .* \(seed $worst\)$" "the summary"
-sed -n 's/^  worst run  *replisim \(run .*\)/\1/p' out.txt >command.txt
+says '^12 runs +median run +worst run +seed$' "the summary"
+says '^one +0 +0 of 12 runs .* 2,400$' "the missing copies, and all copies"
+slowest=$(sqlite3 a.db 'SELECT seed FROM run JOIN outcome ON run = id ORDER BY max_s DESC LIMIT 1')
+says "^visible max .* $slowest$" "the summary"
+sed -n 's/^reproduce: replisim \(run .*\)/\1/p' out.txt >command.txt
 # shellcheck disable=SC2046 # the words of a command
 run $(cat command.txt) --json
 expect 0 '' "the worst run again"
@@ -73,10 +74,9 @@ for page in pages/*.html; do
         [ -f "pages/$link" ] || fail "$page leads to $link, which is not there"
     done <links.txt
 done
-grep -q 'href="scenario-one.html"' pages/index.html || fail "the index does not lead to the scenario"
-grep -q 'replisim run one.lua --seed' pages/scenario-one.html || fail "the page does not tell how to repeat the worst run"
+sed 's/<[^>]*>//g' pages/scenario-one.html | grep -q 'replisim run one.lua --seed' || fail "the page does not tell how to repeat the worst run"
 if command -v gnuplot >/dev/null 2>&1; then
-    sed '/<h2/q' pages/index.html | grep -q '<svg.* aria-label="The .* during the scenario' || fail "no chart at the top: $(cat err.txt)"
+    sed '/<details/q' pages/index.html | grep -q '<svg.* aria-label="The .* during the scenario' || fail "no chart at the top: $(cat err.txt)"
     grep -q '<svg.* aria-label="Staleness of nodes' pages/scenario-one.html || fail "the worst run has no curves: $(cat err.txt)"
 fi
 
@@ -84,8 +84,8 @@ fi
 # ---- Comparison with --against ----
 run report a.db --against a.db --gate lag.p99=5%
 expect 0 '' "against itself"
-says '^PASS  no significant change$' "against itself"
-says '^one against the baseline, mean of 12 seeds$' "the two kinds of quantiles"
+says '^PASS  no change$' "against itself"
+says '^mean of 12 seeds +before +after ' "the two kinds of quantiles"
 run sweep one.lua --seeds 1..2 --db few.db
 run report few.db --against few.db --gate lag.p99=5%
 expect 0 'too few seeds for the gate on lag.p99 of one to fail reliably; try 30 seeds' "too few seeds for a gate"
@@ -100,7 +100,7 @@ sqlite3 slow.db "UPDATE run SET lag_max = lag_max * 1.2; UPDATE lag_part SET buc
     json_array(json_extract(value, '\$[0]') * 1.2, json_extract(value, '\$[1]'))) FROM json_each(buckets))"
 run report slow.db --against a.db --gate lag.p99=5%
 expect 1 '' "20 % slower"
-says '^lag p99 +1.14 s +1.37 s +\+57.1 ms +worse$' "20 % slower"
+says '^lag p99 +1.14 s +1.37 s +\+57.1 ms +worse in 12 of 12 seeds$' "20 % slower"
 run report slow.db --against a.db --gate lag.p99=30
 expect 0 'warning: --gate lag.p99=30 allows a regression of 30 s; for 30 % write lag.p99=30%' "a limit without a unit"
 run report slow.db --against a.db --gate lag.p99=30s --gate missing=3
@@ -116,9 +116,11 @@ cp a.db missing.db
 sqlite3 missing.db 'UPDATE run SET lag_unbounded = 1, lag_max = NULL WHERE seed = 3'
 run report missing.db --against a.db --gate lag.p50=50%
 expect 1 '' "a missing copy"
-says '^missing copies +0 in all +1 in all .* worse$' "a missing copy"
+says '^missing copies +0 in all +1 in all .* worse in 1 of 12 seeds$' "a missing copy"
 run report missing.db
-says 'max never arrived \(seed 3\)' "a missing copy is infinitely late"
+says '^PASS  but 1 of 2,400 copies are missing$' "a missing copy"
+run report missing.db --at-most lag.max=1h
+says '^lag max .* never +3 ' "a missing copy is infinitely late"
 run report missing.db --out missing
 ! grep -q 'took never' missing/scenario-one.html || fail "a copy that took never"
 
@@ -136,37 +138,37 @@ says '^label  *0\.[0-9.]+ .* the next one$|^label  *the next one  *0\.' "by the 
 run report a.db --by dwon
 expect 2 '--by dwon: no parameter of that name; there are: down' "no such parameter"
 
-# ---- A comment stays within GitHub's limit, however many tables --by makes ----
+# ---- A comment stays within GitHub's limit, however many scenarios --by has ----
 cp a.db wide.db
 sqlite3 wide.db "CREATE TEMP TABLE first AS SELECT * FROM run ORDER BY id LIMIT 1;
     INSERT INTO run (sweep, path, scenario, seed, end, wall_seconds)
     SELECT sweep, 'copy' || value || '.lua', hex(zeroblob(50)) || value, 1, 'pass', 0
     FROM first, generate_series(1, 400)"
 run report wide.db --by down --markdown
-expect 0 '' "400 tables"
-says '^The first [1-9][0-9]* of 401 tables' "400 tables"
-says '^| lag p99 |' "400 tables"
-[ "$("$program" report wide.db --by down --markdown | wc -c)" -le 65536 ] || fail "400 tables: too long"
+expect 0 '' "400 scenarios"
+says '^The first [1-9][0-9]* of [0-9]+ rows' "400 scenarios"
+says '^201 more are in the details' "400 scenarios"
+[ "$("$program" report wide.db --by down --markdown | wc -c)" -le 65536 ] || fail "400 scenarios: too long"
 
 # ---- Comparisons name the settings that differ ----
 run report a.db down.db workers.db --by down
-says '^one --config replication_pull_workers=1$' "by a parameter, with others set"
+says '^scenario .* one down=5s +one down=1s --config replication_pull_workers=1$' "by a parameter, with others set"
 run report down.db --against a.db --gate lag.max=50%
 expect 1 '' "another parameter"
-says '^What differs: down: 1s -> 5s$' "another parameter"
+says '^changed +down: 1s -> 5s$' "another parameter"
 run report workers.db --against a.db
 expect 0 '' "another configuration, against the default"
-says '^What differs: replication_pull_workers: 4 -> 1$' "another configuration"
+says '^changed +replication_pull_workers: 4 -> 1$' "another configuration"
 run report a.db --against workers.db --markdown
 # shellcheck disable=SC2016 # as it stands
-says '^What differs: `replication_pull_workers: 1 -> 4`$' "another configuration, in Markdown"
+says '^changed: `replication_pull_workers: 1 -> 4` *$' "another configuration, in Markdown"
 run sweep one.lua --seeds 1..12 --set release=arc-26.09 --db release.db -q
 run report release.db --against a.db
-says '^What differs: release: current -> arc-26.09$' "another release"
+says '^changed +release: current -> arc-26.09$' "another release"
 run sweep one.lua --seeds 1..12 --no-loss --without no-replay --db strict.db -q
 run report strict.db --against a.db
 expect 0 '' "other checks"
-says '^What differs: nothing that the results record$' "other checks"
+says '^changed +nothing that the results record$' "other checks"
 run run one.lua --no-loss --out strict -q
 run report strict --json
 says '"params":"",' "--no-loss in a folder is not a parameter"
@@ -179,9 +181,10 @@ sed 's/"one"/"two"/' one.lua >two.lua
 run sweep two.lua --seeds 1 --set down=5s --db two.db -q
 sqlite3 two.db 'UPDATE outcome SET late = 1'
 run report a.db two.db --out both
-! command -v gnuplot >/dev/null 2>&1 || sed '/<h2/q' both/index.html | grep -q '>two</t' ||
+! command -v gnuplot >/dev/null 2>&1 || sed '/<details/q' both/index.html | grep -q '>two</t' ||
     fail "the chart does not name the scenarios: $(cat err.txt)"
-grep -q 'of two, the worst scenario' both/index.html || fail "the worst scenario is not first: $(cat both/index.html)"
+grep -q '<h1>.* of two</h1>' both/index.html || fail "the worst scenario is not first: $(grep '<h1>' both/index.html)"
+grep -q 'href="scenario-one.html"' both/index.html || fail "the index does not lead to the scenario"
 run report a.db --against a.db --against two.db
 says '; 1 scenario removed$' "a scenario that is missing now"
 run report two.db --against a.db
@@ -197,23 +200,21 @@ for side in left right; do
     run sweep "$long/$side/one.lua" --seeds 1 --db $side.db -q
 done
 run report left.db right.db
-says '^one left/one.lua   1 seed' "two files with one name and long paths"
+says '^scenario +one left/one.lua +one right/one.lua$' "two files with one name and long paths"
 run sweep copy/one.lua --seeds 1..3 --db copy.db -q
 run report a.db copy.db
-says '^one one.lua   12 seeds' "two files with one name"
-says '^one copy/one.lua   3 seeds' "two files with one name"
+says '^scenario +one one.lua +one copy/one.lua$' "two files with one name"
 run report a.db copy.db --by down
-says '^one one.lua$' "two files with one name, by a parameter"
-says '^one copy/one.lua$' "two files with one name, by a parameter"
+says '^scenario +one copy/one.lua +one one.lua$' "two files with one name, by a parameter"
 
-# ---- The answer covers all scenarios: the slowest may be harmless while another is not ----
+# ---- The sentence about replication covers all scenarios: the slowest may be harmless while another is not ----
 cp two.db ready.db
 sqlite3 ready.db "UPDATE presence SET behind_seconds = 0, ready_stalest_seconds = 0.5"
 cp a.db behind.db
 sqlite3 behind.db "UPDATE presence SET behind_seconds = 3, ready_stalest_seconds = 4 WHERE node = 'reader-1'"
-run report ready.db behind.db --out whole
+run report ready.db behind.db --out whole --verbose
 answer='In 12 of 13 runs, a ready node was behind, by up to 4 s\. No copy is missing, and the slowest took 5'
-[ "$(sed '/^release/q' out.txt | grep -c "^$answer")" -eq 1 ] || fail "not the answer over all scenarios: $(head -n 3 out.txt)"
+says "^$answer" "the answer over all scenarios"
 grep -q "$answer" whole/index.html || fail "the answer over all scenarios is not on the page"
 says '^report: whole/index.html$' "pages"
 sqlite3 behind.db 'UPDATE outcome SET behind_s = 3'
@@ -233,19 +234,21 @@ for form in '' --markdown; do
     grep -qF half.db out.txt || fail "an unfinished sweep $form: $(head -n 2 out.txt)"
 done
 run report a.db --against half.db
-head -n 1 out.txt | grep -q 'a sweep has not finished' || fail "an unfinished sweep behind --against: $(head -n 2 out.txt)"
+says '^INCOMPLETE  no change$' "an unfinished sweep behind --against"
+says '^  a sweep has not finished: .* half.db$' "an unfinished sweep behind --against"
 
 # ---- Absolute limits, which need no baseline ----
 run report a.db --at-most lag.max=1h --at-most missing=0 --at-most lost=0
 expect 0 '' "limits"
-says '^all limits met$' "limits"
+says '^PASS  .*; all limits are met$' "limits"
 run report a.db --at-most lag.max=1ms --at-most missing=0
 expect 1 '' "a limit that is exceeded"
-says '^1 of 2 limits exceeded$' "a limit that is exceeded"
-says "^one  *lag.max  *1 ms  .*  replisim run one.lua --seed $worst$" "a limit that is exceeded"
+says '^FAIL  lag max: over the limit of 1 ms in 12 of 12 runs, at worst 1.2 s$' "a limit that is exceeded"
+worst=$(sqlite3 a.db 'SELECT seed FROM run ORDER BY lag_max DESC, seed LIMIT 1')
+says "^reproduce: replisim run one.lua --seed $worst$" "a limit that is exceeded"
 run report a.db --at-most lag.max=1ms --markdown
 expect 1 '' "a limit in Markdown"
-says '^\*\*1 of 1 limit exceeded\*\*$' "a limit in Markdown"
+says '^\*\*FAIL: lag max: over the limit of 1 ms .*\*\*$' "a limit in Markdown"
 run report a.db --at-most stale.max=5%
 expect 2 '--at-most stale.max=5%: the limit is not a duration' "a limit of 5 %"
 
@@ -253,16 +256,20 @@ expect 2 '--at-most stale.max=5%: the limit is not a duration' "a limit of 5 %"
 cp a.db trouble.db
 sqlite3 trouble.db "UPDATE run SET lost_files = 3 * (seed = 4) + (seed = 2); UPDATE run SET end = 'fail' WHERE seed = 5;
 UPDATE run SET end = 'crash' WHERE seed = 6"
-run report trouble.db --out trouble
+run report trouble.db --out trouble --verbose
 expect 0 '' "trouble"
-head -n 6 out.txt >head.txt
+sed -n '1,3p; /^== Failures/,+6p' out.txt >head.txt
 cat >wanted.txt <<'END'
+FAIL  1 of 12 runs failed
+  1 of 12 runs ended without a result
+  4 files were lost in 2 of 12 runs
+== Failures and losses
 4 files were lost in 2 of 12 runs.
-  replisim run one.lua --seed 4
+reproduce: replisim run one.lua --seed 4
 1 of 12 runs failed.
-  replisim run one.lua --seed 5
+reproduce: replisim run one.lua --seed 5
 1 of 12 runs ended without a result.
-  replisim run one.lua --seed 6
+reproduce: replisim run one.lua --seed 6
 END
 cmp -s head.txt wanted.txt || fail "trouble: $(cat out.txt)"
 for page in index scenario-one; do
@@ -284,14 +291,13 @@ expect 0 '' "a change that repairs a run"
 run sweep two.lua --seeds 1 --db lost.db -q
 sqlite3 lost.db "UPDATE run SET lost_files = 1; UPDATE document SET result = json_set(result, '\$.lost.files',
 json('[{\"path\": \"db/a.parquet\", \"reason\": \"writer-1 lost its volume\"}]'))"
-run report lost.db --out lost
-says '^  db/a.parquet: writer-1 lost its volume$' "how a file was lost"
+run report lost.db --out lost --verbose
+says '^1 file was lost in 1 of 1 run: db/a.parquet: writer-1 lost its volume$' "how a file was lost"
 grep -q 'db/a.parquet: writer-1 lost its volume' lost/index.html || fail "how a file was lost is not on the page"
 run report lost.db --markdown
 says 'db/a.parquet: writer-1 lost its volume' "how a file was lost, in Markdown"
 run report trouble.db --against a.db --markdown
-# shellcheck disable=SC2016 # as it stands
-says '^\*\*4 files were lost .*\*\* `replisim run one.lua --seed 4`$' "trouble in Markdown"
+grep -A 2 '^4 files were lost' out.txt | grep -q 'replisim run one.lua --seed 4' || fail "trouble in Markdown: $(cat out.txt)"
 run report trouble.db --json
 [ "$(sqlite3 :memory: "SELECT json_extract(readfile('out.txt'), '\$.scenarios[0].troubles.lost.files', '\$.scenarios[0].troubles.failed.seed')")" = \
     '[4,5]' ] || fail "trouble in JSON: $(cat out.txt)"
@@ -302,10 +308,11 @@ sqlite3 parts.db "DELETE FROM lag_part; DELETE FROM stretch; INSERT INTO stretch
 INSERT INTO stretch SELECT id, 1, 'update', 2, 9 FROM run;
 INSERT INTO lag_part SELECT id, '', 'reader-1', 'lag', 9, 0, 0, 0, 1, 0, 0.5, 0.5, NULL, NULL, '[[0.1,4],[0.5,5]]' FROM run;
 INSERT INTO lag_part SELECT id, 'update', 'reader-1', 'lag', 5, 0, 0, 0, 0, 0, 0.5, 0.5, 0.5, 0.5, '[[0.5,5]]' FROM run"
-run report parts.db --window update
+run report parts.db --window update --verbose
 expect 0 '' "a window"
-says 'one   12 seeds, window "update", 60 copies, none missing' "a window"
-says 'p50 (49|50)[0-9] ms|p50 500 ms' "a window"
+says '; only the window update;' "a window"
+says '^one +0 .* 60$' "the missing copies of a window, and all its copies"
+says '^lag p50 +(49|50)[0-9] ms' "a window"
 run report parts.db --window udpate
 expect 2 '--window udpate: nothing .* there are: update' "no such window"
 
@@ -345,9 +352,9 @@ size=$(wc -m <out.txt)
 if [ "$size" -le 25000 ] || [ "$size" -gt 65536 ]; then
     fail "Markdown: $size characters"
 fi
-says '^\*\*UNDECIDED: cannot tell in ' "Markdown: the answer first"
-says '^The first [0-9]+ of [0-9]+ tables' "Markdown"
-says '^replisim run ' "Markdown"
+says '^\*\*UNDECIDED: unproven in ' "Markdown: the answer first"
+says 'shows what does not fit here' "Markdown"
+says '^reproduce.*: .replisim run ' "Markdown"
 
 # ---- User text is escaped ----
 cp parts.db text.db
@@ -370,7 +377,7 @@ expect 2 'no parameter' "users' text in SQL"
 cp "$sources/tests/data/stored/sweep.db" "$sources/tests/data/stored/result.json" .
 run report sweep.db
 expect 0 '' "a database of the first release"
-says '^stored-trouble   4 seeds' "a database of the first release"
+says '^4 runs +median run' "a database of the first release"
 run run one.lua --seed 1 --out single
 run report single --against a.db --gate lag.max=0%
 expect 0 '' "a folder against a database"
@@ -378,7 +385,7 @@ says 'lag.max .* same' "a folder against a database"
 run report single/result.json
 expect 0 '' "the result file of a folder"
 run report single a.db
-says '^one   12 seeds' "a run that two results have"
+says '^12 runs ' "a run that two results have"
 run report .
 expect 0 '' "a folder of the first release"
 

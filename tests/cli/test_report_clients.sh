@@ -96,12 +96,12 @@ END
 # ---- One run ----
 run run --verbose outage.lua --out page
 expect 0 '' "a run"
-says '^  visible  .* max 2[0-9.]* s, 3 took over' "a run"
-says '^  wait stages  .*waiting for commit (9[0-9]|100) %' "a run"
+says '^  visible  .* max 2[0-9.]* s, 3 not within 10 s' "a run"
+says '^  visible in  .*waiting for commit (9[0-9]|100) %' "a run"
 precedes '^  visible' '^  lag ' "a run"
 says '^  no reader  *no reader answered queries for [0-9.]* s, from ' "a run"
 says '^  no writer  *writes were refused for 2[0-9.]* s, from ' "a run"
-says 'max 2[0-9.]* s, 3 took over 10 s' "a page" page/index.html
+says 'max 2[0-9.]* s, 3 not within 10 s' "a page" page/index.html
 says 'Writes were refused for ' "a page" page/index.html
 says '>waiting for commit</th>' "a page" page/index.html
 precedes '<dt>visible' '<h2>Replication</h2>' "a page" page/index.html
@@ -122,8 +122,8 @@ says '^  refill  .* max 2[0-9.]* s; 3 copies$' "a refill"
 says 'the slowest refill took 2[0-9.]* s' "a refill" refill/index.html
 ! grep -qi 'no file had to' out.txt refill/index.html || fail "a refill is denied"
 run report refill
-says '^  refill  .* p99 (2[0-9.]* s), max \1$' "the report of a refill"
-! grep -qi 'no file had to' out.txt || fail "a refill is denied by its report"
+says '^PASS  .*slowest refill.* 2[0-9.]* s$' "the report of a refill"
+! grep -Eqi 'no file had to|or replicated' out.txt || fail "a refill is denied by its report"
 
 lost='[1-3] acknowledged writes? (was|were) lost from a buffer'
 run run --verbose crash.lua
@@ -133,8 +133,9 @@ says '^  writes  *[1-3] acknowledged, 2 refused' "a crash"
 run sweep --verbose crash.lua --seeds 1 --db crash.db --junit junit.xml
 says "^  lost 1 buffer .*; $lost" "the sweep of a crash"
 says "^$lost" "JUnit of a crash" junit.xml
-run report crash.db
-says "^1 buffer was lost in 1 of 1 run: $lost" "the report of a crash"
+run report crash.db --verbose
+says '^  writes were lost in 1 of 1 run, at worst [1-3]$' "the report of a crash"
+says "^1 buffer was lost in 1 of 1 run \($lost" "the report of a crash"
 
 cat >buffer.lua <<'END'
 return {
@@ -196,16 +197,18 @@ run sweep --verbose wrong.lua --seeds 1..2 --junit junit.xml --db wrong.db
 says 'incomplete answers +at least 1[0-9]' "the sweep of missing rows"
 says 'incomplete answers +at least 1[0-9]' "JUnit of missing rows" junit.xml
 
-# reported DATABASE METRIC SENTENCE LIMIT: every form of the report has this metric, which is above LIMIT.
+# reported DATABASE METRIC ROW LIMIT: every form of the report has this metric, which is above LIMIT.
 reported()
 {
     for form in '' --markdown; do
         run report "$1" $form
-        says "$3" "$2 in report $form"
+        tr -d '|*' <out.txt >text.txt
+        says "$3" "$2 in report $form" text.txt
     done
     PATH=/nonexistent "$program" report "$1" --out "pages-$1" --csv >out.txt 2>err.txt
     says ",,$2\.max,[1-9]" "$2 in --csv"
-    says "$3" "$2 on the page" "pages-$1/index.html"
+    sed 's/<[^>]*>/ /g' "pages-$1/index.html" >text.txt
+    says "$3" "$2 on the page" text.txt
     run report "$1" --openmetrics
     says "^replisim_$2_[a-z]*\{.*\} [1-9]" "$2 in --openmetrics"
     run report "$1" --json --at-most "$2=$4"
@@ -307,9 +310,9 @@ outage=$(sqlite3 a.db "SELECT max(json_extract(result, '\$.availability.no_write
     "$slowest 45 36" ] || fail "the tables disagree with the results"
 
 # ---- Reports ----
-run report a.db
-precedes '^  visible  ' '^  lag  ' "a report"
-says '^.{15}no writer +2[0-9]' "a report"
+run report a.db --verbose
+precedes '^visible p50  ' '  lag p50  ' "a report"
+says '^no writer +2[0-9]' "a report"
 run report a.db --json
 [ "$(member 'scenarios[0].visible.samples') $(member 'scenarios[0].no_writer.runs')" = '45 9' ] || fail "--json: $(cat out.txt)"
 says '"visible":\{.*"stages":\{"buffered":' "--json"
@@ -320,10 +323,10 @@ run report a.db --openmetrics
 says '^replisim_visible_seconds_bucket\{scenario="outage",node="reader-1",le="10.0"\} 18$' "--openmetrics"
 says "^replisim_no_writer_seconds\\{scenario=\"outage\"\\} $(printf %.9g "$outage")\$" "--openmetrics"
 run report a.db --markdown
-precedes '^| scenario | never visible |' '^| scenario | lost files |' "--markdown"
+precedes '^| visible p50 |' '| lag p50 |' "--markdown"
 PATH=/nonexistent "$program" report a.db --out pages >out.txt 2>err.txt
-precedes 'Time until writes were visible' '<h2>Replication lag' "a scenario's page" pages/scenario-outage.html
-says '<h2>What clients saw' "the index" pages/index.html
+precedes '<h1>.*visible p50' '<summary>Replication alone' "a scenario's page" pages/scenario-outage.html
+says '>no writer<' "the index" pages/index.html
 run report a.db --window cut --at-most visible.p50=10s
 expect 1 '' "the writes of a window"
 run report a.db --window cut --at-most no_writer=1h
@@ -336,9 +339,9 @@ for row in visible.p50=5%:1 visible.p90=5s:1 visible.p99=5%:1 visible.max=60s:0 
     expect "${row#*:}" '' "--gate ${row%:*}"
 done
 run report b.db --against a.db
-says '^longest wait .* worse$' "a comparison without gates"
+says '^slowest visible write .* worse in 9 of 9 seeds$' "a comparison without gates"
 run report a.db b.db --by cut
-says '^visible max +2[0-9.]* s +4[0-9.]* s$' "--by"
+says '^slowest visible write +2[0-9.]* s +4[0-9.]* s \(worse in 9\)$' "--by"
 
 # One run that loses a buffer does not change the median run.
 cp a.db lost.db
@@ -346,7 +349,7 @@ sqlite3 lost.db 'UPDATE wait_part SET missing = 1, max = NULL WHERE run = 3;
     UPDATE outcome SET never_visible = 1, max_s = NULL WHERE run = 3'
 run report lost.db --against a.db --gate visible.p50=5%
 expect 1 '' "a write that never became visible"
-says '^visible.missing +0 in all +1 in all .* worse$' "a write that never became visible"
+says '^visible.missing +0 in all +1 in all .* worse in 1 of 9 seeds$' "a write that never became visible"
 run report lost.db --against a.db --gate visible.p50=5% --gate missing=1
 expect 0 '' "a write that need not become visible"
 run report lost.db --at-most visible.max=1h
@@ -359,7 +362,7 @@ tar -xzf "$sources/tests/data/stored/traces.tar.gz"
 run sweep trouble.lua --seeds 1..4 --db new.db -q
 for old in sweep.db sweep-3.db traces; do
     run report $old
-    says '^  visible  *not recorded' "$old"
+    says '^These results do not record visible' "$old"
     for limit in visible.max=1h no_writer=1h; do
         run report $old --at-most $limit
         expect 2 'lack this metric' "$old: --at-most $limit"
@@ -375,7 +378,7 @@ run merge merged.db sweep-3.db more.db --force
 run sweep trouble.lua --seeds 1..5 --db sweep.db --resume --force -q
 for mixed in merged.db sweep.db; do
     run report $mixed
-    says 'only 1 of 5 runs measured this' "$mixed"
+    says '^visible p50 \(measured in 1 of 5 runs\)' "$mixed"
     run report $mixed --at-most visible.max=1h
     expect 2 'lack this metric' "$mixed"
 done

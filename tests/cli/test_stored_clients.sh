@@ -40,6 +40,18 @@ expect_seeds()
     holds out.txt "the seeds of $1" "[(row['seeds'], row['outcome']['lost']['runs']) for row in r['scenarios']] == [($2, $2)]"
 }
 
+# ---- Every stored database gives a page with an answer and a table ----
+mkdir all
+cp "$sources"/tests/data/stored/*.db all
+for archive in "$sources"/tests/data/stored/*.tar.gz; do tar -xzf "$archive" -C all --no-same-owner; done
+find all -name '*.db' >databases.txt
+has databases.txt /sweep.db /windows.db
+while read -r database; do
+    run_without_plots report "$database" --out "$database.page"
+    expect 0 '' "the page of $database"
+    has "$database.page/index.html" '<h1>' '<table'
+done <databases.txt
+
 # ---- A sweep with --manifests is reported and judged ----
 unpack manifests
 run merge manifests-alone.db manifests.db
@@ -108,12 +120,12 @@ for sides in 'windows-same.db --against windows.db' 'windows.db --against window
     run_without_plots report $sides --gate visible.max=5% --out page
     expect 0 '' "$sides"
     for file in out.txt page/index.html page/report.md; do
-        has "$file" 'all are compared per node' 'per node longest'
-        lacks "$file" 'longest wait  '
+        has "$file" 'all are compared per node' 'per node slowest'
+        lacks "$file" 'slowest visible write'
     done
 done
 run report windows.db
-has out.txt 'by another definition' '  per node  '
+has out.txt 'by another definition' 'per node max  '
 run report windows-same.db
 lacks out.txt 'definition' 'per node'
 run report windows.db windows-same.db --at-most visible.max=1h

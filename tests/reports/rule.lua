@@ -51,7 +51,7 @@ local function report(pairs_of_groups, gates)
     comparisons = comparison.tables(comparison.judge(matches, used), true) }
   gate.apply(made, {}, {})
   made.has_failed = made.failing[1]
-  return view.verdict(made), made.comparisons, view.headline(made, tostring)
+  return view.verdict(made), made.comparisons, view.headline(made, tostring).text
 end
 
 local function column(count, value_of)
@@ -203,6 +203,33 @@ function tests.rare_harm_and_never_are_not_overlooked()
     assert(verdict == expected, ("case %d: %s"):format(index, verdict))
     assert(verdict == "pass" or tables[1]["repeat"], ("case %d has no command"):format(index))
   end
+end
+
+--- Returns the headline of a comparison in which each key of the outcome has one value in all seeds.
+local function headline_of(seeds, before, now, gates)
+  local function group(values)
+    local columns = {}
+    for key, value in pairs(values) do columns[key] = column(seeds, function() return value end) end
+    return new_group("a", columns)
+  end
+  return (select(3, report({ { group(before), group(now) } }, gates or { "all" })))
+end
+
+function tests.the_headline_names_the_greatest_ratio()
+  local before = { no_reader_s = 100, no_writer_s = 10, p90_s = 900 }
+  local function expect(wanted, ...)
+    local text = headline_of(...)
+    assert(text == wanted, text)
+  end
+  expect("worse: no writer from 10 s to 50 s; also no reader",
+    SEEDS, before, { no_reader_s = 200, no_writer_s = 50, p90_s = 1 })
+  expect("better: no writer from 10 s to 1 s; also no reader",
+    SEEDS, before, { no_reader_s = 50, no_writer_s = 1, p90_s = 900 })
+  expect("unproven: visible p50 from 28 s to 1.1 s; too few seeds; try 30 seeds",
+    3, { p50_s = 28 }, { p50_s = 1.1 })
+  expect("no change", SEEDS, before, before)
+  expect("no change in the metrics that both sides have",
+    SEEDS, { no_writer_s = 10 }, before, { "no_writer=5%" })
 end
 
 ---- Rates
