@@ -94,7 +94,8 @@ local function describe_delay(report, quote)
   local scenario = report.ranked[1]
   local samples = scenario.visible and scenario.visible.copies > 0 and scenario.visible or scenario
   if samples.copies == 0 then
-    local refills = words.value(report.totals.refill_max, "seconds", report.totals.is_refill_max_open)
+    local refills =
+      words.value(report.totals.refill_max, "seconds", report.totals.is_refill_max_open)
     return { text = refills == "" and "nothing was written or replicated"
       or "nothing was written; the slowest refill of a lost copy: " .. refills }
   end

@@ -33,7 +33,8 @@ end
 
 --- Returns the rows that can fail a gate, or all rows if there are no gates.
 local function deciding_rows(report)
-  return list.filter(all_rows(report), function(row) return row.is_gated or not is_gated(report) end)
+  return list.filter(all_rows(report),
+    function(row) return row.is_gated or not is_gated(report) end)
 end
 
 local function count_with(items, key)
@@ -146,10 +147,8 @@ end
 --- number from giving a large ratio. Rounding lets the first of several similar values lead.
 local function size_of(row)
   local before, now = row.tested_before, row.tested_now
-  if not (before and now) or before.value == now.value and before.value < math.huge then return 0 end
-  if now.value == math.huge or before.value == math.huge then
-    return now.value == before.value and 0 or math.huge
-  end
+  if not (before and now) or before.value == now.value then return 0 end
+  if now.value == math.huge or before.value == math.huge then return math.huge end
   local least = math.max(row.least_change or 0, 0.01)
   return math.abs(10 * math.log((now.value + least) / (before.value + least))) // 1
 end
@@ -173,8 +172,8 @@ end
 
 local function show_change(row)
   if row.verdict == "not compared" then return view.label(row) end
-  return ("%s from %s to %s"):format(view.label(row),
-    show_side(list.copy(row, { is_sum = false }), row.tested_before), show_side(row, row.tested_now))
+  local before = show_side(list.copy(row, { is_sum = false }), row.tested_before)
+  return ("%s from %s to %s"):format(view.label(row), before, show_side(row, row.tested_now))
 end
 
 --- Gives the numbers of the greatest change of a kind, and names the other rows of its scenario. `named` is the
@@ -185,7 +184,8 @@ local function describe_kind(report, alike, quote, named)
     function(change) return change.of == lead.of and change ~= lead and view.label(change.row) end))
   local place = report.comparison and report.comparisons[2] and " in " .. quote(lead.of.scenario)
   -- Further healthy nodes dilute a percentile of all copies, although no client gains anything.
-  local may_be_diluted = lead.kind == "better" and lead.row.figure == "lag.p99" and not lead.row.is_gated
+  local may_be_diluted =
+    lead.kind == "better" and lead.row.figure == "lag.p99" and not lead.row.is_gated
   local kind = may_be_diluted and "no proven gain for clients" or lead.kind:gsub(" change$", "")
   local text = ("%s%s: %s%s"):format(kind, place or "",
     show_change(lead.row), others and "; also " .. others or "")
@@ -247,8 +247,9 @@ local function describe_shared_loss(report, quote)
     for _, row in ipairs(each.rows) do
       if LOSSES[row.figure] and (row.before or 0) > 0 and (row.now or 0) > 0 then
         local place = report.comparison and report.comparisons[2] and " of " .. quote(each.scenario)
-        return { tone = "bad", text = ("both sides%s %s: %s and %s in a mean run"):format(place or "",
-          LOSSES[row.figure], show_side(row, row.tested_before), show_side(row, row.tested_now)) }
+        return { tone = "bad", text = ("both sides%s %s: %s and %s in a mean run"):format(
+          place or "", LOSSES[row.figure], show_side(row, row.tested_before),
+          show_side(row, row.tested_now)) }
       end
     end
   end
@@ -261,7 +262,8 @@ end
 ---@return lag.Statement[]
 function view.notes(report, quote)
   local notes, findings = { describe_shared_loss(report, quote) }, view.findings(report)
-  local shown, rest = list.head((findings[2] or report.problems[1]) and findings or {}, FINDINGS_MAX)
+  local shown, rest =
+    list.head((findings[2] or report.problems[1]) and findings or {}, FINDINGS_MAX)
   list.extend(notes, list.map(shown, function(each)
     return { tone = "bad", text = ("in %s: %s"):format(quote(each.scenario), each.text) }
   end))

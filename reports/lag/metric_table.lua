@@ -203,7 +203,7 @@ function metric_table.of(report, shown)
     return made
   end
   local made = of_sweep(report, shown[1])
-  made.notes[#made.notes + 1] = not shown[1].visible and "These results do not record visible." or nil
+  if not shown[1].visible then table.insert(made.notes, "These results do not record visible.") end
   list.extend(made.notes, outcome.footnotes(shown[1].outcome))
   return made
 end
