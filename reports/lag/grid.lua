@@ -40,7 +40,8 @@ end
 ---@param source grid.Grid
 ---@return grid.Grid
 function grid.transpose(source)
-  local columns = { list.copy(source.columns[1], { cell_of = function(at) return source.columns[at] end }) }
+  local function head_of(at) return source.columns[at] end
+  local columns = { list.copy(source.columns[1], { cell_of = head_of }) }
   for _, row in ipairs(source.rows) do
     columns[#columns + 1] =
       list.copy(row[1], { is_number = true, cell_of = function(at) return row[at] end })

@@ -17,7 +17,9 @@ local OMITTED = "`replisim report --verbose` shows what does not fit here."
 --- Returns as many rows of the table as fit.
 local function render_grid(source)
   local count = #source.rows
-  while count > 0 and #grid.markdown(source, count) > TABLE_MAX do count = count - count // 4 - 1 end
+  while count > 0 and #grid.markdown(source, count) > TABLE_MAX do
+    count = count - count // 4 - 1
+  end
   return count > 0 and grid.markdown(source, count):sub(1, -2) or nil
 end
 
@@ -43,7 +45,8 @@ local function append(comment, paragraphs)
 end
 
 local function render_accept(report, names)
-  local line = report.is_action and "a line to the description:\n```text\nreplisim-accept: " .. names
+  local line = report.is_action
+    and "a line to the description:\n```text\nreplisim-accept: " .. names
     or "an option:\n```text\n--accept " .. format.shell_word(names)
   return "To accept this, add " .. line .. "\n```"
 end
@@ -59,7 +62,8 @@ local function render(report, made, template, pictures)
   evidence[#evidence + 1] = made.time and made.time.text
   list.extend(evidence, list.map(made.warnings, function(text) return "**Warning:** " .. text end))
   local commands = list.map(made.commands, function(each)
-    return not (report.is_action and made.verdict == "pass") and render_command(each.label, each.text)
+    return not (report.is_action and made.verdict == "pass")
+      and render_command(each.label, each.text)
   end)
   commands[#commands + 1] = made.accept and render_accept(report, made.accept)
   for _, text in ipairs(commands) do comment.size = comment.size + #text + 2 end
@@ -85,10 +89,10 @@ end
 
 --- Returns report.md.
 ---@param report lag.Report
----@param picture { file: string, title: string, caption: string? }?
+---@param picture { file: string, title: string }?
 ---@return string
 function markdown.file(report, picture)
-  local pictures = picture and { ("![%s](%s)"):format(picture.title, picture.file), picture.caption }
+  local pictures = picture and { ("![%s](%s)"):format(picture.title, picture.file) }
   return render(report, layout.of(report, grid.code), "# %s", pictures or {}) .. "\n" .. MARK
 end
 

@@ -26,7 +26,8 @@ end
 local function put_time(page, time)
   page:put('<div class="shares" aria-hidden="true">')
   for index, share in ipairs(time.shares) do
-    page:put('<i style="flex: %.1f; background: var(--%s)"></i>', share.percent, SHARE_COLOURS[index])
+    page:put('<i style="flex: %.1f; background: var(--%s)"></i>', share.percent,
+      SHARE_COLOURS[index])
   end
   page:put("</div>\n")
   page:paragraph(nil, time.text)
@@ -38,12 +39,14 @@ local function put_section(page, view, section, output)
     if block.grid then
       page:put(block.label and "<h3>%s</h3>\n" or "", block.label)
       grid.put(page, block.grid)
-    elseif block.plot and block.plot.delay .. block.plot.kind ~= view.first.delay .. view.first.kind then
-      put_plot(page, view, block.plot, output)
+    elseif block.plot then
+      local is_first = block.plot.delay == view.first.delay and block.plot.kind == view.first.kind
+      if not is_first then put_plot(page, view, block.plot, output) end
     elseif block.timeline then
       view.warning = reruns.put(page, block.timeline, output) or view.warning
     elseif block.label then
-      page:rows { { block.label, { block.command or block.text }, is_command = block.command ~= nil } }
+      page:rows { { block.label, { block.command or block.text },
+        is_command = block.command ~= nil } }
     else
       page:paragraph(nil, block.text)
     end
@@ -64,8 +67,8 @@ local function render(view, output)
   local rows = list.map(made.commands,
     function(each) return { each.label, { each.text }, is_command = true } end)
   table.insert(rows, 1, { "warning", made.warnings })
-  table.insert(rows,
-    { "accept", { made.accept and "--accept " .. format.shell_word(made.accept) }, is_command = true })
+  local accept = made.accept and "--accept " .. format.shell_word(made.accept)
+  table.insert(rows, { "accept", { accept }, is_command = true })
   page:rows(rows)
   for _, section in ipairs(made.sections) do put_section(page, view, section, output) end
   page:put(view.suffix ~= "" and '<p><a href="index.html">All scenarios</a></p>\n' or "")
@@ -76,8 +79,9 @@ end
 --- Lays out a page, and adds its plots to the script. `suffix` ends their names.
 local function new_view(report, script, suffix)
   local made = layout.of(report, tostring)
-  return { layout = made, suffix = suffix, first = plots.draw(script, made.chart, suffix, report.window),
-    subject = report.scenarios[2] and #report.scenarios .. " scenarios" or report.scenarios[1].name }
+  local scenarios = report.scenarios
+  return { layout = made, first = plots.draw(script, made.chart, suffix, report.window),
+    suffix = suffix, subject = scenarios[2] and #scenarios .. " scenarios" or scenarios[1].name }
 end
 
 --- Writes report.md and its pictures, and removes the plots. The pages embed theirs.

@@ -30,7 +30,8 @@ local function place_marks(curve, from_s, to_s, variant)
   local free_at, plot_width = {}, variant.width - 7.4 * variant.font
   return list.map(marks, function(mark)
     local text = #marks <= NAMED_MARKS_MAX and gnuplot.shorten(mark.text, 24) or ""
-    local at, width = (mark.at_s - from_s) / (to_s - from_s), (#text + 2) * 0.62 * variant.font / plot_width
+    local at = (mark.at_s - from_s) / (to_s - from_s)
+    local width = (#text + 2) * 0.62 * variant.font / plot_width
     local is_left, lane = at + width > 1, 1
     local begin = is_left and at - width or at
     while text ~= "" and (free_at[lane] or -1) > begin do lane = lane + 1 end
@@ -64,14 +65,16 @@ local function draw_course(script, name, curves, has_legend, is_window, limit_s)
     end
     never_runs = never_runs + curve.points.never_runs
   end
-  for _, mark in ipairs(not is_window and slowest.marks or {}) do to_s = math.max(to_s, mark.at_s) end
+  for _, mark in ipairs(not is_window and slowest.marks or {}) do
+    to_s = math.max(to_s, mark.at_s)
+  end
   local place = percentiles.delay_axis(script, values, true)
   script:line("$course << EOD")
   for _, curve in ipairs(curves) do
     local rows = curve.points.rows -- A single point is drawn as a short line.
     for index, row in ipairs(rows[2] and rows or { rows[1], rows[1] }) do
-      script:line("%.6g %.5g %.5g %.5g", row[1] * (rows[2] and 1 or 0.98 + index / 100), place(row[2]),
-        place(row[3]), place(row[4]))
+      script:line("%.6g %.5g %.5g %.5g", row[1] * (rows[2] and 1 or 0.98 + index / 100),
+        place(row[2]), place(row[3]), place(row[4]))
     end
     script:line("\n")
   end
@@ -102,7 +105,8 @@ end
 function plots.draw(script, chart, suffix, window)
   local first = nil
   for key, delay in pairs(delays) do
-    local courses, curves = curves_of(chart.sides, key, "course"), curves_of(chart.sides, key, "curve")
+    local courses = curves_of(chart.sides, key, "course")
+    local curves = curves_of(chart.sides, key, "curve")
     local has_course = courses[1] and #courses >= #curves
     script:name_delay(delay)
     if has_course then

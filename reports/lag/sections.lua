@@ -69,8 +69,10 @@ local function capacity(report, quote)
 end
 
 local function replication(report, shown, chart)
-  local blocks = { { text = words.answer(report, report.totals) }, { grid = tables.scenarios(report) },
-    { label = "real and simulated runs", grid = report.is_side_by_side and tables.side_by_side(report) },
+  local blocks = { { text = words.answer(report, report.totals) },
+    { grid = tables.scenarios(report) },
+    { label = "real and simulated runs",
+      grid = report.is_side_by_side and tables.side_by_side(report) },
     { plot = chart.delay ~= "lag" and { delay = "lag", kind = "over-time" } },
     { plot = chart.delay ~= "lag" and { delay = "lag", kind = "percentiles" } } }
   for _, make in ipairs(shown[2] and {}
@@ -142,10 +144,10 @@ end
 ---@param quote lag.Quote
 ---@return lag.Section[]
 function sections.of(report, shown, chart, quote)
-  return list.map({ failures(report, quote) or false, other_scenarios(report, shown, quote) or false,
-    capacity(report, quote) or false, worst_run(report, shown[1], chart) or false,
-    replication(report, shown, chart), circumstances(report, shown, quote) or false },
-    function(section) return section end)
+  return list.map({ failures(report, quote) or false,
+    other_scenarios(report, shown, quote) or false, capacity(report, quote) or false,
+    worst_run(report, shown[1], chart) or false, replication(report, shown, chart),
+    circumstances(report, shown, quote) or false }, function(section) return section end)
 end
 
 return sections
