@@ -28,16 +28,38 @@ local function place(report, scenario_name, quote)
   return report.scenarios[2] and " of " .. quote(scenario_name) or ""
 end
 
---- Describes the limits that were exceeded, by the greatest ratio first.
+--- Returns the values of --vary with which a limit is met, as a clause.
+local function describe_met(report, limit, quote)
+  local is_met = {}
+  for _, each in ipairs(report.limits) do
+    if each.figure == limit.figure and each.at_most == limit.at_most then
+      is_met[each.scenario] = not (each.exceeded or each.undecided)
+    end
+  end
+  local shown, rest = list.head(list.map(report.scenarios, function(scenario)
+    return report.studies[1] and not report.studies[2] and is_met[scenario.name]
+      and scenario.is_studied and quote(words.combination(scenario.varied))
+  end), LIMITS_MAX)
+  return shown[1] and "; met with " .. table.concat(shown, "; ")
+    .. (rest > 0 and (" and %d more"):format(rest) or "") or ""
+end
+
+--- Describes the limits that were exceeded, by the greatest ratio first. Of varied values, the table has all but the
+--- worst.
 local function describe_exceeded(report, limits, quote)
   local exceeded = list.sort_by(list.filter(limits, function(limit) return limit.exceeded end),
     function(limit) return -limit.worst / math.max(limit.at_most, 1e-9) end)
+  if report.is_study then
+    local by_limit = list.group(exceeded, function(limit) return limit.figure .. limit.at_most end)
+    exceeded = list.map(by_limit, function(alike) return alike[1] end)
+  end
   local shown, rest = list.head(exceeded, LIMITS_MAX)
   local statements = list.map(shown, function(limit)
     return { tone = "bad", command = limit["repeat"], text = ("%s: over the limit of %s in %d of \z
-      %s%s, at worst %s"):format(words.metric(limit.figure), words.gate(limit.gate),
+      %s%s, at worst %s%s"):format(words.metric(limit.figure), words.gate(limit.gate),
       limit.exceeded_runs, words.counted(limit.runs, "run"), place(report, limit.scenario, quote),
-      words.value(limit.worst, limit.gate.unit, limit.lower_bound)) }
+      words.value(limit.worst, limit.gate.unit, limit.lower_bound),
+      describe_met(report, limit, quote)) }
   end)
   statements[#statements + 1] = rest > 0
     and { tone = "bad", text = words.counted(rest, "more limit") .. " exceeded" } or nil

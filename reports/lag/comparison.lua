@@ -206,7 +206,8 @@ end
 ---@param group lag.Group
 ---@return lag.Row[]
 function comparison.means(group)
-  local judged = comparison.judge({ { old = group, new = group } }, figures.with_gates({}))
+  local match = { old = group, new = group, old_name = group.scenario }
+  local judged = comparison.judge({ match }, figures.with_gates({}))
   return comparison.tables(judged)[1].rows
 end
 

@@ -25,12 +25,11 @@ local sections = {}
 
 --- Returns a section of the blocks that have some content, or nil if none has.
 local function new_section(title, blocks)
-  local section = list.filter(blocks, function(block)
+  local filled = list.filter(blocks, function(block)
     return block.text or block.command or block.plot or block.timeline
       or block.grid and block.grid.rows[1]
   end)
-  section.title = title
-  return section[1] and section
+  return filled[1] and list.extend({ title = title }, filled)
 end
 
 local function add_table(blocks, label, made)

@@ -137,7 +137,7 @@ local function advise(key, capacity, quote)
     and ("The load would fill %s at about %s."):format(resource, rate) }
   parts[#parts + 1] = capacity.exceeded and load.advice(capacity, quote)
   parts[#parts + 1] = capacity.exceeded and capacity.next
-    and ("The next limit is close: %s."):format(load.resource(capacity.next, quote))
+    and ("The next bottleneck is close: %s."):format(load.resource(capacity.next, quote))
   if capacity.estimate and not (capacity.sustained and capacity.exceeded) then
     parts[#parts + 1] =
       ("To confirm that, try values around %s."):format(setting(key, capacity.estimate, quote))

@@ -168,7 +168,7 @@ function load.advice(found, quote)
       and kind.advice .. (has_room and " More workers gain less." or " More workers do not help.")
   end
   return "Raise replication_pull_workers." .. (hardware and hardware.busy >= 0.01
-    and (" The next limit is %s, at %s.")
+    and (" The next bottleneck is %s, at %s.")
       :format(load.resource(hardware, quote), load.percent(hardware.busy)) or "")
 end
 

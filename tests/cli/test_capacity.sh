@@ -111,7 +111,7 @@ says "limit +the (registrations of writer-1 in the leader's log|log of the leade
 small="--set cluster.voters=1 --set readers=1 --set link=20Mbit/s --set file_size=1250kB"
 # shellcheck disable=SC2086 # The variable holds several options.
 run sweep capacity $small --set refill=10MB --seeds 1..2 --vary rate=1/s,1.6/s,3/s --db rates.db
-says 'rate=3/s +2 of 2 seeds; the limit is the (outgoing|incoming) link' "the summary of a sweep"
+says 'rate=3/s +2 of 2 seeds; the bottleneck is the (outgoing|incoming) link' "the summary of a sweep"
 run report rates.db --out rates --verbose
 [ "$(grep -c '<figure' rates/index.html)" -eq 4 ] || fail "not two plots of each delay: $(cat err.txt)"
 says '^rate +1/s +1.6/s +3/s$' "a column for each value"

@@ -119,10 +119,10 @@ return {
 EOF
 run sweep load.lua --vary rate=30/min,120/min --seeds 1..3 --jobs 1
 expect 0 '' "an overloaded value"
-same "$(column out.txt '^    load (rate=[^ ]*) +2 of 3 seeds; the limit is the .* link of .*')" 'rate=120/min;' "overload"
+same "$(column out.txt '^    load (rate=[^ ]*) +2 of 3 seeds; the bottleneck is the .* link of .*')" 'rate=120/min;' "overload"
 lacks out.txt '0 of 3'
 run sweep load.lua --set rate=120/min --seeds 1 --jobs 1 --quiet
-has out.txt '  overloaded ' '1 of 1 seed; the limit is'
+has out.txt '  overloaded ' '1 of 1 seed; the bottleneck is'
 
 # ---- Reports ----
 run report grid.db --csv

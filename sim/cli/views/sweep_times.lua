@@ -75,7 +75,7 @@ function times.overload(out, sweep)
   print_rows(out, shown, function(row)
     return ("%d of %s; %s%s"):format(row.runs,
       terminal.count(row.all_runs, sweep.each_step and "run" or "seed"),
-      "the limit is " .. terminal.escape(row.limit),
+      "the bottleneck is " .. terminal.escape(row.limit),
       row.limit_runs < row.runs and (" in %d of them"):format(row.limit_runs) or "")
   end)
   if rest > 0 then out.raw("    and %d more; --json lists all", rest) end
