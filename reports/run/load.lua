@@ -293,7 +293,7 @@ local function describe_window(window, lines)
         :format(load.percent((window.carried or 0) / offered), rate, subject)
       or ("the backlog of %s grew at %s%s")
         :format(window.node or "uncommitted or refused files", rate, subject), true)
-    add("limit", load.limit(window))
+    add("bottleneck", load.limit(window))
     add("advice", load.advice(window))
     add("caution", describe_doubt(window))
   elseif busiest and busiest.busy >= IDLE_SHARE then
@@ -301,11 +301,11 @@ local function describe_window(window, lines)
       load.is_full(busiest) and "without any room" or "sustained"))
     add("busiest", ("%s, at %s"):format(load.resource(busiest), load.percent(busiest.busy)))
     if window.cause then
-      add("limit", load.limit(window))
+      add("bottleneck", load.limit(window))
     elseif burst and burst.limit and burst.drain_s >= DRAIN_MIN_S then
       add("burst", ("a burst or round of merges lasted %s, and its backlog drained in %s")
         :format(format.seconds(burst.seconds), format.seconds(burst.drain_s)))
-      add("limit", load.limit(burst))
+      add("bottleneck", load.limit(burst))
     end
   else
     return

@@ -59,7 +59,7 @@ expect 0 '' "overload does not change the verdict"
 grep -A 1 '^  release' out.txt | grep -q '^  overloaded' || fail "overload does not follow the verdict: $(head -n 5 out.txt)"
 # The link carries 60 %. Once files have waited for 10 s, the other reader sends a few.
 says 'the cluster carried 6[0-7] % of 120 files/min' "10 of 16.8 Mbit/s"
-says 'limit +the link from writer-1 to reader-1 \(10 Mbit/s\)' "a slow link"
+says 'bottleneck +the link from writer-1 to reader-1 \(10 Mbit/s\)' "a slow link"
 says 'More workers do not help' "a slow link"
 grep -q 'the backlog grew' link/index.html || fail "the page does not name the overload"
 # The means of usage.csv add up to the bytes of 60 files on two readers.
@@ -103,10 +103,10 @@ says 'carried [5-7][0-9] % of 2[34][0-9] files/min .* at the end' "the rate of a
 run run --verbose load.lua --set case=small --set files=3
 says 'guarantees were not judged on reader-1' "a volume without room"
 run run --verbose load.lua --set storage.hash=1MiB/s --set cluster.readers=1
-says 'limit +the hashing on writer-1' "slow hashing"
+says 'bottleneck +the hashing on writer-1' "slow hashing"
 run run --verbose capacity --set file_size=1KiB --set rate=60/s --set storage.latency=30ms --set duration=25s --set readers=1 \
     --config replication_pull_workers=64
-says "limit +the (registrations of writer-1 in the leader's log|log of the leader writer-1)" "a slow log"
+says "bottleneck +the (registrations of writer-1 in the leader's log|log of the leader writer-1)" "a slow log"
 
 small="--set cluster.voters=1 --set readers=1 --set link=20Mbit/s --set file_size=1250kB"
 # shellcheck disable=SC2086 # The variable holds several options.
@@ -181,7 +181,7 @@ omits '^  (overloaded|behind|advice) ' "workers that wait for dropped requests"
 
 run run --verbose capacity --set file_size=100MiB --set link=100Mbit/s --set rate=3/min --set release=arc-26.09 \
     --config replication_fetch_timeout_ms=30000
-says 'limit +attempts that fail.*replication_fetch_timeout_ms' "fetches that time out"
+says 'bottleneck +attempts that fail.*replication_fetch_timeout_ms' "fetches that time out"
 omits advice "fetches that time out"
 
 run run --verbose capacity --set rate=fast
