@@ -14,6 +14,7 @@ local answer = {}
 ---@field text string without a period
 ---@field tone? "bad"|"warn"
 ---@field command string? reproduces a run that shows it
+---@field is_worse boolean? it names a row of a comparison that is worse
 
 ---@class lag.Answer: lag.Statement
 ---@field verdict string? absent if values are compared without a gate or a limit
@@ -23,6 +24,10 @@ local LIMITS_MAX, CAPACITIES_MAX, WARNINGS_MAX = 3, 4, 5
 local REASON_BYTES_MAX = 400
 local UNDECIDED = { ["lower bound"] = "measuring stopped during a wait or an outage",
   absent = "there are no samples" }
+local FAILURES = {
+  { trouble = "without_result", count = "without_result", verb = "have no result" },
+  { trouble = "failed", count = "failed_runs", verb = "fail" },
+}
 
 local function place(report, scenario_name, quote)
   return report.scenarios[2] and " of " .. quote(scenario_name) or ""
@@ -81,7 +86,8 @@ local function describe_failures(report, has_exceeded, quote)
     local reason = failure.reason
       and words.shorten(failure.reason:gsub("%.$", ""), REASON_BYTES_MAX)
     return failure.kind ~= "lost" and not (has_exceeded and failure.is_limit) and { tone = "bad",
-      text = failure.text .. (reason and ": " .. quote(reason) or ""), command = failure.command }
+      command = failure.command, text = failure.text
+        .. (reason and (failure.runs > 1 and "; in one of them: " or ": ") .. quote(reason) or "") }
   end)
 end
 
@@ -162,12 +168,32 @@ local function describe_runs(report, limits, quote)
   return list.extend(statements, describe_loss(report, quote))
 end
 
+--- The rows of a comparison omit runs without a result, and violations of most properties. Describes the first
+--- scenario in which the share of such runs has more than doubled; a smaller rise is often chance.
+local function describe_more_failures(report, quote)
+  for _, kind in ipairs(FAILURES) do
+    for _, now in ipairs(report.scenarios) do
+      local before = now.before or now
+      local runs_before, runs = before.seeds + before.without_result, now.seeds + now.without_result
+      if now[kind.count] * runs_before > 2 * before[kind.count] * runs then
+        return { tone = "bad", command = now.troubles[kind.trouble]["repeat"],
+          text = ("more runs%s %s: %d of %d, against %d of %d before"):format(
+            place(report, now.name, quote), kind.verb, now[kind.count], runs, before[kind.count],
+            runs_before) }
+      end
+    end
+  end
+end
+
 --- Returns the statements about a comparison or a varied load, and those that the runs add to them.
 local function describe_comparison(report, quote)
   local statements = report.comparison and {}
     or list.head(varied_words.capacities(report, quote), CAPACITIES_MAX)
+  local more = describe_more_failures(report, quote)
   if report.comparison or report.comparisons[1] then
-    table.insert(statements, comparison_view.headline(report, quote))
+    local headline = comparison_view.headline(report, quote)
+    local is_worse = headline.is_worse or report.failing[1] or report.verdict == "undecided"
+    list.extend(statements, more and not is_worse and { more, headline } or { headline, more })
     list.extend(statements, comparison_view.notes(report, quote))
   end
   list.extend(statements, report.comparison and {} or varied_words.notes(report, quote))
@@ -178,7 +204,7 @@ local function describe_comparison(report, quote)
     or list.extend(exceeded, statements)
   list.extend(statements, describe_undecided(report, report.limits, quote))
   local failures = list.filter(words.failures(report.scenarios),
-    function(failure) return failure.kind ~= "lost" and not report.verdict end)
+    function(failure) return failure.kind ~= "lost" and not (report.verdict or more) end)
   return list.extend(statements, list.map(failures,
     function(failure) return { tone = "bad", text = failure.text, command = failure.command } end))
 end
@@ -206,7 +232,8 @@ function answer.of(report, quote)
     or describe_runs(report, limits, quote)
   local made = list.copy(table.remove(statements, 1) or describe_delay(report, quote))
   if are_met(limits) then
-    made.text = made.text .. (limits[2] and "; all limits are met" or "; the limit is met")
+    made.text = made.text .. (limits[2] and "; all limits are met"
+      or ("; the limit on %s is met"):format(words.metric(limits[1].figure)))
   elseif are_met(report.limits) then
     table.insert(statements, 1, { text = "all limits that were given to report are met" })
   end

@@ -1,4 +1,4 @@
--- Selects the data from the results of --against that the pages of a comparison draw.
+-- Selects the data from the results of --against that the report of a comparison shows.
 local course = require "reports.lag.course"
 local histogram = require "reports.lag.histogram"
 local list = require "sim.base.lua.list"
@@ -28,6 +28,14 @@ function baseline.of(old, scenario)
     end
   end
   return described
+end
+
+--- Returns the member `before` of a scenario, which has the baseline's counts of runs.
+---@param old lag.Group
+---@return { seeds: integer, failed_runs: integer, without_result: integer }
+function baseline.count_runs(old)
+  return { seeds = #old.runs, without_result = old.without_result and old.without_result.runs or 0,
+    failed_runs = #list.filter(old.runs, function(run) return run.is_failed end) }
 end
 
 return baseline

@@ -153,8 +153,8 @@ local function size_of(row)
   return math.abs(10 * math.log((now.value + least) / (before.value + least))) // 1
 end
 
---- Returns the changed rows of all scenarios, in one list for each kind. The greatest change of a kind is first, but
---- lag comes after what clients saw.
+--- Returns the changed rows of all scenarios, in one list for each kind. The greatest change of a kind is first, but a
+--- greater loss of writes precedes the others, and lag follows them.
 local function list_changes(report)
   local changes, rank = {}, {}
   for index, kind in ipairs(KINDS) do rank[kind] = index end
@@ -165,7 +165,9 @@ local function list_changes(report)
     end))
   end
   list.sort_by(changes, function(change)
-    return rank[change.kind], change.row.figure == "lag.p99" and 1 or 0, -size_of(change.row)
+    local metric = change.row.figure
+    local is_loss = change.kind == "worse" and LOSSES[metric]
+    return rank[change.kind], is_loss and 0 or metric == "lag.p99" and 2 or 1, -size_of(change.row)
   end)
   return list.group(changes, function(change) return change.kind end)
 end
@@ -220,12 +222,14 @@ function view.headline(report, quote)
   parts[1] = parts[1] or describe_no_change(report)
   for _, row in ipairs(rows) do seeds_needed = math.max(seeds_needed, row.seeds_needed or 0) end
   if gravest and gravest[1].kind == "worse" then rows, seeds_needed = {}, 0 end
-  add("%s", count_with(rows, "is_weak") > 0 and "too few seeds")
+  local scope = gravest and gravest[1].kind == "better" and " for other rows" or ""
+  add("too few seeds%s", count_with(rows, "is_weak") > 0 and scope)
   add("try %d seeds", seeds_needed > 0 and seeds_needed)
   add_count("%s added", facts.only_new)
   add_count("%s removed", facts.only_old)
   add_count("%s ended early on both sides", count_early(report))
-  return { text = table.concat(parts, "; "), command = gravest and gravest[1].row["repeat"] }
+  return { text = table.concat(parts, "; "), command = gravest and gravest[1].row["repeat"],
+    is_worse = gravest and gravest[1].kind == "worse" }
 end
 
 --- Returns the scenarios that fail their gate or leave it undecided, each with a command that shows why.
@@ -247,7 +251,7 @@ local function describe_shared_loss(report, quote)
     for _, row in ipairs(each.rows) do
       if LOSSES[row.figure] and (row.before or 0) > 0 and (row.now or 0) > 0 then
         local place = report.comparison and report.comparisons[2] and " of " .. quote(each.scenario)
-        return { tone = "bad", text = ("both sides%s %s: %s and %s in a mean run"):format(
+        return { tone = "bad", text = ("both sides%s %s: %s per run before, and %s after"):format(
           place or "", LOSSES[row.figure], show_side(row, row.tested_before),
           show_side(row, row.tested_now)) }
       end

@@ -22,6 +22,7 @@ local layout = {}
 ---@class lag.Chart
 ---@field delay "visible"|"lag"
 ---@field sides lag.Side[]
+---@field omitted integer how many of the table's scenarios have no curve
 ---@field limit_s number? the limit on the maximum of that delay
 
 ---@class lag.Layout: lag.Answer
@@ -55,7 +56,8 @@ local function new_chart(report, shown)
   local limits = list.filter(list.extend(list.extend({}, report.limits), own_limits),
     function(limit) return limit.figure == delay .. ".max" end)
   local strictest = list.sort_by(limits, function(limit) return limit.at_most end)[1]
-  return { delay = delay, limit_s = strictest and strictest.at_most,
+  return { delay = delay, omitted = math.max(#shown - #palette.SERIES, 0),
+    limit_s = strictest and strictest.at_most,
     sides = first.baseline
       and { { name = "before", scenario = first.baseline }, { name = "after", scenario = first } }
       or overlay(shown) }
@@ -128,7 +130,7 @@ local function new_time(report, shown, delay, quote)
   local texts = list.map(shares,
     function(share) return share.name .. " " .. load.percent(share.percent / 100) end)
   return { shares = shares, text = ("Where the time goes%s: %s."):format(
-    shown[2] and " with " .. quote(name) or slowest.baseline and " after the change" or "",
+    shown[2] and " with " .. quote(name) or slowest.before and " after the change" or "",
     table.concat(texts, ", ")) }
 end
 

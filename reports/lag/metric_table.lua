@@ -189,10 +189,7 @@ function metric_table.shown_max(report, shown)
   return shown == report.ranked and SCENARIOS_MAX or VALUES_MAX
 end
 
----@param report lag.Report
----@param shown lag.Scenario[]
----@return metric_table.Table
-function metric_table.of(report, shown)
+local function choose(report, shown)
   if report.comparison and report.comparisons[1] then
     return metric_table.of_comparison(report, report.comparisons[1])
   end
@@ -205,6 +202,20 @@ function metric_table.of(report, shown)
   local made = of_sweep(report, shown[1])
   if not shown[1].visible then table.insert(made.notes, "These results do not record visible.") end
   list.extend(made.notes, outcome.footnotes(shown[1].outcome))
+  return made
+end
+
+---@param report lag.Report
+---@param shown lag.Scenario[]
+---@return metric_table.Table
+function metric_table.of(report, shown)
+  local made = choose(report, shown)
+  local function tolerance_of(scenario) return outcome.worst(scenario.outcome.tolerance_s) end
+  local late = list.filter(shown, function(each) return outcome.worst(each.outcome.late) > 0 end)
+  if late[1] and #list.group(shown, tolerance_of) == 1 then
+    local text = ("In time means within %s."):format(words.seconds(tolerance_of(late[1])))
+    made.notes[1] = table.concat({ text, made.notes[1] }, " ")
+  end
   return made
 end
 

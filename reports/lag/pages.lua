@@ -61,6 +61,8 @@ local function render(view, output)
   for _, note in ipairs(made.notes) do page:paragraph(note.tone, note.text) end
   for _, line in ipairs(made.context) do page:paragraph("soft", line.label .. ": " .. line.text) end
   put_plot(page, view, view.first, output)
+  page:paragraph("soft", made.chart.omitted > 0
+    and ("The chart omits %d more, which the table has."):format(made.chart.omitted) or nil)
   if made.table.grid.rows[1] then grid.put(page, made.table.grid) end
   for _, text in ipairs(made.table.notes) do page:paragraph("soft", text) end
   if made.time then put_time(page, made.time) end

@@ -50,7 +50,8 @@ function varied_words.overload(report, quote)
   local name = first.is_studied and words.combination(first.varied) or first.name
   return ("the backlog grows in %d of %s%s%s; the bottleneck is %s"):format(first.load.growing_runs,
     words.counted(first.seeds, "run"), report.scenarios[2] and " with " .. quote(name) or "",
-    found[2] and (", and with %d more"):format(#found - 1) or "", load.limit(first.load, quote))
+    found[2] and " and in " .. words.counted(#found - 1, "other case") or "",
+    load.limit(first.load, quote))
 end
 
 local TOO_SHORT = "that needs 20 files and 20 s of load, without a node that is down or \z

@@ -67,7 +67,7 @@ def printed_by_report(report: str) -> Figures:
     figures: Figures = {}
     for text, name in (BEFORE | AFTER).items():
         label = LABELS.get(name, text)
-        if found := re.search(rf"^{label} +{VALUE} +{VALUE} +\d+$", report, re.MULTILINE):
+        if found := re.search(rf"^{label}(?: \(.*\))? +{VALUE} +{VALUE} +\d+$", report, re.MULTILINE):
             figures[name] = parse(found[2])
         elif re.search(rf"Zero in every run:[^.]* {label}[,.]", " ".join(report.split())):
             figures[name] = 0

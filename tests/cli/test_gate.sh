@@ -79,7 +79,7 @@ head -n 1 out.txt | grep -q '^UNDECIDED  unproven: refused' || fail "more freque
 cp a.lua renamed.lua
 rm new.db
 run sweep renamed.lua --seeds 1..30 --config replication_enabled=false --db new.db
-gate 1 '^FAIL  worse: visible p50 from .* to never; also .*never visible'
+gate 1 '^FAIL  worse: never visible from 0 to 10; also visible p50'
 has out.txt 'replication_enabled: true -> false'
 
 # ---- Each row fails the gate alone
@@ -110,7 +110,7 @@ cp long.db short.db
 sqlite3 short.db 'UPDATE outcome SET timed = timed / 2'
 run report short.db --against long.db --gate all
 expect 0 '' "the same loss in a shorter scenario"
-[ "$(sed -n 2p out.txt)" = '  both sides lose writes: 1 and 1 in a mean run' ] || fail "a shared loss: $(cat out.txt)"
+[ "$(sed -n 2p out.txt)" = '  both sides lose writes: 1 per run before, and 1 after' ] || fail "a shared loss: $(cat out.txt)"
 cp long.db more.db
 sqlite3 more.db 'UPDATE outcome SET lost = 2'
 run report more.db --against long.db --gate all
@@ -179,4 +179,16 @@ sweep new --release arc-26.09 --set fault=stuck
 gate 1 '^FAIL  worse: .*failed checks'
 cp new.db old.db
 gate 2 'nothing was compared'
+
+# ---- The first line tells of runs that no row counts
+sweep old --release arc-26.09
+sweep new --release arc-26.09 --set fault=error --set every=3
+run report new.db --against old.db
+head -n 1 out.txt | grep -q '^more runs have no result: 10 of 30, against 0 of 30 before' || fail "errors: $(cat out.txt)"
+sed 's/if fault == "error".*/if fault == "stop" then c:node("writer-1"):stop() c:node("writer-1"):start() end/' a.lua >stop.lua
+for side in old:none new:stop; do
+    rm "${side%:*}.db"
+    run sweep stop.lua --release arc-26.09 --set "fault=${side#*:}" --seeds 1..10 --no-verdict --db "${side%:*}.db"
+done
+gate 0 '^PASS  but more runs fail: 10 of 10, against 0 of 10 before' --accept a/no_writer
 finish

@@ -19,6 +19,12 @@ has lag/over-time.svg 'never, in 32 runs'
 texts() { grep -o '<text>.*</text>' "$1"; }
 [ "$(texts lag/over-time.svg)" = "$(texts "$sources/docs/over-time.svg")" ] || fail "docs/over-time.svg is outdated"
 
+run report lag/results.db --at-most incomplete=2m
+expect 1 '' "a limit that one value meets"
+head -n 2 out.txt | tr -s '\n ' ' ' >answer.txt
+has answer.txt '^FAIL incomplete answers: over the limit .*=300, at worst .*; met with [a-z_]*=30 '
+has out.txt '^In time means within 10 s'
+
 run report lag/results.db --json
 expect 0 "" "the report as JSON"
 means=$(sqlite3 lag/results.db 'SELECT avg(slowest_s) FROM outcome JOIN run ON run.id = outcome.run GROUP BY path ORDER BY 1 DESC')

@@ -65,7 +65,7 @@ answers()
 answers '^PASS  visible p50 is [0-9.]+ ms and p99 is 2 min [0-9]+ s in the median run$' --set case=cut_off
 answers '^PASS  but writes never became visible in 2 of 2 runs, at worst 3$' --set case=plain --config replication_enabled=false
 answers '^PASS  but writes were lost in 2 of 2 runs, at worst 4$' --set case=lost_merge
-answers '^FAIL  2 of 2 runs failed: ' --set case=stuck
+answers '^FAIL  2 of 2 runs failed; in one of them: ' --set case=stuck
 answers '^FAIL  visible max: over the limit of 1 s' --set case=plain --config replication_enabled=false --at-most visible.max=1s
 
 title="a sweep that fails"
