@@ -18,7 +18,6 @@ local function find_problem(match)
     return "not-compared", ("it runs only on the %s manifests, as after a workload was renamed")
       :format(new.runs[1] and "new" or "old"), (new.without_result or old.without_result)["repeat"]
   elseif settings.has_new_mistake(new) then
-    -- The row of failed checks would miss this if another mistake was corrected.
     return "newly-failing", "the manifests have a new mistake", new.runs[1]["repeat"]
   elseif settings.value(new, "release") == "current" and failed
     and not (new.baseline and failed_run(old, true)) then

@@ -8,8 +8,10 @@ local violations = {}
 -- The names and the order are those of enum sim_rank.
 local RANKS = { ["data lost"] = 1, ["wrong results"] = 2, unavailable = 3, security = 4 }
 local UNRANKED = 5
--- Within a rank, the criteria that the user defined come first.
-local ORIGINS = { ["expect/lost"] = 1, ["expect/at"] = 2, ["story/check"] = 3, ["story/wait"] = 3 }
+-- Within a rank, the criteria that the user defined come first. A mistake in the manifests is last, because a warning
+-- shows it too.
+local ORIGINS = { ["expect/lost"] = 1, ["expect/at"] = 2, ["story/check"] = 3, ["story/wait"] = 3,
+  ["manifests/mistake"] = 5 }
 -- The text of these kinds of waits is introduced by "waiting until".
 local CONDITIONS = { condition = true, rotate = true, successor = true }
 local NODES_NAMED = 4
@@ -105,6 +107,7 @@ end
 
 --- All checks of a scenario share one place, so their line and their message without numbers tell them apart.
 local function cause_of(item)
+  if item.place == "manifests/mistake" then return item.message end
   if item.place ~= "story/check" then return item.place end
   return ("%s:%s: %s"):format(item.file, item.line, (item.message:gsub("%d+", "")))
 end

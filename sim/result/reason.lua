@@ -64,6 +64,7 @@ local function describe_violation(cause)
   local place, detail = cause.place, cause.detail
   if cause.measure then return "a limit was exceeded: " .. excerpt(detail) end
   if place == "expect/not-seen" then return "the scenario " .. excerpt(detail) end
+  if place == "manifests/mistake" then return excerpt(detail) end
   if cause.wait then return describe_wait(cause) end
   if place == "story/always" then
     return ("a condition of the scenario did not hold at %.3f s: %s"):format(cause.time_s,

@@ -58,6 +58,39 @@ says 'newly failing: s' 'arc-writer no_shared_secret: not set -> a mistake'
 run report writers.db --against secretless.db --gate all
 expect 0 '' 'one mistake fewer'
 
+title='a mistake is not a failed check'
+cp s.lua load.lua
+scenario '' 'c:sleep("5s") c:check(#c:controller{ role = "reader" }:pods() >= 2, "two readers serve")'
+sed 's/replicas: 2/replicas: 1/' arc.yaml >single.yaml
+sed 's/replicas: 2/replicas: 1/' readers.yaml >both.yaml
+for side in arc readers single both; do
+    sweep $side --set shortcuts=true --db checked-$side.db
+done
+cp checked-readers.db version-0.4.db
+sqlite3 version-0.4.db "UPDATE violation SET place = 'story/check' WHERE place = 'manifests/mistake'"
+for baseline in checked-readers.db version-0.4.db; do
+    run report checked-arc.db --against $baseline --gate all
+    expect 0 '' "$title: the correction of $baseline"
+    for side in single both; do
+        run report checked-$side.db --against $baseline --gate all
+        expect 1 '' "$title: $side against $baseline"
+        says 's/checks.checks'
+    done
+done
+
+title='a mistake hides no failure'
+run run s.lua --manifests both.yaml
+says 'failed at 5.000 s: two readers serve'
+run sweep s.lua --manifests both.yaml --seeds 1..2 --jobs 1 --db hidden.db
+says 'failed at 5.000 s: two readers serve'
+for side in readers both; do
+    sweep $side --release current --seeds 1..2 --db current-$side.db
+done
+run report current-both.db --against current-readers.db --gate all
+expect 1 '' "$title"
+says 'newly failing: s'
+mv load.lua s.lua
+
 title='a scenario that runs on only one side'
 cp arc.db unrun.db
 sqlite3 unrun.db "UPDATE run SET end = 'error'"

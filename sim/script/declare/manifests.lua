@@ -42,7 +42,8 @@ end
 function manifests.set_up(c)
   for _, warning in ipairs(supply.warnings) do c:warn(warning.text, { first = warning.first }) end
   for _, mistake in ipairs(simulated.mistakes) do
-    c:check(false, "pods would not work as configured (" .. mistake .. "); see the warning")
+    native.fail_with_mistake(
+      "pods would not work as configured (" .. mistake .. "); see the warning")
   end
   for _, workload in ipairs(simulated.workloads) do
     local controller = c[workload.method](c, workload.fields)

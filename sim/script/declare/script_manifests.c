@@ -3,6 +3,7 @@
 
 #include "sim/base/json_value.h"
 #include "sim/base/lua/host.h"
+#include "sim/result/failure.h"
 #include "sim/script/declare/script_declare.h"
 #include "sim/cluster/world_state.h"
 
@@ -12,8 +13,18 @@ static int native_supply(lua_State *lua)
     return 1;
 }
 
-static const luaL_Reg natives[] = {
-    {"supply", native_supply}, {"merged", script_native_merged}, {NULL, NULL}};
+/* Fails the run at a place of its own, so that a mistake is not taken for a check of the scenario. */
+static int native_fail_with_mistake(lua_State *lua)
+{
+    sim_world_fail_check(script_of(lua)->world, "manifests/mistake",
+                         sim_failure_of_check(luaL_checkstring(lua, 1), NULL, 0));
+    return 0;
+}
+
+static const luaL_Reg natives[] = {{"supply", native_supply},
+                                   {"merged", script_native_merged},
+                                   {"fail_with_mistake", native_fail_with_mistake},
+                                   {NULL, NULL}};
 static const struct script_helper manifests = {"sim.script.declare.manifests", natives};
 
 void script_manifests_join(lua_State *lua, const char *section)
