@@ -243,6 +243,37 @@ mkdir split/more
 refused 'split: its subdirectories are not read' split --data 0
 refused 'is part of the input' split --out split/
 
+# ---- Manifests in subdirectories are not judged ----
+
+# skipped CODE ARGUMENT...: a strict check exits with this code, and fails only because of split/more.
+skipped()
+{
+    wanted=$1
+    shift
+    quick --data 10MB --strict "$@"
+    expect "$wanted" '' "$title"
+    [ "$wanted" -eq 0 ] || has out.txt '"name": "skipped/more"'
+}
+
+echo notes >split/more/README.md
+ln -s .. split/more/loop
+cp -R split bare
+skipped 0 split --from bare
+lacks out.txt skipped/
+mkdir split/more/deep
+echo '{apiVersion: v1, kind: ConfigMap, metadata: {name: other}, data: {a: b}}' >split/more/deep/c.yaml
+cp -R split edited
+sed -i 's/a: b/a: c/' edited/more/deep/c.yaml
+skipped 0 split --from split
+skipped 1 edited --from split
+skipped 1 split --from bare
+skipped 1 bare --from split
+skipped 0 edited --from split --accept skipped/more
+for named in split/more/deep split/more/deep/c.yaml; do
+    quick --data 10MB split $named
+    lacks out.txt skipped/
+done
+
 # ---- Outputs ----
 
 has plain/index.html '<html'

@@ -4,7 +4,12 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "protocol/base/table.h"
 #include "protocol/release_version.h"
+#include "sim/base/json_value.h"
+#include "sim/base/text.h"
+
+#define SKIPPED_BYTES_MAX ((size_t)256 << 20)
 
 void cli_import_choice_finish(struct cli_import_choice *choice)
 {
@@ -36,6 +41,12 @@ static const char *advise_rendering(const struct cli_inputs *inputs, const char 
                                cli_command_name, inputs->is_option ? "SCENARIO --manifests " : ""));
 }
 
+static bool has_manifest_ending(const char *path)
+{
+    return cli_has_ending(path, ".yaml") || cli_has_ending(path, ".yml") ||
+           cli_has_ending(path, ".json");
+}
+
 /* Appends the manifests of a directory as `kubectl apply -f DIRECTORY` finds them: sorted, and without empty files and
  * subdirectories. Returns NULL, or an error message. */
 static const char *list_directory(const char *directory, struct cli_inputs *inputs)
@@ -46,15 +57,13 @@ static const char *list_directory(const char *directory, struct cli_inputs *inpu
     const char *error = path_list_folder(directory, &entries) ? NULL : strerror(errno);
     for (size_t index = 0; index < entries.count && error == NULL; index += 1) {
         const char *path = entries.items[index], *name = path_name(path);
-        const bool is_manifest = cli_has_ending(path, ".yaml") || cli_has_ending(path, ".yml") ||
-                                 cli_has_ending(path, ".json");
         struct stat about;
         if (strcmp(name, "Chart.yaml") == 0) {
             error = advise_rendering(inputs, "a Helm chart", "helm template NAME CHART");
         } else if (strcmp(name, "kustomization.yaml") == 0 ||
                    strcmp(name, "kustomization.yml") == 0) {
             error = advise_rendering(inputs, "a kustomization", "kubectl kustomize DIRECTORY");
-        } else if (is_manifest &&
+        } else if (has_manifest_ending(path) &&
                    (stat(path, &about) != 0 || (!S_ISDIR(about.st_mode) && about.st_size > 0))) {
             path_list_add(paths, path);
         } else if (name[0] != '.' && path_is_folder(path)) {
@@ -114,6 +123,68 @@ bool cli_inputs_open(struct cli_inputs *inputs, const struct cli_words *manifest
         (void)cli_error("%s: %s", name, cause);
     }
     return cause == NULL;
+}
+
+/* Returns true if the set `seen` lacked the file, by whichever path it is reached, and adds it. */
+static bool visit(json_t *seen, const char *path)
+{
+    struct stat about;
+    if (path == NULL || stat(path, &about) != 0) {
+        return false;
+    }
+    char key[48];
+    (void)snprintf(key, sizeof key, "%ju %ju", (uintmax_t)about.st_dev, (uintmax_t)about.st_ino);
+    return json_object_get(seen, key) == NULL && json_object_set_new(seen, key, json_true()) == 0;
+}
+
+/* Returns a hash of the unseen manifests at or below a path, or 0 if there are none. What cannot be read counts by its
+ * name. */
+static uint64_t hash_unseen(const char *path, json_t *seen)
+{
+    if (path_name(path)[0] == '.' || !visit(seen, path)) {
+        return 0;
+    }
+    const uint64_t name_hash = rp_table_hash(rp_view_text(path_name(path)));
+    struct path_list entries = {0};
+    struct sim_text text;
+    uint64_t hash = 0;
+    if (path_is_folder(path)) {
+        hash = path_list_folder(path, &entries) ? 0 : name_hash;
+    } else if (has_manifest_ending(path) && path_is_file(path)) {
+        const bool is_read = sim_text_read_any(path, SKIPPED_BYTES_MAX, &text) == 0;
+        hash = is_read ? rp_table_hash(rp_view_make(text.bytes, text.length_bytes)) : name_hash;
+        sim_text_clear(&text);
+    }
+    for (size_t index = 0; index < entries.count; index += 1) {
+        hash += hash_unseen(entries.items[index], seen);
+    }
+    path_list_clear(&entries);
+    return hash;
+}
+
+json_t *cli_list_skipped_folders(const struct cli_words *manifests, const char *output)
+{
+    json_t *skipped = json_array(), *seen = json_object();
+    (void)visit(seen, output);
+    for (size_t index = 0; index < manifests->count; index += 1) {
+        (void)visit(seen, manifests->items[index]);
+    }
+    for (size_t index = 0; index < manifests->count; index += 1) {
+        struct path_list entries;
+        (void)path_list_folder(manifests->items[index], &entries);
+        for (size_t at = 0; at < entries.count; at += 1) {
+            const char *path = entries.items[at];
+            const uint64_t hash = path_is_folder(path) ? hash_unseen(path, seen) : 0;
+            if (hash != 0) {
+                (void)json_array_append_new(skipped, json_pack("{so sI}", "name",
+                                                               sim_json_text(path_name(path)),
+                                                               "content", (json_int_t)(hash >> 1)));
+            }
+        }
+        path_list_clear(&entries);
+    }
+    json_decref(seen);
+    return skipped;
 }
 
 void cli_inputs_close(struct cli_inputs *inputs)

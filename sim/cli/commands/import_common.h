@@ -49,5 +49,8 @@ struct cli_inputs {
 bool cli_inputs_open(struct cli_inputs *inputs, const struct cli_words *manifests,
                      const char *output_option, const char *output);
 void cli_inputs_close(struct cli_inputs *inputs);
+/* Returns {name, content} for each subdirectory of the manifests that holds further manifests, which are not read.
+ * `content` is their hash. The directory `output` (may be NULL) is ignored. The caller owns the array. */
+json_t *cli_list_skipped_folders(const struct cli_words *manifests, const char *output);
 
 #endif

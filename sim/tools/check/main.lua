@@ -8,6 +8,7 @@ local edits = require "sim.tools.check.model.edits"
 local explore = require "sim.tools.check.runs.explore"
 local load = require "sim.tools.check.model.load"
 local gate = require "sim.tools.check.gate"
+local items = require "sim.tools.check.model.items"
 local judge = require "sim.tools.check.runs.judge"
 local list = require "sim.base.lua.list"
 local merges = require "sim.tools.check.model.merges"
@@ -55,7 +56,7 @@ local verdict = require "sim.tools.check.runs.verdict"
 ---@field baseline_counts? table<string, integer> the `counts` of the baseline, if there is one
 
 ---@class preflight.Request the command line, from cmd_check.c
----@field model table the importer's document
+---@field model table the importer's document, and the `skipped_folders` of cli_list_skipped_folders
 ---@field target? table
 ---@field is_change boolean `model` has the manifests of --from, and `target` the checked ones
 ---@field old_error? string why the manifests of --from cannot be simulated; `model` then has the checked ones
@@ -153,6 +154,9 @@ local function make_context(request, runner, known)
   context.unjudged[#context.unjudged + 1] = request.old_error and { name = "change/rollout",
     text = "The old manifests cannot be simulated, so the new ones were judged alone, and the \z
       rollout was not: " .. request.old_error }
+  local checked = not context.is_reference and request.target or request.model
+  list.extend(context.unjudged,
+    items.list_skipped(checked.skipped_folders, request.model.skipped_folders))
   safeguards.note_short_grace(context)
   return context
 end

@@ -53,6 +53,25 @@ function items.list_failures(model, operation, name)
   end)
 end
 
+--- Returns an item for each subdirectory with manifests that were not read. One that only the old manifests have gets
+--- no content, so its removal counts as a change.
+---@param new {name: string, content: integer}[]
+---@param old {name: string, content: integer}[]
+---@return import.Unjudged[]
+function items.list_skipped(new, old)
+  local contents = {}
+  local function name_of(folder) return (folder.name:gsub("[^%w._-]", "_")) end
+  for _, folder in ipairs(new) do
+    contents[name_of(folder)] = (contents[name_of(folder)] or 0) + folder.content
+  end
+  return list.map(list.group(list.extend(list.copy(new), old), name_of), function(folders)
+    local name = name_of(folders[1])
+    return { name = "skipped/" .. name, content = contents[name],
+      text = ("The manifests in the subdirectory %s were not read. Name it as an input too.")
+        :format(name) }
+  end)
+end
+
 --- Returns what check.json records of an item's content. That may include a password, such as one in a sidecar's
 --- `env`, so the digest is too short to identify it.
 ---@param item import.Unjudged
