@@ -42,6 +42,7 @@ def make_repository(program: str) -> None:
     write("chart/values.yaml", "age: 5000\ngrace: 45\nreader: arc-reader\nteam: storage\n")
     write("chart/templates/arc.yaml", example.replace("    metadata:\n", "    metadata:\n      annotations: {team: {{ .Values.team }} }\n"))
     write("prod.yaml", "")
+    write("arc.toml", "[cluster]\nreplication_pull_workers = 4\n")
     write("scenarios/load.lua", SCENARIO % ("load", ""))
     write("scenarios/named.lua", SCENARIO % ("named", 'c:controller("arc-reader"):wait()'))
     git("init", "-q")
@@ -50,7 +51,8 @@ def make_repository(program: str) -> None:
     git("tag", "base")
 
 
-def run_job(sources: str, files: dict[str, str], body: str = "", event: str = "pull_request") -> tuple[int, list[str]]:
+def run_job(sources: str, files: dict[str, str], body: str = "", event: str = "pull_request",
+            options: str = "") -> tuple[int, list[str]]:
     """Commits these files on top of the base, and runs the job. An empty text removes a file.
 
     Returns the exit code, and the lines of the comment that are neither blank nor folded.
@@ -68,7 +70,7 @@ def run_job(sources: str, files: dict[str, str], body: str = "", event: str = "p
         *steps, action = yaml.safe_load(file)["jobs"]["check"]["steps"]
     for step in steps:
         subprocess.run(["bash", "-ec", step.get("run", "")], check=False)
-    inputs = {key: text.replace("${{ env.LOAD }}", LOAD) for key, text in action["with"].items()}
+    inputs = {key: text.replace("${{ env.LOAD }}", f"{LOAD} {options}") for key, text in action["with"].items()}
     code = run_action(("build",), body=body, **inputs)["check"]
     assert len(comments) == 1 and read_outputs()["exit-code"] == str(code), comments
     shown = re.sub(r"(</summary>).*?</details>|<!--.*?-->", "", comments[0]["body"], flags=re.S)
@@ -120,6 +122,19 @@ def check_harm(sources: str) -> None:
     assert run_job(sources, {"prod.yaml": "reader: arc-query-node\n"}, accepting)[0] == 0
 
 
+def check_config(sources: str) -> None:
+    assert run_job(sources, {}, options="--config arc.toml")[0] == 0
+    edit = {"arc.toml": "[cluster]\nreplication_pull_workers = 1\n"}
+    for options in ("--config arc.toml", "--config=./arc.toml"):
+        code, lines = run_job(sources, edit, options=options)
+        assert code == 1 and lines[0] == "### replisim: FAIL" and "replisim-accept: config/arc.toml" in lines, lines
+    code, lines = run_job(sources, edit, "replisim-accept: config/arc.toml", options="--config arc.toml")
+    assert code == 0 and has(lines, "^Accepted.*config/arc.toml") and "matches nothing" not in comments[0]["body"], lines
+    write("../generated.toml", "")
+    code, lines = run_job(sources, {}, options="--config ../generated.toml")
+    assert code == 0 and has(lines, "is not in git"), lines
+
+
 def check_broken_steps(sources: str) -> None:
     code, lines = run_job(sources, {"scenarios/load.lua": SCENARIO % ("load", "c:nap()")})
     assert code == 2 and lines[0] == "### replisim: ERROR" and has(lines, "replisim run scenarios/load.lua"), lines
@@ -168,7 +183,7 @@ def main() -> None:
     os.mkdir("repository")
     os.chdir("repository")
     make_repository(program)
-    for check in (check_harmless, check_harm, check_broken_steps, check_cache, check_manual):
+    for check in (check_harmless, check_harm, check_config, check_broken_steps, check_cache, check_manual):
         check(sources)
 
 

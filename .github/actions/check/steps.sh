@@ -119,9 +119,58 @@ read_description()
     done <<<"${PULL_BODY:-}"
 }
 
+# Both sides of `from` read the pull request's files of --config, so an edit of one is not judged. Adds a paragraph
+# about each such file to `config_notes`, and its name to `open_configs` unless it is accepted. The first parent of a
+# pull request's checkout is its base branch.
+find_edited_configs()
+{
+    local word previous='' file real item others each
+    for word in "${options[@]}"; do
+        [ "$previous" != --config ] || word=--config=$word
+        previous=$word file=${word#--config=}
+        [[ $word == --config=* && -f $file ]] || continue
+        real=$(realpath -- "$file") item=config/${file#./} others=()
+        item=${item//[^A-Za-z0-9\/._-]/_}
+        if ! git -C "${real%/*}" ls-files --error-unmatch -- "$real" &>/dev/null; then
+            config_notes+=("**Warning:** \`$item\` is not in git, so its edits are neither found nor judged.")
+        elif ! is_unedited "$file" || ! is_unedited "$real"; then
+            for each in "${accepted[@]}"; do [ "$each" = "$item" ] || others+=("$each"); done
+            if [ ${#others[@]} -lt ${#accepted[@]} ]; then
+                config_notes+=("Accepted, but not judged: \`$item\`.")
+            else
+                config_notes+=("Not judged: \`$item\`. Both sides read the new file of \`--config\`. The pull request \
+edits it, or the checkout lacks \`fetch-depth: 2\`. Review it, and add the line below to the description.")
+                open_configs+=("$item")
+            fi
+            accepted=("${others[@]}")
+        fi
+    done
+}
+
+is_unedited()
+{
+    git -C "$(dirname -- "$1")" diff --quiet 'HEAD^1' -- "${1##*/}" &>/dev/null
+}
+
+# Adds `config_notes` to the comment in a file, and fails the check if one of those files is not accepted.
+add_config_notes()
+{
+    local answer
+    answer=$(<"$1")
+    if [ ${#open_configs[@]} -gt 0 ] && [ "$code" -ne 2 ]; then
+        code=1
+        echo "::error::An edit of a file of --config is not judged: ${open_configs[*]}"
+        printf '%s\n\n' '### replisim check: FAIL' "${config_notes[@]}" \
+            $'```\n'"replisim-accept: ${open_configs[*]}"$'\n```' \
+            "Apart from that, ${answer#'### '}" >"$1"
+    else
+        printf '%s\n\n' "$answer" "${config_notes[@]}" >"$1"
+    fi
+}
+
 check()
 {
-    local arguments=() options=() accepted=() ignored=() line code=0
+    local arguments=() options=() accepted=() ignored=() config_notes=() open_configs=() line code=0
     local operations=$RUNNER_TEMP/$name.check.md
     # A directory of the repository would be uploaded with the results.
     if [ -e "$name" ] || [ -L "$name" ]; then
@@ -146,10 +195,12 @@ check()
     echo "The step ended early." >"$errors"
     # This makes the answer give the line for the description instead of the option --accept.
     [[ $event != pull_request* ]] || export REPLISIM_ACTION=true
+    [[ $event != pull_request* || -z ${INPUT_FROM:-} ]] || find_edited_configs
     [ -z "${INPUT_SCENARIOS:-}" ] || judge_scenarios
     GITHUB_STEP_SUMMARY='' "$program/bin/replisim" check "${arguments[@]}" "${accepted[@]/#/--accept=}" --out "$name" \
         --junit "$name/junit.xml" --markdown "${options[@]}" </dev/null 2>&1 >"$operations" | tee "$errors" >&2 || code=$?
     [ -s "$operations" ] || describe >"$operations"
+    [ ${#config_notes[@]} -eq 0 ] || add_config_notes "$operations"
     if [ -n "${INPUT_SCENARIOS:-}" ]; then
         add_scenarios "$operations" >"$result"
     else
