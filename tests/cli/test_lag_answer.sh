@@ -21,7 +21,7 @@ texts() { grep -o '<text>.*</text>' "$1"; }
 
 run report lag/results.db --at-most incomplete=2m
 expect 1 '' "a limit that one value meets"
-head -n 2 out.txt | tr -s '\n ' ' ' >answer.txt
+head -n 3 out.txt | tr -s '\n ' ' ' >answer.txt
 has answer.txt '^FAIL incomplete answers: over the limit .*=300, at worst .*; met with [a-z_]*=30 '
 has out.txt '^In time means within 10 s'
 
