@@ -133,6 +133,11 @@ def check_config(sources: str) -> None:
     write("../generated.toml", "")
     code, lines = run_job(sources, {}, options="--config ../generated.toml")
     assert code == 0 and has(lines, "is not in git"), lines
+    write("../shallow/arc.toml", "")
+    for command in (("init", "-q"), ("add", "-A"), ("commit", "-qm", "only")):
+        git("-C", "../shallow", *command)
+    code, lines = run_job(sources, {}, options="--config ../shallow/arc.toml")
+    assert code == 0 and has(lines, "without `fetch-depth: 2`"), lines
 
 
 def check_broken_steps(sources: str) -> None:

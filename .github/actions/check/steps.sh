@@ -133,13 +133,15 @@ find_edited_configs()
         item=${item//[^A-Za-z0-9\/._-]/_}
         if ! git -C "${real%/*}" ls-files --error-unmatch -- "$real" &>/dev/null; then
             config_notes+=("**Warning:** \`$item\` is not in git, so its edits are neither found nor judged.")
+        elif ! git -C "${real%/*}" rev-parse --verify --quiet 'HEAD^1' &>/dev/null; then
+            config_notes+=("**Warning:** without \`fetch-depth: 2\`, edits of \`$item\` are neither found nor judged.")
         elif ! is_unedited "$file" || ! is_unedited "$real"; then
             for each in "${accepted[@]}"; do [ "$each" = "$item" ] || others+=("$each"); done
             if [ ${#others[@]} -lt ${#accepted[@]} ]; then
                 config_notes+=("Accepted, but not judged: \`$item\`.")
             else
-                config_notes+=("Not judged: \`$item\`. Both sides read the new file of \`--config\`. The pull request \
-edits it, or the checkout lacks \`fetch-depth: 2\`. Review it, and add the line below to the description.")
+                config_notes+=("Not judged: \`$item\`. The pull request edits this file of \`--config\`, and both sides \
+read the new one. Review it, and add the line below to the description.")
                 open_configs+=("$item")
             fi
             accepted=("${others[@]}")
