@@ -12,7 +12,8 @@ struct sim_account_path *sim_account_path(struct sim_account *account, size_t nu
     struct sim_account_path *path = sim_dense_get(&account->paths, number);
     if (path == NULL) {
         path = sim_arena_allocate(&account->arena, sizeof *path);
-        path->text = text;
+        *path = (struct sim_account_path){.account = account, .text = text};
+        account->change_count += 1;
         sim_dense_put(account->alloc, &account->paths, number, path);
     }
     return path;
@@ -195,6 +196,7 @@ static void inherit_writes(struct sim_account *account, struct sim_account_file 
 struct sim_account_file *sim_account_send(struct sim_account *account,
                                           const struct sim_account_file *request)
 {
+    account->change_count += 1;
     struct sim_account_file *file = sim_arena_allocate(&account->arena, sizeof *file);
     RP_ASSERT(request->sent_ns > 0);
     *file = *request;
@@ -240,6 +242,7 @@ static void make_loss_final(struct sim_account *account, struct sim_account_writ
 void sim_account_resend(struct sim_account *account, struct sim_account_file *file, bool is_signed,
                         rp_time_ns now_ns)
 {
+    account->change_count += 1;
     if (file->own != NULL && !sim_account_is_pending(file)) {
         file->own->is_acknowledged = false;
     }
@@ -253,6 +256,7 @@ void sim_account_resend(struct sim_account *account, struct sim_account_file *fi
 
 void sim_account_void(struct sim_account_file *file)
 {
+    file->path->account->change_count += 1;
     for (size_t row = 0; row < file->write_count; row += 1) {
         file->writes[row]->is_void = true;
     }
@@ -262,6 +266,7 @@ void sim_account_void(struct sim_account_file *file)
 
 void sim_account_acknowledge(struct sim_account_file *file)
 {
+    file->path->account->change_count += 1;
     if (file->own != NULL) {
         file->own->is_acknowledged = true;
     }
@@ -282,6 +287,7 @@ static void delete_writes(struct sim_account *account, struct sim_account_file *
 void sim_account_acknowledge_deletion(struct sim_account *account, struct sim_account_path *path,
                                       rp_time_ns sent_ns)
 {
+    account->change_count += 1;
     if (path->listed != NULL && path->listed->listed_ns < sent_ns) {
         delete_writes(account, path->listed);
     }
@@ -289,6 +295,7 @@ void sim_account_acknowledge_deletion(struct sim_account *account, struct sim_ac
 
 struct sim_account_write *sim_account_buffer(struct sim_account *account)
 {
+    account->change_count += 1;
     struct sim_account_write *write = add_write(account);
     write->is_acknowledged = true;
     return write;
@@ -297,6 +304,7 @@ struct sim_account_write *sim_account_buffer(struct sim_account *account)
 void sim_account_flush_buffer(struct sim_account *account, struct sim_account_file *file,
                               struct sim_account_write *const *writes, size_t count)
 {
+    account->change_count += 1;
     RP_ASSERT(file->kind == SIM_ACCOUNT_FLUSH);
     file->own->is_void = true;
     file->writes = sim_arena_allocate(&account->arena, count * sizeof(void *));
@@ -312,6 +320,7 @@ void sim_account_flush_buffer(struct sim_account *account, struct sim_account_fi
 void sim_account_lose_buffered(struct sim_account *account, struct sim_account_write *write,
                                const struct sim_account_removal *removal)
 {
+    account->change_count += 1;
     RP_ASSERT(write->holders == NULL);
     keep_loss(account, write, (struct sim_account_loss){.removal = *removal});
 }
@@ -357,6 +366,7 @@ static void apply_flush(struct sim_account_file *flush)
 
 void sim_account_list(struct sim_account_file *file, rp_time_ns now_ns)
 {
+    file->path->account->change_count += 1;
     struct sim_account_path *path = file->path;
     struct sim_account_file *base = base_of(file);
     if (base->kind == SIM_ACCOUNT_FLUSH && base->pending_count > 0 &&
@@ -387,6 +397,7 @@ void sim_account_list(struct sim_account_file *file, rp_time_ns now_ns)
 void sim_account_unlist(struct sim_account *account, struct sim_account_path *path,
                         bool is_requested, rp_time_ns now_ns)
 {
+    account->change_count += 1;
     if (is_requested) {
         delete_writes(account, path->listed);
         path->changed_ns = account->requested_ns = now_ns;
@@ -396,6 +407,7 @@ void sim_account_unlist(struct sim_account *account, struct sim_account_path *pa
 
 void sim_account_forget_source(struct sim_account_file *file)
 {
+    file->path->account->change_count += 1;
     /* A source whose copies are gone already keeps the cause of that loss. */
     file->is_outdated |= file->path->listed != file && file->copy_count > 0;
 }
@@ -405,6 +417,7 @@ void sim_account_forget_source(struct sim_account_file *file)
 void sim_account_add_copy(struct sim_account *account, struct sim_account_file *file,
                           uint64_t volume)
 {
+    account->change_count += 1;
     if (volume / 64 >= file->word_count) {
         const size_t word_count = volume / 64 * 2 + 1;
         uint64_t *bits = sim_arena_allocate(&account->arena, word_count * sizeof *bits);
@@ -421,6 +434,7 @@ void sim_account_add_copy(struct sim_account *account, struct sim_account_file *
 void sim_account_remove_copy(struct sim_account_file *file, uint64_t volume,
                              const struct sim_account_removal *removal)
 {
+    file->path->account->change_count += 1;
     if (!sim_account_is_stored(file, volume)) {
         return;
     }
@@ -440,6 +454,7 @@ void sim_account_remove_copy(struct sim_account_file *file, uint64_t volume,
 void sim_account_damage(struct sim_account *account, struct sim_account_file *file, uint64_t volume,
                         rp_time_ns now_ns)
 {
+    account->change_count += 1;
     if (sim_account_is_stored(file, volume)) {
         struct sim_account_damage *damage = sim_arena_allocate(&account->arena, sizeof *damage);
         *damage = (struct sim_account_damage){volume, now_ns, file->damages};

@@ -17,6 +17,7 @@
 #define SIM_ACCOUNT_NOTICE_NS (10 * RP_NS_PER_S)
 
 struct sim_account_path {
+    struct sim_account *account; /* borrowed */
     struct rp_view text;
     struct sim_account_file *listed; /* the file that the cluster lists now, or NULL */
     struct sim_account_file *last_listed;
@@ -104,6 +105,7 @@ struct sim_account {
     size_t file_count, write_count;
     rp_time_ns requested_ns; /* when a file was last sent or deleted */
     uint64_t flush_bytes_max;
+    uint64_t change_count; /* Each function that can change a record must increase this. */
 };
 
 /* The account has no destructor, so `alloc` must release all its blocks when the cluster ends. */

@@ -264,6 +264,42 @@ bool sim_guarantees_judge(const struct sim_probed_cluster *cluster, struct sim_b
     return is_worth_waiting;
 }
 
+static void update_input(struct sim_judgement_inputs *inputs, uint64_t value)
+{
+    if (inputs->position == inputs->count) {
+        *SIM_APPEND(*inputs) = value;
+        inputs->has_changed = true;
+    }
+    inputs->has_changed |= inputs->items[inputs->position] != value;
+    inputs->items[inputs->position++] = value;
+}
+
+bool sim_guarantees_update_inputs(const struct sim_probed_cluster *cluster,
+                                  struct sim_judgement_inputs *inputs)
+{
+    inputs->position = 0;
+    inputs->has_changed = false;
+    update_input(inputs, cluster->account->change_count);
+    update_input(inputs, cluster->keeps_answers);
+    update_input(inputs, cluster->node_count);
+    for (size_t index = 0; index < cluster->node_count; index += 1) {
+        const struct sim_probed_node *node = &cluster->nodes[index];
+        /* Comparing bytes cannot miss a member. Padding can at worst cause a needless judgement. */
+        for (size_t offset = 0; offset < sizeof *node; offset += 1) {
+            update_input(inputs, ((const uint8_t *)node)[offset]);
+        }
+        /* An answer also depends on the node's private state, whose changes nothing counts. */
+        const struct sim_account_path *path;
+        size_t cursor = 0;
+        while (node->is_running &&
+               (path = sim_dense_next(&cluster->account->paths, &cursor)) != NULL) {
+            const struct sim_read read = cluster->query(cluster->context, node->number, path->text);
+            update_input(inputs, read.file != NULL ? (uintptr_t)read.file : read.is_read);
+        }
+    }
+    return inputs->has_changed;
+}
+
 /* Returns true if the write is owed and registered, and no change of its files is pending or came after `by_ns`. */
 static bool is_settled(const struct sim_account_write *write, rp_time_ns by_ns)
 {

@@ -61,6 +61,7 @@ char *sim_breach_describe(const struct sim_breach *breach);
 /* What probes show of a node. */
 struct sim_probed_node {
     uint64_t number, volume, capacity_bytes, used_bytes;
+    uint64_t private_version; /* changes whenever the result of `next_private` can */
     rp_time_ns started_ns;
     /* Since when the node whose start is judged could have fetched from this one; RP_TIME_NEVER if it cannot now. */
     rp_time_ns reachable_ns;
@@ -104,6 +105,19 @@ struct sim_exemptions {
  * of each write. Returns true if a running node has such a write, so that waiting could still save it. */
 bool sim_guarantees_judge(const struct sim_probed_cluster *cluster, struct sim_breaches *breaches,
                           struct sim_exemptions *exemptions);
+
+/* Everything that sim_guarantees_judge reads, except the time. It starts zeroed, and the caller frees `items`. */
+struct sim_judgement_inputs {
+    uint64_t *items;
+    size_t count, capacity;
+    size_t position; /* of the next item to compare */
+    bool has_changed;
+};
+
+/* Updates `inputs`, and returns true if they differ from those of the previous call. Otherwise a judgement would repeat
+ * the one of that moment, except for a breach whose `final_ns` is that moment. The cost does not depend on the writes. */
+bool sim_guarantees_update_inputs(const struct sim_probed_cluster *cluster,
+                                  struct sim_judgement_inputs *inputs);
 
 enum sim_start {
     SIM_START_JUDGED,

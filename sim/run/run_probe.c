@@ -70,6 +70,7 @@ struct sim_probed_cluster sim_run_probe(struct sim_world *world, enum sim_probe_
             .volume = sim_store_number(pod->store),
             .capacity_bytes = sim_store_capacity(pod->store),
             .used_bytes = sim_store_used_bytes(pod->store) + sim_ingest_reserved_bytes(pod),
+            .private_version = sim_ledger_private_version(pod),
             .started_ns = pod->life_began_ns,
             .is_running = is_running,
             .is_ready = sim_pod_is_ready(pod),

@@ -106,6 +106,7 @@ static void add_place(struct sim_ledger *ledger, struct sim_write *write, struct
     place.older = write->places;
     write->places = sim_arena_allocate(&ledger->arena, sizeof place);
     *write->places = place;
+    ledger->private_count += place.rows == NULL;
 }
 
 static bool is_flushed(const struct sim_write *write)

@@ -77,6 +77,8 @@ enum sim_answer sim_ledger_answer(struct sim_pod *pod, const struct sim_rows *ro
 uint64_t sim_ledger_repeated_count(struct sim_pod *pod, struct rp_view prefix);
 /* Iterates over the writes that the node returns from a private copy. `*cursor` starts at 0. */
 struct sim_account_write *sim_ledger_next_private(const struct sim_pod *pod, size_t *cursor);
+/* Returns a number that changes whenever the private copies on the pod's volume do. */
+uint64_t sim_ledger_private_version(const struct sim_pod *pod);
 /* Returns when the oldest write in the rows was acknowledged, or their `promised_ns` if that is earlier. */
 rp_time_ns sim_ledger_acknowledged_ns(const struct sim_rows *rows);
 /* Returns true if each write in the version is also in another file, which a disk has. With

@@ -15,7 +15,7 @@ static bool is_private_copy_of(const struct sim_pod *pod, const struct write_pla
 struct sim_account_write *sim_ledger_next_private(const struct sim_pod *pod, size_t *cursor)
 {
     const struct sim_ledger *ledger = pod->world->run->ledger;
-    while (*cursor < ledger->writes.count) {
+    while (ledger->private_count > 0 && *cursor < ledger->writes.count) {
         const struct sim_write *write = ledger->writes.items[(*cursor)++];
         for (const struct write_place *place = write->places; place != NULL; place = place->older) {
             if (is_private_copy_of(pod, place)) {
@@ -24,6 +24,11 @@ struct sim_account_write *sim_ledger_next_private(const struct sim_pod *pod, siz
         }
     }
     return NULL;
+}
+
+uint64_t sim_ledger_private_version(const struct sim_pod *pod)
+{
+    return pod->world->run->ledger->private_count + pod->volume_lost_ns; /* Both only grow. */
 }
 
 /* Returns how often the node returns a write from this place and the older ones. */

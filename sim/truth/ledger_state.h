@@ -62,6 +62,8 @@ struct sim_ledger {
     struct rp_arena arena; /* owns writes, places, nodes, names, and the arrays in rows */
     SIM_ARRAY(struct sim_write *) writes; /* in order of acknowledgement */
     uint64_t refused_count, unanswered_count;
+    /* The number of places that are private copies. */
+    uint64_t private_count;
     SIM_ARRAY(rp_time_ns) waiting_since; /* sim_ledger_waiting, since the last acknowledgement */
     rp_time_ns waiting_until_ns;         /* the latest of those calls */
     SIM_ARRAY(struct sim_lost_buffer) lost_buffers;

@@ -472,3 +472,90 @@ TEST(source_may_be_removed_only_where_the_merged_file_is)
     ck_assert(!sim_guarantees_is_discarded(bench.a, 1));
     ck_assert(sim_guarantees_is_discarded(bench.a, 2));
 }
+
+/* ---- The inputs of a judgement ---------------------------------------------------------------- */
+
+static void expect_one_change(const char *name, void (*arrange)(void))
+{
+    struct sim_judgement_inputs inputs = {0};
+    ck_assert(sim_guarantees_update_inputs(&bench.cluster, &inputs));
+    arrange();
+    ck_assert_msg(sim_guarantees_update_inputs(&bench.cluster, &inputs), "%s is missed", name);
+    (void)pass_seconds(100);
+    ck_assert_msg(!sim_guarantees_update_inputs(&bench.cluster, &inputs), "%s is repeated", name);
+    free(inputs.items);
+}
+
+TEST(each_state_changes_the_inputs_once, .end = ROWS(STATES))
+{
+    set_up();
+    expect_one_change(STATES[_i].name, STATES[_i].arrange);
+}
+
+/* No query shows the following changes. */
+
+static void copy_is_added(void)
+{
+    sim_account_add_copy(&bench.account, bench.a, NODE_COUNT);
+}
+
+static void copy_is_removed(void)
+{
+    sim_account_remove_copy(bench.a, 0, &(struct sim_account_removal){.at_ns = pass_seconds(1)});
+}
+
+static void file_is_listed(void)
+{
+    sim_account_list(bench.a, pass_seconds(1));
+}
+
+static void file_is_unlisted(void)
+{
+    sim_account_unlist(&bench.account, bench.a->path, false, pass_seconds(1));
+}
+
+static void file_is_acknowledged(void)
+{
+    sim_account_acknowledge(bench.a);
+}
+
+static void file_is_void(void)
+{
+    sim_account_void(bench.a);
+}
+
+static void source_is_forgotten(void)
+{
+    sim_account_forget_source(bench.a);
+}
+
+static void private_copy_arrives(void)
+{
+    bench.nodes[2].private_version += 1;
+}
+
+static void answers_are_kept(void)
+{
+    bench.cluster.keeps_answers = true;
+}
+
+static const struct {
+    const char *name;
+    void (*arrange)(void);
+} CHANGES[] = {
+    {"copy_is_added", copy_is_added},
+    {"copy_is_removed", copy_is_removed},
+    {"file_is_listed", file_is_listed},
+    {"file_is_unlisted", file_is_unlisted},
+    {"file_is_acknowledged", file_is_acknowledged},
+    {"file_is_void", file_is_void},
+    {"source_is_forgotten", source_is_forgotten},
+    {"private_copy_arrives", private_copy_arrives},
+    {"answers_are_kept", answers_are_kept},
+};
+
+TEST(change_without_other_answers_changes_the_inputs, .end = ROWS(CHANGES))
+{
+    set_up();
+    expect_one_change(CHANGES[_i].name, CHANGES[_i].arrange);
+}
