@@ -53,6 +53,7 @@ struct rp_catchup_run node_pass_unchanged(struct rp_node *node, struct rp_view c
     struct rp_unchanged unchanged;
     if (port->find == NULL || worker_count == 0 || !checks_by_stat(node->traits) ||
         !port->find(port->state, cursor, &unchanged)) {
+        rp_puller_resume_pass(node_puller(node), node_now(node));
         return (struct rp_catchup_run){0};
     }
     const rp_time_ns file_ns = unchanged.stat_ns / worker_count + 1;
@@ -67,6 +68,7 @@ struct rp_catchup_run node_pass_unchanged(struct rp_node *node, struct rp_view c
         end = first_suspect(node, first, smaller(end, first + step_count + high_water + 1));
     }
     if (end - first < RUN_COUNT_MIN) {
+        rp_puller_resume_pass(node_puller(node), node_now(node));
         return (struct rp_catchup_run){0};
     }
     const uint64_t depth = smaller(end - first, high_water);
@@ -87,7 +89,8 @@ struct rp_catchup_run node_pass_unchanged(struct rp_node *node, struct rp_view c
         .last = rp_manifest_file_at(manifest, first + count - 1),
         .duration_ns = work_ns - queued_count * file_ns,
     };
-    const struct rp_pull_backlog backlog = {depth, wait_ns, node_now(node) + backlog_ns};
+    const struct rp_pull_backlog backlog = {depth, wait_ns, node_now(node) + backlog_ns,
+                                            !is_last_step};
     rp_puller_pass_over(node_puller(node), count, &backlog);
     NODE_SEE(node, .kind = RP_SEE_UNCHANGED, .path = rp_manifest_file_at(manifest, first)->path,
              .code = rp_view_text(source == RP_ANNOUNCE_WALK ? "walk" : "rescan"), .value = count,

@@ -20,8 +20,9 @@ bool node_walk_cost_waits(struct rp_node *node, rp_time_ns *began_ns, size_t hig
         return false;
     }
     const rp_time_ns next_ns = end_ns - now_ns < STEP_NS ? end_ns : now_ns + STEP_NS;
-    rp_puller_pass_over(node_puller(node), 0,
-                        &(struct rp_pull_backlog){0, cost.wait_ns, next_ns + cost.wait_ns});
+    rp_puller_pass_over(
+        node_puller(node), 0,
+        &(struct rp_pull_backlog){.wait_ns = cost.wait_ns, .end_ns = next_ns + cost.wait_ns});
     node_arm_at(node, timer, next_ns);
     return true;
 }

@@ -618,6 +618,19 @@ void rp_puller_pass_over(struct rp_puller *puller, uint64_t count,
     puller->backlog = *backlog;
 }
 
+void rp_puller_resume_pass(struct rp_puller *puller, rp_time_ns now_ns)
+{
+    if (!puller->backlog.is_ahead) {
+        return;
+    }
+    puller->backlog = (struct rp_pull_backlog){0};
+    /* Files are pulled in order, so the jobs that wait behind the backlog would keep the workers idle. */
+    for (struct job *job = puller->lane.queues[0].first; job != NULL; job = job->next) {
+        job->due_ns = 0;
+    }
+    rp_puller_employ(puller, now_ns);
+}
+
 static enum rp_announce_result announce(struct rp_puller *puller, const struct rp_file_entry *entry,
                                         enum rp_announce_source source, bool is_suspect,
                                         rp_time_ns now_ns)

@@ -107,10 +107,13 @@ struct rp_pull_backlog {
     size_t depth;       /* the places that they take in the queue */
     rp_time_ns wait_ns; /* how long a new file waits behind them */
     rp_time_ns end_ns;
+    bool is_ahead; /* it stands for the files after the run, which the pass has yet to reach */
 };
 /* Counts this many files as queued and found present. The backlog replaces the previous one. */
 void rp_puller_pass_over(struct rp_puller *puller, uint64_t count,
                          const struct rp_pull_backlog *backlog);
+/* Ends a backlog that `is_ahead`, because the pass is about to announce those files. */
+void rp_puller_resume_pass(struct rp_puller *puller, rp_time_ns now_ns);
 
 /* The manifest lost the path: a job for it ends OBSOLETE (RP_PULL_MEMBERSHIP_HEARD only). Call from the
  * manifest's file_deleted. behaviour.md 7.8 */

@@ -41,7 +41,7 @@ static bool is_predictable(const struct sim_pod *pod)
 }
 
 /* A node divides a run among the workers that are idle when it begins, although a download may end long before the run.
- * On a slow disk that overstates the lag of new files, which a measurement must not. */
+ * On a slow disk that overstates the lag of new files. */
 static bool would_distort_lag(struct sim_pod *pod)
 {
     return sim_store_stat_ns(pod->store) > FAST_STAT_NS &&
@@ -52,8 +52,9 @@ bool sim_pod_find_unchanged(void *state, struct rp_view cursor, struct rp_unchan
 {
     struct sim_pod *pod = state;
     const struct sim_truth *truth = pod->world->truth;
-    const bool is_allowed = pod->world->spec.has_shortcuts || pod->world->run->awaits_guarantees ||
-                            (is_measurement(pod->world) && !would_distort_lag(pod));
+    const bool is_wanted = pod->world->spec.has_shortcuts || is_measurement(pod->world);
+    const bool is_allowed =
+        pod->world->run->awaits_guarantees || (is_wanted && !would_distort_lag(pod));
     if (!is_allowed || !is_predictable(pod) || !has_room_for_bursts(pod)) {
         return false;
     }

@@ -49,7 +49,9 @@ add_test(NAME sim.idle_silence COMMAND replisim run ${CMAKE_SOURCE_DIR}/scenario
 set_tests_properties(sim.idle sim.idle_silence PROPERTIES LABELS sim)
 add_test(NAME sim.unchanged COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/cluster/compare_unchanged.py
     $<TARGET_FILE:replisim> ${CMAKE_CURRENT_SOURCE_DIR}/stories/unchanged.lua)
-set_tests_properties(sim.unchanged PROPERTIES LABELS sim)
+add_test(NAME sim.busy_rescans COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/cluster/compare_busy_rescans.py
+    $<TARGET_FILE:replisim> ${CMAKE_CURRENT_SOURCE_DIR}/stories/busy_rescans.lua)
+set_tests_properties(sim.unchanged sim.busy_rescans PROPERTIES LABELS sim)
 replisim_add_test(sim.import SOURCES tools/import/test_import.c LINK replisim_import replisim_sim PkgConfig::LUA LABELS unit)
 add_test(NAME sim.import.long COMMAND test_sim_import --long)
 set_tests_properties(sim.import.long PROPERTIES LABELS long)
