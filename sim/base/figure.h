@@ -22,7 +22,7 @@ struct sim_figure {
     const char *name;  /* for --at-most and --gate */
     const char *plus;  /* the key of a figure that summaries, limits and gates add to this one */
     enum sim_source source;
-    int harm; /* ranks scenarios, from 1 for the worst harm; 0 does not rank them */
+    int harm;          /* ranks scenarios, from 1 for the worst harm; 0 does not rank them */
     const char *label; /* of the figure's row in a report; a comparison also needs `name` */
     /* The next two members describe the row in a comparison. */
     const char *of;      /* the row has the figure's share of the sum of these keys */
