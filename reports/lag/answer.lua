@@ -25,8 +25,8 @@ local REASON_BYTES_MAX = 400
 local UNDECIDED = { ["lower bound"] = "measuring stopped during a wait or an outage",
   absent = "there are no samples" }
 local FAILURES = {
-  { trouble = "without_result", count = "without_result", verb = "have no result" },
-  { trouble = "failed", count = "failed_runs", verb = "fail" },
+  { key = "without_result", count = "without_result", verb = "have no result" },
+  { key = "failed", count = "failed_runs", verb = "fail" },
 }
 
 local function place(report, scenario_name, quote)
@@ -176,7 +176,7 @@ local function describe_more_failures(report, quote)
       local before = now.before or now
       local runs_before, runs = before.seeds + before.without_result, now.seeds + now.without_result
       if now[kind.count] * runs_before > 2 * before[kind.count] * runs then
-        return { tone = "bad", command = now.troubles[kind.trouble]["repeat"],
+        return { tone = "bad", command = now.troubles[kind.key]["repeat"],
           text = ("more runs%s %s: %d of %d, against %d of %d before"):format(
             place(report, now.name, quote), kind.verb, now[kind.count], runs, before[kind.count],
             runs_before) }

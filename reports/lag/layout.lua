@@ -52,7 +52,8 @@ end
 local function new_chart(report, shown)
   local first = shown[1]
   local delay = first.visible and first.visible.copies > 0 and "visible" or "lag"
-  local own_limits = shown[2] and {} or first.own_limits -- They need not apply to the other curves.
+  -- The limits of one scenario need not apply to the curves of others.
+  local own_limits = shown[2] and {} or first.own_limits
   local limits = list.filter(list.extend(list.extend({}, report.limits), own_limits),
     function(limit) return limit.figure == delay .. ".max" end)
   local strictest = list.sort_by(limits, function(limit) return limit.at_most end)[1]
