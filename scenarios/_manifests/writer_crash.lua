@@ -1,11 +1,12 @@
 -- replisim run model-k8s-writer-crash --manifests arc.yaml
----@type replisim.Scenario
-return {
+local load = require "replisim.load"
+
+-- Clients write from the start. `replisim check --scenarios` sets the data and the load.
+return load.scenario {
   name = "model-k8s-writer-crash",
   about = "Under load, a writer's process crashes, and later its Node loses power for a minute.",
-  -- Set your own data and load here. A write has `bytes`, and the pods get `timeout` to return.
-  params = { files = 100, file_size = "20MiB", rate = "5/s", bytes = "64KiB", timeout = "10m" },
-  cluster = function(p) return { files = { count = p.files, bytes = p.file_size } } end,
+  -- These are the defaults for `run` and `sweep`. A write has `bytes`.
+  params = { files = 100, file_size = "20MiB", rate = "5/s", bytes = "64KiB" },
   -- Set your own objectives here. `replisim run --help` lists the other limits, such as `no_writer`.
   -- A crash can destroy the newest writes, so only the loss of files that had time to be copied counts.
   expect = {
@@ -13,7 +14,6 @@ return {
     at_most = { avoidable_loss = 0, unregistered = 0, wrong_rows = "0s", incomplete = "10s" },
   },
   closing = "short",
-  limit = "24h",
 
   run = function(c)
     local function recover(duration)
@@ -21,7 +21,6 @@ return {
       for _, set in ipairs(c:controllers()) do set:wait(c.params.timeout) end
     end
     local writer = c:node("writer-1") -- The first writer begins as the leader and the primary.
-    c:clients{ rate = c.params.rate, bytes = c.params.bytes }
     c:sleep("15s..20s")
     writer:kill{ host = false }
     recover("40s..50s")

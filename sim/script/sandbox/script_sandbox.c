@@ -430,6 +430,8 @@ static int require_file(lua_State *lua)
         script_load_embedded(lua, "sim.script.modules.operations");
     } else if (strcmp(module, "replisim.pace") == 0) {
         script_load_embedded(lua, "sim.script.modules.pace");
+    } else if (strcmp(module, "replisim.load") == 0) {
+        script_load_embedded(lua, "sim.script.modules.load");
     } else if (strncmp(module, NEMESIS_MODULES, strlen(NEMESIS_MODULES)) == 0) {
         sim_lua_load_module(lua, module);
     } else if (!script_load(lua, script_of(lua), name)) {

@@ -123,10 +123,17 @@ local function parse_ingest(text, file_bytes)
   return size / bytes_per_s, size
 end
 
-local function parse_writes(text)
+--- Returns the events a second of a text such as "200/s", or 0 if it is invalid.
+---@param text string
+---@return number
+function load.parse_frequency(text)
   local count, period = text:gsub("%s+per%s+", "/"):match("^%s*([%d.]+)%s*/%s*(.-)%s*$")
   local period_s = period and parse_period(period)
-  local rate = period_s and (tonumber(count) or 0) / period_s or 0
+  return period_s and (tonumber(count) or 0) / period_s or 0
+end
+
+local function parse_writes(text)
+  local rate = load.parse_frequency(text)
   if rate * INGEST_EVERY_MAX_S < 1 or rate > 1e9 then
     refuse("--writes %s: expected a rate of requests such as 200/s or 6/min, and at least 1/5min; \z
       omit the option for continuous writes", text)

@@ -1,0 +1,76 @@
+-- The module "replisim.load", with which a scenario takes its data, writes and hardware from parameters that
+-- `replisim check --scenarios` sets (docs/reference/simulation.md, "The load of check"). It runs in the sandbox.
+local parse = require("replisim.facts").parse
+
+local load = {}
+
+local TIMEOUT_MIN_S, RESTART_S = 600, 300
+local OPERATION_BYTES = 256 * 1024 -- A file costs two disk operations besides one for each of these.
+
+--- The hardware is that of --manifests (sim/tools/import/manifest/hardware.lua).
+local DEFAULTS = {
+  check_load = true, files = 100, file_size = "20MiB", unmerged = 0, registrations = 0,
+  rate = "5/s", bytes = "64KiB", rows = 1000, measurements = 1, refills = 0, timeout = "auto",
+  disk = "125MB/s", iops = 3000, cache = "auto", network = "1Gbit/s", window = "4MiB",
+}
+
+--- The keys that the parameters decide, by section.
+local SECTIONS = {
+  cluster = function(p) return { files = { count = p.files, bytes = p.file_size } } end,
+  storage = function(p)
+    local cache = p.cache ~= "auto" and p.cache or nil
+    return { read = p.disk, write = p.disk, iops = p.iops, cache = cache }
+  end,
+  network = function(p) return { bandwidth = p.network, window = p.window } end,
+}
+
+--- Returns a section that has the scenario's own keys and those of the parameters.
+local function join_section(name, own)
+  return function(params, ...)
+    local section = SECTIONS[name](params)
+    for key, value in pairs(type(own) == "function" and own(params, ...) or own or {}) do
+      if section[key] ~= nil then
+        error(("%s.%s: replisim.load sets this from the parameters; remove it"):format(name, key), 0)
+      end
+      section[key] = value
+    end
+    return section
+  end
+end
+
+--- Returns the seconds in which `refills` pods can copy all data in turn, at half the speed of the hardware.
+local function choose_timeout(p)
+  local bytes = parse("size", p.file_size, "file_size")
+  local file_s = math.max(bytes / parse("rate", p.disk, "disk"),
+    bytes / parse("rate", p.network, "network"),
+    p.iops > 0 and (2 + bytes / OPERATION_BYTES) / p.iops or 0)
+  return math.max(TIMEOUT_MIN_S, math.ceil(RESTART_S + 2 * p.refills * p.files * file_s))
+end
+
+--- Adds the load to a scenario, and returns it. The clients start before `run`, which gets them as its second argument.
+---@param scenario replisim.Scenario
+---@return replisim.Scenario
+function load.scenario(scenario)
+  local params, run = scenario.params or {}, scenario.run
+  for name, default in pairs(DEFAULTS) do
+    if params[name] == nil then params[name] = default end
+    if type(params[name]) ~= type(default) then
+      error(("params.%s: expected a %s such as %q"):format(name, type(default), default), 0)
+    end
+  end
+  for name in pairs(SECTIONS) do scenario[name] = join_section(name, scenario[name]) end
+  scenario.params, scenario.limit = params, scenario.limit or "30d"
+  scenario.run = run and function(c)
+    local p = c.params
+    if p.timeout == "auto" then p.timeout = choose_timeout(p) end
+    if p.unmerged > 0 or p.registrations > 0 then
+      c:assume_files{ count = p.unmerged, rate = p.registrations > 0 and p.registrations or nil }
+    end
+    local clients =
+      c:clients{ rate = p.rate, bytes = p.bytes, rows = p.rows, measurements = p.measurements }
+    return run(c, clients)
+  end
+  return scenario
+end
+
+return load

@@ -1,0 +1,141 @@
+-- Translates the load of a check into the parameters of a scenario that uses sim/script/modules/load.lua.
+local flushes = require "sim.tools.check.model.flushes"
+local format = require "sim.base.lua.format"
+local list = require "sim.base.lua.list"
+local load = require "sim.tools.check.model.load"
+local native = require "sim.tools.check.model.native"
+local releases = require "sim.base.lua.releases"
+local words = require "reports.lag.words"
+
+local scenario_load = {}
+
+local LIGHT_REFILL_S = 120
+local WRITES_PER_S_MAX = 1000 -- the limit of c:clients
+local PARTS_PER_S_MAX = 2500 -- A write has a part for each measurement, and each part counts as a write.
+local REFILL_WRITES_MAX = 2400000 -- A refill that takes twice as long stays within the 5 million writes of a run.
+local VOLUME_SHARE, INGEST_S = 0.9, 1800 -- The data leaves room for the ingest of this time.
+local UNMERGED_MAX = 90000000
+local UNITS = { { "GiB", 1 << 30 }, { "GB", 1000000000 }, { "MiB", 1 << 20 }, { "MB", 1000000 },
+  { "KiB", 1 << 10 }, { "B", 1 } }
+
+---@class preflight.ScenarioLoad
+---@field sets string[] each "NAME=VALUE", as after --set
+---@field text string the load that was asked for
+---@field reduction? string in what the runs have less than that
+
+--- Returns a size exactly, in the largest unit that divides it.
+local function exact_size(bytes)
+  local unit = list.filter(UNITS, function(each) return bytes % each[2] == 0 end)[1]
+  return bytes // unit[2] .. unit[1]
+end
+
+local function describe_rate(per_s, noun)
+  local unit, count = "s", per_s
+  if per_s < 1 then unit, count = "min", 60 * per_s end
+  return ("%.6g%s/%s"):format(count, noun or "", unit)
+end
+
+local function describe_writes(writes)
+  return describe_rate(writes.writes_per_s, " writes")
+    .. (writes.measurements > 1 and (" to %d measurements"):format(writes.measurements) or "")
+end
+
+--- Returns the writes that a run can afford. `plan` has the fewest writes that make all of its files.
+local function choose_writes(asked, plan)
+  local enough_per_s = math.max(math.ceil(plan.writes_per_s), PARTS_PER_S_MAX // plan.measurements)
+  return { measurements = plan.measurements, writes_per_s =
+    math.min(asked.writes_per_s, plan.writes_per_s_max or enough_per_s, WRITES_PER_S_MAX) }
+end
+
+--- Returns how many pods of one workload read all data in turn when they are replaced.
+local function count_refills(model)
+  local count = 0
+  for _, workload in ipairs(model.workloads) do
+    if not workload.volume.kind:find("Claim") or releases.by_name[workload.release].verifies_files then
+      count = math.max(count, workload.replicas)
+    end
+  end
+  return count
+end
+
+--- Returns the number of files that are simulated, and the reason if the load has more.
+local function count_files(context, params, refills, writes)
+  local chosen = context.load
+  local count, reason = chosen.file_count, nil
+  local function limit(bytes, text)
+    local count_max = math.max(math.floor(bytes / chosen.file_bytes), 1)
+    if count_max < count then count, reason = count_max, text end
+  end
+  local ingest_bytes_per_s = chosen.ingest_bytes / chosen.ingest_every_s
+  local refill_bytes_per_s = chosen.copy_bytes_per_s - ingest_bytes_per_s
+  for _, workload in ipairs(context.model.workloads) do
+    local bytes = workload.replicas > 0 and workload.volume.bytes
+    if bytes then -- The default data is a third of a volume, rounded to whole files.
+      local room_bytes = VOLUME_SHARE * bytes - INGEST_S * ingest_bytes_per_s
+      limit(math.max(room_bytes, bytes / 2), "to fit the volumes of " .. workload.name)
+    end
+  end
+  if refills > 0 then
+    local refill_s = REFILL_WRITES_MAX / writes.writes_per_s / writes.measurements / refills
+    limit(refill_s * refill_bytes_per_s, "since a longer refill would have too many writes")
+  end
+  if params.refills > 0 and context.is_light then
+    limit(LIGHT_REFILL_S * refill_bytes_per_s, "which refills in about 2 min")
+  end
+  return count, reason
+end
+
+--- Returns the sets for the values that differ from the scenario's defaults.
+---@param values { [1]: string, [2]: number|false, [3]: "size"|"rate"|nil }[] name, value and kind
+local function list_sets(params, values)
+  return list.map(values, function(each)
+    local name, value, kind = table.unpack(each, 1, 3)
+    local default = kind and native.parse_quantity(kind, tostring(params[name])) or params[name]
+    if not value or value == default then return nil end
+    return name .. "=" .. (kind and exact_size(value) or value) .. (kind == "rate" and "/s" or "")
+  end)
+end
+
+--- Returns nil if the scenario keeps its own load. The result depends only on the manifests and the options.
+---@param context preflight.Context of one side
+---@param params table<string, any> the defaults that the scenario declares
+---@return preflight.ScenarioLoad?
+function scenario_load.of(context, params)
+  if params.check_load ~= true or not params.refills then return nil end
+  local chosen = context.load
+  local asked = list.copy(chosen, {
+    writes_per_s = chosen.writes_per_s or load.parse_frequency(params.rate),
+    measurements = not chosen.defaults.measurements and chosen.measurements or params.measurements,
+  })
+  if asked.writes_per_s == 0 then return nil end -- The runs report the invalid rate.
+  local plan = flushes.of(context.model, asked)
+  local writes = choose_writes(asked, plan.affordable or plan)
+  local writes_per_ingest = writes.writes_per_s * chosen.ingest_every_s
+  local refills = params.refills + count_refills(context.model)
+  local file_count, reason = count_files(context, params, refills, writes)
+  local reductions = { reason
+    and ("only %s, %s"):format(format.bytes(file_count * chosen.file_bytes), reason) }
+  if describe_writes(writes) ~= describe_writes(asked) then
+    table.insert(reductions, "only " .. describe_writes(writes) .. ", with the same bytes")
+  end
+  local has_own_rate = writes.writes_per_s == load.parse_frequency(params.rate)
+  local unmerged_count = plan.unmerged_count + chosen.file_count - file_count
+  return {
+    sets = list_sets(params, {
+      { "files", file_count }, { "file_size", chosen.file_bytes, "size" },
+      { "rate", not has_own_rate and describe_rate(writes.writes_per_s) },
+      { "bytes", math.ceil(chosen.ingest_bytes / writes_per_ingest), "size" },
+      { "rows", math.ceil(plan.rows / writes_per_ingest / writes.measurements) },
+      { "measurements", writes.measurements }, { "refills", refills },
+      { "unmerged", context.model.is_arc and math.min(unmerged_count, UNMERGED_MAX) },
+      { "registrations", context.model.is_arc and tonumber(("%.4g"):format(plan.files_per_s)) },
+      { "disk", chosen.disk_bytes_per_s, "rate" }, { "iops", chosen.disk_iops },
+      { "cache", not chosen.defaults.cache and chosen.cache_bytes, "size" },
+      { "network", chosen.network_bytes_per_s, "rate" }, { "window", chosen.window_bytes, "size" },
+    }),
+    text = format.bytes(chosen.data_bytes) .. ", " .. describe_writes(asked),
+    reduction = reductions[1] and table.concat(reductions, "; "),
+  }
+end
+
+return scenario_load
