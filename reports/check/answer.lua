@@ -1,6 +1,7 @@
 -- The answer of a check in its three parts: the manifests, the release, and what was not judged. All views share it.
 local format = require "sim.base.lua.format"
 local list = require "sim.base.lua.list"
+local scenarios = require "reports.check.scenarios"
 local upgrade = require "reports.check.upgrade"
 local wording = require "reports.check.wording"
 local words = require "reports.lag.words"
@@ -63,7 +64,9 @@ end
 ---@param check table
 ---@return string
 function answer.verdict(check)
-  return check.stopped_by and check.verdict == "error" and "incomplete" or check.verdict
+  if check.stopped_by and check.verdict == "error" then return "incomplete" end
+  local is_undecided = check.verdict == "pass" and (check.scenarios or {}).verdict == "undecided"
+  return is_undecided and "undecided" or check.verdict
 end
 
 --- Returns the counts of all parts: "2 findings in your manifests, 1 in Arc 26.09.4, 3 items not judged".
@@ -72,7 +75,8 @@ end
 function answer.counts(check)
   local _, parts = answer.parts(check)
   local undecided, accepted = #parts.undecided.numbers, #parts.accepted.numbers
-  local texts = { counted(#parts.manifests.numbers, "finding") .. " in your manifests" }
+  local texts = { scenarios.count(check) }
+  texts[#texts + 1] = counted(#parts.manifests.numbers, "finding") .. " in your manifests"
   texts[#texts + 1] = undecided > 0 and undecided .. " undecided" or nil
   texts[#texts + 1] = #parts.release.numbers .. " in " .. name_release(check)
   texts[#texts + 1] = accepted > 0
@@ -82,9 +86,11 @@ function answer.counts(check)
   return table.concat(texts, ", ") .. (upgrade.one_way(check) and "; the upgrade is one-way" or "")
 end
 
---- Returns the set of what fails the check: the names of parts, "strict", and "change" for what a change brings.
+--- Returns the set of what fails the check: the names of parts, "strict", "scenarios", and "change" for what a change
+--- brings.
 local function failing_parts(check)
   local fails = { strict = check.is_strict and answer.open_items(check)[1] and true or nil }
+  fails.scenarios = (check.scenarios or {}).verdict == "fail"
   for _, finding in ipairs(check.findings) do
     for _, symptom in ipairs(wording.symptoms(check, finding)) do
       local is_unknown = symptom.baseline and symptom.baseline.status == "unknown"
@@ -106,6 +112,7 @@ function answer.reason(check)
   elseif check.verdict == "error" then
     local broken = list.map(check.operations,
       function(operation) return operation.verdict == "error" and operation.name end)
+    if not broken[1] and check.scenarios then return nil end -- The error follows.
     return ("The answer is incomplete, because these operations ended with an error: %s.")
       :format(table.concat(broken, ", "))
   elseif check.verdict == "pass" then
@@ -114,7 +121,7 @@ function answer.reason(check)
   elseif (check.change or {}).worse_removed then
     return "The new version removes worse harm than it brings, so consider accepting its \z
       findings. This no longer happens: " .. check.change.worse_removed
-  elseif fails.manifests then
+  elseif fails.manifests or fails.scenarios then
     return nil
   elseif fails.change then
     return "The change brings a finding in the release, which --fail-on does not excuse."
@@ -154,20 +161,25 @@ end
 ---@param items table[]
 ---@return html.Row
 function answer.accept(check, items)
-  local names = table.concat(list.map(items, function(item) return item.name or item.id end), ",")
+  local function name_of(item) return item.name or item.id end
+  local names = table.concat(
+    list.map(list.group(items, name_of), function(alike) return name_of(alike[1]) end), ",")
   local text = check.is_action and "replisim-accept: " .. names
     or "--accept " .. format.shell_word(names)
   return { "accept", { items[1] and text }, is_command = true }
 end
 
---- Like answer.accept, but a gate's row also has the findings that fail it.
+--- Like answer.accept, but a gate's row also has the findings and the rows of scenarios that fail it.
 ---@param check table
 ---@param items table[]
 ---@return html.Row
 function answer.accept_all(check, items)
   local is_gate = check.change or check.baseline or check.is_strict or check.is_action
+    or check.scenarios
   local failing = list.filter(check.findings, function(each) return is_gate and each.is_failing end)
-  return answer.accept(check, list.extend(failing, items))
+  local rows = list.map(check.scenarios and check.scenarios.failing or {},
+    function(id) return { id = id } end)
+  return answer.accept(check, list.extend(list.extend(failing, items), rows))
 end
 
 local function advise_baseline(check)
@@ -210,7 +222,11 @@ local function advise(check)
     return (check.is_piped and "Pipe your input into" or "Run") .. " this command to print the \z
       fixed manifests. It changes no cluster.", check.try_fixes
   end
-  if check.change and check.verdict == "pass" then
+  if answer.verdict(check) == "undecided" then
+    return "Harm is possible but not proven. Reproduce the run above, or raise --scenario-seeds."
+  elseif fails.scenarios and not fails.manifests then
+    return "Reproduce the runs above. To accept what they show, " .. accept
+  elseif check.change and check.verdict == "pass" then
     return check.change.is_simulated and #check.seeds < DEFAULT_SEEDS and advise_after_pass(check)
       or "To judge the manifests as a whole, check them without --from."
   elseif fails.change

@@ -1,9 +1,11 @@
 -- A check as a comment on a pull request, or as the summary of a CI job.
 local answer = require "reports.check.answer"
+local brief = require "reports.check.brief"
 local comparison = require "reports.check.comparison"
 local grid = require "reports.lag.grid"
 local list = require "sim.base.lua.list"
 local markup = require "sim.base.lua.markup"
+local scenarios = require "reports.check.scenarios"
 local summary = require "reports.check.summary"
 local upgrade = require "reports.check.upgrade"
 local wording = require "reports.check.wording"
@@ -12,7 +14,6 @@ local markdown = {}
 
 local BYTES_MAX = 60000 -- GitHub accepts a comment of 65,536 characters.
 local LINES_MAX = 40 -- that are not blank or folded
-local FAILURES_MAX = 10 -- The comment on a change describes this many outside its details.
 
 --- Puts every word that could be markup, a link or an @mention into a code span.
 local function prose(text)
@@ -72,6 +73,11 @@ end
 --- Returns the sections of the details, each made by `section`.
 local function list_sections(check, section)
   local sections = { (section(upgrade.TITLE, add_rows({}, upgrade.details(check)))) }
+  sections[#sections + 1] = section(scenarios.TITLE, add_rows(list.map(scenarios.details(check),
+    function(each)
+      local blocks = { prose(each.text), render_table(each.grid) }
+      return table.concat(add_rows(blocks, each.rows), "\n\n")
+    end), { scenarios.plots(check) }))
   sections[#sections + 1] = section("Cautions", add_rows({}, summary.build(check, 0).cautions))
   for _, part in ipairs((answer.parts(check))) do
     sections[#sections + 1] = section(markup.escape(part.title), list.map(part.numbers,
@@ -116,43 +122,21 @@ local function render_summary(check, short)
   return table.concat(blocks, "\n\n")
 end
 
-local function render_failure(check, entry)
-  local _, evidence = table.unpack(wording.extent(check, entry.finding))
-  local texts = list.extend({ entry.harm }, (list.head(evidence[2], 2)))
-  local command = entry.finding.reproduce
-  return ("- %s **%s:** %s%s"):format(prose(table.concat(texts, " ")),
-    entry.label:gsub("^.", string.upper), prose(entry.remedy),
-    command and " Reproduce: " .. grid.code(command) or "")
+local function render_failure(failure)
+  local remedy = failure.label
+    and (" **%s:** %s"):format(failure.label:gsub("^.", string.upper), prose(failure.remedy))
+  return ("- %s%s%s"):format(prose(failure.text), remedy or "",
+    failure.command and " Reproduce: " .. grid.code(failure.command) or "")
 end
 
---- Returns what the reviewer of a change must read: the edits, each failure, and what was accepted.
 local function render_change(check)
-  local short, has_failed = summary.build(check, math.huge), check.verdict ~= "pass"
-  local blocks = { render_title(check) }
-  local function add_labelled(...)
-    for _, label in ipairs { ... } do
-      local texts = {}
-      for _, row in ipairs(list.extend(list.extend({}, short.head), short.notes)) do
-        list.extend(texts, row[1] == label and row[2] or {})
-      end
-      add_rows(blocks, { { label, { texts[1] and (table.concat(texts, "; "):gsub("%.;", ";")) } } })
-    end
-  end
-  add_labelled("changed", "accepted")
-  if not has_failed then return table.concat(blocks, "\n\n") end
-  local reason = answer.reason(check)
-  local failures = list.map(short.entries,
-    function(entry) return entry.finding.is_failing and render_failure(check, entry) end)
-  blocks[#blocks + 1] = reason and prose(reason)
-  blocks[#blocks + 1] = failures[1] and table.concat(list.head(failures, FAILURES_MAX), "\n")
-  local items = check.is_strict and answer.open_items(check) or {}
-  local texts = list.map(list.head(items, FAILURES_MAX),
-    function(item) return item.name .. ": " .. answer.item_text(item) end)
-  add_rows(blocks, list.extend({ { "not judged", texts } }, wording.errors(check)))
-  add_labelled("version")
-  local accept = answer.accept_all(check, items)
-  accept[1] = check.is_action and "to accept this, add a line to the description" or accept[1]
-  return table.concat(add_rows(blocks, { accept }), "\n\n")
+  local short = brief.of(check)
+  local blocks = add_rows({ render_title(check) }, short.head)
+  blocks[#blocks + 1] = short.reason and prose(short.reason)
+  blocks[#blocks + 1] =
+    short.failures[1] and table.concat(list.map(short.failures, render_failure), "\n")
+  if check.is_action then short.accept[1] = "to accept this, add a line to the description" end
+  return table.concat(add_rows(add_rows(blocks, short.tail), { short.accept }), "\n\n")
 end
 
 --- Appends as many sections as fit into a comment.

@@ -8,6 +8,7 @@ local html = require "reports.run.html"
 local lanes = require "reports.check.lanes"
 local list = require "sim.base.lua.list"
 local markup = require "sim.base.lua.markup"
+local scenarios = require "reports.check.scenarios"
 local summary = require "reports.check.summary"
 local upgrade = require "reports.check.upgrade"
 local wording = require "reports.check.wording"
@@ -49,10 +50,10 @@ local function put_finding(page, check, finding, number, is_drawn)
   page:put("</section>\n")
 end
 
---- On a phone each cell repeats the title of its column.
-local function put_table(page, id, operations)
+--- On a phone each cell from the column `first` on repeats its title.
+local function put_table(page, id, operations, first)
   page:put("<style>@media screen and (max-width: 640px) {\n")
-  for index = 3, #operations.columns do
+  for index = first, #operations.columns do
     page:put('#%s td:nth-child(%d)::before { content: "%s"; }\n', id, index,
       operations.columns[index].text)
   end
@@ -79,9 +80,27 @@ local function put_summary(page, check, short)
     page:put("<h2>The worst run of each operation</h2>\n")
   end
   if wording.has_runs(check) then
-    put_table(page, "operations", operations or wording.table(check))
+    put_table(page, "operations", operations or wording.table(check), 3)
   end
   page:rows(answer.next(check))
+end
+
+--- The tables of the scenarios that pass are folded.
+local function put_scenarios(page, check)
+  if not check.scenarios then return end
+  page:put('<h2 id="scenarios">%s</h2>\n', scenarios.TITLE)
+  page:rows(scenarios.rows(check))
+  for index, each in ipairs(scenarios.details(check)) do
+    page:put(each.is_open and "<details open>" or "<details>")
+    page:put("<summary>%s</summary>\n", each.text)
+    put_table(page, "scenario-" .. index, each.grid, 2)
+    page:rows(each.rows)
+    page:put("</details>\n")
+  end
+  page:rows { scenarios.plots(check) }
+  if check.scenarios.failing[1] then
+    page:rows { answer.accept_all(check, check.is_strict and answer.open_items(check) or {}) }
+  end
 end
 
 --- A baseline may name a defect that has no card.
@@ -119,6 +138,7 @@ function check_page.write(check, output)
     lanes.put(page, first.finding)
     page:put("</section>\n")
   end
+  put_scenarios(page, check)
   put_summary(page, check, short)
   page:rows(wording.conditions(check))
   page:rows(wording.warnings(check))

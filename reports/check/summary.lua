@@ -4,6 +4,7 @@ local change = require "reports.check.change"
 local harm = require "reports.check.harm"
 local list = require "sim.base.lua.list"
 local releases = require "sim.base.lua.releases"
+local scenarios = require "reports.check.scenarios"
 local upgrade = require "reports.check.upgrade"
 local wording = require "reports.check.wording"
 local words = require "reports.lag.words"
@@ -208,9 +209,10 @@ local function describe_basis(check)
     function(each) return each.name == "node-loss" and wording.is_judged(each) end)[1]
   local volumes = loses_node and check.has_network_claims
     and " Claims are assumed to outlive their Node; if not, give --volumes local." or ""
-  return ("%s The table has the worst runs%s."):format(check.is_arc
+  return ("%s The table%s has the worst runs%s."):format(check.is_arc
     and "A model of Arc, written from its source and never compared with a running Arc cluster."
     or "A simulation of the code of replisim's node.",
+    check.scenarios and " of operations" or "",
     defaults.data and defaults.ingest and " under an assumed load; set --data and --ingest" or "")
     .. volumes
 end
@@ -296,6 +298,11 @@ local function list_notes(check, level)
   local rows = level < CONDITIONS and list.extend(conditions, wording.footnotes(check, true))
     or list.extend({ conditions[1] }, wording.errors(check))
   rows[#rows + 1] = describe_items(check, level)
+  list.extend(rows, scenarios.rows(check))
+  for _, finding in ipairs(scenarios.findings(check)) do
+    list.extend(rows,
+      { { "scenario", { finding.text } }, { "reproduce", { finding.command }, is_command = true } })
+  end
   rows[#rows + 1] = { "accepted", list.map(check.findings, function(finding)
     return finding.is_reviewed and ("%s: %s"):format(finding.id, first_sentence(finding.sentence))
   end) }

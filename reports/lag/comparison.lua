@@ -21,6 +21,7 @@ local comparison = {}
 ---@field [string] any
 
 local LOWER_QUANTILES = { max = "p99", p99 = "p90", p90 = "p50" }
+local GATE_SEEDS_MAX = 120
 
 local function count_runs(runs, applies) return #list.filter(runs, applies) end
 
@@ -184,6 +185,11 @@ local function gravity(row, is_gated)
   return row.closed and 1 or is_open and 2 or ranks[row.verdict] or 5
 end
 
+--- Returns whether further seeds could decide the gate on a row.
+local function needs_seeds(row)
+  return row.is_gated and row.verdict ~= "not compared" and (row.is_suspect or row.is_weak)
+end
+
 --- Returns one table for each match, those with the gravest row first. `repeat` reproduces the harm of that row.
 ---@param judged table[] the result of comparison.judge
 ---@param is_gated boolean?
@@ -198,8 +204,19 @@ function comparison.tables(judged, is_gated)
     return { scenario = match.new.name, old = match.old_name, new = match.new_name, rows = rows,
       index = match.new.index, seeds = math.min(#sides.old, #sides.new), gravity = rank,
       ended_early = sides.early_count, is_counted_otherwise = sides.is_counted_otherwise,
+      needs_seeds = list.filter(rows, needs_seeds)[1] ~= nil,
       ["repeat"] = rank < 4 and lead["repeat"] or nil }
   end), function(each) return each.gravity end)
+end
+
+--- Returns the seeds with which a gate should repeat a comparison, or nil if that is decided or has enough. The result
+--- does not depend on --accept or on other failing rows, so accepting those leads to the same runs.
+---@param compared table a result of comparison.tables
+---@param seed_count integer
+---@return integer?
+function comparison.next_seed_count(compared, seed_count)
+  return compared.needs_seeds and seed_count < GATE_SEEDS_MAX
+    and math.min(2 * seed_count, GATE_SEEDS_MAX) or nil
 end
 
 --- Returns the rows that a comparison would have for a group. `tested_now` has its means.

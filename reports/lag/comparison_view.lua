@@ -246,7 +246,11 @@ function view.findings(report)
   end))
 end
 
-local function describe_shared_loss(report, quote)
+--- Describes the first loss of writes that both sides have.
+---@param report lag.Report
+---@param quote lag.Quote
+---@return lag.Statement?
+function view.shared_loss(report, quote)
   for _, each in ipairs(report.comparisons) do
     for _, row in ipairs(each.rows) do
       if LOSSES[row.figure] and (row.before or 0) > 0 and (row.now or 0) > 0 then
@@ -265,7 +269,7 @@ end
 ---@param quote lag.Quote
 ---@return lag.Statement[]
 function view.notes(report, quote)
-  local notes, findings = { describe_shared_loss(report, quote) }, view.findings(report)
+  local notes, findings = { view.shared_loss(report, quote) }, view.findings(report)
   local shown, rest =
     list.head((findings[2] or report.problems[1]) and findings or {}, FINDINGS_MAX)
   list.extend(notes, list.map(shown, function(each)

@@ -25,6 +25,12 @@ local function find_problem(match)
   end
 end
 
+--- Returns the name with which --accept accepts a failure of a scenario.
+---@param scenario string
+---@param name string
+---@return string
+function gate.id(scenario, name) return scenario:gsub("[^%w._-]", "-") .. "/" .. name end
+
 --- Sets the members `failing`, `accepted`, `problems`, `newly_failing` and `not_compared` of a report.
 ---@param made table the report, with its `comparisons`
 ---@param matches lag.Match[] the scenarios that can fail as a whole; `old` is nil for an added one
@@ -34,7 +40,7 @@ function gate.apply(made, matches, accepts)
   made.failing, made.accepted, made.problems = {}, {}, {}
   made.newly_failing, made.not_compared = {}, {}
   local function accept(scenario, name, is_failing)
-    local id = scenario:gsub("[^%w._-]", "-") .. "/" .. name
+    local id = gate.id(scenario, name)
     table.insert(is_named[id] and made.accepted or is_failing and made.failing or {}, id)
     return is_named[id]
   end

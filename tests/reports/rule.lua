@@ -285,4 +285,73 @@ function tests.rare_harm_on_both_sides_seldom_fails()
   assert(counts.fail <= 20, text)
 end
 
+---- Further seeds
+
+--- Judges scenarios as `check --scenarios` does: each begins with 30 seeds, and gets more while it is undecided. Each
+--- scenario has a pair of functions for each key, which draw its old and its new value. Returns the first and the last
+--- verdict, and the mean number of seeds.
+local function judge_with_further_seeds(scenarios)
+  local first, verdict
+  local sides = list.map(scenarios, function(drawers, index)
+    return { name = "s" .. index, drawers = drawers, seeds = SEEDS, old = {}, new = {} }
+  end)
+  repeat
+    local by_name, tables, has_more = {}, nil, false
+    verdict, tables = report(list.map(sides, function(each)
+      for key, draw in pairs(each.drawers) do
+        each.old[key], each.new[key] = each.old[key] or {}, each.new[key] or {}
+        for seed = #each.old[key] + 1, each.seeds do
+          each.old[key][seed], each.new[key][seed] = draw[1](), draw[2]()
+        end
+      end
+      by_name[each.name] = each
+      return { new_group(each.name, each.old), new_group(each.name, each.new) }
+    end), { "all" })
+    first = first or verdict
+    for _, compared in ipairs(tables) do
+      local each = by_name[compared.scenario]
+      local seeds = comparison.next_seed_count(compared, each.seeds)
+      each.seeds, has_more = seeds or each.seeds, has_more or seeds ~= nil
+    end
+  until not has_more
+  return first, verdict, sides[1].seeds
+end
+
+--- Returns the failures in 200 trials with 30 seeds, and with further ones. There are 20 times with 30 % of noise in
+--- five scenarios. `loss_rates` has the old and the new probability of a loss in a run of the first few.
+local function count_failures(state, loss_rates)
+  local normal, uniform = draws(state)
+  local function noisy() return math.exp(3 + 0.3 * normal()) end
+  local function rare(rate) return function() return uniform() < (rate or 0) and 2 or 0 end end
+  local scenarios = column(20 // #TIMES, function(index)
+    local rates = loss_rates[index] or {}
+    local drawers = { lost = { rare(rates[1]), rare(rates[2]) } }
+    for _, time in ipairs(TIMES) do drawers[time .. "_s"] = { noisy, noisy } end
+    return drawers
+  end)
+  local at_first, at_last, seed_sum = 0, 0, 0
+  for _ = 1, 200 do
+    local first, last, seeds = judge_with_further_seeds(scenarios)
+    at_first, at_last = at_first + (first == "fail" and 1 or 0), at_last + (last == "fail" and 1 or 0)
+    seed_sum = seed_sum + seeds
+  end
+  return at_last, ("of 200, %d fail with 30 seeds and %d with further ones; the first scenario gets %.0f"):format(
+    at_first, at_last, seed_sum / 200)
+end
+
+function tests.further_seeds_seldom_fail_without_a_change()
+  local count, text = count_failures(9, {})
+  assert(count <= 10, text)
+end
+
+function tests.further_seeds_find_a_rare_new_loss()
+  local count, text = count_failures(10, { { 0, 0.1 } })
+  assert(count >= 180, text)
+end
+
+function tests.further_seeds_seldom_fail_equal_rare_harm()
+  local count, text = count_failures(11, { { 0.05, 0.05 }, { 0.05, 0.05 }, { 0.05, 0.05 } })
+  assert(count <= 24, text)
+end
+
 return tests

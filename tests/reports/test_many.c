@@ -119,6 +119,9 @@ RULE_TEST(noise_passes)
 RULE_TEST(a_longer_time_fails_beside_noise)
 RULE_TEST(a_new_loss_fails_beside_noise)
 RULE_TEST(rare_harm_on_both_sides_seldom_fails)
+RULE_TEST(further_seeds_seldom_fail_without_a_change)
+RULE_TEST(further_seeds_find_a_rare_new_loss)
+RULE_TEST(further_seeds_seldom_fail_equal_rare_harm)
 
 /* ---- Options ----------------------------------------------------------------------------------- */
 

@@ -37,11 +37,11 @@ static bool add_gate(json_t **gates, json_t *gate, const char *note)
 
 /* Warns about a gate without a unit. "lag.p99=5" means 5 seconds, but most users mean 5 %, and the gate would never
  * fail. */
-static bool parse_gate_option(const char *value)
+bool cli_take_gate(const char *value, json_t **gates)
 {
     char note[REPORT_NOTE_BYTES];
     json_t *gate = many_gate_parse(value, note);
-    if (!add_gate(&given.gates, gate, note)) {
+    if (!add_gate(gates, gate, note)) {
         return false;
     }
     const char *limit = strchr(value, '=') != NULL ? strchr(value, '=') + 1 : value;
@@ -49,12 +49,16 @@ static bool parse_gate_option(const char *value)
         json_real_value(json_object_get(gate, "amount")) > 0 &&
         strcmp(sim_json_get_text(gate, "unit"), "count") != 0) {
         char *amount = sim_lua_text("reports.lag.words", "gate", json_incref(gate));
-        cli_error(
-            "replisim report: warning: --gate %s allows a regression of %s; for %s %% write %s%%",
-            value, amount, limit, value);
+        (void)cli_refuse("warning: --gate %s allows a regression of %s; for %s %% write %s%%",
+                         value, amount, limit, value);
         free(amount);
     }
     return true;
+}
+
+static bool parse_gate_option(const char *value)
+{
+    return cli_take_gate(value, &given.gates);
 }
 
 static bool parse_at_most_option(const char *value)
@@ -241,15 +245,21 @@ static int write_report(const json_t *outcome, const char *form)
     return json_is_false(json_object_get(outcome, "has_failed")) ? CLI_EXIT_PASS : CLI_EXIT_FAIL;
 }
 
+int cli_report_make(json_t *request, json_t **outcome_out, struct sim_builder *error_out)
+{
+    began_s = cli_watch_now();
+    const int status = many_report_make(request, open_next_results, outcome_out, error_out);
+    close_results();
+    return status;
+}
+
 /* Reads the results. Returns an exit code, and on success an outcome that the caller owns. */
 static int make_report(const char *form, json_t **outcome_out)
 {
     json_t *request = request_to_json(form);
     struct sim_builder error = {0};
-    began_s = cli_watch_now();
-    const int status = many_report_make(request, open_next_results, outcome_out, &error);
+    const int status = cli_report_make(request, outcome_out, &error);
     json_decref(request);
-    close_results();
     (void)fputs(shown_s > 0 ? "\r\x1b[K" : "", stderr);
     if (status != REPORT_OK) {
         cli_refuse_with(&error);

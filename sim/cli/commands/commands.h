@@ -15,6 +15,10 @@ int cli_run_without_page(int argc, char **argv);
 
 /* Writes the pages of `replisim report DATABASE --out FOLDER`, without printing the report. Returns the exit code. */
 int cli_report_write_pages(const char *database, const char *folder, bool is_quiet);
+/* Works like many_report_make (reports/lag/report.h), on the files that `report` reads. */
+int cli_report_make(json_t *request, json_t **outcome_out, struct sim_builder *error_out);
+/* Appends a value of --gate to the array `gates`, which may be NULL at first. Returns false after printing an error. */
+bool cli_take_gate(const char *value, json_t **gates);
 
 /* Returns a new document with the tables, other than that of the calls, that sim/cli/views/reference.lua renders.
  * Each table is an array of rows that have at least `name` and `about`. */

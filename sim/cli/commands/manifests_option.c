@@ -73,8 +73,7 @@ static void add_options(json_t *options, const char *name, const char *const *va
     }
 }
 
-/* Returns the options, other than sets, with which `replisim run` reads the same manifests. */
-static json_t *list_options(const struct cli_manifests *manifests)
+json_t *cli_manifests_list_options(const struct cli_manifests *manifests)
 {
     const struct import_options *given = &manifests->choice.options;
     json_t *options = json_array();
@@ -110,7 +109,7 @@ static json_t *import_for_sets(const struct cli_manifests *manifests,
     if (supply == NULL) {
         (void)cli_error("%s", result.error);
     }
-    (void)json_object_set_new(supply, "options", list_options(manifests));
+    (void)json_object_set_new(supply, "options", cli_manifests_list_options(manifests));
     return supply;
 }
 

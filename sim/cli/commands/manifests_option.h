@@ -27,4 +27,7 @@ struct cli_manifests {
 bool cli_manifests_resolve(struct cli_manifests *manifests, struct cli_sets *sets,
                            const char *const *paths, size_t path_count, const json_t *combinations);
 
+/* Returns the options, other than sets, with which `replisim run` reads the same manifests. The caller owns them. */
+json_t *cli_manifests_list_options(const struct cli_manifests *manifests);
+
 #endif

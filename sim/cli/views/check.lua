@@ -1,18 +1,25 @@
 -- Prints the result of `replisim check`.
 local answer = require "reports.check.answer"
+local brief = require "reports.check.brief"
 local comparison = require "reports.check.comparison"
 local grid = require "reports.lag.grid"
+local list = require "sim.base.lua.list"
 local markdown = require "reports.check.markdown"
+local scenarios = require "reports.check.scenarios"
 local summary = require "reports.check.summary"
 local terminal = require "sim.cli.views.terminal"
 local upgrade = require "reports.check.upgrade"
 local wording = require "reports.check.wording"
+local words = require "reports.lag.words"
 
 local view = {}
 
 local WIDTH, LABEL_WIDTH, LINES_MAX = 100, 11, 60
+-- The answer of a gate has at most this many lines if it passes, and if it has one failure.
+local BRIEF_WIDTH, PASS_LINES_MAX, FAILURE_LINES_MAX, FURTHER_FAILURE_LINES = 120, 8, 20, 6
 -- These are the colours of verdicts, of the tones of cells, and of labels.
 local COLOURS = {
+  undecided = "yellow",
   pass = "green", fail = "red", error = "red", bad = "red", warn = "yellow", warning = "yellow",
   caution = "yellow", ["trade-off"] = "yellow", ["one-way"] = "red",
 }
@@ -21,34 +28,34 @@ local UNWRAPPED = { reproduce = true, example = true, accept = true }
 
 --- Joins words into lines of at most `width` characters. A longer word gets a line of its own, and
 --- so does each stage of a pipeline.
-local function fill(words, width)
-  local lines = { words[1] }
-  for index = 2, #words do
-    local joined = lines[#lines] .. " " .. words[index]
-    local fits = grid.width(joined) <= width and words[index] ~= "|"
-    lines[fits and #lines or #lines + 1] = fits and joined or words[index]
+local function fill(parts, width)
+  local lines = { parts[1] }
+  for index = 2, #parts do
+    local joined = lines[#lines] .. " " .. parts[index]
+    local fits = grid.width(joined) <= width and parts[index] ~= "|"
+    lines[fits and #lines or #lines + 1] = fits and joined or parts[index]
   end
   return lines
 end
 
 local function wrap_text(text, width)
-  local words = {}
-  for word in text:gmatch("%S+") do words[#words + 1] = word end
-  return fill(words, width)
+  local parts = {}
+  for word in text:gmatch("%S+") do parts[#parts + 1] = word end
+  return fill(parts, width)
 end
 
 --- Continues a long command with backslashes, but not inside quotes or after an option such as -o.
 local function wrap_command(command, width)
   if grid.width(command) <= width then return { command } end
-  local words, quote = {}, nil
+  local parts, quote = {}, nil
   for word in (command .. " "):gmatch("([^ ]*) ") do
-    local is_joined = quote or (words[#words] or ""):find("^%-%a$")
-    words[is_joined and #words or #words + 1] = is_joined and words[#words] .. " " .. word or word
+    local is_joined = quote or (parts[#parts] or ""):find("^%-%a$")
+    parts[is_joined and #parts or #parts + 1] = is_joined and parts[#parts] .. " " .. word or word
     for mark in word:gsub("'\\''", ""):gmatch("['\"]") do
       if not quote then quote = mark elseif mark == quote then quote = nil end
     end
   end
-  local lines = fill(words, width - 4)
+  local lines = fill(parts, width - 4)
   for index, line in ipairs(lines) do
     lines[index] = (index > 1 and "  " or "") .. line .. (index < #lines and " \\" or "")
   end
@@ -63,12 +70,14 @@ local function print_hanging(out, lead, lines, colour)
   end
 end
 
+local function lead_of(row) return row[1] .. (" "):rep(math.max(LABEL_WIDTH - #row[1], 1)) end
+
 ---@param out terminal.Output
 ---@param indent string
 ---@param rows html.Row[]
 local function print_rows(out, indent, rows)
   for _, row in ipairs(rows) do
-    local lead = indent .. row[1] .. (" "):rep(math.max(LABEL_WIDTH - #row[1], 1))
+    local lead = indent .. lead_of(row)
     for _, text in ipairs(row[2]) do
       local width = (UNWRAPPED[row[1]] or row.language) and math.huge or WIDTH - #lead
       local lines = (row.is_command and wrap_command or wrap_text)(text, width)
@@ -155,6 +164,69 @@ local function print_summary(out, check, short)
   print_rows(out, "", answer.next(check))
 end
 
+--- Returns the paragraphs of a gate's answer, each with its `lead` and its `lines`.
+local function list_paragraphs(check, short)
+  local paragraphs = {}
+  local function add(lead, text, is_command, colour)
+    local lines = text and (is_command and { text } or wrap_text(text, BRIEF_WIDTH - #lead))
+    paragraphs[#paragraphs + 1] = lines and { lead = lead, lines = lines, colour = colour } or nil
+  end
+  local function add_rows(rows)
+    for _, row in ipairs(rows) do
+      for _, text in ipairs(row[2]) do
+        add(lead_of(row), text, row.is_command, COLOURS[row[1]])
+      end
+    end
+  end
+  local verdict = answer.verdict(check)
+  add(verdict:upper() .. "  ", answer.counts(check), false, COLOURS[verdict] or "red")
+  add((" "):rep(#verdict + 2), short.reason)
+  add_rows(short.head)
+  for _, failure in ipairs(short.failures) do
+    add("- ", failure.text)
+    add("    ", failure.label and ("%s: %s"):format(failure.label, failure.remedy))
+    add("    reproduce: ", failure.command, true)
+  end
+  add_rows(short.tail)
+  local page = check.has_page and check.folder .. "/index.html, or " or ""
+  local warnings = wording.notes(check, "warnings")
+  add_rows { short.accept, { "details", { page .. "--verbose"
+    .. (warnings[1] and ", with " .. words.counted(#warnings, "warning") or "") } } }
+  add_rows(verdict ~= "pass" and answer.next(check) or {})
+  return paragraphs
+end
+
+--- Prints the answer of a gate. While it is too long, its longest paragraph loses a line.
+local function print_brief(out, check)
+  local short = brief.of(check)
+  local paragraphs = list_paragraphs(check, short)
+  local excess = answer.verdict(check) == "pass" and -PASS_LINES_MAX
+    or -FAILURE_LINES_MAX - FURTHER_FAILURE_LINES * math.max(#short.failures - 1, 0)
+  for _, paragraph in ipairs(paragraphs) do excess = excess + #paragraph.lines end
+  for _ = 1, excess do
+    local lines = list.sort_by(list.map(paragraphs, function(each) return each.lines end),
+      function(each) return -#each end)[1]
+    if lines[2] then
+      table.remove(lines)
+      lines[#lines] = lines[#lines]:gsub(" *%S*%S%S%S%S$", "") .. " ..."
+    end
+  end
+  for _, each in ipairs(paragraphs) do print_hanging(out, each.lead, each.lines, each.colour) end
+end
+
+local function print_scenarios(out, check)
+  if not check.scenarios then return end
+  print_heading(out, scenarios.TITLE)
+  print_rows(out, "", scenarios.rows(check))
+  for _, each in ipairs(scenarios.details(check)) do
+    out.raw("")
+    print_paragraph(out, "", each.text)
+    print_table(out, each.grid)
+    print_rows(out, "", each.rows)
+  end
+  print_rows(out, "", { scenarios.plots(check) })
+end
+
 local function print_all(out, check)
   print_answer(out, check, summary.build(check, 0))
   if comparison.table(check) then print_table(out, comparison.table(check)) end
@@ -168,6 +240,7 @@ local function print_all(out, check)
   for _, part in ipairs((answer.parts(check))) do
     if part.numbers[1] then print_part(out, check, part) end
   end
+  print_scenarios(out, check)
   print_not_judged(out, check)
   out.raw("")
   print_rows(out, "", wording.warnings(check))
@@ -184,6 +257,9 @@ end
 function view.text(out, check)
   if check.is_verbose then
     print_all(out, check)
+    return
+  elseif check.scenarios and check.change then
+    print_brief(out, check)
     return
   end
   out.write(summary.fit(check, function(short)

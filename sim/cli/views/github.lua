@@ -2,6 +2,7 @@
 local answer = require "reports.check.answer"
 local clients = require "reports.run.clients"
 local outcome = require "reports.run.outcome"
+local scenarios = require "reports.check.scenarios"
 local sweep_table = require "sim.cli.views.sweep_table"
 local sweep_view = require "sim.cli.views.sweep"
 local terminal = require "sim.cli.views.terminal"
@@ -103,6 +104,9 @@ function github.check(out, check)
     annotate_place(out, finding.is_failing and "error" or "notice", finding.id,
       wording.sentence(check, finding) .. wording.plain(wording.details(check, finding)),
       finding.cause or {})
+  end
+  for _, each in ipairs((head(scenarios.with_verdict(check, "fail"), ANNOTATIONS_MAX))) do
+    annotate_place(out, "error", each.name, scenarios.sentence(check, each), { file = each.path })
   end
   for _, item in ipairs((head(answer.open_items(check), ANNOTATIONS_MAX))) do
     annotate_place(out, check.is_strict and "error" or "warning", "not judged: " .. item.name,

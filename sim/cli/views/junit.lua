@@ -6,6 +6,7 @@ local list = require "sim.base.lua.list"
 local markup = require "sim.base.lua.markup"
 local outcome = require "reports.run.outcome"
 local remarks = require "reports.run.remarks"
+local scenarios = require "reports.check.scenarios"
 local terminal = require "sim.cli.views.terminal"
 local violations = require "reports.run.violations"
 local upgrade = require "reports.check.upgrade"
@@ -251,7 +252,23 @@ local function describe_item(check, item)
     .. "</testcase>", verdict
 end
 
---- Prints a check of manifests, with one test case for each operation, and for each item that was not judged.
+--- Returns the test case of a scenario of --scenarios, and its verdict.
+local function describe_scenario(check, each)
+  local message, failure = scenarios.sentence(check, each), check.scenarios.error
+  local verdict = each.verdict == "skipped" and failure and not failure.scenario and "error"
+    or each.verdict
+  local cause = verdict == "error" and failure or each
+  local details = table.concat({ cause.reason or message, cause.reproduce }, "\n")
+  local content = ({
+    fail = '<failure message="%s" type="scenario">%s</failure>',
+    error = '<error message="%s">%s</error>', skipped = '<skipped message="%s">%s</skipped>',
+  })[verdict]
+  return tag('<testcase name="%s" classname="replisim.check.scenarios">', each.name)
+    .. (content and tag(content, message, details) or tag("<system-out>%s</system-out>", details))
+    .. "</testcase>", verdict
+end
+
+--- Prints a check of manifests, with one test case for each operation, scenario, and item that was not judged.
 ---@param out terminal.Output
 ---@param check table the result of report.document
 function junit.check(out, check)
@@ -264,6 +281,10 @@ function junit.check(out, check)
     return tag('<testcase name="%s" classname="replisim.check">', operation.name)
       .. describe_operation(check, operation, findings) .. "</testcase>"
   end)
+  for _, each in ipairs(check.scenarios and check.scenarios.each or {}) do
+    local case, verdict = describe_scenario(check, each)
+    cases[#cases + 1], counts[verdict] = case, (counts[verdict] or 0) + 1
+  end
   for _, item in ipairs(check.not_judged) do
     local case, verdict = describe_item(check, item)
     cases[#cases + 1], counts[verdict] = case, (counts[verdict] or 0) + 1

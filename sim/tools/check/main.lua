@@ -18,6 +18,7 @@ local outlook = require "sim.tools.check.diagnosis.outlook"
 local progress = require "sim.tools.check.runs.progress"
 local report = require "sim.tools.check.report"
 local safeguards = require "sim.tools.check.safeguards"
+local scenarios = require "sim.tools.check.scenarios"
 local stored = require "sim.tools.check.model.stored"
 local transition = require "sim.tools.check.runs.transition"
 local upgrade = require "sim.tools.check.upgrade"
@@ -79,12 +80,14 @@ local verdict = require "sim.tools.check.runs.verdict"
 ---@field is_fail_fast boolean
 ---@field is_verbose boolean
 ---@field is_json boolean
+---@field scenarios? preflight.ScenarioRequest
 
 ---@class preflight.Response has either a refusal or all other members
 ---@field refusal? string
 ---@field is_folder_refused? boolean a refusal that the host has printed
 ---@field document? table for the views
 ---@field json? table for --json
+---@field has_wrong_input? boolean the verdict "error" is due to a mistake in a scenario
 ---@field files? {name: string, text: string}[] the scenarios and patches
 
 local main = {}
@@ -161,8 +164,8 @@ local function make_context(request, runner, known)
   return context
 end
 
-local function warn_of_unused_names(context, request, findings)
-  local is_seen = {}
+local function warn_of_unused_names(context, request, findings, swept)
+  local is_seen = list.set_of(table.concat(swept and swept.accepted or {}, " "))
   for _, finding in ipairs(findings) do
     for _, symptom in ipairs(finding.symptoms) do is_seen[symptom.id] = true end
   end
@@ -275,14 +278,18 @@ function main.check(request)
   progress.stop_if_decided(context, outcomes)
   Runner.try(outlook.add, context, outcomes, findings)
   local files = add_scenarios(delivery.prepare(context, findings), outcomes)
-  warn_of_unused_names(context, request, findings)
+  local swept = request.scenarios and scenarios.judge(request.scenarios, context, old)
+  if swept and swept.verdict ~= "pass" then context.out = context.out or native.make_folder() end
+  warn_of_unused_names(context, request, findings, swept)
   ---@type preflight.Report
   local result = {
-    verdict = verdict.of_check(context, outcomes), context = context, outcomes = outcomes,
-    findings = findings, arguments = request.arguments, folder = context.out,
-    is_verbose = request.is_verbose, stopped_by = runner.is_cut_short and runner.stop_reason or nil,
+    verdict = verdict.with_scenarios(verdict.of_check(context, outcomes), swept),
+    context = context, outcomes = outcomes, findings = findings, scenarios = swept,
+    arguments = request.arguments, folder = context.out, is_verbose = request.is_verbose,
+    stopped_by = runner.is_cut_short and runner.stop_reason or swept and swept.stopped_by,
   }
-  return { document = report.document(result), json = report.json(result), files = files }
+  return { document = report.document(result), json = report.json(result), files = files,
+    has_wrong_input = swept and swept.error and swept.error.is_in_input }
 end
 
 return main

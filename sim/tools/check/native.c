@@ -214,6 +214,27 @@ static int make_folder(lua_State *lua)
     return 1;
 }
 
+/* Pushes the answer of the host, and releases both records. */
+static int push_answer(lua_State *lua, json_t *question, json_t *answer)
+{
+    sim_lua_push_json(lua, answer);
+    json_decref(answer);
+    json_decref(question);
+    return 1;
+}
+
+static int sweep(lua_State *lua)
+{
+    json_t *question = sim_lua_to_json(lua);
+    return push_answer(lua, question, host_of(lua)->sweep(host_of(lua), question));
+}
+
+static int report(lua_State *lua)
+{
+    json_t *question = sim_lua_to_json(lua);
+    return push_answer(lua, question, host_of(lua)->report(question));
+}
+
 struct main_call {
     struct preflight_host *host;
     json_t *request, *response;
@@ -229,6 +250,8 @@ static void call_main(lua_State *lua, void *context)
                                          {"print_line", print_line},
                                          {"check_folder", check_folder},
                                          {"make_folder", make_folder},
+                                         {"sweep", sweep},
+                                         {"report", report},
                                          {NULL, NULL}};
     struct main_call *call = context;
     lua_getglobal(lua, "require");

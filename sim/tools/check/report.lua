@@ -30,6 +30,7 @@ local METRICS = "lost_files lost_buffers lost_bytes unregistered_files unregiste
 ---@field context preflight.Context
 ---@field outcomes preflight.Outcome[]
 ---@field findings preflight.Finding[]
+---@field scenarios? preflight.Scenarios
 ---@field arguments string the command line after "replisim check", quoted for a shell
 ---@field folder? string the directory that has OPERATION.lua and the patches: --out, or else a temporary one
 ---@field is_verbose? boolean
@@ -310,6 +311,7 @@ local function describe(source)
       return pick(item, "name text advice file line is_accepted losses",
         { digest = items.digest(item), is_reviewed = context.accepted[item.name] })
     end),
+    scenarios = source.scenarios,
     try_fixes = try_command(source),
     rollout = (context.delivery or {}).rollout,
     post_renderer = (context.delivery or {}).post_renderer,
@@ -325,6 +327,7 @@ end
 function report.json(source)
   local document = describe(source)
   document.missing_safeguards = safeguards.list_missing(source.context)
+  for _, each in ipairs((document.scenarios or {}).each or {}) do each.table = nil end
   for index, outcome in ipairs(source.outcomes) do
     local operation = document.operations[index]
     operation.scenario = outcome.operation.text

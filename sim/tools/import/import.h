@@ -78,6 +78,9 @@ json_t *import_model_of_objects(const json_t *objects, const struct import_optio
 /* Returns the result of supply.import (manifest/supply.lua), which the caller owns, or NULL with an error. */
 json_t *import_supply(const struct import_file *files, size_t file_count,
                       const struct import_options *options, struct import_result *result_out);
+/* Does the same with the `objects` of a model. */
+json_t *import_supply_of_objects(const json_t *objects, const struct import_options *options,
+                                 struct import_result *result_out);
 void import_result_clear(struct import_result *result);
 
 /* Parses a time such as "2026-03-14T09:30:00Z". It may have an offset, and a fraction, which is dropped. */

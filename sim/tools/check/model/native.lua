@@ -157,6 +157,9 @@ local releases = require "sim.base.lua.releases"
 ---@field walk_seconds fun(release: string, files: integer, files_per_s: number, high_water: integer): number
 ---@field check_folder fun(scenarios: string): boolean see native.h
 ---@field make_folder fun(): string? creates a temporary directory that takes the place of --out
+---@field sweep fun(sweep: preflight.Sweep): preflight.Swept
+--- Returns a lag.Outcome on the runs of native.sweep so far, or else only a `refusal`.
+---@field report fun(options: { is_compared: boolean, gates: lag.Gate[], accepts: string[] }): table
 local native = {}
 
 --- Returns the line of a field, or of its nearest parent that exists.

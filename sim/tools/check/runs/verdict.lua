@@ -127,4 +127,14 @@ function verdict.of_check(context, outcomes)
   return (has.pass or has.accepted or has.release or context.change) and "pass" or "error"
 end
 
+--- Returns the verdict of a check together with its scenarios. A failure of either part outranks an error of the other.
+---@param own "pass"|"fail"|"error"
+---@param scenarios? preflight.Scenarios
+---@return "pass"|"fail"|"error"
+function verdict.with_scenarios(own, scenarios)
+  local other = scenarios and scenarios.verdict
+  if own == "fail" or other == "fail" then return "fail" end
+  return other == "error" and "error" or own
+end
+
 return verdict

@@ -307,6 +307,14 @@ json_t *import_supply(const struct import_file *files, size_t file_count,
     return run_import(run, options, result_out);
 }
 
+json_t *import_supply_of_objects(const json_t *objects, const struct import_options *options,
+                                 struct import_result *result_out)
+{
+    const struct import_run run = {
+        .module = "sim.tools.import.manifest.supply", "import", .objects = objects};
+    return run_import(run, options, result_out);
+}
+
 void import_result_clear(struct import_result *result)
 {
     free(result->scenario);

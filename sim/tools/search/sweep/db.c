@@ -391,3 +391,16 @@ int sweep_db_close(struct sweep_db *db, char note_out[SWEEP_NOTE_BYTES])
     sweep_db_drop(db);
     return status;
 }
+
+int sweep_db_copy(const char *source_path, const char *target_path, char note_out[SWEEP_NOTE_BYTES])
+{
+    struct sweep_db *db;
+    int status = sweep_db_skim(source_path, &db, note_out);
+    if (status == SWEEP_OK) {
+        const bool is_copied =
+            sweep_db_write(db, sweep_db_query(db, "VACUUM INTO ?", "s", target_path));
+        status = sweep_db_outcome(db, is_copied, note_out);
+        sweep_db_drop(db);
+    }
+    return status;
+}

@@ -63,6 +63,10 @@ enum sweep_db_move {
 SWEEP_MUST_USE int sweep_db_move(const char *source_path, const char *target_path,
                                  enum sweep_db_move how, char note_out[SWEEP_NOTE_BYTES]);
 
+/* Copies a closed database to a new file. Errors: NOMEM, READ, WRITE. */
+SWEEP_MUST_USE int sweep_db_copy(const char *source_path, const char *target_path,
+                                 char note_out[SWEEP_NOTE_BYTES]);
+
 /* The handle belongs to the process that opened it: a forked worker leaves it alone, and ends by
  * _exit. SIGXFSZ should be ignored, so that a limit on file sizes is an error like a full disk. */
 

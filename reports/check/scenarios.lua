@@ -1,0 +1,143 @@
+-- What all views of a check say about the scenarios of --scenarios: the member `scenarios` of the document.
+local format = require "sim.base.lua.format"
+local list = require "sim.base.lua.list"
+local words = require "reports.lag.words"
+
+local scenarios = {}
+
+scenarios.TITLE = "Your scenarios"
+local NAMES_MAX = 3
+local OWN_LOAD = "as written in the file"
+local NOT_COMPARED = {
+  unchanged = "Not compared, because nothing that they simulate has changed. They have no errors.",
+  cached = "Their runs are cached as the baseline of later checks.",
+}
+
+--- Returns the scenarios with a verdict.
+---@param check table
+---@param verdict string
+---@return table[]
+function scenarios.with_verdict(check, verdict)
+  return list.filter(check.scenarios and check.scenarios.each or {},
+    function(each) return each.verdict == verdict end)
+end
+
+--- Returns the part of the first line, such as "1 of 3 scenarios worse", or nil without --scenarios.
+---@param check table
+---@return string?
+function scenarios.count(check)
+  local summary = check.scenarios
+  if not summary then return nil end
+  local all = words.counted(#summary.each, "scenario")
+  if summary.verdict == "error" or NOT_COMPARED[summary.mode] then
+    return all .. (summary.verdict == "error" and " not judged" or " not compared")
+  end
+  local count = #scenarios.with_verdict(check, summary.verdict)
+  local word = ({ pass = "passed", fail = summary.mode == "alone" and "failed" or "worse" })
+    [summary.verdict] or summary.verdict
+  return ("%s%s %s"):format(count < #summary.each and count .. " of " or "", all, word)
+end
+
+local function name_all(group)
+  local names, rest = list.head(list.map(group, function(each) return each.name end), NAMES_MAX)
+  return table.concat(names, ", ") .. (rest > 0 and (" and %d more"):format(rest) or "")
+end
+
+--- Says which load each scenario had.
+local function describe_loads(all)
+  local groups = list.group(all, function(each) return each.load or "" end)
+  local texts = list.map(groups, function(group)
+    return ("%s: %s"):format(all[2] and not groups[2] and "all" or name_all(group),
+      group[1].load or OWN_LOAD)
+  end)
+  for _, each in ipairs(all) do
+    texts[#texts + 1] = each.reduction and ("%s: %s"):format(each.name, each.reduction)
+  end
+  return table.concat(texts, "; ")
+end
+
+local function describe_seeds(summary)
+  local counts = list.sort_by(list.map(summary.each, function(each) return each.seeds end),
+    function(count) return count end)
+  return (counts[1] < counts[#counts] and counts[1] .. " to " or "")
+    .. words.counted(counts[#counts], "seed")
+    .. (summary.is_out_of_budget and ", until --budget ended" or "")
+end
+
+local function describe_result(summary)
+  if NOT_COMPARED[summary.mode] then return NOT_COMPARED[summary.mode] end
+  local texts = { describe_seeds(summary) }
+  texts[#texts + 1] = summary.mode == "alone" and "judged by their own verdicts" or nil
+  texts[#texts + 1] = summary.verdict == "pass" and summary.text or nil
+  texts[#texts + 1] = summary.mode == "alone" and summary.accepted[1]
+    and "accepted: " .. table.concat(summary.accepted, ", ") or nil
+  texts[#texts + 1] = summary.shared_loss
+  return table.concat(texts, "; ")
+end
+
+--- Returns the rows that say how the scenarios ran, or else why they did not.
+---@param check table
+---@return html.Row[]
+function scenarios.rows(check)
+  local summary = check.scenarios
+  local failure = summary and summary.error
+  if failure then
+    local place = failure.scenario and failure.scenario .. ": " or ""
+    return { { "error", { place .. failure.reason } },
+      { "reproduce", { failure.reproduce }, is_command = true } }
+  end
+  if not summary or summary.verdict == "error" then return {} end
+  return { { "scenarios", { describe_result(summary) } },
+    { "their load", { summary.mode ~= "unchanged" and describe_loads(summary.each) or nil } } }
+end
+
+--- Returns the scenarios that fail, and then those that are undecided.
+---@param check table
+---@return { text: string, command: string? }[]
+function scenarios.findings(check)
+  local open =
+    list.extend(scenarios.with_verdict(check, "fail"), scenarios.with_verdict(check, "undecided"))
+  return list.map(open, function(each)
+    return { text = scenarios.sentence(check, each), command = each.reproduce }
+  end)
+end
+
+--- Returns the result of one scenario.
+---@param check table
+---@param each table
+---@return string
+function scenarios.sentence(check, each)
+  local verbs = { pass = "passes", undecided = "is undecided", skipped = "was not judged",
+    fail = check.scenarios.mode == "alone" and "fails" or "is worse", error = "has an error" }
+  return ("Scenario %s %s%s."):format(each.name, verbs[each.verdict],
+    each.text and ": " .. each.text or "")
+end
+
+--- Returns the scenarios that have a table of metrics, each with the rows that follow it.
+---@param check table
+---@return { text: string, grid: grid.Grid, is_open: boolean, rows: html.Row[] }[]
+function scenarios.details(check)
+  return list.map(check.scenarios and check.scenarios.each or {}, function(each)
+    if not each.table then return nil end
+    local load = (each.load or OWN_LOAD) .. (each.reduction and "; " .. each.reduction or "")
+    return { text = scenarios.sentence(check, each), grid = each.table,
+      is_open = each.verdict ~= "pass",
+      rows = { { "notes", { each.table.notes[1] and table.concat(each.table.notes, " ") } },
+        { "load", { load } }, { "reproduce", { each.reproduce }, is_command = true } } }
+  end)
+end
+
+--- Returns the row with the command that plots the runs of the scenarios.
+---@param check table
+---@return html.Row
+function scenarios.plots(check)
+  local function path(name)
+    return format.shell_word((check.folder:gsub("^%-", "./-")) .. "/" .. name)
+  end
+  local command = check.folder and scenarios.details(check)[1]
+    and ("replisim report %s%s --out %s"):format(path("new.db"),
+      check.scenarios.mode == "compared" and " --against " .. path("old.db") or "", path("report"))
+  return { "plots", { command or nil }, is_command = true }
+end
+
+return scenarios

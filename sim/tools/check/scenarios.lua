@@ -1,0 +1,229 @@
+-- Runs the scenarios of `check --scenarios`, and judges them as `replisim report` does
+-- (docs/reference/check.md, "Your own scenarios").
+local answer = require "reports.lag.answer"
+local comparison = require "reports.lag.comparison"
+local comparison_view = require "reports.lag.comparison_view"
+local document = require "reports.lag.document"
+local gate = require "reports.lag.gate"
+local list = require "sim.base.lua.list"
+local metric_table = require "reports.lag.metric_table"
+local native = require "sim.tools.check.model.native"
+local scenario_load = require "sim.tools.check.model.scenario_load"
+
+local scenarios = {}
+
+local SEED_COUNT_DEFAULT = 30
+local SHORTENING = { "closing=short", "shortcuts=true" }
+
+---@alias preflight.ScenarioFile { name: string, path: string, params: table? }
+
+---@class preflight.ScenarioRequest
+---@field files preflight.ScenarioFile[]
+---@field digests { model: string, target: string? } of all that is simulated of those manifests
+---@field gates lag.Gate[]
+---@field seeds? integer
+---@field is_full boolean
+---@field fills_cache boolean only makes the runs that later checks need as their baseline
+
+---@class preflight.Sweep the runs of one scenario on one side
+---@field name string
+---@field path string
+---@field side "old"|"new" names the database
+---@field manifests "model"|"target"
+---@field sets string[]
+---@field is_lean boolean see sim/script/script.h
+---@field seeds integer the last seed; the first is 1
+---@field earlier_runs integer of the whole check, for the progress
+
+---@class preflight.ScenarioError
+---@field reason string
+---@field reproduce? string
+---@field is_in_input boolean the scenario is wrong; otherwise a run has crashed or timed out
+
+---@class preflight.Swept
+---@field runs integer those that were not cached
+---@field error_count integer
+---@field error? preflight.ScenarioError the first
+---@field stopped_by? preflight.StopReason
+---@field fatal_error? string the runs cannot be made or stored
+
+---@class preflight.Scenarios the member `scenarios` of the answer (docs/reference/results.md)
+---@field mode "compared"|"alone"|"unchanged"|"cached"
+---@field verdict "pass"|"undecided"|"fail"|"error"
+---@field stopped_by? preflight.StopReason
+---@field error? preflight.ScenarioError
+---@field each table[] one for each scenario
+---@field [string] any
+
+-- ---- The runs -----------------------------------------------------------------------------------
+
+--- Arc violates properties in most runs, and no row of a comparison reads those violations.
+local function is_all_arc(model)
+  return not list.filter(model.workloads, function(each) return each.release == "current" end)[1]
+end
+
+local function plan_scenario(request, file, sides)
+  local plan = { name = file.name, path = file.path, runs = 0, sweeps = {} }
+  for _, side in ipairs(sides) do
+    local load = scenario_load.of(side.context, file.params or {}) or {}
+    local sets = list.extend(request.is_full and {} or list.copy(SHORTENING), load.sets or {})
+    plan.load, plan.reduction = load.text, load.reduction
+    table.insert(plan.sweeps, { name = file.name, path = file.path, side = side.name, sets = sets,
+      manifests = side.manifests, is_lean = side.is_gated and is_all_arc(side.context.model) })
+  end
+  return plan
+end
+
+local function has_difference(request, plans)
+  local differing = list.filter(plans, function(plan)
+    return table.concat(plan.sweeps[1].sets, " ") ~= table.concat(plan.sweeps[2].sets, " ")
+  end)
+  return request.digests.model ~= request.digests.target or differing[1] ~= nil
+end
+
+--- Returns the mode of the answer, and a plan for each scenario.
+local function make_plans(request, context, old)
+  local new = { name = "new", context = context, is_gated = old ~= nil or request.fills_cache,
+    manifests = request.digests.target and "target" or "model" }
+  local function plan_all(...)
+    local sides = { ... }
+    return list.map(request.files, function(file) return plan_scenario(request, file, sides) end)
+  end
+  if request.fills_cache then return "cached", plan_all(new) end
+  if not old then return "alone", plan_all(new) end
+  local plans = plan_all({ name = "old", context = old, manifests = "model", is_gated = true }, new)
+  if has_difference(request, plans) then return "compared", plans end
+  return "unchanged", plan_all(new)
+end
+
+--- Runs a scenario on its sides up to a seed. Returns false if the check was stopped or cannot continue.
+local function run_plan(result, context, plan, seed_count)
+  local runner, errors, unrunnable_count = context.runner, {}, 0
+  for _, sweep in ipairs(plan.sweeps) do
+    local swept = native.sweep(list.copy(sweep, { seeds = seed_count, earlier_runs = runner.runs }))
+    runner.runs, plan.runs = runner.runs + swept.runs, plan.runs + swept.runs
+    result.stopped_by = swept.stopped_by
+    result.error = swept.fatal_error and { reason = swept.fatal_error, is_in_input = false }
+    if result.stopped_by or result.error then return false end
+    errors[#errors + 1] = swept.error
+    if swept.error_count == seed_count then unrunnable_count = unrunnable_count + 1 end
+  end
+  -- The comparison judges a scenario that runs on the manifests of only one side.
+  local is_one_sided = plan.sweeps[2] and #errors == 1 and unrunnable_count == 1
+  plan.seeds, plan.error = seed_count, not is_one_sided and errors[1] or nil
+  result.error = plan.error and list.copy(plan.error, { scenario = plan.name })
+  return not result.error
+end
+
+--- Returns the report on all runs so far, or nil after setting the error of the result.
+local function make_report(result, request, accepts)
+  local is_compared = result.mode == "compared"
+  local made = native.report { is_compared = is_compared,
+    gates = is_compared and request.gates or {}, accepts = accepts }
+  result.error = made.refusal and { reason = made.refusal, is_in_input = true }
+  return made.document and document.load(made.document)
+end
+
+--- Returns the part of a report that is about one scenario.
+local function select_scenario(report, plan)
+  local scenario = list.filter(report.scenarios,
+    function(each) return each.scenario == plan.name end)[1]
+  return document.of_scenario(report, assert(scenario))
+end
+
+--- Doubles the seeds of the scenarios that are not decided, until there are none. Returns the last report.
+local function add_seeds(result, request, context, plans, accepts)
+  local report = make_report(result, request, accepts)
+  while report and not (result.stopped_by or context.is_fail_fast and report.has_failed) do
+    local has_more = false
+    for _, plan in ipairs(plans) do
+      local compared = select_scenario(report, plan).comparisons[1]
+      local seed_count = compared and comparison.next_seed_count(compared, plan.seeds)
+      has_more = has_more or seed_count ~= nil
+      if seed_count and not run_plan(result, context, plan, seed_count) then break end
+    end
+    if result.error or not has_more then return not result.error and report or nil end
+    report = make_report(result, request, accepts)
+  end
+  return report
+end
+
+-- ---- The answer ---------------------------------------------------------------------------------
+
+local function describe_table(part)
+  local made = metric_table.of(part, part.scenarios)
+  local columns = list.map(made.grid.columns,
+    function(column) return { text = column.text, is_number = column.is_number } end)
+  return { title = part.scenarios[1].name, columns = columns, rows = made.grid.rows,
+    notes = made.notes }
+end
+
+local function judge_compared(each, part)
+  local findings, compared = comparison_view.findings(part), part.comparisons[1] or { rows = {} }
+  local has_failed =
+    part.problems[1] or list.filter(compared.rows, function(row) return row.closed end)[1]
+  each.verdict =
+    comparison_view.verdict(list.copy(part, { has_failed = has_failed ~= nil, unfinished = {} }))
+  each.seeds, each.reproduce = compared.seeds, (findings[1] or {}).command
+  each.text = findings[1]
+    and table.concat(list.map(findings, function(finding) return finding.text end), "; ")
+    or comparison_view.headline(part, tostring).text
+end
+
+local function judge_alone(each, part, result, context)
+  local statement, id = answer.of(part, tostring), gate.id(part.scenarios[1].name, "failed")
+  each.verdict, each.text = "pass", statement.text:gsub("^but ", "")
+  if part.scenarios[1].failed_runs == 0 then return end
+  table.insert(context.accepted[id] and result.accepted or result.failing, id)
+  each.verdict, each.reproduce = context.accepted[id] and "pass" or "fail", statement.command
+end
+
+local function add_report(result, context, plans, report)
+  result.failing, result.accepted = report.failing, report.accepted
+  for index, plan in ipairs(plans) do
+    local each, part = result.each[index], select_scenario(report, plan)
+    local judge = result.mode == "compared" and judge_compared or judge_alone
+    each.table = describe_table(part)
+    judge(each, part, result, context)
+  end
+  if result.mode == "alone" then
+    result.verdict = result.failing[1] and "fail" or "pass"
+    return
+  end
+  local statement = answer.of(report, tostring)
+  result.verdict, result.text = report.verdict, statement.text:gsub("^but ", "")
+  result.shared_loss = (comparison_view.shared_loss(report, tostring) or {}).text
+end
+
+--- Runs and judges the scenarios.
+---@param request preflight.ScenarioRequest
+---@param context preflight.Context
+---@param old? preflight.Context that of --from
+---@return preflight.Scenarios
+function scenarios.judge(request, context, old)
+  local mode, plans = make_plans(request, context, old)
+  local result = { mode = mode, verdict = "pass", is_shortened = not request.is_full, failing = {},
+    accepted = {}, stopped_by = context.runner.stop_reason }
+  local seed_count = mode == "unchanged" and 1 or request.seeds or SEED_COUNT_DEFAULT
+  for _, plan in ipairs(result.stopped_by and {} or plans) do
+    if not run_plan(result, context, plan, seed_count) then break end
+  end
+  local report
+  if (mode == "compared" or mode == "alone") and not (result.stopped_by or result.error) then
+    local accepts = {}
+    for name in pairs(context.accepted) do accepts[#accepts + 1] = name end
+    report = add_seeds(result, request, context, plans, mode == "compared" and accepts or {})
+    -- The first round is an answer, so the budget may end a later one.
+    result.is_out_of_budget = result.stopped_by == "budget" or nil
+    result.stopped_by = not result.is_out_of_budget and result.stopped_by or nil
+  end
+  result.each = list.map(plans, function(plan)
+    return { name = plan.name, path = plan.path, load = plan.load, reduction = plan.reduction,
+      seeds = plan.seeds, runs = plan.runs, verdict = plan.error and "error" or "skipped" }
+  end)
+  if report then add_report(result, context, plans, report) end
+  if result.error or result.stopped_by then result.verdict = "error" end
+  return result
+end
+
+return scenarios
