@@ -1,4 +1,5 @@
 -- The answer of a check in its three parts: the manifests, the release, and what was not judged. All views share it.
+local change = require "reports.check.change"
 local format = require "sim.base.lua.format"
 local list = require "sim.base.lua.list"
 local scenarios = require "reports.check.scenarios"
@@ -60,10 +61,47 @@ function answer.open_items(check)
   return filter(check.not_judged, function(item) return not item.is_accepted end)
 end
 
+--- Groups the findings or items that one edit causes in several workloads.
+---@generic T
+---@param records T[]
+---@param select? fun(record: T): table returns the finding or item of a record
+---@return T[][]
+function answer.group(records, select)
+  return list.group(records, function(record)
+    local own = select and select(record) or record
+    return own.shared and own.shared.key or own.name or own.id
+  end)
+end
+
+--- Returns a sentence, after a space, that names the further workloads of a group, or "" if there are none.
+---@param group table[] findings or items
+---@return string
+function answer.also(group)
+  local names = list.map(list.group(group, function(each) return (each.shared or {}).workload or "" end),
+    function(alike, index) return index > 1 and alike[1].shared.workload end)
+  return names[1] and (" The same applies to %s."):format(table.concat(names, ", ")) or ""
+end
+
+--- Returns the name that accepts a group.
+---@param group table[]
+---@return string
+function answer.name(group)
+  return answer.also(group) ~= "" and group[1].shared.name or group[1].name or group[1].id
+end
+
+--- Returns true if a change has done no harm, and fails only because --strict wants a review of what was not judged.
+local function needs_only_review(check)
+  local has_harm = filter(check.findings, function(finding) return not finding.is_accepted end)[1]
+    or filter(answer.open_items(check), function(item) return item.is_known_harm end)[1]
+  return check.change and check.verdict == "fail" and not (has_harm or check.stopped_by)
+    and (check.scenarios or { verdict = "pass" }).verdict == "pass"
+end
+
 --- Returns the first word of the answer.
 ---@param check table
 ---@return string
 function answer.verdict(check)
+  if needs_only_review(check) then return "review" end
   if check.stopped_by and check.verdict == "error" then return "incomplete" end
   local is_undecided = check.verdict == "pass" and (check.scenarios or {}).verdict == "undecided"
   return is_undecided and "undecided" or check.verdict
@@ -73,16 +111,24 @@ end
 ---@param check table
 ---@return string
 function answer.counts(check)
+  if needs_only_review(check) then
+    local count = #answer.group(answer.open_items(check))
+    return ("no harm was found, but %s a review"):format(counted(count, "edit")
+      .. (count == 1 and " needs" or " need"))
+  end
   local _, parts = answer.parts(check)
   local undecided, accepted = #parts.undecided.numbers, #parts.accepted.numbers
-  local texts = { scenarios.count(check) }
-  texts[#texts + 1] = counted(#parts.manifests.numbers, "finding") .. " in your manifests"
+  local texts = { counted(#parts.manifests.numbers, "finding") .. " in your manifests" }
   texts[#texts + 1] = undecided > 0 and undecided .. " undecided" or nil
   texts[#texts + 1] = #parts.release.numbers .. " in " .. name_release(check)
   texts[#texts + 1] = accepted > 0
     and accepted .. (check.change and " not new" or " in the baseline") or nil
   texts[#texts + 1] = parts.reviewed.numbers[1] and #parts.reviewed.numbers .. " accepted"
   texts[#texts + 1] = counted(#check.not_judged, "item") .. " not judged"
+  if check.scenarios then -- What decides the verdict comes first.
+    local is_last = check.scenarios.verdict == "pass" and check.verdict ~= "pass"
+    table.insert(texts, is_last and #texts + 1 or 1, scenarios.count(check))
+  end
   return table.concat(texts, ", ") .. (upgrade.one_way(check) and "; the upgrade is one-way" or "")
 end
 
@@ -130,7 +176,7 @@ function answer.reason(check)
   elseif fails.release then
     return not fails.strict and "The check fails only because of the release." or nil
   end
-  return "The check fails only because of --strict."
+  return not needs_only_review(check) and "The check fails only because of --strict." or nil
 end
 
 --- Returns the names of the defects of all findings, each once.
@@ -161,11 +207,10 @@ end
 ---@param items table[]
 ---@return html.Row
 function answer.accept(check, items)
-  local function name_of(item) return item.name or item.id end
-  local names = table.concat(
-    list.map(list.group(items, name_of), function(alike) return name_of(alike[1]) end), ",")
-  local text = check.is_action and "replisim-accept: " .. names
-    or "--accept " .. format.shell_word(names)
+  local names = list.map(answer.group(items), answer.name)
+  local unique = list.map(list.group(names, tostring), function(alike) return alike[1] end)
+  local text = check.is_action and "replisim-accept: " .. table.concat(unique, ",")
+    or "--accept " .. format.shell_word(table.concat(unique, ","))
   return { "accept", { items[1] and text }, is_command = true }
 end
 
@@ -224,6 +269,8 @@ local function advise(check)
   end
   if answer.verdict(check) == "undecided" then
     return "Harm is possible but not proven. Reproduce the run above, or raise --scenario-seeds."
+  elseif check.verdict == "fail" and change.remedies(check) and not needs_only_review(check) then
+    return "Weigh what the change improves against its findings. To merge it, " .. accept
   elseif fails.scenarios and not fails.manifests then
     return "Reproduce the runs above. To accept what they show, " .. accept
   elseif check.change and check.verdict == "pass" then

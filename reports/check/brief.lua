@@ -15,6 +15,7 @@ local FAILURES_MAX = 10
 ---@field label? string names the kind of the remedy
 ---@field remedy? string
 ---@field command? string reproduces it
+---@field explain? string explains it
 
 ---@class brief.Brief
 ---@field head html.Row[]
@@ -34,7 +35,8 @@ end
 
 local function describe_failure(check, entry)
   local _, evidence = table.unpack(wording.extent(check, entry.finding))
-  return { text = table.concat(list.extend({ entry.harm }, (list.head(evidence[2], 2))), " "),
+  local comparisons = list.head(evidence[2], entry.is_shared and 0 or 2)
+  return { text = table.concat(list.extend({ entry.harm }, comparisons), " "),
     label = entry.label, remedy = entry.remedy, command = entry.finding.reproduce }
 end
 
@@ -42,7 +44,8 @@ end
 ---@return brief.Brief
 function brief.of(check)
   local short = summary.build(check, math.huge)
-  local head = { join_rows(short, "changed"), join_rows(short, "accepted") }
+  local head = { join_rows(short, "changed"), join_rows(short, "merging"),
+    join_rows(short, "improves"), join_rows(short, "accepted") }
   local failures = list.map(short.entries,
     function(entry) return entry.finding.is_failing and describe_failure(check, entry) end)
   local made = { head = list.extend(head, scenarios.rows(check)), tail = {}, accept = { "", {} },
@@ -50,8 +53,9 @@ function brief.of(check)
       (list.head(scenarios.findings(check), FAILURES_MAX))) }
   if check.verdict == "pass" then return made end
   local items = check.is_strict and answer.open_items(check) or {}
-  local texts = list.map(list.head(items, FAILURES_MAX),
-    function(item) return item.name .. ": " .. answer.item_text(item) end)
+  local texts = list.map(list.head(answer.group(items), FAILURES_MAX), function(group)
+    return ("%s: %s%s"):format(answer.name(group), answer.item_text(group[1]), answer.also(group))
+  end)
   made.tail = list.extend({ { "not judged", texts } }, wording.errors(check))
   table.insert(made.tail, join_rows(short, "version"))
   made.reason, made.accept = answer.reason(check), answer.accept_all(check, items)

@@ -1,10 +1,11 @@
 -- What all views of a check say about the change since the manifests of --from: the member `change` of the document.
+local defect_texts = require "sim.base.lua.defect_texts"
 local list = require "sim.base.lua.list"
 local words = require "reports.lag.words"
 
 local change = {}
 
-local EDITS_MAX, UNDONE_MAX = 8, 3
+local EDITS_MAX, UNDONE_MAX, IMPROVEMENTS_MAX = 8, 3, 8
 local UNAFFECTED = "The change affects nothing that is simulated."
 local LIGHT = "Only the rollout had the whole load. The other operations had less data and fewer \z
   new files, which can hide harm, so also check regularly without --light."
@@ -12,18 +13,70 @@ local WAYS_BACK = { one_way = "There is no way back.",
   locked_out = "The cluster refuses the older release.",
   reversible = "Nothing known prevents a roll-back; --only rollback simulates one." }
 
-local function describe_edit(edit)
+--- Describes one edit, which may be made in several objects.
+local function describe_edit(group)
+  local edit = group[1]
   local path = edit.path:gsub("^spec%.template%.spec%.", ""):gsub("^spec%.", "")
   local action = edit.after and ("%s to %s"):format(edit.before and "from " .. edit.before or "set",
     edit.after) or edit.action
-  return ("%s %s%s %s (%s:%d)"):format(edit.kind, edit.name, path == "" and "" or ": " .. path,
-    action, edit.file, edit.line)
+  local names = list.map(list.group(group, function(each) return each.name end),
+    function(alike) return alike[1].name end)
+  return ("%s %s%s %s (%s:%d)"):format(edit.kind, table.concat(names, ", "),
+    path == "" and "" or ": " .. path, action, edit.file, edit.line)
 end
 
 local function describe_edits(edits, limit)
-  local texts, more = list.head(list.map(edits, describe_edit), limit)
+  local groups = list.group(edits, function(edit)
+    return ("%s %s %s %s %s"):format(edit.kind, edit.path, edit.action, edit.before, edit.after)
+  end)
+  local texts, more = list.head(list.map(groups, describe_edit), limit)
   texts[#texts + 1] = more > 0 and ("and %d more"):format(more) or nil
   return texts
+end
+
+--- Says which pods the change restarts, what the release is known to do then, and how to avoid that.
+local function describe_merging(check)
+  local summary, held = check.change, check.upgrade.held_back or {}
+  if not summary.restarted[1] or check.verdict ~= "pass" then return nil end
+  local texts = { ("Restarts the pods of %s."):format(table.concat(summary.restarted, ", ")) }
+  local defect = defect_texts[summary.restart_defect]
+  texts[#texts + 1] = defect and ("In %s, %s %s"):format(summary.release_title,
+    defect.harm:gsub("^%u", string.lower), (defect.meanwhile .. " "):match("^(.-%.) "))
+  texts[#texts + 1] = held[1]
+    and ("A partition or OnDelete holds back pods of %s."):format(table.concat(held, ", "))
+  return table.concat(texts, " ")
+end
+
+--- Lists what a failing change improves.
+local function list_improvements(check)
+  local texts = {}
+  for _, operation in ipairs(check.verdict == "fail" and check.operations or {}) do
+    local is_ended = {}
+    for _, id in ipairs(operation.resolved or {}) do
+      texts[#texts + 1], is_ended[id:match("^[^/]*/([^/]*)")] = "no longer shows " .. id, true
+    end
+    for metric, contrast in pairs(operation.contrast or {}) do
+      texts[#texts + 1] = contrast == "smaller" and not is_ended[metric]
+        and ("less %s in %s"):format(metric, operation.title) or nil
+    end
+  end
+  for _, each in ipairs(check.verdict == "fail" and (check.scenarios or {}).each or {}) do
+    texts[#texts + 1] = each.gains and ("in scenario %s, %s"):format(each.name, each.gains)
+  end
+  local shown, more = list.head(texts, IMPROVEMENTS_MAX)
+  shown[#shown + 1] = more > 0 and ("and %d more"):format(more) or nil
+  return shown[1] and table.concat(shown, "; ")
+end
+
+--- Returns the names of the remedies that the change applies, or nil if it applies none.
+---@param check table
+---@return string?
+function change.remedies(check)
+  local edits = list.filter(check.change and check.change.edits or {},
+    function(edit) return edit.remedy end)
+  local names = list.map(list.group(edits, function(edit) return edit.remedy end),
+    function(group) return group[1].remedy end)
+  return names[1] and (names[2] and "the fixes " or "the fix ") .. table.concat(names, ", ")
 end
 
 local function list_defects(verb, names)
@@ -40,16 +93,10 @@ function change.rows(check)
   texts[#texts + 1] = count > 0 and words.counted(count, "edit") .. " without effect on the verdict"
     or nil
   local way_back = WAYS_BACK[check.upgrade.release_change]
-  local restart = not summary.is_simulated and summary.restarted[1] and ("The change restarts the \z
-    pods of %s. A restart can lose or delay rows, so pause writes for it, or measure it with \z
-    --only rolling-restart and without --from."):format(table.concat(summary.restarted, ", "))
-  local held = check.upgrade.held_back or {}
-  local exception = restart and held[1]
-    and ("A partition or OnDelete holds back pods of %s."):format(table.concat(held, ", "))
   return { { "changed", texts },
     { "not run", { not summary.is_simulated and (check.verdict == "pass" and UNAFFECTED
       or "The verdict follows from the manifests alone.") or nil } },
-    { "restart", { restart or nil, exception or nil } },
+    { "merging", { describe_merging(check) } }, { "improves", { list_improvements(check) } },
     { "sidecar", { summary.alters_sidecar and "A changed sidecar is assumed to start." or nil } },
     { "light", { check.is_light and summary.is_simulated and LIGHT or nil } },
     { "version", { way_back and ("%s replaces %s. %s%s%s"):format(check.release_title,

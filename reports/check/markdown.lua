@@ -125,8 +125,9 @@ end
 local function render_failure(failure)
   local remedy = failure.label
     and (" **%s:** %s"):format(failure.label:gsub("^.", string.upper), prose(failure.remedy))
-  return ("- %s%s%s"):format(prose(failure.text), remedy or "",
-    failure.command and " Reproduce: " .. grid.code(failure.command) or "")
+  return ("- %s%s%s%s"):format(prose(failure.text), remedy or "",
+    failure.command and " Reproduce: " .. grid.code(failure.command) or "",
+    failure.explain and " Explain: " .. grid.code(failure.explain) or "")
 end
 
 local function render_change(check)

@@ -1,4 +1,5 @@
 -- What all views of a check say about the scenarios of --scenarios: the member `scenarios` of the document.
+local defect_texts = require "sim.base.lua.defect_texts"
 local format = require "sim.base.lua.format"
 local list = require "sim.base.lua.list"
 local words = require "reports.lag.words"
@@ -22,12 +23,11 @@ function scenarios.with_verdict(check, verdict)
     function(each) return each.verdict == verdict end)
 end
 
---- Returns the part of the first line, such as "1 of 3 scenarios worse", or nil without --scenarios.
+--- Returns the part of the first line, such as "1 of 3 scenarios worse".
 ---@param check table
----@return string?
+---@return string
 function scenarios.count(check)
   local summary = check.scenarios
-  if not summary then return nil end
   local all = words.counted(#summary.each, "scenario")
   if summary.verdict == "error" or NOT_COMPARED[summary.mode] then
     return all .. (summary.verdict == "error" and " not judged" or " not compared")
@@ -91,14 +91,22 @@ function scenarios.rows(check)
     { "their load", { summary.mode ~= "unchanged" and describe_loads(summary.each) or nil } } }
 end
 
+local function describe_defects(each)
+  return each.defects and table.concat(list.map(each.defects, function(name)
+    return ("%s: %s"):format(name, defect_texts[name].harm)
+  end), " ")
+end
+
 --- Returns the scenarios that fail, and then those that are undecided.
 ---@param check table
----@return { text: string, command: string? }[]
+---@return brief.Failure[]
 function scenarios.findings(check)
   local open =
     list.extend(scenarios.with_verdict(check, "fail"), scenarios.with_verdict(check, "undecided"))
   return list.map(open, function(each)
-    return { text = scenarios.sentence(check, each), command = each.reproduce }
+    local cause = describe_defects(each)
+    return { text = scenarios.sentence(check, each), command = each.reproduce,
+      explain = each.explain, label = cause and "defect", remedy = cause }
   end)
 end
 
@@ -123,7 +131,9 @@ function scenarios.details(check)
     return { text = scenarios.sentence(check, each), grid = each.table,
       is_open = each.verdict ~= "pass",
       rows = { { "notes", { each.table.notes[1] and table.concat(each.table.notes, " ") } },
-        { "load", { load } }, { "reproduce", { each.reproduce }, is_command = true } } }
+        { "load", { load } }, { "defect", { describe_defects(each) } },
+        { "reproduce", { each.reproduce }, is_command = true },
+        { "explain", { each.explain }, is_command = true } } }
   end)
 end
 

@@ -17,6 +17,7 @@ local summary = {}
 ---@field finding table
 ---@field worst table its worst symptom with the manifests as they are
 ---@field harm string
+---@field is_shared boolean it stands for the findings of one edit in several workloads
 ---@field label string says whose it is
 ---@field remedy string
 
@@ -126,7 +127,7 @@ local function describe_defects(defects)
 end
 
 --- Returns a label, and what to do about a finding.
-local function describe_remedy(finding, number, level)
+local function describe_remedy(check, finding, number, level)
   local advice, undo = (finding.advice or {}).text, change.undo(finding)[2]
   local more = (level < ADVICE or finding.kind == "lost") and advice and " " .. advice or ""
   if finding.fix then
@@ -139,7 +140,10 @@ local function describe_remedy(finding, number, level)
     return "defect", describe_defects(finding.defects) .. more
       .. (meanwhile ~= "" and " Meanwhile: " .. meanwhile or "")
   end
-  if not finding.failed_seeds[1] and finding.part == "manifests" then
+  if finding.part == "manifests" and not advice and change.remedies(check) then
+    return "trade-off", ("This may be the price of %s, which replisim recommends.")
+      :format(change.remedies(check))
+  elseif not finding.failed_seeds[1] and finding.part == "manifests" then
     return "advice", advice or "Correct this in the manifests."
   elseif finding.baseline and finding.part == "manifests" and not advice then
     return "advice", "A change since the baseline or the old manifests caused or enlarged this. \z
@@ -154,12 +158,21 @@ end
 
 --- Returns the findings that are not accepted. Those that fail the check come first.
 local function list_entries(check, level)
-  return list.sort_by(list.map(check.findings, function(finding, number)
-    if finding.is_accepted then return nil end
+  local entries = list.map(check.findings, function(finding, number)
+    return not finding.is_accepted and { number = number, finding = finding }
+  end)
+  -- Without --from, each finding has its own fix.
+  local groups = check.change and answer.group(entries, function(entry) return entry.finding end)
+    or list.map(entries, function(entry) return { entry } end)
+  return list.sort_by(list.map(groups, function(group)
+    local findings, undo = list.map(group, function(entry) return entry.finding end), {}
+    for _, each in ipairs(findings) do list.extend(undo, each.undo or {}) end
+    local finding, number = findings[1], group[1].number
     local worst = harm.worst(wording.symptoms(check, finding))
-    local label, remedy = describe_remedy(finding, number, level)
+    local label, remedy = describe_remedy(check, list.copy(finding, { undo = undo }), number, level)
     return { number = number, finding = finding, worst = worst, label = label, remedy = remedy,
-      harm = describe_harm(check, finding, worst, level) }
+      is_shared = group[2] ~= nil,
+      harm = describe_harm(check, finding, worst, level) .. answer.also(findings) }
   end), function(entry) return entry.finding.is_failing and 0 or 1, harm.rank(entry.worst) end)
 end
 
@@ -278,9 +291,9 @@ local function describe_items(check, level)
   local items = answer.open_items(check)
   local accepted = #check.not_judged - #items
   local is_short = level >= ITEM_TEXTS
-  local texts = list.map(items, function(item)
-    local text = not is_short and answer.item_text(item) or item.advice
-    return text and item.name .. ": " .. text
+  local texts = list.map(answer.group(items), function(group)
+    local text = not is_short and answer.item_text(group[1]) or group[1].advice
+    return text and ("%s: %s%s"):format(answer.name(group), text, answer.also(group))
   end)
   local names, more = list.head(list.map(list.group(items,
     function(item) return is_short and not item.advice and item.name:match("^[^/]*") end),
@@ -303,12 +316,13 @@ local function list_notes(check, level)
     list.extend(rows,
       { { "scenario", { finding.text } }, { "reproduce", { finding.command }, is_command = true } })
   end
-  rows[#rows + 1] = { "accepted", list.map(check.findings, function(finding)
-    return finding.is_reviewed and ("%s: %s"):format(finding.id, first_sentence(finding.sentence))
-  end) }
-  rows[#rows + 1] = { "accepted", list.map(check.not_judged, function(item)
-    return item.is_reviewed and ("%s: %s"):format(item.name, first_sentence(item.text))
-  end) }
+  for _, records in ipairs { check.findings, check.not_judged } do
+    local groups = answer.group(filter(records, function(each) return each.is_reviewed end))
+    rows[#rows + 1] = { "accepted", list.map(groups, function(group)
+      return ("%s: %s%s"):format(answer.name(group),
+        first_sentence(group[1].sentence or group[1].text), answer.also(group))
+    end) }
+  end
   rows[#rows + 1] = { "recreate", list.map(check.change and check.findings or {},
     function(finding) return (finding.advice or {}).command end), is_command = true }
   rows[#rows + 1] = answer.accept_all(check, check.is_strict and answer.open_items(check) or {})

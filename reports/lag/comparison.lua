@@ -138,12 +138,12 @@ function comparison.judge(matches, used, is_unpaired)
   return judged
 end
 
---- Returns the command of the run whose value rose most, and in how many pairs the value rose.
+--- Returns the position of the run whose value rose most, and in how many pairs the value rose.
 local function find_rises(test)
   local example, greatest, count = nil, 0, 0
   for index, value in ipairs(test.new.values) do
     local rise = value - (not test.is_unpaired and test.old.values[index] or 0)
-    if rise > greatest then example, greatest = test.new.runs[index]["repeat"], rise end
+    if rise > greatest then example, greatest = index, rise end
     if rise > 0 then count = count + 1 end
   end
   return example, not test.is_unpaired and count or nil
@@ -170,7 +170,13 @@ local function new_row(test, sides)
     is_sum = test.is_sum, allowance = test.allowed, is_weak = test.is_weak,
     probability = test.probability, seeds_needed = test.seeds_needed,
     is_suspect = test.is_suspect, is_named = is_named, least_change = figure.least.amount }
-  row["repeat"], row.risen_count = find_rises(test)
+  local example
+  example, row.risen_count = find_rises(test)
+  if example then
+    local run = test.new.runs[example]
+    row["repeat"] = run["repeat"]
+    row.example = { seed = run.seed, before = test.old.values[example], now = test.new.values[example] }
+  end
   if test.pairs == 0 and sides.old[1] and sides.new[1] and (is_named or not test.new.values[1]) then
     row.is_suspect, row["repeat"] = true, sides.new[1]["repeat"]
   end

@@ -246,6 +246,14 @@ function view.findings(report)
   end))
 end
 
+--- Describes the gated rows of a comparison that are better, or returns nil if there are none.
+---@param each table a member of `comparisons`
+---@return string?
+function view.gains(each)
+  return join(list.map(each.rows,
+    function(row) return row.verdict == "better" and row.is_gated and show_change(row) end))
+end
+
 --- Describes the first loss of writes that both sides have.
 ---@param report lag.Report
 ---@param quote lag.Quote

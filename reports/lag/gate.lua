@@ -11,13 +11,14 @@ local function failed_run(group, has_baseline)
 end
 
 --- Returns the name of a failure of a whole scenario, its reason, and the command that shows it.
-local function find_problem(match)
+local function find_problem(match, omits_mistakes)
   local old, new = match.old, match.new
   local failed = failed_run(new, new.baseline)
   if match.is_one_sided then
     return "not-compared", ("it runs only on the %s manifests, as after a workload was renamed")
       :format(new.runs[1] and "new" or "old"), (new.without_result or old.without_result)["repeat"]
   elseif settings.has_new_mistake(new) then
+    if omits_mistakes then return nil end
     return "newly-failing", "the manifests have a new mistake", new.runs[1]["repeat"]
   elseif settings.value(new, "release") == "current" and failed
     and not (new.baseline and failed_run(old, true)) then
@@ -35,7 +36,8 @@ function gate.id(scenario, name) return scenario:gsub("[^%w._-]", "-") .. "/" ..
 ---@param made table the report, with its `comparisons`
 ---@param matches lag.Match[] the scenarios that can fail as a whole; `old` is nil for an added one
 ---@param accepts string[] the values of --accept
-function gate.apply(made, matches, accepts)
+---@param omits_mistakes boolean? see lag.Request
+function gate.apply(made, matches, accepts, omits_mistakes)
   local is_named = list.set_of((table.concat(accepts, " "):gsub(",", " ")))
   made.failing, made.accepted, made.problems = {}, {}, {}
   made.newly_failing, made.not_compared = {}, {}
@@ -54,7 +56,7 @@ function gate.apply(made, matches, accepts)
     end
   end
   for _, match in ipairs(matches) do
-    local name, reason, command = find_problem(match)
+    local name, reason, command = find_problem(match, omits_mistakes)
     if name and not accept(match.new.name, name, true) then
       table.insert(made.problems, { scenario = match.new.name, text = reason, command = command })
       table.insert(made[name:gsub("-", "_")], match.new.name)

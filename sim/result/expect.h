@@ -40,6 +40,8 @@ bool sim_is_unseen(const char *place);
 bool sim_is_loss(const char *place);
 /* Returns the name of the measure whose limit was exceeded at this place, or NULL for other places. */
 const char *sim_limit_at(const char *place);
+/* Returns the place of an exceeded limit, which the caller frees. For a loss, it is one that sim_is_loss accepts. */
+char *sim_limit_place(enum sim_measure measure);
 /* Returns the rank of a violation: that of its property, or for an exceeded limit that of the measure. */
 enum sim_rank sim_violation_rank(const char *property, const char *place);
 

@@ -14,7 +14,7 @@ set_tests_properties(cli.check_clients cli.check_delivery cli.check_fields cli.c
     cli.action cli.pull_requests cli.install cli.recipes cli.ci cli.deploy cli.api_page cli.docs_commands cli.complete cli.describe cli.config cli.lag cli.matrix
     cli.capacity cli.capacity_advice cli.capacity_limits cli.capacity_machine cli.check_load cli.reworded
     cli.lag_answer cli.check_progress cli.check_properties cli.leading_cause cli.naive_account
-    cli.manifests_templates cli.lower_bounds_faults cli.one_figure cli.check_scenarios
+    cli.manifests_templates cli.lower_bounds_faults cli.one_figure cli.check_scenarios cli.check_review
     PROPERTIES LABELS slow)
 # These tests start real nodes or fuzzers, and mostly wait for real time to pass.
 set_tests_properties(cli.arc_mock cli.calibrate cli.conform cli.conform_listen cli.conform_tls cli.fuzz cli.fuzz_listen
@@ -40,9 +40,12 @@ add_test(NAME cli.leading_cause_all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_
     ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR} 1)
 add_test(NAME cli.manifests_templates_all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_manifests_templates.sh
     $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR} all)
+add_test(NAME cli.check_review_all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_check_review.sh $<TARGET_FILE:replisim>
+    ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR} all)
 add_test(NAME cli.named_defects COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/named_defects.py $<TARGET_FILE:replisim> 1001 20 1)
 set_tests_properties(cli.docs_commands_all cli.check_apply cli.check_edits cli.check_samples cli.fuzz_package
-    cli.named_defects cli.capacity_live cli.leading_cause_all cli.manifests_templates_all PROPERTIES LABELS long TIMEOUT 3600)
+    cli.named_defects cli.capacity_live cli.leading_cause_all cli.manifests_templates_all cli.check_review_all
+    PROPERTIES LABELS long TIMEOUT 3600)
 # determinism.builds compares the program that this test builds.
 set_tests_properties(cli.fuzz_package PROPERTIES FIXTURES_SETUP package)
 

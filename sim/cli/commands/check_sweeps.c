@@ -6,7 +6,10 @@
 
 #include "sim/base/json_value.h"
 #include "sim/base/process/temporary.h"
+#include "sim/tools/search/known_defect.h"
 #include "sim/tools/search/sweep/cache.h"
+
+#define DIAGNOSIS_EVENTS_MAX 20000000 /* for all reruns of one scenario */
 
 /* ---- The inputs ------------------------------------------------------------------------------- */
 
@@ -128,7 +131,7 @@ struct sweeping {
     uint64_t error_count;
 };
 
-/* tick() has no context. */
+/* The callbacks tick() and must_stop() have no context. */
 static const struct sweeping *current;
 
 static const char *database_path(const char *folder, const char *side)
@@ -246,21 +249,33 @@ static struct sweep_state drive(const struct cli_check_sweeps *sweeps, struct sw
     return state;
 }
 
+/* Returns the options of a sweep's runs. The caller frees `sets_out`, which has room for one more. */
+static struct script_options make_options(const struct cli_check_sweeps *sweeps,
+                                          const json_t *sweep, const char ***sets_out)
+{
+    const json_t *own = json_object_get(sweep, "sets");
+    const size_t shared_count = sweeps->sets->count, count = shared_count + json_array_size(own);
+    const char **sets = *sets_out = sim_calloc(count + 1, sizeof *sets);
+    for (size_t index = 0; index < count; index += 1) {
+        sets[index] = index < shared_count
+                          ? sweeps->sets->list[index]
+                          : json_string_value(json_array_get(own, index - shared_count));
+    }
+    return (struct script_options){
+        .path = sim_json_get_text(sweep, "path"),
+        .sets = sets,
+        .set_count = count,
+        .manifests = json_object_get(sweeps->supplies, sim_json_get_text(sweep, "manifests")),
+        .is_lean = json_is_true(json_object_get(sweep, "is_lean")),
+    };
+}
+
 json_t *cli_check_sweeps_run(const struct cli_check_sweeps *sweeps,
                              const struct preflight_host *host, const json_t *sweep)
 {
     static const char *const stop_names[] = {[SWEEP_STOP_BUDGET] = "budget",
                                              [SWEEP_STOP_INTERRUPTED] = "signal",
                                              [SWEEP_STOP_BROKEN] = NULL};
-    const json_t *own_sets = json_object_get(sweep, "sets");
-    const size_t set_count = sweeps->sets->count + json_array_size(own_sets);
-    const char **sets = sim_calloc(set_count + 1, sizeof *sets);
-    for (size_t index = 0; index < set_count; index += 1) {
-        sets[index] =
-            index < sweeps->sets->count
-                ? sweeps->sets->list[index]
-                : json_string_value(json_array_get(own_sets, index - sweeps->sets->count));
-    }
     struct sweep_source source;
     sweep_source_read(sim_json_get_text(sweep, "path"), &source);
     const struct sweep_scenario scenario = {source.path, sim_json_get_text(sweep, "name"),
@@ -268,15 +283,12 @@ json_t *cli_check_sweeps_run(const struct cli_check_sweeps *sweeps,
     const struct sweep_plan plan = {&scenario, 1, .seed_first = 1,
                                     .seed_last = sim_json_get_count(sweep, "seeds"),
                                     .shard_count = 1};
+    const char **sets;
     struct sweeping sweeping = {host, sweep, .swept = json_object()};
     struct sweep_drive_spec spec = {
         .plan = &plan,
         .sources = &source,
-        .script = {.sets = sets,
-                   .set_count = set_count,
-                   .manifests =
-                       json_object_get(sweeps->supplies, sim_json_get_text(sweep, "manifests")),
-                   .is_lean = json_is_true(json_object_get(sweep, "is_lean"))},
+        .script = make_options(sweeps, sweep, &sets),
         .jobs = host->jobs,
         .timeout_s = host->timeout_s,
         .is_resumed = true,
@@ -301,6 +313,71 @@ json_t *cli_check_sweeps_run(const struct cli_check_sweeps *sweeps,
 
 /* ---- The results ------------------------------------------------------------------------------ */
 
+struct lookup {
+    const struct script_options *script; /* borrowed */
+    json_t *result;                      /* owned */
+};
+
+static bool keep_if_wanted(void *context, const struct sweep_run *run)
+{
+    struct lookup *lookup = context;
+    if (run->seed == lookup->script->seed && strcmp(run->path, lookup->script->path) == 0) {
+        lookup->result = json_deep_copy(run->result);
+    }
+    return lookup->result == NULL;
+}
+
+/* Returns the result of a run on the new manifests, or NULL if it cannot be read. */
+static json_t *find_result(const struct cli_check_sweeps *sweeps,
+                           const struct script_options *script)
+{
+    char note[SWEEP_NOTE_BYTES];
+    struct lookup lookup = {script, NULL};
+    struct sweep_db *db;
+    if (sweep_db_skim(database_path(sweeps->work_folder, "new"), &db, note) == SWEEP_OK) {
+        const int status = sweep_db_each(db, keep_if_wanted, &lookup, note);
+        RP_ASSERT(status == SWEEP_OK || lookup.result == NULL);
+        (void)sweep_db_close(db, note);
+    }
+    return lookup.result;
+}
+
+static bool must_stop(void)
+{
+    return cli_watch_is_interrupted() || cli_watch_now() >= current->host->deadline_s;
+}
+
+json_t *cli_check_sweeps_examine(const struct cli_check_sweeps *sweeps,
+                                 const struct preflight_host *host, const json_t *sweep)
+{
+    const char **sets, *limit_text = sim_json_get_text(sweep, "limit");
+    struct script_options script = make_options(sweeps, sweep, &sets);
+    script.seed = sim_json_get_count(sweep, "seed");
+    json_t *arguments = script_arguments(&script), *found = NULL, *run = NULL;
+    struct sim_limit limit;
+    if (sim_limit_parse(limit_text, &limit, (char[SIM_LIMIT_NOTE_BYTES]){0})) {
+        run = find_result(sweeps, &script);
+    }
+    if (run != NULL) {
+        json_t *violation =
+            json_pack("{ss ss}", "property", sim_property_name(SIM_PROP_SCENARIO_CHECK), "place",
+                      cli_keep(sim_limit_place(limit.measure)));
+        struct search_budget budget = {cli_watch_now, must_stop, DIAGNOSIS_EVENTS_MAX};
+        sets[script.set_count++] = cli_keep(sim_format(SCRIPT_SET_LIMIT "%s", limit_text));
+        const struct sweeping sweeping = {.host = host};
+        current = &sweeping;
+        found = search_known_defects(&script, run, violation, &budget);
+        current = NULL;
+        json_decref(violation);
+    }
+    found = found != NULL ? found : json_object();
+    (void)json_object_set(found, "arguments", json_object_get(arguments, "text"));
+    json_decref(run);
+    json_decref(arguments);
+    free(sets);
+    return found;
+}
+
 json_t *cli_check_sweeps_report(const struct cli_check_sweeps *sweeps, const json_t *options)
 {
     json_t *against = json_array(), *outcome = NULL;
@@ -308,11 +385,11 @@ json_t *cli_check_sweeps_report(const struct cli_check_sweeps *sweeps, const jso
         (void)json_array_append_new(against,
                                     json_string_nocheck(database_path(sweeps->work_folder, "old")));
     }
-    json_t *request = json_pack("{s[o] so sO sO s[] sf ss}", "paths",
+    json_t *request = json_pack("{s[o] so sO sO s[] sf ss sb}", "paths",
                                 json_string_nocheck(database_path(sweeps->work_folder, "new")),
                                 "against", against, "gates", json_object_get(options, "gates"),
                                 "accepts", json_object_get(options, "accepts"), "limits", "fresh_s",
-                                1.0, "form", "terminal");
+                                1.0, "form", "terminal", "omits_mistakes", true);
     struct sim_builder error = {0};
     if (cli_report_make(request, &outcome, &error) != 0) {
         outcome = json_pack("{so}", "refusal", sim_json_text(error.bytes));

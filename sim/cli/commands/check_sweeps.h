@@ -31,6 +31,10 @@ json_t *cli_check_sweeps_import(struct cli_check_sweeps *sweeps, const char *key
 json_t *cli_check_sweeps_run(const struct cli_check_sweeps *sweeps,
                              const struct preflight_host *host, const json_t *sweep);
 
+/* Implements native.examine. */
+json_t *cli_check_sweeps_examine(const struct cli_check_sweeps *sweeps,
+                                 const struct preflight_host *host, const json_t *sweep);
+
 /* Takes the gates and `accepts` of a lag.Request, and `is_compared`. Returns a lag.Outcome, or else `refusal`. */
 json_t *cli_check_sweeps_report(const struct cli_check_sweeps *sweeps, const json_t *options);
 

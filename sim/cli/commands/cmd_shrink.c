@@ -35,8 +35,8 @@ static struct {
     CLI_MANIFESTS_OPTIONS(&given.manifests), \
     CLI_HEADING("the search:"), \
     {"--property", "NAME", .take = take_property, .complete = cli_complete_properties, \
-     .help = "selects the first violation of this property; default: the violation " \
-             "that the run gives as its reason"}, \
+     .help = "selects the first violation of this property, or of the limit on this metric; " \
+             "default: the violation that the run gives as its reason"}, \
     {"--passes-with", "PROGRAM", .file = &given.request.passes_with, \
      .help = "accepts only scenarios that pass with this replisim, which lacks the bug"}, \
     {"--jobs", "N", .alias = "-j", .count = &given.request.jobs, .min = 1, \
@@ -56,6 +56,12 @@ static struct {
 static bool take_property(const char *value)
 {
     enum sim_property property;
+    for (enum sim_measure measure = 0; measure < SIM_MEASURE_COUNT; measure += 1) {
+        if (strcmp(value, sim_measure_name(measure)) == 0) {
+            given.request.property = value;
+            return true;
+        }
+    }
     if (!sim_property_parse(rp_view_text(value), &property)) {
         return cli_refuse("--property %s: unknown property; see replisim list properties", value);
     }

@@ -19,7 +19,7 @@ local WIDTH, LABEL_WIDTH, LINES_MAX = 100, 11, 60
 local BRIEF_WIDTH, PASS_LINES_MAX, FAILURE_LINES_MAX, FURTHER_FAILURE_LINES = 120, 8, 20, 6
 -- These are the colours of verdicts, of the tones of cells, and of labels.
 local COLOURS = {
-  undecided = "yellow",
+  undecided = "yellow", review = "yellow",
   pass = "green", fail = "red", error = "red", bad = "red", warn = "yellow", warning = "yellow",
   caution = "yellow", ["trade-off"] = "yellow", ["one-way"] = "red",
 }
@@ -106,7 +106,7 @@ end
 
 local function print_answer(out, check, short)
   local lead, reason = answer.verdict(check):upper() .. "  ", answer.reason(check)
-  print_paragraph(out, lead, answer.counts(check), COLOURS[check.verdict])
+  print_paragraph(out, lead, answer.counts(check), COLOURS[answer.verdict(check)] or "red")
   if reason then print_paragraph(out, (" "):rep(#lead), reason) end
   print_rows(out, "", short.head)
   if short.entries[1] then out.raw("") end
@@ -186,6 +186,7 @@ local function list_paragraphs(check, short)
     add("- ", failure.text)
     add("    ", failure.label and ("%s: %s"):format(failure.label, failure.remedy))
     add("    reproduce: ", failure.command, true)
+    add("    explain: ", failure.explain, true)
   end
   add_rows(short.tail)
   local page = check.has_page and check.folder .. "/index.html, or " or ""
@@ -196,7 +197,8 @@ local function list_paragraphs(check, short)
   return paragraphs
 end
 
---- Prints the answer of a gate. While it is too long, its longest paragraph loses a line.
+--- Prints the answer of a gate. While it is too long, its longest paragraph loses a line. That on
+--- merging stays whole, since it ends with its advice.
 local function print_brief(out, check)
   local short = brief.of(check)
   local paragraphs = list_paragraphs(check, short)
@@ -204,7 +206,8 @@ local function print_brief(out, check)
     or -FAILURE_LINES_MAX - FURTHER_FAILURE_LINES * math.max(#short.failures - 1, 0)
   for _, paragraph in ipairs(paragraphs) do excess = excess + #paragraph.lines end
   for _ = 1, excess do
-    local lines = list.sort_by(list.map(paragraphs, function(each) return each.lines end),
+    local lines = list.sort_by(list.map(paragraphs,
+      function(each) return each.lead ~= lead_of { "merging" } and each.lines end),
       function(each) return -#each end)[1]
     if lines[2] then
       table.remove(lines)

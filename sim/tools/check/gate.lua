@@ -2,6 +2,7 @@
 --
 -- The old manifests become a baseline in memory, so the rules of baseline.lua decide what is new or clearly worse. The
 -- rollout between the two is compared with a rolling restart of the old ones.
+local applied = require "sim.tools.check.remedies.applied"
 local baseline = require "sim.tools.check.baseline"
 local edits = require "sim.tools.check.model.edits"
 local explore = require "sim.tools.check.runs.explore"
@@ -18,6 +19,7 @@ local release_change = require "sim.tools.check.runs.release_change"
 local releases = require "sim.base.lua.releases"
 local report = require "sim.tools.check.report"
 local rollout = require "sim.tools.check.runs.rollout"
+local setting = require "sim.tools.import.manifest.setting"
 local stored = require "sim.tools.check.model.stored"
 local transition = require "sim.tools.check.runs.transition"
 local upgrade = require "sim.tools.check.upgrade"
@@ -27,6 +29,7 @@ local gate = {}
 
 ---@class preflight.Gate
 ---@field rollout preflight.Context has the old manifests as its `model`, and the new ones as its `target`
+---@field old preflight.Context
 ---@field edits preflight.Edit[] those that matter
 ---@field other_edit_count integer
 ---@field harmless table<string, integer> how many of the other edits each row of harmless.lua covers
@@ -36,6 +39,7 @@ local gate = {}
 ---@field touched table<string, true> the workloads whose objects change
 ---@field is_simulated boolean some scenario differs between the old and the new manifests
 ---@field restarted string[] the workloads whose pod template changes
+---@field restart_defect? string
 ---@field defects_gone string[]
 ---@field defects_added string[]
 ---@field restart? preflight.Outcome a rolling restart of the old manifests, if the rollout has failures
@@ -50,6 +54,7 @@ local gate = {}
 ---@field is_reported? boolean it adds or removes a finding, or adds or alters an item that is not judged
 ---@field harmless? string see harmless.find
 ---@field is_unknown? boolean
+---@field remedy? string the row of changes.lua that would make this edit
 ---@field is_needed? boolean it removes an object that another one still needs
 
 ---@class preflight.Outcome
@@ -64,6 +69,14 @@ local UNDONE_MAX = 100 -- Each edit that is undone costs an import.
 local OUTAGES = list.set_of "no_reader no_writer no_leader"
 local MARGIN_S = 60 -- A tolerated outage may double, and grow by this much more.
 local UNCHANGED = "the change does not affect it"
+--- The defects that an ordinary restart of a pod triggers, the most harmful first.
+local RESTART_DEFECTS = {
+  { name = "last-flush-not-registered", role = "writer" },
+  { name = "registration-not-retried", role = "writer" },
+  { name = "last-flush-stays-behind", role = "writer" },
+  { name = "query-gate-off", role = "reader", has_gate = false },
+  { name = "ready-before-catch-up", role = "reader", has_gate = true },
+}
 
 local function find_named(records, name) return select(2, patch.find(records, "name", name)) end
 
@@ -205,6 +218,20 @@ local function list_own_defects(model, other)
   return names
 end
 
+--- Returns the name of the defect that does the most harm when the pods of these workloads are replaced.
+local function find_restart_defect(workloads)
+  for _, row in ipairs(RESTART_DEFECTS) do
+    for _, workload in ipairs(workloads) do
+      local has_gate = setting.of(workload, "ARC_CLUSTER_QUERY_GATE_ON_CATCHUP").flag == true
+      if patch.find(workload.pods, "role", row.role) and not workload.is_standalone
+        and (row.has_gate == nil or row.has_gate == has_gate)
+        and find_named(releases.defects(workload.exact_release), row.name) then
+        return row.name
+      end
+    end
+  end
+end
+
 --- Returns the preflight.Gate.
 local function describe_change(context, old)
   local before, after = old.model, context.model
@@ -226,15 +253,17 @@ local function describe_change(context, old)
     touched[edit.name] = touched[edit.name]
       or edit.kind == (find_named(after.workloads, edit.name) or {}).kind or nil
   end
-  return { rollout = between, edits = chosen, other_edit_count = #all - #chosen, harmless = counts,
-    unknown = unknown, touched = touched, broken = broken,
+  local restarted = list.filter(before.workloads, function(was)
+    local new = find_named(after.workloads, was.name)
+    return new and not patch.are_equal(before.objects[was.object].value.spec.template,
+      after.objects[new.object].value.spec.template)
+  end)
+  return { rollout = between, old = old, edits = chosen, other_edit_count = #all - #chosen,
+    harmless = counts, unknown = unknown, touched = touched, broken = broken,
     alters_sidecar = patch.find(all, "harmless", "sidecar") ~= nil,
     is_simulated = list.filter(operations.NAMES, function(name) return changed[name] end)[1] ~= nil,
-    restarted = list.map(after.workloads, function(new)
-      local was = find_named(before.workloads, new.name)
-      return was and not patch.are_equal(before.objects[was.object].value.spec.template,
-        after.objects[new.object].value.spec.template) and new.name
-    end),
+    restarted = list.map(restarted, function(workload) return workload.name end),
+    restart_defect = find_restart_defect(restarted),
     defects_gone = list_own_defects(before, after),
     defects_added = list_own_defects(after, before) }
 end
@@ -373,13 +402,15 @@ end
 
 -- ---- The findings -------------------------------------------------------------------------------
 
---- Returns the edit that causes a symptom, in each object that has it, or none if there are several candidates.
+--- Returns the edit that causes a symptom, in each object that has it. Returns none if there are several candidates, or
+--- if `check` itself recommends the edit.
 local function find_causes(change, symptom)
   local candidates = list.group(list.filter(change.edits, function(edit)
     if symptom.seed and operations.IS_UPGRADE[symptom.operation] then return true end
     return (edit.affects or {})[symptom.seed and symptom.operation or symptom.id]
   end), function(edit) return edit.kind .. " " .. edit.path end)
-  return #candidates == 1 and candidates[1] or {}
+  return list.filter(#candidates == 1 and candidates[1] or {},
+    function(edit) return not edit.remedy end)
 end
 
 --- Returns the sentence of the worst old failure that is gone, if it is worse than each of the open failures.
@@ -422,6 +453,7 @@ end
 ---@return preflight.Finding[]
 function gate.list_findings(context, outcomes)
   local change, findings = assert(context.change), {}
+  if change.edits[1] then applied.mark(change.old, context, change.edits) end
   for _, symptom in ipairs(list_failures(outcomes)) do
     if not symptom.is_accepted and (not symptom.seed or symptom.is_regression) then
       symptom.undo = find_causes(change, symptom)

@@ -166,10 +166,12 @@ end
 
 local function warn_of_unused_names(context, request, findings, swept)
   local is_seen = list.set_of(table.concat(swept and swept.accepted or {}, " "))
-  for _, finding in ipairs(findings) do
-    for _, symptom in ipairs(finding.symptoms) do is_seen[symptom.id] = true end
+  local records = verdict.list_unjudged(context)
+  for _, finding in ipairs(findings) do list.extend(records, finding.symptoms) end
+  for _, record in ipairs(records) do
+    is_seen[record.id or record.name] = true
+    is_seen[(items.share(context, record) or {}).name or ""] = true
   end
-  for _, item in ipairs(verdict.list_unjudged(context)) do is_seen[item.name] = true end
   for name in each_accepted(request) do
     local removal = name .. transition.REMOVED
     if is_seen[removal] and not context.accepted[removal] then

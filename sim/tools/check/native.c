@@ -229,6 +229,12 @@ static int sweep(lua_State *lua)
     return push_answer(lua, question, host_of(lua)->sweep(host_of(lua), question));
 }
 
+static int examine(lua_State *lua)
+{
+    json_t *question = sim_lua_to_json(lua);
+    return push_answer(lua, question, host_of(lua)->examine(host_of(lua), question));
+}
+
 static int report(lua_State *lua)
 {
     json_t *question = sim_lua_to_json(lua);
@@ -251,6 +257,7 @@ static void call_main(lua_State *lua, void *context)
                                          {"check_folder", check_folder},
                                          {"make_folder", make_folder},
                                          {"sweep", sweep},
+                                         {"examine", examine},
                                          {"report", report},
                                          {NULL, NULL}};
     struct main_call *call = context;

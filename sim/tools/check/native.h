@@ -20,8 +20,9 @@ struct preflight_host {
     bool (*check_folder)(const char *scenarios);
     /* Creates the directory that takes the place of --out, and returns its path, or NULL if it cannot. */
     const char *(*make_folder)(void);
-    /* These two serve --scenarios (scenarios.lua). Each borrows a record, and returns a new one. */
+    /* These serve --scenarios (scenarios.lua). Each borrows a record, and returns a new one. */
     json_t *(*sweep)(const struct preflight_host *host, const json_t *sweep);
+    json_t *(*examine)(const struct preflight_host *host, const json_t *sweep);
     json_t *(*report)(const json_t *options);
 };
 

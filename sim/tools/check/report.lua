@@ -88,12 +88,12 @@ end
 
 local function describe_edits(edits)
   return edits and map(edits,
-    function(edit) return pick(edit, "kind name path action before after file line") end)
+    function(edit) return pick(edit, "kind name path action before after file line remedy") end)
 end
 
 local function describe_change(change)
-  return pick(change, "other_edit_count harmless is_simulated restarted alters_sidecar \z
-    defects_gone defects_added worse_removed",
+  return pick(change, "other_edit_count harmless is_simulated restarted restart_defect \z
+    alters_sidecar defects_gone defects_added worse_removed",
     pick(change.rollout.model, "release release_title counts",
       { edits = describe_edits(change.edits) }))
 end
@@ -175,7 +175,7 @@ local function describe_finding(source, finding)
       symptom = left and describe_symptom(source, left),
       reproduce = left and reproduce(source, left, report.FIXED_SUFFIX) },
     is_accepted = are_accepted(finding.symptoms), part = finding.part,
-    is_reviewed = worst.is_reviewed,
+    is_reviewed = worst.is_reviewed, shared = items.share(source.context, worst),
     is_failing = #filter(finding.symptoms,
       function(symptom) return verdict.is_failing(source.context, symptom) end) > 0,
     defects = map(finding.defects or {}, function(defect)
@@ -308,8 +308,9 @@ local function describe(source)
       return describe_finding(source, finding)
     end),
     not_judged = map(verdict.list_unjudged(context), function(item)
-      return pick(item, "name text advice file line is_accepted losses",
-        { digest = items.digest(item), is_reviewed = context.accepted[item.name] })
+      return pick(item, "name text advice file line is_accepted losses", {
+        digest = items.digest(item), is_reviewed = items.is_named(context, item),
+        shared = items.share(context, item), is_known_harm = items.is_known_harm(item) })
     end),
     scenarios = source.scenarios,
     try_fixes = try_command(source),

@@ -158,10 +158,38 @@ local function describe_table(part)
     notes = made.notes }
 end
 
-local function judge_compared(each, part)
+--- Returns a value of --at-most that the example of a worse row exceeds, but neither the baseline's run with that seed
+--- nor its usual run. Returns nil if the row is not a metric, or if there is no such value.
+local function choose_limit(row)
+  if row.part or not (row.example and row.tested_before) then return nil end
+  local usual = row.is_sum and 0 or row.tested_before.value + row.allowance
+  local amount = math.max(row.example.before, usual < row.example.now and usual or 0)
+  if row.unit == "seconds" then
+    return amount < math.huge and ("%s=%dms"):format(row.figure, math.ceil(1000 * amount)) or nil
+  end
+  return ("%s=%d"):format(row.figure, math.floor(amount))
+end
+
+--- Names the defects without which the example of a worse row does no worse than the baseline. If there are none, it
+--- sets the command that explains that run.
+local function find_cause(each, row, plan, context)
+  local limit = choose_limit(row)
+  if not row.example then return end
+  local found = native.examine(list.copy(plan.sweeps[2], { seed = row.example.seed,
+    limit = not (context.no_fixes or context.is_fail_fast) and limit or nil }))
+  each.defects = found.defects
+  if each.defects then return end
+  local target = limit and ("--at-most %s --property %s"):format(limit, row.figure)
+    or "--property " .. (row.figure == "guarantees" and row.part or "scenario-check")
+  each.explain = ("replisim explain %s %s"):format(found.arguments, target)
+end
+
+local function judge_compared(each, part, plan, context)
   local findings, compared = comparison_view.findings(part), part.comparisons[1] or { rows = {} }
-  local has_failed =
-    part.problems[1] or list.filter(compared.rows, function(row) return row.closed end)[1]
+  local worse = list.filter(compared.rows, function(row) return row.closed end)[1]
+  local has_failed = part.problems[1] or worse
+  if worse then find_cause(each, worse, plan, context) end
+  each.gains = comparison_view.gains(compared)
   each.verdict =
     comparison_view.verdict(list.copy(part, { has_failed = has_failed ~= nil, unfinished = {} }))
   each.seeds, each.reproduce = compared.seeds, (findings[1] or {}).command
@@ -182,9 +210,12 @@ local function add_report(result, context, plans, report)
   result.failing, result.accepted = report.failing, report.accepted
   for index, plan in ipairs(plans) do
     local each, part = result.each[index], select_scenario(report, plan)
-    local judge = result.mode == "compared" and judge_compared or judge_alone
     each.table = describe_table(part)
-    judge(each, part, result, context)
+    if result.mode == "compared" then
+      judge_compared(each, part, plan, context)
+    else
+      judge_alone(each, part, result, context)
+    end
   end
   if result.mode == "alone" then
     result.verdict = result.failing[1] and "fail" or "pass"

@@ -1,6 +1,7 @@
 -- What a check does with the items that the importer has not judged: which are findings, which operations they could
 -- overturn, and which of them older manifests had too.
 local list = require "sim.base.lua.list"
+local patch = require "sim.tools.check.model.patch"
 
 local items = {}
 
@@ -20,6 +21,8 @@ local SCOPES = {
   change = "upgrade", cause = "",
 }
 
+local ALL_WORKLOADS = "_all" -- Kubernetes allows no such name.
+
 local function kind_of(item) return item.name:match("^[^/]*") end
 
 ---@param item import.Unjudged
@@ -28,6 +31,43 @@ local function kind_of(item) return item.name:match("^[^/]*") end
 function items.can_overturn(item, operation)
   local scope = " " .. (SCOPES[kind_of(item)] or operation) .. " "
   return scope:find(" " .. operation .. " ", 1, true) ~= nil
+end
+
+--- Returns true if the item stands for harm that is certain or was seen, and not for an open question.
+---@param item import.Unjudged
+---@return true?
+function items.is_known_harm(item) return (item.failure or kind_of(item) == "cause") and true or nil end
+
+--- Returns a name with ALL_WORKLOADS in place of its first workload, and that workload.
+local function generalize(context, name)
+  for first, part, after in name:gmatch("/()([^/]+)()") do
+    if patch.find(context.model.workloads, "name", part) then
+      return name:sub(1, first - 1) .. ALL_WORKLOADS .. name:sub(after), part
+    end
+  end
+  return name
+end
+
+--- Returns what an item or a symptom has in common with those that the same edit causes in other workloads: the `name`
+--- that accepts them all, and a `key` by which they are grouped. Returns nil if it is not about one `workload`.
+---@param context preflight.Context
+---@param record import.Unjudged|preflight.Symptom|table
+---@return { name: string, key: string, workload: string }?
+function items.share(context, record)
+  local name, workload = generalize(context, record.id or record.name)
+  if workload and record.item then -- The id ends with the name of the item.
+    name = name:gsub("[^/]*$", "") .. generalize(context, record.item.name):gsub("/", "-")
+  end
+  return workload and { name = name, key = name .. (record.paths or ""), workload = workload }
+end
+
+--- Returns true if --accept names an item or a symptom.
+---@param context preflight.Context
+---@param record import.Unjudged|preflight.Symptom|table
+---@return true?
+function items.is_named(context, record)
+  local shared = items.share(context, record)
+  return context.accepted[record.id or record.name] or shared and context.accepted[shared.name]
 end
 
 --- Returns the symptoms of the items that are certain to fail an operation.

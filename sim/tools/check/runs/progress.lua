@@ -1,5 +1,6 @@
 -- Prints the parts of a check's answer as soon as they are known, and stops it for --fail-fast.
 local harm = require "reports.check.harm"
+local items = require "sim.tools.check.model.items"
 local list = require "sim.base.lua.list"
 local native = require "sim.tools.check.model.native"
 local verdict = require "sim.tools.check.runs.verdict"
@@ -27,7 +28,7 @@ function progress.begin(context, outcomes)
     words.counted(count, "operation"), words.counted(#context.seeds, "seed")))
   for _, outcome in ipairs(outcomes) do
     for _, symptom in ipairs(outcome.symptoms) do
-      if verdict.is_failing(context, symptom) and not context.accepted[symptom.id] then
+      if verdict.is_failing(context, symptom) and not items.is_named(context, symptom) then
         local text = table.concat({ symptom.sentence, symptom.cause }, " ")
         native.print_line("FAIL: " .. wording.with_place(text, symptom))
       end

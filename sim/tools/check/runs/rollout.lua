@@ -125,7 +125,7 @@ local function describe_refusal(target, workload, field)
     sentence = ("Kubernetes refuses to change %s of %s %s. The simulation leaves it as it is, \z
       so its rollout is not checked."):format(path, kind, workload.name),
     cause = ("The field %s is immutable, and differs from the old manifests."):format(field),
-    advice = ("Undo that change, or delete the %s without its pods before you apply the new \z
+    advice = ("To make this change, delete the %s without its pods before you apply the new \z
       manifests.%s"):format(kind, rest),
     command = ("kubectl delete %s %s%s --cascade=orphan"):format(kind:lower(), word(workload.name),
       namespace),

@@ -339,7 +339,8 @@ function transition.list_unknown(context, all)
     local is_workload = first.kind == (find_workload(context.model, first.name) or {}).kind
     local suffix = first.path == "" and first.old and transition.REMOVED or ""
     return { name = item_name(is_workload and first.name or edits.key(first.object)) .. suffix,
-      text = describe_unknown(group), file = first.file, line = first.line }
+      text = describe_unknown(group), file = first.file, line = first.line,
+      paths = table.concat(list.map(group, function(edit) return edit.path end), " ") }
   end)
 end
 

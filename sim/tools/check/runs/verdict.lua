@@ -64,7 +64,7 @@ function verdict.list_unjudged(context)
   for _, source in ipairs { context, context.model, context.target } do
     for _, item in ipairs(source.unjudged) do
       local operation = (item.failure or {}).operation
-      item.is_accepted = context.accepted[item.name] or items.is_known(context.known, item)
+      item.is_accepted = items.is_named(context, item) or items.is_known(context.known, item)
       if not (operation == "start"
         or operation and source == context.model and (is_checked[operation] or not context.only))
       then
@@ -90,7 +90,8 @@ end
 function verdict.accept(context, findings)
   for _, finding in ipairs(findings) do
     for _, symptom in ipairs(finding.symptoms) do
-      symptom.is_reviewed = context.accepted[finding.id] or context.accepted[symptom.id]
+      symptom.is_reviewed =
+        items.is_named(context, finding.symptoms[1]) or items.is_named(context, symptom)
       symptom.is_accepted = symptom.is_accepted or symptom.is_reviewed
     end
   end

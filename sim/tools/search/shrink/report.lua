@@ -32,7 +32,8 @@ local function find_violation(violations, property, prefers_loss)
   if not property then return ranking.by_rank(violations)[1] end
   local first
   for _, violation in ipairs(violations) do
-    if violation.property == property then
+    if violation.property == property or violation.limit == property
+      or violation.is_loss and property == "lost" then
       if prefers_loss and violation.is_loss then return violation end
       local is_earlier = first and violation.is_loss and violation.time_s < first.time_s
       if not first or is_earlier then first = violation end
