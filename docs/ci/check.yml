@@ -10,7 +10,7 @@ on:
   # A merge queue waits for each required check. The job is skipped there, which counts as a success, because the queue
   # does not know what a description has accepted.
   merge_group:
-  # The action caches replisim and the baseline's sweep. Pull requests share only a cache that their base branch has saved.
+  # The action caches replisim and the scenarios' runs. Pull requests share only a cache that their base branch has saved.
   push:
     branches: [main]
   # Pull requests get a light check and shortened scenarios, which can miss harm. Both run in full each night.
@@ -27,8 +27,8 @@ concurrency:
   cancel-in-progress: true
 
 env:
-  # Set this to the load of your cluster.
-  LOAD: --data 100GiB --ingest 12/min
+  # Set this to the load of your cluster. Copies of the templates get it too.
+  LOAD: --data 100GiB --ingest 12/min --writes 10/s --measurements 4
 
 jobs:
   check:

@@ -6,6 +6,8 @@ The program stands in for a cache hit. gh reaches the mock through a Unix socket
 """
 import hashlib
 import http.server
+import io
+import itertools
 import json
 import os
 import pathlib
@@ -16,14 +18,24 @@ import subprocess
 import sys
 import tarfile
 import threading
-from typing import Any
+from typing import Any, NamedTuple
 
 import yaml  # type: ignore[import]
 
 BOT = "github-actions[bot]"
 PAGE_SIZE = 2
+DEFAULT_BRANCH = "refs/heads/main"
+
+
+class CacheEntry(NamedTuple):
+    ref: str
+    key: str
+    archive: bytes
+
+
 comments: list[dict[str, Any]] = []
-cache: dict[str, bytes] = {}
+cache: list[CacheEntry] = []  # from the oldest to the newest
+run_ids = itertools.count(1)
 
 
 class Api(http.server.BaseHTTPRequestHandler):
@@ -47,6 +59,8 @@ class Api(http.server.BaseHTTPRequestHandler):
             return self.answer(200, {"data": {"viewer": {"login": BOT}}})
         if self.headers["Authorization"].endswith("read-only"):
             return self.answer(403, {"message": "Resource not accessible by integration"})
+        if len(request["body"]) > 65536:
+            return self.answer(422, {"message": "Body is too long"})
         if self.command == "PATCH":
             comments[int(self.path.removeprefix("/repos/team/chart/issues/comments/"))]["body"] = request["body"]
         else:
@@ -69,14 +83,41 @@ def read_outputs() -> dict[str, str]:
         return dict(line.rstrip("\n").split("=", 1) for line in file)
 
 
-def use_cache(step: dict[str, Any]) -> None:
-    """Restores or saves the baseline's sweep. As at GitHub, an entry is never replaced."""
-    outputs = read_outputs()
-    key, path = outputs["baseline-key"], pathlib.Path(outputs["baseline"])
-    if "/restore@" in step["uses"] and key in cache:
-        path.write_bytes(cache[key])
-    elif "/save@" in step["uses"] and "has-baseline" in outputs:
-        cache.setdefault(key, path.read_bytes())
+def expand(text: str, values: dict[str, str]) -> str:
+    return re.sub(r"\$\{\{ (\S+) }}", lambda match: values[match[1]], text)
+
+
+def holds(condition: str, values: dict[str, str]) -> bool:
+    """Evaluates the `if` of a step, which must be a conjunction of inequalities."""
+    terms = condition.strip("${} ").removeprefix("!cancelled() && ").split(" && ")
+    return all(values.get(name, "") != text.strip("'") for name, text in (term.split(" != ") for term in terms))
+
+
+def find_in_cache(ref: str, keys: list[str]) -> CacheEntry | None:
+    """Searches as GitHub does: the job's branch before the default branch, each key in turn, and the newest entry first."""
+    for scope, key in itertools.product((ref, DEFAULT_BRANCH), keys):
+        for entry in reversed(cache):
+            if entry.ref == scope and entry.key.startswith(key):
+                return entry
+    return None
+
+
+def use_cache(step: dict[str, Any], values: dict[str, str]) -> None:
+    """Restores or saves the runs of the scenarios. As at GitHub, an entry is never replaced."""
+    if not holds(step["if"], values):
+        return
+    given = {name: expand(text, values) for name, text in step["with"].items()}
+    ref, key = values["github.ref"], given["key"]
+    assert len(key) <= 512 and "," not in key, key
+    if "/restore@" in step["uses"]:
+        if entry := find_in_cache(ref, [key, *given.get("restore-keys", "").split()]):
+            with tarfile.open(fileobj=io.BytesIO(entry.archive)) as archive:
+                archive.extractall(given["path"])
+    elif os.path.exists(given["path"]) and not any((entry.ref, entry.key) == (ref, key) for entry in cache):
+        packed = io.BytesIO()
+        with tarfile.open(fileobj=packed, mode="w") as archive:
+            archive.add(given["path"], ".")
+        cache.append(CacheEntry(ref, key, packed.getvalue()))
 
 
 def run_action(skipped: tuple[str, ...] = ("build",), **inputs: str) -> dict[str, int]:
@@ -87,17 +128,24 @@ def run_action(skipped: tuple[str, ...] = ("build",), **inputs: str) -> dict[str
     values |= {"github.event.pull_request.number": "7", "github.event.pull_request.head.sha": "abc123",
                "github.event.pull_request.body": inputs.get("body", ""),
                "inputs.token": inputs.get("token", "writable")}
-    shutil.rmtree("replisim-" + values["inputs.name"], ignore_errors=True)
+    event = os.environ.get("GITHUB_EVENT_NAME", "pull_request")
+    values |= {"github.event_name": event, "github.run_id": str(next(run_ids)), "github.run_attempt": "1",
+               "github.ref": "refs/pull/7/merge" if event == "pull_request" else DEFAULT_BRANCH}
+    folder = "replisim-" + values["inputs.name"]
+    for path in (pathlib.Path(folder), *pathlib.Path(os.environ["RUNNER_TEMP"]).glob("*.runs*")):
+        shutil.rmtree(path, ignore_errors=True)
     codes = {}
     pathlib.Path(os.environ["GITHUB_OUTPUT"]).write_text("", encoding="utf-8")
     for step in action["runs"]["steps"]:
-        if "scenarios" in inputs and "baseline-key" in step.get("with", {}).get("key", ""):
-            use_cache(step)
+        if "runs-prefix" in step.get("with", {}).get("key", ""):
+            use_cache(step, values)
         name = step.get("run", "").rpartition(" ")[2]
-        if name and name not in skipped and (name != "unpack" or "tarball" in inputs):
+        is_wanted = name not in ("unpack", "set-aside") or holds(step["if"], values)
+        if name and name not in skipped and is_wanted:
             assert "${{" not in step["run"], "a shell would read an input as code"
-            env = {key: values[text.strip("${} ")] for key, text in step.get("env", {}).items()}
+            env = {key: expand(text, values) for key, text in step.get("env", {}).items()}
             codes[name] = subprocess.run(["bash", "-ec", step["run"]], env=os.environ | env, check=False).returncode
+            values |= {f"steps.{name}.outputs.{key}": text for key, text in read_outputs().items()}
     return codes
 
 
@@ -112,6 +160,26 @@ def prepare(program: str, sources: str) -> None:
     os.environ.update(GITHUB_ACTION_PATH=f"{sources}/.github/actions/check", RUNNER_TEMP=f"{here}/temp",
                       GITHUB_OUTPUT=f"{here}/outputs.txt", GITHUB_REPOSITORY="team/chart", GITHUB_RUN_ID="1",
                       GITHUB_SERVER_URL="https://github.com", GH_CONFIG_DIR=f"{here}/gh", GH_NO_UPDATE_NOTIFIER="1")
+
+
+def check_arguments() -> None:
+    """Replaces the program with one that prints its arguments, and whose help is in a variable."""
+    program = pathlib.Path("temp/replisim-program/bin/replisim")
+    program.rename("real")
+    program.write_text('#!/bin/sh\nif [ "$2" = --help ]; then echo "$HELP"; else echo "$* "; fi\n', encoding="utf-8")
+    program.chmod(0o755)
+    os.environ["HELP"] = "--scenarios DIR"
+    budgets: list[tuple[dict[str, str], str]] = [
+        ({}, "60m"), ({"budget": "1m30s"}, "3m90s"), ({"options": "--budget\n1.5h"}, "4.5h"),
+        ({"options": "--budget=90"}, "270"), ({"scenarios": ""}, "20m"), ({"budget": ""}, "")]
+    for inputs, total in budgets:
+        run_action(("build", "comment"), **{"manifests": "a.yaml", "scenarios": "own"} | inputs)
+        arguments = pathlib.Path("temp/replisim-check.md").read_text(encoding="utf-8")
+        assert re.findall(r"--budget[= ](\S*)", arguments) == ([total] if total else []), arguments
+    os.environ["HELP"] = "--from OLD"
+    assert run_action(("build",), manifests="a.yaml", scenarios="own")["check"] == 2
+    assert "tarball of replisim is too old" in comments[3]["body"], comments
+    pathlib.Path("real").replace(program)
 
 
 def main() -> None:
@@ -172,6 +240,8 @@ def main() -> None:
     assert "replisim check: PASS" in comments[3]["body"]
     run_action(("build", "check"), manifests=odd)
     assert len(comments) == 5 and "could not be installed" in comments[3]["body"], comments
+
+    check_arguments()
 
     with tarfile.open("-release.tar.gz", "w:gz") as archive:
         archive.add("temp/replisim-program", "replisim-1.0")

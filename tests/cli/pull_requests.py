@@ -4,6 +4,7 @@ usage: pull_requests.py PROGRAM SOURCES
 
 The workflow's commands run as they are, with a smaller load. Helm only renders, and action_runner.py stands in for GitHub.
 """
+import json
 import os
 import pathlib
 import re
@@ -16,6 +17,10 @@ import yaml  # type: ignore[import]
 from action_runner import cache, comments, prepare, read_outputs, run_action
 
 LOAD = "--data 20MiB --seeds 1 --only rolling-restart --jobs 1"
+SEEDS = 12
+WORKFLOW = "docs/ci/check.yml"
+STORED = "tests/data/stored/recipe"
+SLOWER = {"prod.yaml": "age: 8000\n", "scenarios/named.lua": ""}
 SCENARIO = """return { name = "%s", limit = "1h", run = function(c)
   c:clients{ rate = "1/s" }
   c:sleep("20s..25s")
@@ -51,11 +56,10 @@ def make_repository(program: str) -> None:
     git("tag", "base")
 
 
-def run_job(sources: str, files: dict[str, str], body: str = "", event: str = "pull_request",
-            options: str = "") -> tuple[int, list[str]]:
-    """Commits these files on top of the base, and runs the job. An empty text removes a file.
+def render(sources: str, files: dict[str, str], workflow: str = WORKFLOW) -> dict[str, str]:
+    """Commits these files on top of the base, and runs the steps before the action. An empty text removes a file.
 
-    Returns the exit code, and the lines of the comment that are neither blank nor folded.
+    Returns the inputs of the action.
     """
     git("reset", "--hard", "base")
     git("clean", "-fd")
@@ -63,15 +67,24 @@ def run_job(sources: str, files: dict[str, str], body: str = "", event: str = "p
     git("worktree", "prune")
     for path, text in files.items():
         write(path, text)
-        git(*(("add",) if text else ("rm", "-f")), path)
+        if not text:
+            os.remove(path)
+    git("add", "-A")
     git("commit", "--allow-empty", "-m", "change")
-    os.environ["GITHUB_EVENT_NAME"] = event
-    with open(f"{sources}/docs/ci/check.yml", encoding="utf-8") as file:
+    with open(f"{sources}/{workflow}", encoding="utf-8") as file:
         *steps, action = yaml.safe_load(file)["jobs"]["check"]["steps"]
     for step in steps:
         subprocess.run(["bash", "-ec", step.get("run", "")], check=False)
-    inputs = {key: text.replace("${{ env.LOAD }}", f"{LOAD} {options}") for key, text in action["with"].items()}
-    code = run_action(("build",), body=body, **inputs)["check"]
+    return dict(action["with"])
+
+
+def run_job(sources: str, files: dict[str, str], body: str = "", event: str = "pull_request",
+            options: str = "", workflow: str = WORKFLOW, **overrides: str) -> tuple[int, list[str]]:
+    """Returns the exit code of the job, and the lines of the comment that are neither blank nor folded."""
+    os.environ["GITHUB_EVENT_NAME"] = event
+    load = f"{LOAD} --scenario-seeds {SEEDS} {options}"
+    inputs = {key: text.replace("${{ env.LOAD }}", load) for key, text in render(sources, files, workflow).items()}
+    code = run_action(("build",), body=body, **inputs | overrides)["check"]
     assert len(comments) == 1 and read_outputs()["exit-code"] == str(code), comments
     shown = re.sub(r"(</summary>).*?</details>|<!--.*?-->", "", comments[0]["body"], flags=re.S)
     print(shown)
@@ -87,39 +100,52 @@ def query(name: str, sql: str) -> list[tuple[object, ...]]:
         return database.execute(sql).fetchall()
 
 
+def count_new_runs() -> int:
+    """Returns how many runs of scenarios the last job did not find in its cache."""
+    answer = json.loads(pathlib.Path("replisim-check/check.json").read_text(encoding="utf-8"))
+    return sum(each["runs"] for each in answer["scenarios"]["each"])
+
+
+def find_accepting(lines: list[str]) -> str:
+    accepting, = (line for line in lines if line.startswith("replisim-accept: "))
+    return accepting
+
+
 def check_harmless(sources: str) -> None:
     code, lines = run_job(sources, {"prod.yaml": "team: other\n"})
-    assert code == 0 and lines[0] == "### replisim: PASS" and len(lines) <= 8, lines
-    assert has(lines, "Scenarios: Not run") and not cache, lines
+    assert code == 0 and lines[0].startswith("### replisim check: PASS") and len(lines) <= 8, lines
+    assert has(lines, "Not compared") and count_new_runs() == 2, lines
 
     code, lines = run_job(sources, {"scenarios/load.lua": SCENARIO % ("load", 'c:node("writer-1"):kill{}'),
                                     "scenarios/named.lua": "", "scenarios/more.lua": SCENARIO % ("more", "")})
     assert code == 0 and len(lines) <= 8 and has(lines, "edited `scenarios/load.lua`.* removed `scenarios/named.lua`"), lines
 
-    code, lines = run_job(sources, {"scenarios/more.lua": SCENARIO % ("more", "")})
-    assert code == 0 and query("new", "SELECT DISTINCT scenario FROM run") == [("more",)], lines
+    code, lines = run_job(sources, {f"scenarios/{number}`@a\n{'x' * 200}.txt": "a" for number in range(400)})
+    assert code == 0 and len(lines) <= 8 and has(lines, "and 380 more") and not has(lines, "@"), lines
 
-    code, lines = run_job(sources, {"prod.yaml": "grace: 50\n"})
-    assert code == 0 and len(lines) <= 8 and has(lines, r"Scenarios: \*\*PASS"), lines
+    code, lines = run_job(sources, {"prod.yaml": "grace: 50\n", "scenarios/named.lua": "", "arc.toml": "[cluster]\n"},
+                          "replisim-accept: config/arc.toml\n> replisim-accept: a/b", options="--config arc.toml")
+    assert code == 0 and len(lines) <= 8 and has(lines, "1 scenario passed"), lines
 
 
 def check_harm(sources: str) -> None:
-    slower = {"prod.yaml": "age: 8000\n", "scenarios/named.lua": ""}
-    code, lines = run_job(sources, slower)
-    assert code == 1 and lines[0] == "### replisim: FAIL" and len(lines) <= 20, lines
-    assert lines[1].startswith("replisim check: PASS") and has(lines, "Changed:.*BUFFER_AGE"), lines
-    assert has(lines, r"\*\*FAIL: worse: visible p\d+ from [\d.]+ s to [\d.]+ s"), lines
-    assert has(lines, "^reproduce: `replisim run scenarios/load.lua "), lines
-    accepting = next(line for line in lines if line.startswith("replisim-accept: load/visible.p90,"))
-    assert run_job(sources, slower, "replisim-accept: load/visible.p90")[0] == 1
-    code, lines = run_job(sources, slower, accepting)
-    assert code == 0 and has(lines, "accepted: `load/visible.p90") and "matches nothing" not in comments[0]["body"], lines
+    code, lines = run_job(sources, SLOWER)
+    assert code == 1 and lines[0].startswith("### replisim check: FAIL") and len(lines) <= 20, lines
+    assert "0 findings in your manifests" in lines[0] and has(lines, "Changed:.*BUFFER_AGE"), lines
+    assert has(lines, r"load is worse: visible p\d+ from [\d.]+ s to [\d.]+ s"), lines
+    assert has(lines, "Reproduce: `replisim run scenarios/load.lua "), lines
+    accepting = find_accepting(lines)
+    assert accepting.startswith("replisim-accept: load/visible.p90,")
+    assert run_job(sources, SLOWER, "replisim-accept: load/visible.p90")[0] == 1
+    code, lines = run_job(sources, SLOWER, accepting)
+    assert code == 0 and len(lines) <= 8 and has(lines, "[Aa]ccepted:.*load/visible.p90"), lines
+    assert "matches nothing" not in comments[0]["body"] and count_new_runs() == 0
 
-    code, lines = run_job(sources, {"prod.yaml": "reader: arc-query-node\n"})
-    assert code == 1 and has(lines, "^in `named`: it runs only on the old manifests"), lines
-    accepting = "\n".join(line for line in lines if line.startswith("replisim-accept: "))
-    assert "named/not-compared" in accepting
-    assert run_job(sources, {"prod.yaml": "reader: arc-query-node\n"}, accepting)[0] == 0
+    renamed = {"prod.yaml": "reader: arc-query-node\n", "scenarios/load.lua": ""}
+    code, lines = run_job(sources, renamed)
+    assert code == 1 and has(lines, "named.*it runs only on the old manifests"), lines
+    assert "named/not-compared" in find_accepting(lines)
+    assert run_job(sources, renamed, find_accepting(lines))[0] == 0
 
 
 def check_config(sources: str) -> None:
@@ -127,9 +153,13 @@ def check_config(sources: str) -> None:
     edit = {"arc.toml": "[cluster]\nreplication_pull_workers = 1\n"}
     for options in ("--config arc.toml", "--config=./arc.toml"):
         code, lines = run_job(sources, edit, options=options)
-        assert code == 1 and lines[0] == "### replisim: FAIL" and "replisim-accept: config/arc.toml" in lines, lines
+        assert code == 1 and lines[0] == "### replisim check: FAIL" and len(lines) <= 20, lines
+        assert find_accepting(lines) == "replisim-accept: config/arc.toml"
     code, lines = run_job(sources, edit, "replisim-accept: config/arc.toml", options="--config arc.toml")
     assert code == 0 and has(lines, "^Accepted.*config/arc.toml") and "matches nothing" not in comments[0]["body"], lines
+    code, lines = run_job(sources, SLOWER | edit, options="--config arc.toml")
+    assert code == 1 and len(lines) <= 20 and "config/arc.toml,load/visible.p90" in find_accepting(lines), lines
+    assert run_job(sources, SLOWER | edit, find_accepting(lines), options="--config arc.toml")[0] == 0
     write("../generated.toml", "")
     code, lines = run_job(sources, {}, options="--config ../generated.toml")
     assert code == 0 and has(lines, "is not in git"), lines
@@ -137,47 +167,54 @@ def check_config(sources: str) -> None:
     for command in (("init", "-q"), ("add", "-A"), ("commit", "-qm", "only")):
         git("-C", "../shallow", *command)
     code, lines = run_job(sources, {}, options="--config ../shallow/arc.toml")
-    assert code == 0 and has(lines, "without `fetch-depth: 2`"), lines
+    assert code == 0 and has(lines, "lacks `fetch-depth: 2`"), lines
 
 
 def check_broken_steps(sources: str) -> None:
     code, lines = run_job(sources, {"scenarios/load.lua": SCENARIO % ("load", "c:nap()")})
-    assert code == 2 and lines[0] == "### replisim: ERROR" and has(lines, "replisim run scenarios/load.lua"), lines
+    assert code == 2 and lines[0].startswith("### replisim check: ERROR") and has(lines, "replisim run scenarios/load.lua"), lines
     code, lines = run_job(sources, {"prod.yaml": "age: [\n"})
-    assert code == 2 and lines[0] == "### replisim: ERROR" and has(lines, "rendered.yaml"), lines
+    assert code == 2 and lines[0].startswith("### replisim check: ERROR") and has(lines, "rendered.yaml"), lines
 
 
 def check_cache(sources: str) -> None:
     cache.clear()
-    run_job(sources, {}, event="push")
-    (key, saved), = cache.items()
-    pathlib.Path("cached.db").write_bytes(saved)
-    with sqlite3.connect("cached.db") as database:
-        database.execute("UPDATE run SET wall_seconds = 777")
-    database.close()
-    cache[key] = pathlib.Path("cached.db").read_bytes()
-    assert run_job(sources, {"prod.yaml": "age: 8000\n"})[0] == 1
-    assert list(cache) == [key] and query("old", "SELECT DISTINCT wall_seconds FROM run") == [(777,)]
-
-    # A cache with another sweep would hide the harm.
-    cache[key] = pathlib.Path("replisim-check/new.db").read_bytes()
-    assert run_job(sources, {"prod.yaml": "age: 8000\n"})[0] == 1
+    only_load = {"scenarios/named.lua": ""}
+    assert run_job(sources, only_load)[0] == 0
+    assert run_job(sources, only_load, event="push")[0] == 0 and count_new_runs() == SEEDS
 
     closing = "SELECT DISTINCT json_extract(result, '$.closing') FROM document"
-    assert query("new", closing) == [("short",)]
-    assert run_job(sources, {"scenarios/more.lua": SCENARIO % ("more", "")}, event="schedule")[0] == 0
+    assert run_job(sources, only_load, event="schedule")[0] == 0
     assert query("new", closing) == [("full",)]
 
+    # Neither the nightly job nor the pull request's own older cache hides the runs of the push, and nor does an error.
+    assert run_job(sources, {"prod.yaml": "age: [\n"})[0] == 2
+    assert run_job(sources, SLOWER)[0] == 1 and count_new_runs() == SEEDS
+    assert query("new", closing) == [("short",)]
 
-def check_manual(sources: str) -> None:
-    """Runs the manual's commands for other CI systems."""
-    manual = pathlib.Path(f"{sources}/docs/guides/rotations.md").read_text(encoding="utf-8")
-    commands = re.findall(r"```sh\n(# gate.sh\n.*?)```", manual, flags=re.S)[0].replace("--data 10GiB", LOAD)
+    # Only the runs of the push are still in use.
+    assert run_job(sources, only_load)[0] == 0 and count_new_runs() == 0
+    assert len(os.listdir(os.environ["RUNNER_TEMP"] + "/replisim-check.runs")) == 1
+    assert run_job(sources, only_load, sha256="0" * 64)[0] == 0 and count_new_runs() == 1
+
+
+def check_stored_workflow(sources: str) -> None:
+    for files, code in ((SLOWER, 1), ({"prod.yaml": "team: other\n"}, 0)):
+        assert run_job(sources, files, workflow=f"{STORED}/check.yml")[0] == code, files
+
+
+def check_commands(sources: str) -> None:
+    """Runs the guide's command for other CI systems, and the script that an earlier guide had."""
+    guide = pathlib.Path(f"{sources}/docs/guides/rotations.md").read_text(encoding="utf-8")
+    command, = set(re.findall(r"^\$ (replisim check .*\\\n.*)", guide, flags=re.M))
+    script = pathlib.Path(f"{sources}/{STORED}/gate.sh.txt").read_text(encoding="utf-8")
     env = os.environ | {"PATH": os.environ["RUNNER_TEMP"] + "/replisim-program/bin:" + os.environ["PATH"]}
     for values, code in (("team: other", 0), ("age: 8000", 1)):
-        run_job(sources, {"prod.yaml": values, "scenarios/named.lua": ""})
+        render(sources, {"prod.yaml": values, "scenarios/named.lua": ""})
         shutil.copy("rendered.yaml", "new.yaml")
-        assert subprocess.run(["sh", "-c", commands], env=env, check=False).returncode == code, values
+        for text in (f"{command} --scenario-seeds {SEEDS}", script):
+            smaller = text.replace("--data 10GiB", LOAD)
+            assert subprocess.run(["sh", "-c", smaller], env=env, check=False).returncode == code, (values, text)
 
 
 def main() -> None:
@@ -188,7 +225,8 @@ def main() -> None:
     os.mkdir("repository")
     os.chdir("repository")
     make_repository(program)
-    for check in (check_harmless, check_harm, check_config, check_broken_steps, check_cache, check_manual):
+    for check in (check_harmless, check_harm, check_config, check_broken_steps, check_cache, check_stored_workflow,
+                  check_commands):
         check(sources)
 
 

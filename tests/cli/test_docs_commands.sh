@@ -101,13 +101,13 @@ if [ -z "$slow" ]; then
     expect 0 '' "the guide's finding after the fix"
 fi
 
-# The sample manifests stand in for the chart. cli.pull_requests runs gate.sh with Helm, and with less load.
+# The sample manifests stand in for the chart. cli.pull_requests runs the gate with Helm, and with less load.
 enter rotations
 mock helm 'case $* in
     *reader.replicas=1) replisim check --example | sed "s/replicas: 2/replicas: 1/" ;;
     *) replisim check --example ;;
     esac'
-run_page "$sources/docs/guides/rotations.md" 9 "${slow:+^sh gate}"
+run_page "$sources/docs/guides/rotations.md" 8 "${slow:+^replisim check}"
 
 enter lag
 run_page "$sources/docs/guides/lag.md" 8

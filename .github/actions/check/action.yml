@@ -9,16 +9,16 @@ inputs:
     description: The rendered manifests of the base branch, in the same form. Only what the pull request makes worse then fails.
     default: ""
   scenarios:
-    description: A folder of scenarios. With `from`, the pull request's scenarios run on both sides' manifests, and none may become worse. This needs jq.
+    description: A folder of scenarios. With `from`, the pull request's scenarios run on both sides' manifests, and none may become worse. Otherwise no run may fail.
     default: ""
   options:
-    description: Options of `replisim check`, such as `--data 500GiB`. They are split at white space, and cannot be quoted. Those that say how to read manifests apply to the scenarios too.
+    description: Options of `replisim check`, such as `--data 500GiB` or `--scenario-seeds 10`. They are split at white space, and cannot be quoted.
     default: ""
   baseline:
     description: The check.json of an earlier run, instead of `from`. While this file does not exist, every finding counts as new.
     default: ""
   budget:
-    description: The check stops after this time, and reports what it has found. So does each of the two sweeps. Keep their sum below the time limit of the job.
+    description: The check stops after this time, and reports what it has found. With `scenarios`, it gets three times as long. Keep that below the time limit of the job.
     default: 20m
   name:
     description: Tells several checks of one pull request apart. The comment, the artifact and its directory are replisim-NAME.
@@ -38,10 +38,10 @@ inputs:
 
 outputs:
   exit-code:
-    description: The exit code of `replisim check`, or that of the scenarios if it is graver; empty if nothing ran.
+    description: The exit code of `replisim check`, or 1 for an edited file of `--config`; empty if nothing ran.
     value: ${{ steps.check.outputs.exit-code }}
   directory:
-    description: The directory with check.json, junit.xml, index.html, the patches, and the databases of the sweeps.
+    description: The directory with check.json, junit.xml, index.html, the patches, and the databases of the scenarios.
     value: ${{ steps.check.outputs.directory }}
 
 runs:
@@ -51,10 +51,6 @@ runs:
       shell: bash
       env:
         INPUT_NAME: ${{ inputs.name }}
-        INPUT_MANIFESTS: ${{ inputs.manifests }}
-        INPUT_FROM: ${{ inputs.from }}
-        INPUT_SCENARIOS: ${{ inputs.scenarios }}
-        INPUT_OPTIONS: ${{ inputs.options }}
         INPUT_SHA256: ${{ inputs.sha256 }}
         INPUT_COMMENT: ${{ inputs.comment }}
         GH_TOKEN: ${{ inputs.token }}
@@ -83,12 +79,26 @@ runs:
       with:
         path: ${{ steps.prepare.outputs.program }}
         key: ${{ steps.prepare.outputs.key }}
-    - id: baseline
-      if: inputs.scenarios != ''
+    # GitHub never changes a cache, so each job saves its runs under a new key, and restores the newest of its event.
+    # It prefers a pull request's own cache to a newer one of the base branch, so that of the last push is restored too.
+    - if: inputs.scenarios != '' && github.event_name != 'push' && github.event_name != 'schedule'
       uses: actions/cache/restore@v5
       with:
-        path: ${{ steps.prepare.outputs.baseline }}
-        key: ${{ steps.prepare.outputs.baseline-key }}
+        path: ${{ steps.prepare.outputs.runs }}
+        key: ${{ steps.prepare.outputs.runs-prefix }}/push/${{ github.run_id }}-${{ github.run_attempt }}
+        restore-keys: ${{ steps.prepare.outputs.runs-prefix }}/push/
+    # A cache can be restored only to the path from which it was saved.
+    - if: inputs.scenarios != ''
+      shell: bash
+      env:
+        INPUT_NAME: ${{ inputs.name }}
+      run: bash "$GITHUB_ACTION_PATH/steps.sh" set-aside
+    - if: inputs.scenarios != ''
+      uses: actions/cache/restore@v5
+      with:
+        path: ${{ steps.prepare.outputs.runs }}
+        key: ${{ steps.prepare.outputs.runs-prefix }}/${{ github.event_name }}/${{ github.run_id }}-${{ github.run_attempt }}
+        restore-keys: ${{ steps.prepare.outputs.runs-prefix }}/${{ github.event_name }}/
     - id: check
       shell: bash
       env:
@@ -111,11 +121,11 @@ runs:
         PULL_NUMBER: ${{ github.event.pull_request.number }}
         PULL_COMMIT: ${{ github.event.pull_request.head.sha }}
       run: bash "$GITHUB_ACTION_PATH/steps.sh" comment
-    - if: ${{ !cancelled() && steps.check.outputs.has-baseline && steps.baseline.outputs.cache-hit != 'true' }}
+    - if: ${{ !cancelled() && inputs.scenarios != '' && steps.check.outputs.exit-code != '' }}
       uses: actions/cache/save@v5
       with:
-        path: ${{ steps.prepare.outputs.baseline }}
-        key: ${{ steps.prepare.outputs.baseline-key }}
+        path: ${{ steps.prepare.outputs.runs }}
+        key: ${{ steps.prepare.outputs.runs-prefix }}/${{ github.event_name }}/${{ github.run_id }}-${{ github.run_attempt }}
     # The directory has only what replisim wrote. The manifests stay out of it, because they may have Secrets.
     - if: ${{ !cancelled() && steps.check.outputs.directory }}
       uses: actions/upload-artifact@v7

@@ -1,6 +1,6 @@
 #!/bin/bash
 # The steps of action.yml. Inputs arrive in variables, and are never read as shell code.
-# usage: steps.sh prepare|unpack|build|check|comment
+# usage: steps.sh prepare|unpack|build|set-aside|check|comment
 set -euo pipefail
 
 root=$(cd "$(dirname "$0")/../../.." && pwd)
@@ -15,33 +15,30 @@ if ! [[ $name =~ ^[A-Za-z0-9_.-]{1,80}$ ]]; then
 fi
 result=$RUNNER_TEMP/$name.md
 errors=$RUNNER_TEMP/$name.errors
+cache=$RUNNER_TEMP/$name.runs
 summary=${GITHUB_STEP_SUMMARY:-/dev/null}
 event=${GITHUB_EVENT_NAME:-pull_request}
 
-# shellcheck source=.github/actions/check/scenarios.sh
-. "$root/.github/actions/check/scenarios.sh"
-
-# read_paths ARRAY PREFIX LINES: appends each line as a path that cannot be mistaken for an option.
-read_paths()
+# add_paths PREFIX LINES: appends each line to `arguments`, as a path that cannot be mistaken for an option.
+add_paths()
 {
-    local -n paths=$1
     local line
     while IFS= read -r line; do
-        [ -z "$line" ] || paths+=("$2${line/#-/./-}")
-    done <<<"$3"
+        [ -z "$line" ] || arguments+=("$1${line/#-/./-}")
+    done <<<"$2"
 }
 
 # The checkout of an action has no .git, and a branch or a tag can move, so the contents of the sources name the cache.
 # The comment loses its old verdict at once, because a job that is cancelled or runs out of time cannot replace it.
 prepare()
 {
-    rm -f "$result" "$errors" "$baseline"
+    rm -f "$result"
+    echo "replisim could not be installed." >"$errors"
     local hash
     hash=$(cd "$root" && find "${sources[@]}" -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum)
     printf 'program=%s\nkey=replisim-%s-%s\n' "$program" "$(uname -m)" "${hash%% *}" >>"$GITHUB_OUTPUT"
-    if [ -n "${INPUT_SCENARIOS:-}" ]; then
-        printf 'baseline=%s\nbaseline-key=replisim-sweep-%s\n' "$baseline" "$(digest_baseline "$hash")" >>"$GITHUB_OUTPUT"
-    fi
+    hash=$(sha256sum <<<"$hash ${INPUT_SHA256:-}")
+    printf 'runs=%s\nruns-prefix=%s/%s\n' "$cache" "$name" "${hash%% *}" >>"$GITHUB_OUTPUT"
     if [ "${INPUT_COMMENT:-}" = true ] && [ -n "${PULL_NUMBER:-}" ]; then
         printf '### replisim check: NO VERDICT YET\n\nThe job is running, or has ended early.\n' | post only-edit || true
     fi
@@ -101,149 +98,164 @@ hides_next_line()
     [[ -n $awaited || $depth -gt 0 || ${paragraph,,} =~ $link|$tag ]]
 }
 
-# Adds the names that the pull request's description accepts to `accepted`, and the numbers of invalid lines to `ignored`.
+# Adds the names that the pull request's description accepts to the set `accepted`, and warns of an invalid line.
 # Anybody who can edit the description writes this text, so only visible lines that consist of names count.
 read_description()
 {
-    local accepting='^replisim-accept: *[A-Za-z0-9/._, -]+$' before='' number=0 line names
+    local accepting='^replisim-accept: *[A-Za-z0-9/._, -]+$' before='' number=0 line each warning=''
     local similar='re?pl[a-z]*m([-_]ac+e?p|[: ]+ac+e?p+t?( *:| +[a-z0-9._-]+/))'
     while IFS= read -r line; do
         line=${line%$'\r'} number=$((number + 1))
         if [[ $line =~ $accepting ]] && ! hides_next_line "$before"; then
-            IFS=', ' read -r -a names <<<"${line#*:}"
-            accepted+=("${names[@]}")
-        elif [[ ${line,,} =~ $similar ]]; then
-            ignored+=("$number")
+            for each in $(tr , ' ' <<<"${line#*:}"); do accepted[$each]=true; done
+        elif [[ -z $warning && ${line,,} =~ $similar ]]; then
+            warning="Line $number of the description accepts nothing. Write \`replisim-accept: ID\` on a line of its own,"
+            warn "$warning without markup or remarks, and outside comments and folded sections."
         fi
         before+=$line$'\n'
     done <<<"${PULL_BODY:-}"
 }
 
-# Both sides of `from` read the pull request's files of --config, so an edit of one is not judged. Adds a paragraph
-# about each such file to `config_notes`, and its name to `open_configs` unless it is accepted. The first parent of a
-# pull request's checkout is its base branch.
-find_edited_configs()
+warn()
 {
-    local word previous='' file real item others each
-    for word in "${options[@]}"; do
-        [ "$previous" != --config ] || word=--config=$word
-        previous=$word file=${word#--config=}
-        [[ $word == --config=* && -f $file ]] || continue
-        real=$(realpath -- "$file") item=config/${file#./} others=()
-        item=${item//[^A-Za-z0-9\/._-]/_}
-        if ! git -C "${real%/*}" ls-files --error-unmatch -- "$real" &>/dev/null; then
-            config_notes+=("**Warning:** \`$item\` is not in git, so its edits are neither found nor judged.")
-        elif ! git -C "${real%/*}" rev-parse --verify --quiet 'HEAD^1' &>/dev/null; then
-            config_notes+=("**Warning:** without \`fetch-depth: 2\`, edits of \`$item\` are neither found nor judged.")
-        elif ! is_unedited "$file" || ! is_unedited "$real"; then
-            for each in "${accepted[@]}"; do [ "$each" = "$item" ] || others+=("$each"); done
-            if [ ${#others[@]} -lt ${#accepted[@]} ]; then
-                config_notes+=("Accepted, but not judged: \`$item\`.")
-            else
-                config_notes+=("Not judged: \`$item\`. The pull request edits this file of \`--config\`, and both sides \
-read the new one. Review it, and add the line below to the description.")
-                open_configs+=("$item")
-            fi
-            accepted=("${others[@]}")
-        fi
+    echo "::warning::$1"
+    notes+=("**Warning:** $1")
+}
+
+# git_at FILE ARGUMENT...: runs git on one file, in the repository that contains it, and prints nothing.
+git_at()
+{
+    git -C "$(dirname -- "$1")" "${@:2}" -- "${1##*/}" &>/dev/null
+}
+
+# Both sides of `from` read the pull request's file of --config, so an edit of it is not judged. Adds the name of such
+# an edit to `open_configs`, unless it is accepted. The first parent of a pull request's checkout is its base branch.
+note_config_edit()
+{
+    local real item=config/${1#./}
+    real=$(realpath -- "$1") item=${item//[^A-Za-z0-9\/._-]/_}
+    if ! git_at "$real" ls-files --error-unmatch || ! git_at "$real" log -1 'HEAD^1'; then
+        warn "Edits of \`$item\` are neither found nor judged: it is not in git, or the checkout lacks \`fetch-depth: 2\`."
+    elif git_at "$1" diff --quiet 'HEAD^1' && git_at "$real" diff --quiet 'HEAD^1'; then
+        return
+    elif [ -n "${accepted[$item]:-}" ]; then
+        notes+=("Accepted, but not judged: \`$item\`.")
+        unset 'accepted[$item]'
+    else
+        notes+=("Not judged: \`$item\`. The pull request edits this file of \`--config\`, and both sides read the new one.")
+        open_configs+=${open_configs:+,}$item
+    fi
+}
+
+# Fails the check because of `open_configs`. If the answer fails too, its line of names to accept gets these as well.
+fail_on_configs()
+{
+    local answer line="replisim-accept: $open_configs"
+    answer=$(<"$result")
+    if [[ $code -eq 1 && $answer == *$'\nreplisim-accept: '* ]]; then
+        answer=${answer/$'\nreplisim-accept: '/$'\n'$line,}
+    else
+        notes+=($'To accept this, add a line to the description:\n```\n'"$line"$'\n```')
+    fi
+    echo "::error::An edit of a file of --config is not judged: $open_configs"
+    printf '### replisim check: FAIL\n\nApart from the edit of a configuration file, %s\n' "${answer#'### '}" >"$result"
+    code=1
+}
+
+# Both sides run the pull request's scenarios, so a milder one can hide harm.
+note_scenario_edits()
+{
+    local edits
+    if ! edits=$(git diff --relative --no-renames --name-status 'HEAD^1' HEAD -- "$INPUT_SCENARIOS" 2>/dev/null); then
+        notes+=("Edits of scenarios are unknown without \`fetch-depth: 2\`.")
+    elif [ -n "$edits" ]; then
+        notes+=("Scenarios: $(awk -F '\t' '{ gsub(/[^A-Za-z0-9\/._ -]/, "?", $2) }
+            NR <= 20 { printf "%s%s `%.150s`", (NR > 1 ? ", " : ""), ($1 == "D" ? "removed" : "edited"), $2 }
+            END { if (NR > 20) printf " and %d more", NR - 20 }' <<<"$edits").")
+    fi
+}
+
+# Turns a duration such as 1m30s into 3m90s.
+triple_numbers()
+{
+    grep -oE '[0-9]*\.?[0-9]+|.' | LC_ALL=C awk '{ printf "%s", ($0 ~ /[0-9]/ ? 3 * $0 : $0) }'
+}
+
+add_scenarios()
+{
+    local file own
+    if [[ $("$program/bin/replisim" check --help) != *--scenarios* ]]; then
+        refuse "The tarball of replisim is too old for the input scenarios. Use the action and the tarball of one release."
+    fi
+    arguments+=("--scenarios=$INPUT_SCENARIOS" "--cache-dir=$cache")
+    case $event in
+    push) export REPLISIM_FILL_CACHE=true ;;
+    schedule) arguments+=(--full-scenarios) ;;
+    *) note_scenario_edits ;;
+    esac
+    # The input is the budget of each part: the operations, and the scenarios on either side.
+    [ -z "$budget" ] || budget=$(triple_numbers <<<"$budget")
+    mkdir -p "$cache" && touch "$cache/start"
+    # The last push and an earlier job may have runs for the same inputs. The larger file has more seeds.
+    for file in "$cache.push"/*.db; do
+        own=$cache/${file##*/}
+        [[ ! -e $file || -e $own && $(wc -c <"$own") -ge $(wc -c <"$file") ]] || mv "$file" "$own"
     done
 }
 
-is_unedited()
+refuse()
 {
-    git -C "$(dirname -- "$1")" diff --quiet 'HEAD^1' -- "${1##*/}" &>/dev/null
-}
-
-# Adds `config_notes` to the comment in a file, and fails the check if one of those files is not accepted.
-add_config_notes()
-{
-    local answer
-    answer=$(<"$1")
-    if [ ${#open_configs[@]} -gt 0 ] && [ "$code" -ne 2 ]; then
-        code=1
-        echo "::error::An edit of a file of --config is not judged: ${open_configs[*]}"
-        printf '%s\n\n' '### replisim check: FAIL' "${config_notes[@]}" \
-            $'```\n'"replisim-accept: ${open_configs[*]}"$'\n```' \
-            "Apart from that, ${answer#'### '}" >"$1"
-    else
-        printf '%s\n\n' "$answer" "${config_notes[@]}" >"$1"
-    fi
+    echo "$1" | tee "$errors" >&2
+    describe_error >>"$summary"
+    exit 2
 }
 
 check()
 {
-    local arguments=() options=() accepted=() ignored=() config_notes=() open_configs=() line code=0
-    local operations=$RUNNER_TEMP/$name.check.md
+    local arguments=() words=() options=() notes=() open_configs='' budget=${INPUT_BUDGET:-} word code=0
+    local -A accepted=()
     # A directory of the repository would be uploaded with the results.
-    if [ -e "$name" ] || [ -L "$name" ]; then
-        echo "$name already exists; give the action another name" | tee "$errors" >&2
-        describe >>"$summary"
-        exit 2
-    fi
-    read_paths arguments '' "$INPUT_MANIFESTS"
-    read_paths arguments --from= "${INPUT_FROM:-}"
+    [[ ! -e $name && ! -L $name ]] || refuse "$name already exists; give the action another name"
+    echo "The step ended early." >"$errors"
+    add_paths '' "$INPUT_MANIFESTS"
+    add_paths --from= "${INPUT_FROM:-}"
     if [ -e "$INPUT_BASELINE" ]; then
         arguments+=("--baseline=$INPUT_BASELINE")
     elif [ -n "$INPUT_BASELINE" ]; then
         echo "::warning::The baseline does not exist, so every finding is new. Commit check.json of the artifact $name."
     fi
     read_description
-    read -r -d '' -a options <<<"$INPUT_OPTIONS" || true
-    if [ -n "${INPUT_BUDGET:-}" ] && [[ " ${options[*]}" != *" --budget"* ]]; then
-        options+=("--budget=$INPUT_BUDGET")
-    fi
+    read -r -d '' -a words < <(sed -zE 's/(--budget|--config)\s+/\1=/g' <<<"$INPUT_OPTIONS") || true
+    for word in "${words[@]}"; do
+        if [[ $word == --config=* && -f ${word#*=} && $event == pull_request* && -n ${INPUT_FROM:-} ]]; then
+            note_config_edit "${word#*=}"
+        fi
+        if [[ $word == --budget=?* ]]; then budget=${word#*=}; else options+=("$word"); fi
+    done
+    [ -z "${INPUT_SCENARIOS:-}" ] || add_scenarios
+    for word in "${!accepted[@]}"; do arguments+=("--accept=$word"); done
     mkdir "$name"
     echo "directory=$name" >>"$GITHUB_OUTPUT"
-    echo "The step ended early." >"$errors"
     # This makes the answer give the line for the description instead of the option --accept.
     [[ $event != pull_request* ]] || export REPLISIM_ACTION=true
-    [[ $event != pull_request* || -z ${INPUT_FROM:-} ]] || find_edited_configs
-    [ -z "${INPUT_SCENARIOS:-}" ] || judge_scenarios
-    GITHUB_STEP_SUMMARY='' "$program/bin/replisim" check "${arguments[@]}" "${accepted[@]/#/--accept=}" --out "$name" \
-        --junit "$name/junit.xml" --markdown "${options[@]}" </dev/null 2>&1 >"$operations" | tee "$errors" >&2 || code=$?
-    [ -s "$operations" ] || describe >"$operations"
-    [ ${#config_notes[@]} -eq 0 ] || add_config_notes "$operations"
-    if [ -n "${INPUT_SCENARIOS:-}" ]; then
-        add_scenarios "$operations" >"$result"
-    else
-        cp "$operations" "$result"
-    fi
-    if [ ${#ignored[@]} -gt 0 ]; then
-        line="Line ${ignored[0]} of the description accepts nothing. Write \`replisim-accept: ID\` on a line of its own,"
-        line+=" without markup or remarks, and outside comments and folded sections."
-        echo "::warning::$line"
-        printf '\n**Warning:** %s\n' "$line" >>"$result"
-    fi
+    GITHUB_STEP_SUMMARY='' "$program/bin/replisim" check "${arguments[@]}" --out "$name" --junit "$name/junit.xml" --markdown \
+        ${budget:+"--budget=$budget"} "${options[@]}" </dev/null 2>&1 >"$result" | tee "$errors" >&2 || code=$?
+    # A check that has reached its verdict has touched each file of the cache that it needs.
+    [[ ! -e $cache/start || $code -gt 1 ]] || find "$cache" -type f ! -newer "$cache/start" -delete
+    [ -s "$result" ] || describe_error >"$result"
+    [[ -z $open_configs || $code -eq 2 ]] || fail_on_configs
+    [ ${#notes[@]} -eq 0 ] || printf '\n%s\n' "${notes[*]}" >>"$result"
     # A pull request from a fork gets no comment.
     cat "$result" >>"$summary"
     echo "exit-code=$code" >>"$GITHUB_OUTPUT"
     return "$code"
 }
 
-# Prints the end of a log. Indentation keeps it from being read as Markdown.
-quote_log()
+# Prints why there is no result. Indentation keeps the log from being read as Markdown.
+describe_error()
 {
-    tail -n 20 "$1" | tr -d '\r' | cut -b 1-1000 | sed 's/^/    /'
-}
-
-# Prints the result, or else why there is none.
-describe()
-{
-    if [ -s "$result" ]; then
-        cat "$result"
-    elif [ -e "$errors" ]; then
-        printf '### replisim check: ERROR\n\nThe manifests were not checked.\n\n'
-        quote_log "$errors"
-    else
-        printf '### replisim check: ERROR\n\nThe manifests were not checked, because replisim could not be installed.\n'
-    fi
-}
-
-link_to_run()
-{
-    # shellcheck disable=SC2016 # Markdown
-    printf '\n`%s` of commit %s: [log and artifact](%s)\n' "$name" "$PULL_COMMIT" \
-        "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID"
+    printf '### replisim check: ERROR\n\nThe manifests were not checked.\n\n'
+    tail -n 16 "$errors" | tr -d '\r' | cut -b 1-1000 | sed 's/^/    /'
 }
 
 # post [only-edit]: replaces the comment that has this check's marker and the token's author with standard input, or
@@ -251,7 +263,8 @@ link_to_run()
 post()
 {
     local marker="<!-- $name -->" issues=repos/$GITHUB_REPOSITORY/issues body=$RUNNER_TEMP/$name.comment ids
-    { echo "$marker" && cat && link_to_run; } >"$body"
+    local run=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID
+    printf '%s\n' "$marker" "$(cat)" '' "\`$name\` of commit $PULL_COMMIT: [log and artifact]($run)" >"$body"
     export GH_HOST=${GITHUB_SERVER_URL#*://} MARKER=$marker AUTHOR
     AUTHOR=$(gh api graphql -f 'query={ viewer { login } }' --jq .data.viewer.login) || return
     # The two APIs may differ in whether an app's name ends in [bot].
@@ -268,15 +281,13 @@ post()
 # The token of a pull request from a fork cannot write, which must not change the verdict.
 comment()
 {
-    describe | post || echo "::warning::The comment could not be written. It needs gh, and a token with pull-requests: write," \
+    [ -s "$result" ] || describe_error >"$result"
+    post <"$result" || echo "::warning::The comment could not be written. It needs gh, and a token with pull-requests: write," \
         "which forks do not get. The summary of the job has the result."
 }
 
 case $1 in
-prepare) prepare ;;
-unpack) unpack ;;
-build) build ;;
-check) check ;;
-comment) comment ;;
+prepare | unpack | build | check | comment) "$1" ;;
+set-aside) [ ! -d "$cache" ] || mv -T "$cache" "$cache.push" ;;
 *) exit 2 ;;
 esac
