@@ -153,7 +153,7 @@ def check_config(sources: str) -> None:
     edit = {"arc.toml": "[cluster]\nreplication_pull_workers = 1\n"}
     for options in ("--config arc.toml", "--config=./arc.toml"):
         code, lines = run_job(sources, edit, options=options)
-        assert code == 1 and lines[0] == "### replisim check: FAIL" and len(lines) <= 20, lines
+        assert code == 1 and lines[0].startswith("### replisim check: REVIEW") and len(lines) <= 20, lines
         assert find_accepting(lines) == "replisim-accept: config/arc.toml"
     code, lines = run_job(sources, edit, "replisim-accept: config/arc.toml", options="--config arc.toml")
     assert code == 0 and has(lines, "^Accepted.*config/arc.toml") and "matches nothing" not in comments[0]["body"], lines

@@ -69,7 +69,7 @@ try()
 
 try --from old.yaml --strict --only node-drain,delete-all <<'END'
 0@affects nothing that is simulated\. == What@:
-0@1 edit without effect.*restarts the pods of main@variable LOG_LEVEL debug
+0@1 edit without effect.*Restarts the pods of main@variable LOG_LEVEL debug
 0@affects nothing@variable CLUSTER_RAFT_DATA_DIR /app/data/raft; variable SERVER_PORT 8000
 0@affects nothing@edit 's/peers:9200/peers.default.svc.cluster.local:9200/'
 0@Seconds set to 50.*upgrade.*node drain.*\(before\)@pod 'terminationGracePeriodSeconds: 50'
@@ -97,8 +97,8 @@ try --from old.yaml --strict --only node-drain,delete-all <<'END'
 1@1 finding in your.*such as 1GB@variable SERVER_MAX_PAYLOAD_SIZE 2Gi
 1@starts empty@edit 's|status.podIP|metadata.uid|; s|mountPath: /app/data|&, subPathExpr: $(IP)|'
 1@has no key secret@edit 1d; object external-secrets.io/v1 ExternalSecret db 'data: [{secretKey: other}]'
-1@0 findings in your.*accept unknown-field/main/@pod 'fieldOfNextYear: 1'
-1@0 findings in your.*accept object/LimitRange@pod 'resources: {requests: {cpu: 1}}'; object v1 LimitRange l 'limits: [{type: Pod, min: {cpu: 100m}}]'
+1@REVIEW.*accept unknown-field/main/@pod 'fieldOfNextYear: 1'
+1@REVIEW.*accept object/LimitRange@pod 'resources: {requests: {cpu: 1}}'; object v1 LimitRange l 'limits: [{type: Pod, min: {cpu: 100m}}]'
 1@Kubernetes 1.34 refuses@entry 'TOKEN=hunter2'
 1@\(hidden\)@entry 'TOKEN, value: a,hunter2'
 1@\(hidden\)@edit '1s/hunter2/&, "a=hunter2": b/'
@@ -161,7 +161,7 @@ client()
     object apps/v1 Deployment agent 'selector: {matchLabels: {app: a}}, template: {metadata: {labels: {app: a, client: db, team: a}}, spec: {containers: [{name: a, image: a}]}}'
 }
 try --from base.yaml --strict --only pod-crash <<'END'
-0@pause writes.*sidecar is assumed to start@base 'sidecar mail'; edit 's/:1.0/:1.1/; s/64Mi/1Gi/; s/\[a\]/[b]/'
+0@Pause writes.*sidecar is assumed to start@base 'sidecar mail'; edit 's/:1.0/:1.1/; s/64Mi/1Gi/; s/\[a\]/[b]/'
 0@sidecar is assumed to start@base 'sidecar mail'; edit '$s/hunter2/hunter3/'
 1@accept sidecar/main/log @base 'sidecar mail'; edit 's/:1.0/:1.1/; s/64Mi/8Mi/'
 1@accept sidecar/main/log @base 'sidecar mail'; edit 's/shipper:1.0/other:1.1/'

@@ -150,15 +150,16 @@ note_config_edit()
 # Fails the check because of `open_configs`. If the answer fails too, its line of names to accept gets these as well.
 fail_on_configs()
 {
-    local answer line="replisim-accept: $open_configs"
+    local answer line="replisim-accept: $open_configs" verdict=FAIL
     answer=$(<"$result")
+    [[ $code -ne 0 ]] || verdict='REVIEW, no harm was found, but an edit needs a review'
     if [[ $code -eq 1 && $answer == *$'\nreplisim-accept: '* ]]; then
         answer=${answer/$'\nreplisim-accept: '/$'\n'$line,}
     else
         notes+=($'To accept this, add a line to the description:\n```\n'"$line"$'\n```')
     fi
     echo "::error::An edit of a file of --config is not judged: $open_configs"
-    printf '### replisim check: FAIL\n\nApart from the edit of a configuration file, %s\n' "${answer#'### '}" >"$result"
+    printf '### replisim check: %s\n\nApart from the edit of a configuration file, %s\n' "$verdict" "${answer#'### '}" >"$result"
     code=1
 }
 

@@ -175,7 +175,7 @@ local function describe_finding(source, finding)
       symptom = left and describe_symptom(source, left),
       reproduce = left and reproduce(source, left, report.FIXED_SUFFIX) },
     is_accepted = are_accepted(finding.symptoms), part = finding.part,
-    is_reviewed = worst.is_reviewed, shared = items.share(source.context, worst),
+    is_reviewed = worst.is_reviewed,
     is_failing = #filter(finding.symptoms,
       function(symptom) return verdict.is_failing(source.context, symptom) end) > 0,
     defects = map(finding.defects or {}, function(defect)
@@ -308,9 +308,8 @@ local function describe(source)
       return describe_finding(source, finding)
     end),
     not_judged = map(verdict.list_unjudged(context), function(item)
-      return pick(item, "name text advice file line is_accepted losses", {
-        digest = items.digest(item), is_reviewed = items.is_named(context, item),
-        shared = items.share(context, item), is_known_harm = items.is_known_harm(item) })
+      return pick(item, "name text advice file line is_accepted losses",
+        { digest = items.digest(item), is_reviewed = items.is_named(context, item) })
     end),
     scenarios = source.scenarios,
     try_fixes = try_command(source),
@@ -340,7 +339,7 @@ end
 --- Returns what the views read: `describe` with two options, the `exact_release`, the titles of the `workloads`
 --- and their `short_names`, whether the input of `try_fixes` `is_piped`, and for each finding the member `service` of
 --- its run `before` and `after` the fix. That run shows the first symptom that has one, whose kind and operation are in
---- `drawn`.
+--- `drawn`. Findings and items have what is `shared` between workloads (items.share).
 ---@param source preflight.Report
 ---@return table
 function report.document(source)
@@ -358,8 +357,13 @@ function report.document(source)
   for index, finding in ipairs(source.findings) do
     local drawn = filter(finding.symptoms, function(symptom) return symptom.service end)[1] or {}
     document.findings[index].drawn = pick(drawn, "kind operation")
+    document.findings[index].shared = printable(items.share(source.context, finding.symptoms[1]))
     document.findings[index].before = printable(drawn.service)
     document.findings[index].after = printable(finding.fix and finding.fix.service)
+  end
+  for index, item in ipairs(verdict.list_unjudged(source.context)) do
+    document.not_judged[index].shared = printable(items.share(source.context, item))
+    document.not_judged[index].is_known_harm = items.is_known_harm(item)
   end
   return document
 end
