@@ -183,6 +183,8 @@ void report_remarks_add(struct report_remarks *remarks, const char *scenario, co
     remarks->has_manifests |= items != NULL;
     remarks->unsimulated_count =
         items != NULL ? json_array_size(items) : remarks->unsimulated_count;
+    remarks->has_backlog |=
+        json_number_value(json_object_get(json_object_get(result, "params"), "unmerged")) > 0;
     json_t *effect_texts = add_effects(remarks, json_object_get(result, "effects"));
     for (size_t i = 0; i < json_array_size(warnings); i++) {
         const char *text = json_string_value(json_array_get(warnings, i));
@@ -225,10 +227,10 @@ json_t *report_remarks_document(const struct report_remarks *remarks)
         (void)json_object_del(json_array_get(warnings, i), "last_run");
     }
     insert_effect_warnings(remarks, warnings);
-    return json_pack("{sI so sb so so so*}", "runs", (json_int_t)remarks->run_count, "previews",
+    return json_pack("{sI so sb so so sb so*}", "runs", (json_int_t)remarks->run_count, "previews",
                      list_previews(remarks->releases), "has_dropped_warnings",
                      remarks->has_dropped_warnings, "releases",
                      is_empty ? json_array() : json_deep_copy(remarks->releases), "warnings",
-                     warnings, "not_simulated",
+                     warnings, "has_backlog", remarks->has_backlog, "not_simulated",
                      remarks->has_manifests ? sim_json_count(remarks->unsimulated_count) : NULL);
 }

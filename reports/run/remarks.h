@@ -16,6 +16,7 @@ struct report_remarks {
     size_t run_count;
     size_t unsimulated_count; /* the items of --manifests that the last run has not simulated */
     bool has_dropped_warnings, has_manifests;
+    bool has_backlog; /* the parameter `unmerged` of some run is above 0 */
 };
 
 /* Adds one run from the keys `releases`, `release`, `warnings`, `warnings_first` and `warning_parts` of its result, any

@@ -8,6 +8,7 @@ local remarks = {}
 ---@field previews releases.Preview[] their notices are also among the warnings
 ---@field warnings { text: string, first: boolean, runs: integer, scenario: string? }[]
 ---@field not_simulated? integer the number of such items, if the runs had --manifests
+---@field has_backlog? boolean some run assumed unmerged files
 ---@field runs integer
 ---@field has_dropped_warnings boolean
 
@@ -28,8 +29,10 @@ end
 ---@return string?
 function remarks.manifests(collected)
   local count = collected.not_simulated
-  return count and ("%d item%s not simulated (see `check`). Unlike `check`, this assumes \z
-    no backlog of unmerged files"):format(count, count == 1 and "" or "s")
+  local backlog = collected.has_backlog and ""
+    or ". Unlike `check`, this assumes no backlog of unmerged files"
+  return count
+    and ("%d item%s not simulated (see `check`)%s"):format(count, count == 1 and "" or "s", backlog)
 end
 
 remarks.DROPPED = "Further warnings are only in the results of the runs."

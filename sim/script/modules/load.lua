@@ -30,7 +30,7 @@ local function join_section(name, own)
     local section = SECTIONS[name](params)
     for key, value in pairs(type(own) == "function" and own(params, ...) or own or {}) do
       if section[key] ~= nil then
-        error(("%s.%s: replisim.load sets this from the parameters; remove it"):format(name, key), 0)
+        error(("%s.%s: replisim.load sets this from a parameter; remove it"):format(name, key), 0)
       end
       section[key] = value
     end

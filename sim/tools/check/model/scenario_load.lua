@@ -5,7 +5,6 @@ local list = require "sim.base.lua.list"
 local load = require "sim.tools.check.model.load"
 local native = require "sim.tools.check.model.native"
 local releases = require "sim.base.lua.releases"
-local words = require "reports.lag.words"
 
 local scenario_load = {}
 
@@ -14,7 +13,7 @@ local WRITES_PER_S_MAX = 1000 -- the limit of c:clients
 local PARTS_PER_S_MAX = 2500 -- A write has a part for each measurement, and each part counts as a write.
 local REFILL_WRITES_MAX = 2400000 -- A refill that takes twice as long stays within the 5 million writes of a run.
 local VOLUME_SHARE, INGEST_S = 0.9, 1800 -- The data leaves room for the ingest of this time.
-local UNMERGED_MAX = 90000000
+local UNMERGED_MAX = 90000000 -- within the limit of c:assume_files
 local UNITS = { { "GiB", 1 << 30 }, { "GB", 1000000000 }, { "MiB", 1 << 20 }, { "MB", 1000000 },
   { "KiB", 1 << 10 }, { "B", 1 } }
 
@@ -51,7 +50,8 @@ end
 local function count_refills(model)
   local count = 0
   for _, workload in ipairs(model.workloads) do
-    if not workload.volume.kind:find("Claim") or releases.by_name[workload.release].verifies_files then
+    local keeps_volume = workload.volume.kind:find("Claim")
+    if not keeps_volume or releases.by_name[workload.release].verifies_files then
       count = math.max(count, workload.replicas)
     end
   end

@@ -27,6 +27,13 @@ TEST(a_comparison_finds_regressions_and_ignores_luck)
     ck_assert_msg(sim_lua_run(run_file, path, &error) == 0, "%s", error.bytes);
 }
 
+TEST(a_scenario_that_opts_in_gets_the_load)
+{
+    char path[] = REPLISIM_SOURCE_DIR "/tests/sim/tools/check/scenario_load.lua";
+    struct sim_builder error = {0};
+    ck_assert_msg(sim_lua_run(run_file, path, &error) == 0, "%s", error.bytes);
+}
+
 TEST(experiments_choose_remedies_and_name_defects)
 {
     char path[] = REPLISIM_SOURCE_DIR "/tests/sim/tools/check/diagnosis.lua";

@@ -1,0 +1,53 @@
+#!/bin/sh
+# The parameters that the module replisim.load adds to a scenario.
+# usage: test_scenario_load.sh PROGRAM SOURCES BUILD
+set -eu
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+# shellcheck source=tests/cli/lib_text.sh
+. "$2/tests/cli/lib_text.sh"
+# shellcheck source=tests/cli/lib_manifests.sh
+. "$2/tests/cli/lib_manifests.sh"
+
+# loaded KEYS [STEPS]: writes loaded.lua, in which a reader refills its volume.
+STEPS='c:node("reader-1"):replace{ identity = "stable", volume = "lost" } c:sleep("20s")'
+loaded()
+{
+    printf 'return require("replisim.load").scenario { name = "s", closing = "short", %s
+      run = function(c, clients) %s %s end }\n' "$1" "$STEPS" "${2:-}" >loaded.lua
+}
+
+# fingerprint FILE ARGUMENT...: prints that of a run on arc.yaml.
+fingerprint()
+{
+    run run --manifests arc.yaml --set shortcuts=true --json --quiet "$@"
+    python3 -S -c 'import json, sys; print(json.load(sys.stdin)["fingerprint"])' <out.txt
+}
+
+loaded ''
+scenario 'cluster = { files = { count = 100, bytes = "20MiB" } },' "c:clients{ rate = '5/s' } $STEPS"
+usual=$(fingerprint loaded.lua)
+[ "$usual" = "$(fingerprint s.lua)" ] || fail 'the defaults are not the hardware of --manifests'
+for set in files=50 file_size=1MiB rate=6/min bytes=1MiB rows=5000000 measurements=2 unmerged=100000 \
+    registrations=0.5 disk=50MB/s iops=200 cache=0GiB network=10MB/s window=16KiB; do
+    [ "$usual" != "$(fingerprint loaded.lua --set $set)" ] || fail "--set $set has no effect"
+done
+
+loaded '' 'print("timeout " .. c.params.timeout .. " writes " .. clients:status().writes)'
+run run loaded.lua --manifests arc.yaml --set unmerged=1000
+has err.txt 'timeout 600 writes 100'
+lacks out.txt 'no backlog'
+run run loaded.lua --manifests arc.yaml --set refills=2 --set disk=10MiB/s
+has err.txt 'timeout 1100 '
+run run loaded.lua --manifests arc.yaml --set refills=2 --set timeout=5s
+has err.txt 'timeout 5s '
+
+loaded 'network = { latency = "5ms" },'
+[ "$usual" != "$(fingerprint loaded.lua)" ] || fail 'a key of the scenario is ignored'
+loaded 'storage = { read = "1MB/s" },'
+run run loaded.lua --manifests arc.yaml
+expect 2 'storage.read: replisim.load sets this' 'a key that a parameter decides'
+loaded 'params = { rate = 5 },'
+run run loaded.lua --manifests arc.yaml
+expect 2 'params.rate: expected a string such as "5/s"' 'a default of another type'
+finish
