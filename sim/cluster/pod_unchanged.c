@@ -51,7 +51,7 @@ static bool would_distort_lag(struct sim_pod *pod)
 bool sim_pod_find_unchanged(void *state, struct rp_view cursor, struct rp_unchanged *unchanged_out)
 {
     struct sim_pod *pod = state;
-    const struct sim_truth *truth = pod->world->truth;
+    struct sim_truth *truth = pod->world->truth;
     const bool is_wanted = pod->world->spec.has_shortcuts || is_measurement(pod->world);
     const bool is_allowed =
         pod->world->run->awaits_guarantees || (is_wanted && !would_distort_lag(pod));

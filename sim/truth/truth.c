@@ -8,6 +8,9 @@
 #include "sim/truth/truth_internal.h"
 #include "sim/truth/witness.h"
 
+/* sim_truth_missing_after searches this many of the newest files without sorting them. */
+#define NEWEST_COUNT 1024u
+
 /* A path and its present, and the set of pods whose disk shows that, as bits by pod number. */
 struct file_record {
     struct sim_truth_file file; /* first */
@@ -716,9 +719,9 @@ static void sort_files(struct sim_truth *truth)
     truth->sorted_count = truth->file_count;
 }
 
-size_t sim_truth_place(struct sim_truth *truth, struct rp_view path)
+/* Returns the number of sorted files that precede the path. */
+static size_t find_place(const struct sim_truth *truth, struct rp_view path)
 {
-    sort_files(truth);
     size_t low = 0, high = truth->sorted_count;
     while (low < high) {
         size_t middle = low + (high - low) / 2;
@@ -729,6 +732,12 @@ size_t sim_truth_place(struct sim_truth *truth, struct rp_view path)
         }
     }
     return low;
+}
+
+size_t sim_truth_place(struct sim_truth *truth, struct rp_view path)
+{
+    sort_files(truth);
+    return find_place(truth, path);
 }
 
 static const struct sim_truth_file *next_file(struct sim_truth *truth, size_t *place,
@@ -796,23 +805,48 @@ const struct sim_truth_file *sim_truth_next_missing(struct sim_truth *truth,
     return file;
 }
 
-/* The files that a pod lacks are mostly the newest, so the search begins with those. */
-const struct sim_truth_file *sim_truth_missing_after(const struct sim_truth *truth,
-                                                     const struct sim_pod *pod,
-                                                     struct rp_view cursor)
+static bool is_missing(const struct file_record *record, const struct sim_pod *pod)
 {
+    return record->file.is_registered && !is_holder_of(record, pod->number);
+}
+
+/* Returns `file` if it lies between the cursor and `next`, and otherwise `next`, which may be NULL. */
+static const struct sim_truth_file *nearer_after(struct rp_view cursor,
+                                                 const struct sim_truth_file *file,
+                                                 const struct sim_truth_file *next)
+{
+    const bool is_nearer = rp_view_compare(file->path, cursor) > 0 &&
+                           (next == NULL || rp_view_compare(file->path, next->path) < 0);
+    return is_nearer ? file : next;
+}
+
+/* The files that a pod lacks are mostly the newest, so the search begins with those. The others are searched in path
+ * order, so that a walk over an empty volume does not take quadratic time. */
+const struct sim_truth_file *
+sim_truth_missing_after(struct sim_truth *truth, const struct sim_pod *pod, struct rp_view cursor)
+{
+    const size_t older_count =
+        truth->file_count > NEWEST_COUNT ? truth->file_count - NEWEST_COUNT : 0;
     const struct sim_truth_file *next = NULL;
     uint64_t left_count = pod->missing_count;
-    for (size_t number = truth->file_count; left_count > 0; number -= 1) {
-        RP_ASSERT(number > 0);
+    for (size_t number = truth->file_count; left_count > 0 && number > older_count; number -= 1) {
         const struct file_record *record = sim_dense_get(&truth->files, number - 1);
-        if (!record->file.is_registered || is_holder_of(record, pod->number)) {
-            continue;
+        if (is_missing(record, pod)) {
+            left_count -= 1;
+            next = nearer_after(cursor, &record->file, next);
         }
-        left_count -= 1;
-        if (rp_view_compare(record->file.path, cursor) > 0 &&
-            (next == NULL || rp_view_compare(record->file.path, next->path) < 0)) {
-            next = &record->file;
+    }
+    if (left_count == 0) {
+        return next;
+    }
+    RP_ASSERT(older_count > 0);
+    if (truth->sorted_count < older_count) {
+        sort_files(truth);
+    }
+    for (size_t place = find_place(truth, cursor); place < truth->sorted_count; place += 1) {
+        const struct file_record *record = truth->sorted[place];
+        if (is_missing(record, pod) && !rp_view_equal(record->file.path, cursor)) {
+            return nearer_after(cursor, &record->file, next);
         }
     }
     return next;

@@ -127,9 +127,8 @@ bool sim_truth_lacks_before(const struct sim_truth *truth, const struct sim_pod 
 const struct sim_truth_file *sim_truth_next_missing(struct sim_truth *truth,
                                                     const struct sim_pod *pod, size_t *place);
 /* Returns the first such file after `cursor`, or NULL. */
-const struct sim_truth_file *sim_truth_missing_after(const struct sim_truth *truth,
-                                                     const struct sim_pod *pod,
-                                                     struct rp_view cursor);
+const struct sim_truth_file *
+sim_truth_missing_after(struct sim_truth *truth, const struct sim_pod *pod, struct rp_view cursor);
 /* Returns true if each entry of a member's manifest is known to be the committed version of its file. */
 bool sim_truth_covers(const struct sim_truth *truth, const struct rp_manifest *manifest);
 
