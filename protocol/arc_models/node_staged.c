@@ -140,6 +140,11 @@ void node_staged_remove_input(struct rp_node *node, struct rp_view path)
     }
 }
 
+bool rp_node_has_merged_paths(const struct rp_node *node)
+{
+    return rp_table_count(&node->staged->inputs) > 0;
+}
+
 const struct rp_file_entry *rp_node_merged_into(const struct rp_node *node, struct rp_view path)
 {
     const struct input *input = rp_table_get(&node->staged->inputs, path);

@@ -155,6 +155,8 @@ bool rp_node_can_compact(const struct rp_node *node);
 /* Returns the registered output of a staged job that deleted this path, if this process applied the commit, else NULL.
  * Queries skip the path while that output is on the disk. */
 const struct rp_file_entry *rp_node_merged_into(const struct rp_node *node, struct rp_view path);
+/* Returns false if rp_node_merged_into returns NULL for every path. */
+bool rp_node_has_merged_paths(const struct rp_node *node);
 
 /* Reports a file whose bytes were all hashed on their way to the disk, by a pull or by a host that puts it there itself.
  * `stat` is of the published file. The entry is retained, so many nodes can share one. */

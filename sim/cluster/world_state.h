@@ -219,8 +219,9 @@ struct sim_pod {
 
     /* The pull counters, summed over the pod's earlier processes. */
     uint64_t counters[RP_PULL_COUNTER_COUNT];
-    uint64_t missing_count; /* registered files that it lacks (truth.c) */
-    bool is_damaged_unseen; /* stored files were damaged, unknown to this process */
+    uint64_t missing_count;     /* registered files that it lacks (truth.c) */
+    uint64_t disk_change_count; /* files that appeared, vanished, or were written or damaged */
+    bool is_damaged_unseen;     /* stored files were damaged, unknown to this process */
     bool
         has_shutdown_timeout; /* the running process has set that key; `config` may be the next one's */
     bool is_name_withdrawn;             /* it advertises a DNS name that has no record */

@@ -288,10 +288,10 @@ bool sim_guarantees_update_inputs(const struct sim_probed_cluster *cluster,
         for (size_t offset = 0; offset < sizeof *node; offset += 1) {
             update_input(inputs, ((const uint8_t *)node)[offset]);
         }
-        /* An answer also depends on the node's private state, whose changes nothing counts. */
+        /* Answers whose changes nothing counts must be read again. */
         const struct sim_account_path *path;
         size_t cursor = 0;
-        while (node->is_running &&
+        while (node->is_running && node->answers_version == 0 &&
                (path = sim_dense_next(&cluster->account->paths, &cursor)) != NULL) {
             const struct sim_read read = cluster->query(cluster->context, node->number, path->text);
             update_input(inputs, read.file != NULL ? (uintptr_t)read.file : read.is_read);

@@ -62,6 +62,8 @@ char *sim_breach_describe(const struct sim_breach *breach);
 struct sim_probed_node {
     uint64_t number, volume, capacity_bytes, used_bytes;
     uint64_t private_version; /* changes whenever the result of `next_private` can */
+    /* Changes whenever an answer of `query` can, apart from changes of the account. It is 0 if nothing counts that. */
+    uint64_t answers_version;
     rp_time_ns started_ns;
     /* Since when the node whose start is judged could have fetched from this one; RP_TIME_NEVER if it cannot now. */
     rp_time_ns reachable_ns;

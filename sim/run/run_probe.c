@@ -13,6 +13,15 @@ static struct sim_read query(void *context, uint64_t node, struct rp_view path)
     return (struct sim_read){is_read, is_read && version != NULL ? version->account : NULL};
 }
 
+/* Arc's answers depend only on its disk, unless it has staged a merge. Those of `current` depend on private state. */
+static uint64_t answers_version(struct sim_pod *pod)
+{
+    const struct rp_manifest *manifest = pod->node == NULL ? NULL : rp_node_manifest(pod->node);
+    const bool reads_whole_disk = manifest != NULL && !rp_manifest_knows_merges(manifest) &&
+                                  !rp_node_has_merged_paths(pod->node);
+    return reads_whole_disk ? 1 + pod->disk_change_count : 0;
+}
+
 static struct sim_account_write *next_private(void *context, uint64_t node, size_t *cursor)
 {
     return sim_ledger_next_private(((struct sim_run *)context)->pods[node], cursor);
@@ -71,6 +80,7 @@ struct sim_probed_cluster sim_run_probe(struct sim_world *world, enum sim_probe_
             .capacity_bytes = sim_store_capacity(pod->store),
             .used_bytes = sim_store_used_bytes(pod->store) + sim_ingest_reserved_bytes(pod),
             .private_version = sim_ledger_private_version(pod),
+            .answers_version = is_running ? answers_version(pod) : 0,
             .started_ns = pod->life_began_ns,
             .is_running = is_running,
             .is_ready = sim_pod_is_ready(pod),

@@ -534,6 +534,11 @@ static void private_copy_arrives(void)
     bench.nodes[2].private_version += 1;
 }
 
+static void answers_are_counted(void)
+{
+    bench.nodes[2].answers_version += 1;
+}
+
 static void answers_are_kept(void)
 {
     bench.cluster.keeps_answers = true;
@@ -551,6 +556,7 @@ static const struct {
     {"file_is_void", file_is_void},
     {"source_is_forgotten", source_is_forgotten},
     {"private_copy_arrives", private_copy_arrives},
+    {"answers_are_counted", answers_are_counted},
     {"answers_are_kept", answers_are_kept},
 };
 
