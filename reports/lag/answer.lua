@@ -136,13 +136,14 @@ local function describe_delay(report, quote)
     place(report, scenario.name, quote)) }
 end
 
---- Traces and sweeps with --measure-only can fail, but never pass, because no property is checked in them.
+--- Traces and sweeps with --measure-only can fail, but never pass, because no property is checked in them. Lean runs
+--- have all that a comparison reads, so they can pass only in one.
 local function judge(report, limits, is_compared)
   local has = { unfinished = report.unfinished[1],
     overload = varied_words.overload(report, tostring) }
   for _, scenario in ipairs(report.scenarios) do
     for key in pairs(scenario.troubles) do has[key] = true end
-    has.unchecked = has.unchecked or scenario.is_traced
+    has.unchecked = has.unchecked or scenario.is_traced or scenario.is_lean and not is_compared
       or guarantees.has_measure_only(scenario.guarantees)
   end
   for _, limit in ipairs(limits) do
@@ -247,6 +248,7 @@ function answer.of(report, quote)
   note("bad", varied_words.overload(report, quote))
   note("warn", words.unfinished(report, quote))
   note("warn", words.counted_otherwise(report))
+  note("warn", not is_compared and words.lean(report.scenarios) or nil)
   for _, text in ipairs((list.head(remarks.warnings(report.remarks, true), WARNINGS_MAX))) do
     note("warn", "warning: " .. quote(text))
   end

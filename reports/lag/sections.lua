@@ -122,6 +122,7 @@ local function circumstances(report, shown, quote)
     add("guarantees", quote(line))
   end
   add("not checked", shown[1].is_traced and "No properties are checked in traces.")
+  add("not checked", words.lean(report.scenarios))
   add("changed", report.comparison and quote(words.differences(report, math.huge)))
   add("simulator", report.comparison and words.wall_time(report.comparison))
   add_common("load", function(each)

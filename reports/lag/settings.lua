@@ -4,7 +4,8 @@ local native = require "reports.lag.native"
 local settings = {}
 
 ---@class lag.Setting
---- An origin is the release, the program, or the kind of nodes. Fields, mistakes and the digest come from --manifests.
+--- An origin is the release, the program, the kind of nodes, or skipped checkers. Fields, mistakes and the digest
+--- come from --manifests.
 ---@field kind "param"|"config"|"field"|"mistake"|"digest"|"origin"|"file"
 ---@field name string the path, for the scenario file
 ---@field value string a digest of the text, for the scenario file
@@ -29,6 +30,8 @@ local SQL = ([[
   UNION ALL SELECT 'origin', 'nodes', coalesce(json_extract(result, '$.traced'),
       CASE json_type(result, '$.live.driver') WHEN 'text' THEN 'real' ELSE 'simulated' END)
     FROM document WHERE run = ?1
+  UNION ALL SELECT 'origin', 'checkers', 'lean' FROM document
+    WHERE run = ?1 AND json_extract(result, '$.lean')
   UNION ALL SELECT 'origin', 'replisim', nullif(program, '')
     FROM sweep JOIN run ON run.sweep = sweep.id WHERE run.id = ?1
 ]]):gsub("$TEXT", "CASE type WHEN 'true' THEN 'true' WHEN 'false' THEN 'false' ELSE value END")

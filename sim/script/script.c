@@ -169,6 +169,13 @@ static void fail_outcome(struct script_outcome *outcome, const char *text)
     script_copy_error(outcome->error, text);
 }
 
+/* An expected violation that is not seen counts as a failed check, and a gate fails if a run on `current` fails. */
+static bool needs_checkers(const struct sim_expect *expect, const struct sim_cluster_spec *cluster)
+{
+    return expect->has_violates ||
+           (cluster->release == RP_RELEASE_CURRENT && !expect->is_reporting_properties);
+}
+
 /* Reads the whole file into the script's spec. */
 static int declare(struct script *script, const struct script_options *options,
                    struct script_outcome *outcome)
@@ -176,7 +183,6 @@ static int declare(struct script *script, const struct script_options *options,
     struct script_declaration declaration = {options->sets, .set_count = options->set_count};
     sim_world_spec_init(&script->spec);
     script->spec.seed = options->seed;
-    script->spec.is_lean = options->is_lean || options->is_measure_only;
     script->spec.purpose = options->is_measure_only ? SIM_PURPOSE_MEASUREMENT
                            : options->is_for_plots  ? SIM_PURPOSE_PLOTS
                                                     : SIM_PURPOSE_VERDICT;
@@ -201,6 +207,8 @@ static int declare(struct script *script, const struct script_options *options,
         return RP_ERR_INVALID;
     }
     struct sim_cluster_spec *cluster = &script->spec.cluster;
+    script->spec.is_lean = options->is_measure_only ||
+                           (options->is_lean && !needs_checkers(&outcome->expect, cluster));
     cluster->without |= options->removed_defects;
     RP_FOR_EACH_RELEASE (release) {
         rp_defects_fix_traits(options->removed_defects, release, &cluster->traits[release]);

@@ -37,6 +37,7 @@ replisim_add_test(sim.fault_record SOURCES engine/test_fault_record.c LINK repli
 replisim_add_test(sim.faults SOURCES cluster/test_faults.c LINK replisim_script LABELS slow)
 replisim_add_test(sim.fill SOURCES workload/test_fill.c LINK replisim_script LABELS sim)
 replisim_add_test(sim.guarantees SOURCES guarantees/test_guarantees.c LINK replisim_sim LABELS unit)
+replisim_add_test(sim.lean SOURCES script/test_lean.c LINK replisim_script LABELS sim)
 replisim_add_test(sim.judgements SOURCES guarantees/test_judgements.c LINK replisim_script LABELS sim)
 target_link_options(test_sim_judgements PRIVATE
     -Wl,--wrap=sim_guarantees_judge -Wl,--wrap=sim_guarantees_update_inputs)

@@ -129,6 +129,8 @@ work, rescan_due, waiting_output: the kinds of its pending work; whether it will
 reached, missed: conditions of `c:sometimes` that were met; that were not
 reach: counts of `{checked, faults, states, acks_sent, acks_received}`
 without, not_judged: properties skipped by `--without`; those that a live run cannot check
+lean: true if `check` skipped all properties but the guarantees, `last-copy` and those of the
+  scenario itself; otherwise absent
 wait_seconds: `visible` in the form of `lag_seconds`, with one sample for each write. Those that
   never became visible or were never acknowledged are `missing`. null in live runs
 wait_parts, wait_stages: like `lag_parts` and `stages`, by the window of the acknowledgement, with
