@@ -51,7 +51,8 @@ end
 ---@param scenario replisim.Scenario
 ---@return replisim.Scenario
 function load.scenario(scenario)
-  local params, run = scenario.params or {}, scenario.run
+  local params = scenario.params or {}
+  local run = scenario.run --[[@as fun(c: replisim.Cluster, clients: replisim.Clients)]]
   for name, default in pairs(DEFAULTS) do
     if params[name] == nil then params[name] = default end
     if type(params[name]) ~= type(default) then

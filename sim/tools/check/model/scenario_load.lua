@@ -86,7 +86,9 @@ local function count_files(context, params, refills, writes)
 end
 
 --- Returns the sets for the values that differ from the scenario's defaults.
----@param values { [1]: string, [2]: number|false, [3]: "size"|"rate"|nil }[] name, value and kind
+---@param params table<string, any>
+---@param values { [1]: string, [2]: number|string|false, [3]: "size"|"rate"|nil }[] name, value and kind
+---@return string[]
 local function list_sets(params, values)
   return list.map(values, function(each)
     local name, value, kind = table.unpack(each, 1, 3)
