@@ -2,10 +2,13 @@
  * publishNotReadyAddresses all that have an address
  * (https://kubernetes.io/docs/concepts/services-networking/dns-pod-service/). Changes reach DNS after a delay, in order.
  *
- * Queries arrive through an ordinary Service, which lists the pods that are ready and not terminating, without delay. */
+ * Queries arrive through an ordinary Service, which lists the pods that are ready and not terminating, without delay. If
+ * there are none, kube-proxy uses the terminating pods that are still ready (pkg/proxy/topology.go). Here such a pod
+ * answers only until SIGTERM. */
 #include <stdio.h>
 
 #include "sim/kubernetes/kubernetes_internal.h"
+#include "sim/truth/service.h"
 
 struct kube_endpoint_change {
     struct kube_endpoint_change *next;
@@ -51,7 +54,15 @@ void kube_endpoint_sync(struct kube_pod *pod)
     if (pod->is_deleted) {
         sim_pod_begin_draining(pod->node);
     }
-    sim_pod_set_in_service(pod->node, pod->is_ready && !pod->is_deleted);
+    const bool is_in_pre_stop =
+        pod->is_deleted && pod->is_ready && !pod->is_unlisted && pod->node->state == SIM_POD_UP;
+    if (pod->node->is_in_pre_stop != is_in_pre_stop) {
+        pod->node->is_in_pre_stop = is_in_pre_stop;
+        sim_service_changed(pod->kube->world);
+    }
+    if (!is_in_pre_stop) {
+        sim_pod_set_in_service(pod->node, pod->is_ready && !pod->is_deleted);
+    }
     if (pod->published != NULL && (!is_wanted || pod->published != pod->node ||
                                    strcmp(pod->published_host, pod->node->host) != 0)) {
         queue_dns_change(pod->controller, pod->published, "");
@@ -60,6 +71,15 @@ void kube_endpoint_sync(struct kube_pod *pod)
     if (is_wanted && pod->published == NULL) {
         queue_dns_change(pod->controller, pod->node, pod->node->host);
         kube_endpoint_adopt_running_pod(pod);
+    }
+}
+
+void kube_terminating_endpoints_sync(struct sim_kubernetes *kube)
+{
+    for (struct kube_pod *pod = kube->pods; pod != NULL; pod = pod->next) {
+        if (pod->node->is_in_pre_stop) {
+            sim_pod_set_in_service(pod->node, sim_service_queries_fall_back_to(pod->node));
+        }
     }
 }
 

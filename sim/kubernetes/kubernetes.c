@@ -80,6 +80,7 @@ static void sync_pods(struct sim_kubernetes *kube)
             *link = pod->next; /* the pod is not freed: events point to its name */
         }
     }
+    kube_terminating_endpoints_sync(kube);
 }
 
 static void sync_controller(struct sim_controller *controller)

@@ -204,6 +204,8 @@ void kube_claims_sync(struct sim_controller *controller);
 void kube_endpoint_adopt_running_pod(
     struct kube_pod *pod); /* adds an already running node that DNS already lists */
 void kube_endpoint_sync(struct kube_pod *pod);
+/* Decides which terminating pods get queries. Call it after kube_endpoint_sync of all pods. */
+void kube_terminating_endpoints_sync(struct sim_kubernetes *kube);
 void kube_dns_sync(struct sim_controller *controller);
 
 #endif

@@ -25,7 +25,7 @@ static bool has_accepting_writer(struct sim_world *world, rp_time_ns true_ns)
     for (size_t index = 0; index < world->pod_count; index += 1) {
         const struct sim_pod *pod = world->pods[index];
         if (!sim_pod_has_process(pod) || pod->is_frozen || has_role(pod, "reader") ||
-            has_role(pod, "compactor") || !sim_service_is_routed_to(pod)) {
+            has_role(pod, "compactor") || !(sim_service_is_routed_to(pod) || pod->is_in_pre_stop)) {
             continue;
         }
         if (pod->refusing_until_ns <= true_ns) {

@@ -332,6 +332,33 @@ bool sim_service_is_queried(const struct sim_pod *node)
     return set_index < set_count(node->world);
 }
 
+bool sim_service_is_ready_endpoint(const struct sim_pod *node)
+{
+    return sim_service_is_routed_to(node) && !node->is_in_pre_stop;
+}
+
+static bool has_ready_endpoint(const struct sim_world *world, size_t set_index)
+{
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        const struct sim_pod *node = world->pods[index];
+        const bool is_pod = node->keeper != NULL || sim_service_has_clients(world);
+        if (is_pod && is_queried_by(set_index, node) && sim_service_is_ready_endpoint(node)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool sim_service_queries_fall_back_to(const struct sim_pod *node)
+{
+    for (size_t index = 0; node->is_in_pre_stop && index < set_count(node->world); index += 1) {
+        if (is_queried_by(index, node) && !has_ready_endpoint(node->world, index)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool is_set_answered(const struct sim_world *world, size_t set_index)
 {
     const bool is_of_pods = world->service != NULL && !sim_service_has_clients(world);
@@ -342,7 +369,8 @@ static bool is_set_answered(const struct sim_world *world, size_t set_index)
             continue;
         }
         const bool is_reader = strcmp(node->role, "reader") == 0;
-        const bool is_answering = state_of(node) == ANSWERING;
+        const bool is_bypassed = node->is_in_pre_stop && has_ready_endpoint(world, set_index);
+        const bool is_answering = state_of(node) == ANSWERING && !is_bypassed;
         if (is_reader && is_answering) {
             return true;
         }

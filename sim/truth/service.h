@@ -69,5 +69,9 @@ void sim_service_end(struct sim_world *world);
 /* Returns true if a Service sends requests to the node. The final checks run no probes, so there a process stays in
  * service if it was when the scenario returned, and any other enters once it passes its own probe. */
 bool sim_service_is_routed_to(const struct sim_pod *node);
+/* Returns true if the node is in service and its pod is not terminating. */
+bool sim_service_is_ready_endpoint(const struct sim_pod *node);
+/* Returns true if the node is in its preStop hook, and a Service for queries that selects it has no ready endpoint. */
+bool sim_service_queries_fall_back_to(const struct sim_pod *node);
 
 #endif

@@ -30,5 +30,23 @@ behind no --set path=/ready --set gate=true
 behind no --set path=/readyz
 behind yes --set late=true --set gate=true
 behind no --set late=true --set delay=100
-behind no --set late=true --set terminating=true
+behind yes --set late=true --set terminating=true
+behind no --set late=true --set terminating=true --set cluster.readers=2
+
+# outages "NO_READER NO_WRITER" OPTION...: checks the whole seconds of these outages while the only pods terminate.
+outages()
+{
+    wanted=$1
+    shift
+    run run "$sources/tests/kubernetes/terminating.lua" "$@" --json
+    seen=$(python3 -c 'import json, sys
+outcome = json.load(sys.stdin)["outcome"]
+print(round(outcome["no_reader_s"]), round(outcome["no_writer_s"]))' <out.txt) || true
+    [ "$seen" = "$wanted" ] || fail "$*: outages: $seen $(cat err.txt)"
+}
+
+outages "0 0"
+outages "20 20" --set hook=10
+outages "30 30" --set grace=0
+outages "30 20" --set hook=10 --set shared=true
 finish
