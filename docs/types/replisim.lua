@@ -302,6 +302,7 @@
 
 ---@class (exact) replisim.Cluster.statefulset.emptyDir
 ---@field sizeLimit? replisim.Size # above it the pod is evicted
+---@field medium? ""|"Memory" # a volume in memory is lost when its Node loses power
 
 ---@class (exact) replisim.Cluster.statefulset.startupProbe
 ---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write"|"/ready/read" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, as does "/ready/read" from Arc 27.01 on; "/ready/write" needs a primary writer that takes writes, and Arc 26.09.2 or later
@@ -375,6 +376,7 @@
 
 ---@class (exact) replisim.Cluster.deployment.emptyDir
 ---@field sizeLimit? replisim.Size # above it the pod is evicted
+---@field medium? ""|"Memory" # a volume in memory is lost when its Node loses power
 
 ---@class (exact) replisim.Cluster.deployment.startupProbe
 ---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write"|"/ready/read" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, as does "/ready/read" from Arc 27.01 on; "/ready/write" needs a primary writer that takes writes, and Arc 26.09.2 or later
@@ -889,6 +891,7 @@
 
 ---@class (exact) replisim.Controller.rollout.emptyDir
 ---@field sizeLimit? replisim.Size # above it the pod is evicted
+---@field medium? ""|"Memory" # a volume in memory is lost when its Node loses power
 
 ---@class (exact) replisim.Controller.rollout.startupProbe
 ---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write"|"/ready/read" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, as does "/ready/read" from Arc 27.01 on; "/ready/write" needs a primary writer that takes writes, and Arc 26.09.2 or later
@@ -978,6 +981,7 @@
 
 ---@class (exact) replisim.Controller.patch.emptyDir
 ---@field sizeLimit? replisim.Size # above it the pod is evicted
+---@field medium? ""|"Memory" # a volume in memory is lost when its Node loses power
 
 ---@class (exact) replisim.Controller.patch.startupProbe
 ---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write"|"/ready/read" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, as does "/ready/read" from Arc 27.01 on; "/ready/write" needs a primary writer that takes writes, and Arc 26.09.2 or later

@@ -107,6 +107,7 @@ struct sim_pod {
     bool is_draining;    /* the process is terminating, and was in service when that began */
     bool is_http_closed; /* the process answers neither clients nor probes; only with c:clients */
     bool is_in_pre_stop; /* its pod is deleted but still ready, and SIGTERM is yet to come */
+    bool has_files_in_memory;  /* its volume is a tmpfs that a process has used */
     bool is_refusing_writes;   /* the last write of a client to this process failed */
     bool is_fenced;            /* the process takes no writes itself; only with c:clients */
     struct sim_fence *fence;   /* held by the world; NULL until a process has had a fence */

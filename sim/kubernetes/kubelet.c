@@ -43,6 +43,7 @@ static void record_container_start(struct kube_pod *pod)
     pod->life = pod->node->life;
     pod->restart_count += pod->has_run;
     pod->is_running = pod->has_run = true;
+    pod->node->has_files_in_memory = pod->revision->template.is_in_memory;
     pod->is_backing_off = false;
     pod->began_ns = kube_now(pod->kube);
     pod->measure_at_ns = pod->began_ns + MEASURE_NS;
@@ -230,6 +231,9 @@ static void keep_container_stopped(struct kube_pod *pod)
     if (sim_pod_is_up(pod->node)) {
         pod->node->has_failed = true;
         sim_pod_kill(pod->node, true);
+    } else if (pod->node->has_files_in_memory && pod->has_run &&
+               !sim_machine_has_power(pod->machine)) {
+        sim_pod_kill(pod->node, true); /* The volume is lost even if no container runs. */
     }
 }
 

@@ -82,6 +82,26 @@ return function(t, rule)
     t.same(t.times(set, "Evicted"), "20 32") -- the volume's size is checked every 10 s
   end, PAIR)
 
+  for name, fault in pairs{
+    ["survives a crash"] = function(_, node) node:kill{ host = false } end,
+    ["is lost in a power cut"] = function(c, node) c:machine(node):power_off{ for_ = 5 } end,
+    ["is lost with the host"] = function(_, node) node:kill() end,
+    ["is lost in a power cut between containers"] = function(c, node)
+      node:kill{ host = false }
+      c:machine(node):power_off{ for_ = 5 }
+    end,
+  } do
+    rule("an emptyDir in memory " .. name, VOLUMES .. "#emptydir", function(c)
+      local _, node = one(c, { emptyDir = { medium = "Memory" } })
+      local path = c:flush{}[1]
+      c:sleep(15)
+      c.net:isolate(node, { for_ = 20 })
+      fault(c, node)
+      c:sleep(15)
+      t.same(node:has(path), name == "survives a crash")
+    end, PAIR)
+  end
+
   rule("SIGKILL comes when the grace is over, 30 s by default", LIFE .. "#pod-termination", function(c)
     local set = c:statefulset{ name = "web", role = "reader" }
     set:pod(0):pause(100)

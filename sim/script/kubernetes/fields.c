@@ -93,6 +93,8 @@ static void read_crash_after(const struct script_value *value)
 static const struct script_option empty_dir_options[] = {
     {"sizeLimit", SCRIPT_SIZE, .to = SPEC(template.size_limit_bytes), ABOVE_0,
      .summary = "above it the pod is evicted"},
+    {"medium", SCRIPT_WORD, .to = SPEC(template.is_in_memory), .words = SCRIPT_WORDS("", "Memory"),
+     .summary = "a volume in memory is lost when its Node loses power"},
     {0},
 };
 
@@ -104,6 +106,7 @@ static void read_empty_dir(const struct script_value *value)
                    value->what);
     }
     controller_spec_of(value)->template.size_limit_bytes = 0;
+    controller_spec_of(value)->template.is_in_memory = false;
     script_read_table(&nested);
 }
 

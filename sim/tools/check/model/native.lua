@@ -29,6 +29,7 @@ local releases = require "sim.base.lua.releases"
 ---@field kind "volumeClaimTemplate"|"persistentVolumeClaim"|"hostPath"|"emptyDir"|"ephemeral"|"none"
 ---@field name? string its name in `volumes` or `volumeClaimTemplates`
 ---@field bytes? integer nil if the manifests give no size
+---@field limited_by? "memory"|"ephemeral-storage" the resource whose limit is `bytes`
 ---@field is_pinned boolean it ties its pod to one Node
 ---@field places {files: string, raft: string, wal: string} identify these directories; they are never printed
 ---@field directory? string where the node stores its files, if the input shows that

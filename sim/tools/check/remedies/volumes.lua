@@ -94,7 +94,13 @@ function volumes.volume_size(site)
   local index, entry = patch.find(site.pod.volumes, "name", volume.name)
   local found = { text = ("Enlarge the volume of @ to %s."):format(size),
     cause = ("The volume of @ holds only %s."):format(format.bytes(volume.bytes)) }
-  if volume.kind == "emptyDir" then
+  if volume.limited_by then
+    found.at = site.at .. ".resources"
+    found.text = ("Set the limit on %s of @ to %s."):format(volume.limited_by, size)
+    found.cause = ("The files of @ count against the limit on %s."):format(volume.limited_by)
+    found.spec =
+      edit.container_patch(site, { resources = { limits = { [volume.limited_by] = size } } })
+  elseif volume.kind == "emptyDir" then
     found.at = ("spec.template.spec.volumes.%d.emptyDir"):format(index)
     found.spec =
       edit.pod_patch { volumes = { { name = volume.name, emptyDir = { sizeLimit = size } } } }

@@ -409,7 +409,8 @@ local function inspect_manifests(model, load, operation_name)
     if workload.replicas > 0 and volume.bytes and volume.bytes < needed_bytes then
       add("no_room", "", {
         workload = workload.name, file = object.file, line = volume_line(object, volume),
-        cause = ("The size of the volume is %s."):format(format.bytes(volume.bytes)),
+        cause = ("The %s is %s."):format(volume.limited_by and "limit on " .. volume.limited_by
+          or "size of the volume", format.bytes(volume.bytes)),
         sentence = ("The volumes of %s hold %s, which is too little for %s of data and new files.")
           :format(workload.name, format.bytes(volume.bytes), format.bytes(load.data_bytes)),
       })

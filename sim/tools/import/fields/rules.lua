@@ -112,9 +112,8 @@ function rules.resource(field, controller)
   local is_request = bounds == request
     or not value.map(field.parent.parent.value, "requests")[field.key]
   if is_request and amount > request.most then return UNJUDGED, request[1] end
-  if name == "limits.ephemeral-storage" and not controller.volume.kind:find("Claim") then
-    return UNJUDGED,
-      "The node's files count toward it, and the kubelet evicts a pod that exceeds it."
+  if name == "limits.ephemeral-storage" and controller.volume.limited_by == field.key then
+    return JUDGED
   end
   return HARMLESS, "This is a usual amount."
 end
@@ -249,7 +248,7 @@ function rules.empty_dir(field, controller)
     return HARMLESS, "It holds no data files."
   end
   if value.text(field.value, "medium") == "" then return JUDGED end
-  return UNJUDGED, "The files are in memory, and count toward the memory limit."
+  return UNJUDGED, "The files share the memory limit with the node, whose own use is not simulated."
 end
 
 ---@type import.Rule

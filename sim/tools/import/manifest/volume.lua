@@ -14,6 +14,8 @@ local volume = {}
 
 local add = scenario.add
 
+local STORAGE = "ephemeral-storage"
+
 local function add_claim(controller, size, is_pinned)
   local arguments = {}
   if is_pinned and controller.kind ~= "StatefulSet" then
@@ -100,16 +102,44 @@ local function warn_of_ephemeral_volume(controller)
     .. "amount of data. Give yours with --set files=, bytes= and every=.", controller.name)
 end
 
-local function read_empty_dir(controller, field)
-  local bytes, size = field:size()
+--- Returns the limit of a container or pod on a resource, or nil.
+local function limit_of(spec, resource)
+  local bytes = value.parse_quantity(value.scalar(value.map(spec, "resources.limits")[resource]))
+  return bytes ~= 0 and bytes or nil
+end
+
+--- Returns the pod's limit on ephemeral storage, or nil. It is the largest sum over containers that run concurrently.
+local function find_storage_limit(pod)
+  local running_bytes, most_bytes = 0, 0
+  for _, key in ipairs { "initContainers", "containers" } do
+    for _, spec in ipairs(value.list(pod, "spec." .. key)) do
+      local bytes = running_bytes + (limit_of(spec, STORAGE) or 0)
+      local keeps_running = key == "containers" or value.at(spec, "restartPolicy") == "Always"
+      most_bytes = math.max(most_bytes, bytes)
+      if keeps_running then running_bytes = bytes end
+    end
+  end
+  return most_bytes > 0 and most_bytes or nil
+end
+
+--- Reads a volume that is deleted with its pod. `field` is its size. If its files count against a smaller limit on
+--- `resource`, that is simulated as the sizeLimit.
+local function read_empty_dir(controller, field, resource, limit_bytes)
+  local arguments, bytes, size = {}, nil, nil
+  if field then bytes, size = field:size() end
+  if limit_bytes and limit_bytes < (bytes or math.huge) then
+    bytes, size, controller.volume.limited_by = limit_bytes, limit_bytes, resource
+  end
   warn_of_ephemeral_volume(controller)
   controller.volume.bytes = bytes
-  add(controller.arguments, "emptyDir", size and "{ sizeLimit = " .. size .. " }" or "{}")
+  add(arguments, "sizeLimit", size)
+  add(arguments, "medium", resource == "memory" and '"Memory"' or nil)
+  add(controller.arguments, "emptyDir", scenario.table(arguments) or field and "{}")
 end
 
 --- Returns the kind of an entry of `volumes`, or nil if it cannot be simulated. One with only a name is an emptyDir.
 local function read_entry(controller, entry)
-  local claim = entry:at("persistentVolumeClaim.claimName")
+  local setup, claim = controller.setup, entry:at("persistentVolumeClaim.claimName")
   if claim.value ~= nil and controller.replicas == 1 then
     read_named_claim(controller, claim)
     return "persistentVolumeClaim"
@@ -122,8 +152,13 @@ local function read_entry(controller, entry)
     local spec = entry:at("ephemeral.volumeClaimTemplate.spec")
     read_empty_dir(controller, spec:at("resources.requests.storage"))
     return "ephemeral"
+  elseif value.text(entry.value, "emptyDir.medium") == "Memory" then
+    read_empty_dir(controller, entry:at("emptyDir.sizeLimit"), "memory",
+      limit_of(setup.container, "memory") or limit_of(setup.pod.spec, "memory"))
+    return "emptyDir"
   elseif value.has_key(entry.value, "emptyDir") or #json.keys(entry.value or {}) == 1 then
-    read_empty_dir(controller, entry:at("emptyDir.sizeLimit"))
+    read_empty_dir(controller, entry:at("emptyDir.sizeLimit"), STORAGE,
+      find_storage_limit(setup.pod))
     return "emptyDir"
   end
 end
@@ -172,7 +207,8 @@ function volume.read(controller)
   elseif not volume_index then
     job.note("assumed", "%s: it mounts no volume for files, so they are deleted with the pod",
       controller.name)
-    warn_of_ephemeral_volume(controller)
+    read_empty_dir(controller, nil, STORAGE,
+      limit_of(setup.container, STORAGE) or find_storage_limit(setup.pod))
   elseif not read_pod_volume(controller, volume_index) then
     return
   end

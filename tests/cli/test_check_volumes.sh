@@ -1,0 +1,67 @@
+#!/bin/sh
+# replisim check knows which limits the files of a pod count against.
+# usage: test_check_volumes.sh PROGRAM SOURCES BUILD
+set -eu
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+
+cat >sound.yaml <<'END'
+--- {apiVersion: v1, kind: Service, metadata: {name: peers}, spec: {clusterIP: None, publishNotReadyAddresses: true, selector: {app: db}}}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: db}
+spec:
+  serviceName: peers
+  replicas: 3
+  podManagementPolicy: Parallel
+  selector: {matchLabels: {app: db}}
+  template:
+    metadata: {labels: {app: db}}
+    spec:
+      volumes: [{name: data, emptyDir: {}}]
+      containers:
+      - name: node
+        image: replisim:0.1.0
+        args: [node, --data, /data]
+        readinessProbe: {httpGet: {path: /readyz, port: 9300}, periodSeconds: 2}
+        volumeMounts: [{name: data, mountPath: /data}]
+        env:
+        - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+        - {name: ARC_CLUSTER_SHARED_SECRET, value: made-up-secret}
+        - {name: ARC_CLUSTER_ROLE, value: writer}
+        - {name: ARC_CLUSTER_CONTROL_ADDR, value: ":9300"}
+        - {name: ARC_CLUSTER_ADVERTISE_ADDR, value: "$(POD).peers:9100"}
+        - {name: ARC_CLUSTER_SEEDS, value: "db-0.peers:9100,db-1.peers:9100,db-2.peers:9100"}
+END
+
+edit() { sed -i "$1" in.yaml; }
+limit() { echo "        resources: {limits: {$1}}" >>in.yaml; }
+sidecar() { echo "      - {name: log, image: shipper, resources: {limits: {$1}}}" >>in.yaml; }
+claim() { edit '/volumes:/d; s/^  template:/  volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 9Gi}}}}]\n&/'; }
+
+# try OPTION...: reads rows with an exit code, a pattern for the output, and the change to sound.yaml.
+try()
+{
+    while IFS='@' read -r wanted pattern change; do
+        cp sound.yaml in.yaml
+        eval "$change"
+        run check in.yaml --ingest 1/min --seeds 1 --jobs 1 --out out --verbose "$@"
+        expect "$wanted" '' "$change"
+        tr -s ' \n' ' ' <out.txt | grep -Eq -- "$pattern" || fail "$change: no '$pattern' in $(cat out.txt)"
+    done
+}
+
+try --only pod-crash --data 300MiB <<'END'
+1@Set the limit on ephemeral-storage of db to 10Gi@limit 'ephemeral-storage: 200Mi'
+1@hold 200 MiB@limit 'ephemeral-storage: 200Mi'; edit 's/emptyDir: {/&sizeLimit: 9Gi/'
+1@hold 200 MiB@limit 'ephemeral-storage: 9Gi'; edit 's/emptyDir: {/&sizeLimit: 200Mi/'
+1@hold 200 MiB@limit 'ephemeral-storage: 200Mi'; edit '/volumes:/d; /volumeMounts:/d'
+1@hold 200 MiB@sidecar 'ephemeral-storage: 200Mi'
+0@^PASS@limit 'ephemeral-storage: 200Mi'; sidecar 'ephemeral-storage: 1Gi'
+0@^PASS@limit 'ephemeral-storage: 200Mi'; claim
+0@^PASS@limit 'ephemeral-storage: 200Mi'; edit 's/emptyDir: {/&medium: Memory/'
+1@Set the limit on memory of db@limit 'memory: 256Mi'; edit 's/emptyDir: {/&medium: Memory/'
+0@^PASS@limit 'memory: 256Mi'
+END
+finish
