@@ -86,7 +86,12 @@ done <<'END'
 ||service seeds 'app: db' 9100; ingress queries 'name: web'; route 80
 db-reader/selects-none-queries|Set role: reader in the selector of Service queries.|edit '1s/role: reader/role: raeder/'
 db-reader/selects-none-queries||edit '1s/role: reader/component: reader/'
-?service-selector/queries||edit '1s/role: reader/&, primary: "yes"/'
+db-reader/service-selector-queries||edit '1s/role: reader/&, primary: "yes"/'
+db-reader/service-selector-queries||edit '1s/app: db, role: reader/app: x, role: front/'
+db-reader/service-selector-queries||edit '1s/app: db, role: reader/tier: front/'
+db-writer/selects-none-queries||edit '1s/role: reader/role: front/'
+db-reader/wrong-service-selector-db-reader-db-reader||edit '1s/queries/db-reader/; 1s/role: reader/&, primary: "yes"/'
+?service-selector/queries||edit '1s/selector: {[^}]*}, //'
 db-reader/wrong-role-queries|Set role: reader in the selector of Service queries.|edit '1s/role: reader/role: writer/'
 ?service-role/ingest||service ingest 'role: reader' 9300; service api 'role: writer' 9300
 ?no-replicas/db-reader db-reader/no-replicas-queries|Set replicas: 2 in db-reader.|edit 's/2 # reader/0/'
@@ -127,6 +132,22 @@ db-reader/readinessprobe-scheme|Set scheme: HTTP in|edit '/# reader/s/port: http
 ?autoscaled-voters/db-writer||autoscaler writer 3 5
 END
 [ "$count" -gt 40 ] || fail "only $count rows were read"
+
+for change in 's/role: reader/role: front/' 's/role: reader/role: raeder/' 's/queries/db-reader/; 1s/role: reader/role: front/' \
+    's/role: reader/&, primary: "yes"/'; do
+    title="a Service without pods moves no queries to the writers: $change"
+    sed "1$change" sound.yaml >in.yaml
+    run check in.yaml --only scale --seeds 1 --data 64KiB --ingest 1/min --no-fixes --json --out out
+    expect 1 '' "$title"
+    has out.txt 'clients send queries only to db-reader,'
+    python3 -c 'import json, sys
+sys.exit([each["workload"] for each in json.load(sys.stdin)["findings"]] != ["db-reader"])' <out.txt || fail "$title"
+done
+
+title="the name of the item accepts a selector that a controller may satisfy"
+run check in.yaml --only scale --seeds 1 --data 64KiB --ingest 1/min --no-fixes --accept service-selector/queries --out out
+expect 0 '' "$title"
+lacks out.txt 'matches nothing'
 
 title="an autoscaler's minimum is judged by the limits of the declared replicas"
 cp sound.yaml in.yaml

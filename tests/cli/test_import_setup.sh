@@ -438,7 +438,7 @@ yes|serves only HTTP,|s/port: http/&, scheme: HTTPS/
 yes|serves only HTTPS|s/env: \[/&{name: ARC_SERVER_TLS_ENABLED, value: "true"}, /
 yes|refuses the StatefulSet|s/{labels: {app: metrics/&2/
 yes|Service metrics does not select|/name: metrics}, spec/s/app: metrics/app: metrix/
-no|Service metrics does not select|/name: metrics}, spec/s/app: metrics/&, role: leader/
+yes|Service metrics does not select|/name: metrics}, spec/s/app: metrics/&, role: leader/
 yes|names no volume|s/name: store, mountPath/name: stor, mountPath/
 yes|storage.local_path (/srv/files)|s,env: \[,&{name: ARC_STORAGE_LOCAL_PATH\, value: /srv/files}\, ,
 no|holds none of the files|s,/app/data,/wal,; s,env: \[,&{name: ARC_WAL_DIRECTORY\, value: /wal}\, ,

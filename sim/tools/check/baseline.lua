@@ -4,6 +4,7 @@
 -- its operation, kind and workload. A symptom that the baseline lacks, or has with a smaller size, may be luck, so
 -- runs/compare.lua decides it with the scenario that the baseline has stored.
 local compare = require "sim.tools.check.runs.compare"
+local items = require "sim.tools.check.model.items"
 local list = require "sim.base.lua.list"
 local operations = require "sim.tools.check.runs.operations"
 local safeguards = require "sim.tools.check.safeguards"
@@ -97,6 +98,9 @@ local function classify(context, known, outcome, symptom)
   -- The versions that wrote no digests listed a certain failure as not judged.
   local item = symptom.item and known.unjudged[symptom.item.name]
   if item and not (item.digest or entry) then return "shared" end
+  if item and symptom.item.failure.keeps_name and items.is_known(known, symptom.item) then
+    return "shared"
+  end
   local is_listed = entry
     and (entry.full_ids[stored.ANY] or entry.full_ids[symptom.full_id or id]) or false
   if not (is_listed or known.is_complete) and is_newer_kind(context, symptom) then

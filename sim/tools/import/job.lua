@@ -129,6 +129,8 @@ end
 ---@field kind preflight.SymptomKind
 ---@field workload string
 ---@field advice string
+---@field sentence? string replaces the usual first sentence of the finding
+---@field keeps_name? boolean accepting the item, by its name or in a baseline, also accepts the finding
 
 ---@type import.Unjudged[]
 job.unjudged = {}

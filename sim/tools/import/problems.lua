@@ -20,11 +20,13 @@ local problems = {}
 ---@field file? string with `line`, the place of the mistake, if it has no `field`
 ---@field value? string the value that `field` should have
 ---@field correction? any the value that `field` of `object` should have, or its member `key`
+---@field meant_workload? string the workload that the finding names, if that is not the one in its id
 ---@field is_about_absent_pods? boolean it is a finding although the workload has no replicas
 ---@field id? string problems.report sets this field and the following ones
 ---@field full_id? string the id before it was cut, which tells problems with the same `id` apart
 ---@field spares_one_pod? boolean it is harmless in a cluster of one pod
 ---@field text? string
+---@field sentence? string replaces the usual first sentence of the finding
 ---@field remedy? string one sentence that says what to change
 ---@field [string] any
 
@@ -317,7 +319,7 @@ local KINDS = {
       .. "$path.", remedy = "Let the $probe request $path." },
 
   -- The clients' Services
-  service_selects_none = { id = "selects-none-$name",
+  service_selects_none = { id = "selects-none-$name", sentence = "Service $name selects no pod.",
     message = "Service $name selects no pod, so its clients reach nothing.$assumption",
     remedy = "Give the Service's selector the labels of the pod template." },
   service_without_pods = { id = "no-replicas-$name",
@@ -391,6 +393,7 @@ local KINDS = {
       .. "the $kind.", remedy = "Give the pod template the labels of the selector." },
   wrong_service_selector = {
     id = "service-$name-does-not-select-these-pods--so-nothing-reaches-them-through",
+    sentence = "Service $name does not select the pods of $workload.",
     message = "Service $name does not select these pods, so nothing reaches them through it."
       .. "$assumption", remedy = "Give the Service's selector the labels of the pod template." },
   unquoted_variable = { id = "the-value-of-the-variable-$name-is-not-a-string--so-kubernetes-refu",
@@ -435,6 +438,7 @@ function problems.report(code, problem, place)
   problem.full_id = expand(kind.id or code, problem)
   problem.id = problem.full_id:sub(1, ID_BYTES):lower():gsub("%W+", "-")
   problem.text, problem.remedy = expand(kind.message, problem), expand(kind.remedy, problem)
+  problem.sentence = expand(kind.sentence, problem)
   problem.code, problem.spares_one_pod = code, HARMLESS_FOR_ONE_POD[code]
   job.note_about(problem.is_doubtful and "warning" or "severe", problem.workload, problem.text)
   if not (problem.is_doubtful or is_reported[key]) then table.insert(problems.certain, problem) end

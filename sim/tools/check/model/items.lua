@@ -85,7 +85,7 @@ function items.list_failures(model, operation, name)
       is_failure = true, failed_seeds = {}, file = item.file, line = item.line,
       cause = item.text:gsub("^%l+ ", function(word) return (word:gsub("^.", string.upper)) end),
       advice = failure.advice,
-      sentence = operation == "start"
+      sentence = failure.sentence or operation == "start"
         and ("The pods of %s would not work as configured."):format(failure.workload)
         or ("The manifests of %s make %s %s."):format(failure.workload, operation,
           failure.kind == "lost" and "lose data" or "get stuck"),

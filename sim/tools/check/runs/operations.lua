@@ -397,9 +397,11 @@ local function inspect_manifests(model, load, operation_name)
       add("cannot_start", "/" .. problem.id, {
         workload = problem.workload, file = problem.file, line = problem.line,
         advice = problem.remedy, full_id = problem.full_id,
-        sentence = ("The pods of %s would not work as configured."):format(problem.workload),
+        sentence = problem.sentence
+          or ("The pods of %s would not work as configured."):format(problem.workload),
         cause = (problem.text:gsub("^%l", string.upper)),
       })
+      symptoms[#symptoms].workload = problem.meant_workload or problem.workload
     end
   end
   local needed_bytes = load.data_bytes + load.ingest_bytes

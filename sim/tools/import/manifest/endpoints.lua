@@ -100,12 +100,25 @@ local function targets_http_port(controller, service)
   return false
 end
 
---- Judges a Service that selects no pod of the input. It is meant for the cluster if it has the pods' HTTP port, and
---- also their name or nearly their labels.
-local function check_empty_service(controllers, service, has_client_service)
+local function is_typo(_, label, wanted) return resembles(label, wanted) end
+
+--- Returns the controllers whose labels are nearest to a Service's selector. A typo or its name breaks a tie.
+local function list_meant(controllers, service)
   local selector = value.map(service.value, "spec.selector")
-  local nearest, problem = find_correction(controllers, selector,
-    function(_, label, wanted) return resembles(label, wanted) end)
+  local function distance(controller)
+    local is_hinted = find_correction({ controller }, selector, is_typo)
+      or named_purpose(controller, service) == controller.new_pod.role
+    return 4 * #differing_keys(controller, selector) + (is_hinted and 0 or 2)
+      + (expects_added_label(controller, selector) and 1 or 0)
+  end
+  return list.group(list.sort_by(list.copy(controllers), distance), distance)[1]
+end
+
+--- Judges a Service that selects no pod of the input. It is meant for the cluster if it has the pods' HTTP port, and
+--- also their name, nearly their labels, or the name of a role that no other Service has. Then it gets `meant`.
+local function check_empty_service(controllers, service, is_served)
+  local selector = value.map(service.value, "spec.selector")
+  local nearest, problem = find_correction(controllers, selector, is_typo)
   local controller = nearest or list.sort_by({ table.unpack(controllers) }, function(each)
     return #differing_keys(each, selector), expects_added_label(each, selector) and 1 or 0
   end)[1]
@@ -115,10 +128,16 @@ local function check_empty_service(controllers, service, has_client_service)
     or #differing_keys(controller, selector) < #json.keys(selector)
   local has_port = targets_http_port(controller, service)
   local purpose = named_purpose(controller, service)
-  if has_port and is_related and purpose ~= "metrics"
-    and not expects_added_label(controller, selector) then
-    report(controller, "service_selects_none", service, problem)
-  elseif has_port and (is_related or purpose or not has_client_service)
+  local is_for_cluster = is_related or purpose and not is_served[purpose]
+  if has_port and is_for_cluster and purpose ~= "metrics" and json.keys(selector)[1] then
+    service.meant = list_meant(controllers, service)
+    if is_related and not expects_added_label(controller, selector) then
+      problem.meant_workload = not nearest and service.meant[1].name or nil
+      return report(controller, "service_selects_none", service, problem)
+    end
+    service.meant[1].setup:fail_service(service, job.doubt({ "service-selector", service.name },
+      service, "Service %s selects no pod, so its clients reach nothing.", service.name))
+  elseif has_port and (is_related or purpose or not next(is_served))
     or has_name and purpose ~= "metrics" and (purpose or nearest) then
     doubt("service-selector", service, "selects none of the simulated pods, so the verdict does \z
       not hold for its clients. Check its selector.")
@@ -373,7 +392,7 @@ function endpoints.check(controllers, backends)
     local is_reported = is_workload_name[service.name] and value.has(spec, "selector")
     if not (is_own[service] or is_reported) and value.at(spec, "clusterIP") ~= "None"
       and value.at(spec, "type") ~= "ExternalName" and not selects_other_pods(first, service) then
-      check_empty_service(controllers, service, next(is_served) ~= nil)
+      check_empty_service(controllers, service, is_served)
     end
   end
   for _, kind in ipairs { "Ingress", "HTTPRoute" } do

@@ -3,6 +3,7 @@ local Setup = require "sim.tools.import.workload.setup"
 local address = require "sim.tools.import.workload.address"
 local container = require "sim.tools.import.workload.container"
 local json = require "sim.base.lua.json"
+local list = require "sim.base.lua.list"
 local native = require "sim.tools.import.native"
 local related = require "sim.tools.import.manifest.related"
 local roles = require "sim.tools.import.workload.roles"
@@ -58,9 +59,14 @@ local function check_service(controller, service)
   if is_governing or is_similar and not selects_any_pod(controller, selector) then
     -- An operator may add a label, such as that of a leader, to running pods.
     local may_get_label = equal_count > 0 and equal_count == known_count
-    controller.setup:problem("wrong_service_selector",
+    local is_meant = is_governing or service.name == controller.name
+    local item = controller.setup:problem("wrong_service_selector",
       { name = service.name, field = "spec.selector", object = service.number,
-        is_doubtful = may_get_label or not (is_governing or service.name == controller.name) })
+        is_doubtful = may_get_label or not is_meant })
+    if is_meant and not selects_any_pod(controller, selector) then
+      service.meant = list.extend(service.meant or {}, { controller })
+      if item then controller.setup:fail_service(service, item) end
+    end
   end
 end
 

@@ -46,20 +46,28 @@ end
 
 --- Returns the controller's backends in all Services.
 ---@param controller table
+---@param is_corrected? boolean a Service that is reported for selecting no pod selects those in its `meant`
 ---@return import.Backend[]
-local function find_backends(controller)
+local function find_backends(controller, is_corrected)
   local setup = controller.setup
   local labels = list.map(controller.kind == "StatefulSet" and setup.nodes or {},
     function(_, index) return pod_labels(controller, index) end)
   return list.map(related.find(controller, "Service"), function(service)
     local is_whole = related.is_behind(service, related.labels(controller.document))
+      or is_corrected and value.find(service.meant or {}, "name", controller.name) ~= nil
     local nodes = is_whole and setup.nodes or list.map(labels,
       function(each, index) return related.is_behind(service, each) and setup.nodes[index] end)
     if not (is_whole or nodes[1]) then return nil end
-    Field.root(service):at("spec.selector"):use()
+    if not service.meant then Field.root(service):at("spec.selector"):use() end
     return { service = service, controller = controller, nodes = nodes, is_whole = is_whole,
       admits_clients = admits_clients(setup, service) }
   end)
+end
+
+local function list_backends(controllers, is_corrected)
+  local backends = {}
+  for _, each in ipairs(controllers) do list.extend(backends, find_backends(each, is_corrected)) end
+  return backends
 end
 
 local function has_role(nodes, role)
@@ -129,14 +137,14 @@ end
 --- Sets `write_routes` and `query_routes` in the controllers. Call it once their pods have roles.
 ---@param controllers table[]
 function services.route(controllers)
-  local backends, has_readers = {}, false
+  local has_readers = false
   for _, controller in ipairs(controllers) do
-    local own, nodes = find_backends(controller), controller.setup.nodes
-    table.move(own, 1, #own, #backends + 1, backends)
+    local nodes = controller.setup.nodes
     has_readers = has_readers or has_role(nodes[1] and nodes or { controller.new_pod }, "reader")
   end
-  endpoints.check(controllers, backends)
-  backends = list.filter(backends, function(backend) return backend.admits_clients end)
+  endpoints.check(controllers, list_backends(controllers))
+  local backends = list.filter(list_backends(controllers, true),
+    function(backend) return backend.admits_clients end)
   local for_writes = services_of_role(backends, "writer")
   local for_queries = services_of_role(backends, "reader")
   for name in pairs(for_writes) do

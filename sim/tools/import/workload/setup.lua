@@ -130,6 +130,16 @@ function Setup:failure(advice, operation, kind)
     workload = self.workload.name }
 end
 
+--- Makes a finding of the item for a Service whose selector only a program outside the input could satisfy.
+---@param service table a document
+---@param item import.Unjudged
+function Setup:fail_service(service, item)
+  item.failure = self:failure("Give the Service's selector the labels of the pod template. If \z
+    a controller labels the pods later, accept this.")
+  item.failure.sentence = ("Service %s selects no pod."):format(service.name)
+  item.failure.keeps_name, item.file, item.line = true, service.file, service.line
+end
+
 --- Returns true if the pods run Arc's own image with a known command, so they have no files but those of the input.
 ---@return boolean
 function Setup:is_stock_arc()
@@ -140,12 +150,14 @@ end
 --- Reports a problem of the workload.
 ---@param code string a kind of problems.lua
 ---@param problem import.Problem
+---@return import.Unjudged? item that of a doubtful problem
 function Setup:problem(code, problem)
   local source = problem.depends_on and self:hidden_source(problem.depends_on)
   if source then problem.source, problem.is_doubtful = source, true end
   problem.workload = self.workload.name
   local item = problems.report(code, problem, self:place_of(problem.variable))
   if item then self:tie(problem.probe or problem.variable, item) end
+  return item
 end
 
 --- Ends the import with an error that begins with the name of the workload.
