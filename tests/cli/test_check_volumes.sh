@@ -1,5 +1,5 @@
 #!/bin/sh
-# replisim check knows which limits the files of a pod count against.
+# replisim check knows which limits the files of a pod count against, and who founds a cluster on an empty volume.
 # usage: test_check_volumes.sh PROGRAM SOURCES BUILD
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -63,5 +63,19 @@ try --only pod-crash --data 300MiB <<'END'
 0@^PASS@limit 'ephemeral-storage: 200Mi'; edit 's/emptyDir: {/&medium: Memory/'
 1@Set the limit on memory of db@limit 'memory: 256Mi'; edit 's/emptyDir: {/&medium: Memory/'
 0@^PASS@limit 'memory: 256Mi'
+END
+
+script() { edit "s|args: .*|command: [sh, -c, 'case \$POD in *-0) $1 ;; esac; exec replisim node --data /data']|"; }
+mounted()
+{
+    edit 's|args: .*|command: [sh, /s/start]|; s|volumeMounts: .|&{name: s, mountPath: /s}, |'
+    edit 's|^      containers:|      volumes: [{name: s, configMap: {name: s}}]\n&|'
+    echo "--- {apiVersion: v1, kind: ConfigMap, metadata: {name: s}, data: {start: 'case \$POD in *-0) $1 ;; esac; exec replisim node --data /data'}}" >>in.yaml
+}
+try --only node-loss --volumes local --data 20MiB --fail-on manifests <<'END'
+0@^PASS@claim
+1@Turn raft_bootstrap off@claim; script 'export ARC_CLUSTER_RAFT_BOOTSTRAP=true'
+1@Turn raft_bootstrap off@claim; script 'exec replisim node --bootstrap --data /data'
+1@Turn raft_bootstrap off@claim; mounted 'export ARC_CLUSTER_RAFT_BOOTSTRAP="1"'
 END
 finish

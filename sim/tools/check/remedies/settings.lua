@@ -1,5 +1,6 @@
 -- Remedies that change the configuration of the nodes.
 local edit = require "sim.tools.check.remedies.edit"
+local json = require "sim.base.lua.json"
 local list = require "sim.base.lua.list"
 local loss = require "sim.tools.check.model.loss"
 local patch = require "sim.tools.check.model.patch"
@@ -185,10 +186,48 @@ function settings.no_pre_vote_in_upgrade(site)
   return proposal
 end
 
+--- Returns a word of a command, or a script, with raft_bootstrap turned off.
+local function without_bootstrap(text)
+  for _, name in ipairs { "ARC_CLUSTER_RAFT_BOOTSTRAP", "raft_bootstrap" } do
+    text = text:gsub("(" .. name .. "=[\"']?)[%w_${}]+", "%1false")
+  end
+  return (text:gsub("%-%-bootstrap", "--config=raft_bootstrap=false"))
+end
+
+--- Returns the proposal that edits the start script, which is in the container's command or in a ConfigMap.
+local function edit_start_script(site)
+  local text = "Turn raft_bootstrap off in the command or start script of @."
+  for _, key in ipairs { "command", "args" } do
+    local words = list.map(site.container[key] or {}, tostring)
+    local rewritten = list.map(words, without_bootstrap)
+    if not patch.are_equal(words, rewritten) then
+      return { text = text, at = site.at .. "." .. key,
+        spec = edit.container_patch(site, { [key] = rewritten }) }
+    end
+  end
+  for number, object in ipairs(site.model.objects) do
+    local data = object.value.kind == "ConfigMap" and object.value.data
+    for key, script in json.pairs(patch.is_map(data) and data or {}) do
+      if type(script) == "string" and without_bootstrap(script) ~= script then
+        return { text = text, object = number, at = "data." .. key, replacement =
+          patch.merge(object.value, { data = { [key] = without_bootstrap(script) } }) }
+      end
+    end
+  end
+end
+
 function settings.raft_bootstrap(site)
-  if not edit.setting(site, "RAFT_BOOTSTRAP").flag then return end
-  local proposal = edit.set(site, "RAFT_BOOTSTRAP", false,
-    "With raft_bootstrap, pods of @ that start on an empty volume can form a second cluster.")
+  local old, volume = edit.setting(site, "RAFT_BOOTSTRAP"), site.workload.volume
+  local is_founder = list.set_of(table.concat(site.model.bootstrap, " "))
+  local has_founder = list.filter(site.workload.node_ids, function(id) return is_founder[id] end)[1]
+  -- A script that chooses one pod does no harm while that pod keeps its volume.
+  local can_start_empty = volume.is_pinned or not volume.kind:find("Claim")
+  if not (old.flag or has_founder and can_start_empty) then return end
+  local proposal = old.source == "command" and edit_start_script(site)
+    or old.source and edit.set(site, "RAFT_BOOTSTRAP", false)
+  if not proposal then return end
+  proposal.cause =
+    "With raft_bootstrap, pods of @ that start on an empty volume can form a second cluster."
   proposal.caution = site.workload.role == "writer"
     and "Apply this only after the cluster has formed." or nil
   return proposal
