@@ -181,6 +181,37 @@ try --from base.yaml --strict --only pod-crash <<'END'
 1@accept change/Service/api @base :; edit 's/targetPort: http/targetPort: 9100/'
 0@affects nothing@base 'sidecar mail'; edit 's/targetPort: http/targetPort: 8000/'
 END
+# policy INGRESS [EGRESS [SELECTOR]]
+policy()
+{
+    selector='matchLabels: {app: db}'
+    object networking.k8s.io/v1 NetworkPolicy p "podSelector: {${3-$selector}}, ingress: [$1]${2:+, egress: [$2]}"
+}
+# shellcheck disable=SC2034 # The rows use these through eval.
+{
+    own='[{podSelector: {matchLabels: {app: db}}}]'
+    peers="{from: $own, ports: [{port: 9100}, {port: 9200}]}"
+    inbound="$peers, {ports: [{port: http}]}"
+    dns='{ports: [{port: 53, protocol: UDP}]}'
+    https='{to: [{ipBlock: {cidr: 0.0.0.0/0}}], ports: [{port: 443}]}'
+}
+try --from base.yaml --strict --only pod-crash <<'END'
+0@^PASS@base :; policy "$inbound"
+0@^PASS@base :; policy "$inbound" "{to: $own}, $dns, $https"
+0@^PASS@base "policy '{}'"; edit '$d'; policy "$inbound"
+1@blocks ingress on the Raft port@base :; policy "{ports: [{port: 8000}, {port: 9100}]}"
+1@admits no clients@base :; policy "$peers"
+1@change/NetworkPolicy/p@base :; policy "$peers, {from: [{namespaceSelector: {}}], ports: [{port: 8000}]}"
+1@change/NetworkPolicy/p@base "edit 's/ports: .{containerPort/&: 9187}, {containerPort/'"; policy "$inbound"
+1@change/NetworkPolicy/p@base 'sidecar mail'; policy "$inbound"
+1@change/NetworkPolicy/p@base :; policy "$inbound" '' ''
+1@change/NetworkPolicy/p@base "client; edit /NetworkPolicy/d"; policy "$inbound" '' 'matchExpressions: [{key: app, operator: Exists}]'
+1@blocks egress to DNS@base :; policy "$inbound" "{to: $own}, $https"
+1@network-policy/main/license@base :; policy "$inbound" "{to: $own}, $dns"
+1@change/NetworkPolicy/p@base :; policy "$inbound" "{to: $own}, $dns, {to: [{ipBlock: {cidr: 10.0.0.0/8}}]}"
+1@change/NetworkPolicy/p@base :; policy "$inbound" "{to: $own, ports: [{port: 9100}, {port: 9200}]}, $dns, $https"
+1@change/NetworkPolicy/p@base 'variable STORAGE_S3_ENDPOINT minio:9000'; policy "$inbound" "{to: $own}, $dns, $https"
+END
 try --from base.yaml --strict --only pod-crash --fail-fast <<'END'
 1@accept change/main @base 'edit s/26.09.4/26.09.3/'; edit 's|basekick/arc:26.09.3|basekik/arc:26.09.4|'
 1@accept change/main @base 'edit s/26.09.4/26.09.3/'; edit 's|26.09.3|26.09.4-arm64|'

@@ -198,6 +198,13 @@ local function may_cut_off_clients(edit, new)
   return edit.kind == "Service" and edit.path == "" and edit.old and new.referenced[edit.name]
 end
 
+--- The old selector of a NetworkPolicy may have included other pods, which then lose what it allowed.
+local function keeps_connections(edit)
+  if not edit.object.blocks_nothing then return false end
+  if edit.path == "" then return is_added(edit) end
+  return edit.path:find("^spec%.") and not edit.path:find("^spec%.podSelector")
+end
+
 --- Returns the name of the row that covers an edit, if any does.
 ---@param edit preflight.Edit
 ---@param old preflight.Model
@@ -206,6 +213,7 @@ end
 function harmless.find(edit, old, new)
   if may_cut_off_clients(edit, new) then return nil end
   if not edit.use then return "other application" end
+  if keeps_connections(edit) then return "checked" end
   if edit.path == "" and is_added(edit) then
     return not can_displace(edit, old) and "checked" or nil
   elseif edit.path == "" then

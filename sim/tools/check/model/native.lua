@@ -11,6 +11,7 @@ local releases = require "sim.base.lua.releases"
 ---@field template? string the path in the `# Source:` comment with which Helm printed it
 ---@field use? import.Use absent if the cluster does not depend on it
 ---@field provides? string the name by which pods refer to it
+---@field blocks_nothing? boolean it is a NetworkPolicy with which the pods provably have all their connections
 ---@field other_ports? boolean[] for each port of a Service, whether its target is not the node's HTTP port
 ---@field lines? table<string, integer> the lines of its fields, for native.line_of
 

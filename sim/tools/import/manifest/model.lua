@@ -7,6 +7,7 @@ local job = require "sim.tools.import.job"
 local json = require "sim.base.lua.json"
 local list = require "sim.base.lua.list"
 local native = require "sim.tools.import.native"
+local network = require "sim.tools.import.manifest.network"
 local problems = require "sim.tools.import.problems"
 local read = require "sim.tools.import.manifest.read"
 local roles = require "sim.tools.import.workload.roles"
@@ -197,10 +198,11 @@ function model.of_files()
   local described = model.describe(controllers, list_objects(documents))
   -- Only now are the budgets, policies and routes of the cluster marked as used.
   described.referenced, described.needed = dependencies.mark(controllers, documents)
+  network.mark_harmless(controllers)
   for _, document in ipairs(documents) do
     local object = described.objects[document.number] or {}
     object.use, object.provides = document.use, dependencies.provided_name(document)
-    object.other_ports = document.other_ports
+    object.other_ports, object.blocks_nothing = document.other_ports, document.blocks_nothing
   end
   return described
 end

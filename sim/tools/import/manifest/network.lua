@@ -9,6 +9,7 @@ local list = require "sim.base.lua.list"
 local related = require "sim.tools.import.manifest.related"
 local releases = require "sim.base.lua.releases"
 local value = require "sim.tools.import.value"
+local versions = require "sim.tools.import.workload.versions"
 
 local network = {}
 
@@ -130,6 +131,7 @@ local function find_policies(controller)
     if outcome == UNKNOWN then
       job.leave_unjudged({ "network-policy", policy.name }, policy,
         "NetworkPolicy %s selects single pods, and was not evaluated.", policy.name)
+      policies.may_block = true
     elseif outcome == ALLOWED then
       Field.root(policy):at("spec"):use()
       for direction, found in pairs(policies) do
@@ -154,7 +156,7 @@ end
 local function report(controller, policies, direction, code, problem)
   local setup, policy = controller.setup, policies[direction][1]
   problem.name, problem.object, problem.field = policy.name, policy.number, "spec.podSelector"
-  problem.direction = direction
+  problem.direction, policies.may_block = direction, true
   problem.is_doubtful = problem.is_doubtful or value.at(setup.pod, "spec.hostNetwork") == true
   problem.limits_ingress, problem.limits_egress = #policies.ingress > 0, #policies.egress > 0
   problem.peer_port = public_port(setup, address.PEER_PORTS[1])
@@ -170,6 +172,7 @@ local function leave_unjudged(controller, policies, direction, subject, text)
   local item = job.leave_unjudged({ "network-policy", controller.name, subject }, policy,
     "NetworkPolicy %s restricts the %s of %s. %s", policy.name, direction, controller.name, text)
   for _, each in ipairs(policies[direction]) do job.tie(item, each.value.spec) end
+  policies.may_block = true
 end
 
 local function has_writer(controller)
@@ -263,11 +266,14 @@ local function check_dns(controller, policies)
 end
 
 --- Arc's main function verifies a license key with its maker's server at each start.
-local function check_license_server(controller, policies)
-  local setup = controller.setup
-  local function is_outside(peer) return value.has(peer, "ipBlock") and ALLOWED or BLOCKED end
-  if setup.program == "arc" and setup:nonempty("ARC_LICENSE_KEY")
+local function needs_license_server(setup)
+  return setup.program == "arc" and setup:nonempty("ARC_LICENSE_KEY")
     and not setup:nonempty("ARC_LICENSE_FILE_PATH")
+end
+
+local function check_license_server(controller, policies)
+  local function is_outside(peer) return value.has(peer, "ipBlock") and ALLOWED or BLOCKED end
+  if needs_license_server(controller.setup)
     and evaluate(policies, "egress", { number = 443 }, is_outside) ~= ALLOWED then
     leave_unjudged(controller, policies, "egress", "license", "It blocks HTTPS to Arc's license \z
       server, without which a pod that has no cached license forms no cluster.")
@@ -304,6 +310,7 @@ function network.check(controllers)
   local running = list.filter(controllers, function(controller) return controller.replicas > 0 end)
   for _, controller in ipairs(#running <= WORKLOADS_MAX and running or {}) do
     local policies = find_policies(controller)
+    controller.policies = policies
     if not (controller.setup.is_standalone or check_peers(controller, policies, running, "ingress")
       or check_peers(controller, policies, running, "egress")) then
       check_dns(controller, policies)
@@ -313,6 +320,91 @@ function network.check(controllers)
     end
     check_license_server(controller, policies)
     check_client_port(controller, policies, controllers)
+  end
+end
+
+-- Policies that provably block nothing
+
+--- The kinds of item for programs and settings whose connections are unknown, by the direction that they may need.
+local UNKNOWN_TRAFFIC = { ingress = value.set_of "sidecar script absent-source",
+  egress = value.set_of "sidecar script absent-source init-container hook probe setting" }
+
+local function has_unknown_traffic(setup, direction)
+  for _, item in ipairs(job.unjudged) do
+    local kind, workload, field = item.name:match("^([^/]*)/?([^/]*)/?(.*)")
+    -- An annotation of the pod may inject a proxy.
+    local is_unknown = UNKNOWN_TRAFFIC[direction][kind] or field:find("^template%.metadata%.")
+    if is_unknown and workload == setup.workload.name then return true end
+  end
+  return direction == "egress" and list.filter(setup.ignored, function(setting)
+    return value.contains(setting.variable, "_S3_", "_AZURE_", "_GCS_", "ENDPOINT", "URL", "PROXY")
+  end)[1] ~= nil
+end
+
+--- Clients can be anywhere, so each port but those of the peers must be open to every source.
+local function admits_clients(setup, policies)
+  local ports = list.map(value.list(setup.container, "ports"), function(entry)
+    return { number = value.at(entry, "containerPort"), protocol = value.at(entry, "protocol") }
+  end)
+  for _, kind in ipairs(address.PEER_PORTS) do
+    local number = address.port(setup, kind.bound, kind.default)
+    ports = list.filter(ports, function(port) return port.number ~= number end)
+  end
+  for _, number in ipairs { address.http_port(setup), versions.flight_sql_port(setup) } do
+    ports[#ports + 1] = { number = number }
+  end
+  return not list.filter(ports, function(port)
+    port.setup = setup
+    return not math.type(port.number) or port.number == 0
+      or evaluate(policies, "ingress", port, function() return BLOCKED end) ~= ALLOWED
+  end)[1]
+end
+
+--- Any pod may forward a request to the HTTP port of another.
+local function reaches_servers(setup, policies, controllers)
+  for _, other in ipairs(controllers) do
+    local port = { number = address.http_port(other.setup), setup = other.setup }
+    local function is_other(peer) return match_peer(peer, other) end
+    if evaluate(policies, "egress", port, is_other) ~= ALLOWED then return false end
+  end
+  local function is_internet(peer)
+    return value.text(peer, "ipBlock.cidr") == "0.0.0.0/0" and match_peer(peer) or BLOCKED
+  end
+  return not needs_license_server(setup)
+    or evaluate(policies, "egress", { number = 443 }, is_internet) == ALLOWED
+end
+
+local function has_all_connections(controller, controllers)
+  local setup, policies = controller.setup, controller.policies
+  if not policies or policies.may_block then return false end
+  if setup.is_standalone or not setup.program then return false end
+  for _, direction in ipairs { "ingress", "egress" } do
+    if policies[direction][1] and has_unknown_traffic(setup, direction) then return false end
+  end
+  return (not policies.ingress[1] or admits_clients(setup, policies))
+    and reaches_servers(setup, policies, controllers)
+end
+
+--- Sets `blocks_nothing` in the policies that select only pods of the cluster, if all policies together allow every
+--- connection of those pods. Call this when all items that are not judged are known.
+---@param controllers table[]
+function network.mark_harmless(controllers)
+  local is_own = {}
+  local running = list.filter(controllers, function(controller) return controller.replicas > 0 end)
+  for _, controller in ipairs(running) do
+    if not has_all_connections(controller, running) then return end
+    is_own[controller.document] = true
+  end
+  for _, controller in ipairs(running) do
+    local policies = controller.policies
+    for _, policy in ipairs(list.extend(list.copy(policies.ingress), policies.egress)) do
+      local selector = value.at(policy.value, "spec.podSelector")
+      local function is_other(document)
+        return not is_own[document] and related.selects(selector, { document = document })
+      end
+      policy.blocks_nothing = match_pods(selector, as_pods(value.new_map())) == BLOCKED
+        and not related.any_selected(controller, selector, is_other)
+    end
   end
 end
 

@@ -15,6 +15,7 @@
 --   autoscaler                 a document; `replicas` is then its minimum, and may be below `declared_replicas`
 --   first_ordinal              ordinals.start of a StatefulSet
 --   write_routes, query_routes  what the clients' Services select of it (services.lua)
+--   policies                   the NetworkPolicies that select its pods (network.lua)
 --   replacement_s              how long replacing one pod may take, according to its fields
 --   must_surge                 a rollout deletes no pod before a new one is ready
 --   rules, placement           where its pods may run (constraints.lua), and where they do (placement.lua)
