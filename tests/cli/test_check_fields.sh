@@ -174,6 +174,48 @@ object/PeerAuthentication/p@object@{apiVersion: security.istio.io/v1, kind: Peer
 object/Job/j@object@{apiVersion: batch/v1, kind: Job, metadata: {name: j}, spec: {template: {spec: {containers: [{name: c, image: a}], volumes: [{name: v, persistentVolumeClaim: {claimName: data-db-0}}]}}}}
 END
 
+# Each row says whether an init container provably leaves the volume writable. The pod's fsGroup, the container's user
+# and its script follow.
+while IFS='@' read -r expected group user script; do
+    sed "s|# pod|securityContext: {runAsUser: 1000${group:+, fsGroup: $group}}\\
+      initContainers: [{name: i, image: busybox, securityContext: {runAsUser: $user}, command: [sh, -ec, '$script'], \
+volumeMounts: [{name: data, mountPath: /d}, {name: data, mountPath: /ro, readOnly: true}]}]|" sound.yaml >edited.yaml
+    run check edited.yaml --only scale --seeds 1 --data 64KiB --ingest 1/min --no-fixes --jobs 1 --json
+    [ "$code" -le 1 ] || fail "$script: exit code $code: $(cat err.txt)"
+    found=yes
+    if grep -Eq '"(init-container/db/i|volume-owner/db)"' out.txt; then found=no; fi
+    [ "$found" = "$expected" ] || fail "$group, $user, $script: $found, not $expected"
+done <<'END'
+yes@1000@1000@mkdir -p /d/arc /d/wal/a
+yes@1000@1000@mkdir -p /d/wal; chmod -R 750 /d/wal
+yes@@0@chown -R 1000:1000 /d
+yes@@0@mkdir -p /d/a/b; chown -R 1000 /d; chmod 0700 /d
+yes@@0@chmod 777 /d
+yes@1000@0@chmod -R g+rwX /d
+yes@1000@0@mkdir -p /d/a; chmod 775 /d/a
+no@@1000@mkdir -p /d/arc
+no@1000@1000@mkdir /d/arc
+no@1000@1000@mkdir -p /ro/arc
+no@1000@1000@mkdir -p /elsewhere
+no@1000@1000@mkdir -p /d/arc.db
+no@1000@1000@mkdir -p -m 500 /d/arc
+no@1000@1000@mkdir -p /d/arc; chmod 500 /d/arc
+no@1000@1000@chmod 777 /d
+no@1000@1000@chown 1000 /d
+no@1000@2000@mkdir -p /d/arc
+no@1000@0@mkdir -p /d/arc
+no@1000@0@mkdir -p /d/a/b; chown 1000 /d/a/b
+no@1000@0@chown -R 1000 /d; mkdir -p /d/arc
+no@1000@0@chown -R 2000 /d
+no@1000@0@chown -R 1000 /d/absent
+no@1000@0@chmod 755 /d
+no@1000@0@chmod -R g-w /d
+no@1000@0@chmod 700 /d; chmod a+w /d
+no@1000@0@chmod 770 /d; mkdir -p /d/a; chmod 770 /d/a
+no@@0@chmod 775 /d
+no@@0@mkdir -p /d/a; chown 1000 /d/a
+END
+
 # A script may provide the secret, so that its absence proves nothing.
 sed '/# secret/d; s|# before|. /secrets/env|' sound.yaml >edited.yaml
 run check edited.yaml --only scale --seeds 1 --data 64KiB --ingest 1/min --no-fixes --jobs 1 --json

@@ -1,9 +1,10 @@
 -- The rules for what runs in a pod besides the node: init containers, sidecars, hooks and the commands of probes.
 --
 -- Nothing is known about other images, and a container that fails keeps the whole pod from being ready. A container is
--- therefore harmless only if it runs a shell script in a base image, and every command of that script is harmless.
+-- therefore harmless only if it runs a shell script in a base image or the node's, and every command is harmless.
 local Setup = require "sim.tools.import.workload.setup"
 local container = require "sim.tools.import.workload.container"
+local directories = require "sim.tools.import.fields.directories"
 local image = require "sim.tools.import.workload.image"
 local job = require "sim.tools.import.job"
 local list = require "sim.base.lua.list"
@@ -32,14 +33,6 @@ local function view_of(setup, spec)
     or setmetatable({ container = spec }, { __index = setup })
 end
 
---- Returns the name of the volume that holds a path, the path within that volume, and the mount.
-local function locate(view, path)
-  local mount = path:find("^/") and container.find_mount(view, Setup.clean_path(path))
-  if not mount or value.has(mount, "subPathExpr") then return nil end
-  local inner = Setup.clean_path(path):sub(#Setup.clean_path(value.text(mount, "mountPath")) + 2)
-  return value.text(mount, "name"), Setup.clean_path(inner, value.text(mount, "subPath")), mount
-end
-
 --- Returns true if the trace deletes the node's files, consensus log or write-ahead log from a lasting volume.
 local function deletes_data(controller, view, trace)
   local setup, kind = controller.setup, controller.volume.kind
@@ -51,36 +44,21 @@ local function deletes_data(controller, view, trace)
     setup:is_on("ARC_WAL_ENABLED")
       and setup:absolute_path(setup:value("ARC_WAL_DIRECTORY", "./data/wal")) or nil }
   for _, target in ipairs(shell.deleted_directories(trace)) do
-    local volume, inner, mount = locate(view, target)
+    local volume, inner, mount = container.locate(view, target)
     for _, directory in ipairs(mount and mount.readOnly ~= true and kept or {}) do
-      local own_volume, own_inner = locate(setup, directory)
+      local own_volume, own_inner = container.locate(setup, directory)
       if volume == own_volume and starts_with(own_inner .. "/", inner .. "/") then return true end
     end
   end
   return false
 end
 
---- Returns true for `chown [-R] USER[:GROUP] PATH` by root, with the node's user and the path of a writable mount.
-local function gives_volume_to_node(setup, view, command)
-  local words = list.filter(command.words, function(word) return word ~= "-R" end)
-  local _, inner, mount = locate(view, words[3] or "")
-  return command.name == "chown" and #words == 3 and inner == ""
-    and value.at(mount, "readOnly") ~= true
-    and tonumber(words[2]:match("^(%d+):?%d*$") or "")
-      == (rules.security(setup, setup.container, "runAsUser") or false)
-    and (rules.security(setup, view.container, "runAsUser") or 0) == 0
-    and not rules.security(setup, view.container, "runAsNonRoot")
-    and not value.has(view.container, "securityContext.capabilities")
-end
-
-local function has_only_harmless_commands(setup, view, trace)
-  for _, command in ipairs(trace.commands) do
-    if not (shell.is_harmless(command) or trace.is_endless and shell.is_waiting(command)
-      or gives_volume_to_node(setup, view, command)) then
-      return false
-    end
-  end
+local function has_only_harmless_commands(controller, view, trace)
+  local others = list.filter(trace.commands, function(command)
+    return not (shell.is_harmless(command) or trace.is_endless and shell.is_waiting(command))
+  end)
   return trace.is_complete and not trace.has_failed
+    and directories.are_prepared_by(others, controller, view)
 end
 
 local function is_plain(spec)
@@ -138,7 +116,7 @@ local function judge_command(field, controller)
   elseif deletes_data(controller, setup, trace) then
     rules.report(field, controller, "deletes_data", { runner = "start-script", name = "" })
   elseif setup.program and (shell.exits(trace)
-    or trace.is_endless and has_only_harmless_commands(setup, setup, trace)) then
+    or trace.is_endless and has_only_harmless_commands(controller, setup, trace)) then
     rules.report(field, controller, "node_never_starts", {})
   elseif setup.program or setup.command ~= "" then
     local text = "replisim cannot follow the command and arguments of the node's container. They \z
@@ -176,7 +154,9 @@ function containers.judge(field, controller)
       { runner = runner, name = name })
   end
   local runs_as_root = not rules.security(setup, spec, "runAsUser")
-  if is_base and is_plain(spec) and has_only_harmless_commands(setup, view, trace)
+  local has_shell = is_base or image.program(value.text(spec, "image")) == "arc"
+    and spec.image == setup.container.image
+  if has_shell and is_plain(spec) and has_only_harmless_commands(controller, view, trace)
     and not (runs_as_root and rules.security(setup, spec, "runAsNonRoot")) then
     return HARMLESS, "Every command of its script is harmless."
   end
@@ -205,7 +185,8 @@ function containers.hook(field, controller)
   elseif trace and not is_stop and (trace.has_failed or trace.is_endless) then
     return rules.report(field, controller, "init_never_succeeds",
       { runner = "hook", name = field.key })
-  elseif trace and not trace.is_endless and has_only_harmless_commands(setup, setup, trace) then
+  elseif trace and not trace.is_endless
+    and has_only_harmless_commands(controller, setup, trace) then
     return HARMLESS, "Every command of its script is harmless."
   end
   return UNJUDGED, is_stop

@@ -129,6 +129,15 @@ function rules.security(setup, spec, key)
   return own
 end
 
+--- Returns the user of a container, if the manifests name it or the image is Arc's.
+---@param setup import.Setup
+---@param spec table
+---@return any
+function rules.user_of(setup, spec)
+  return rules.security(setup, spec, "runAsUser")
+    or image.program(value.text(spec, "image")) == "arc" and ARC_USER or nil
+end
+
 -- Arc's main function creates these directories, and exits if it cannot.
 local ARC_DIRECTORIES =
   { ARC_DATABASE_TEMP_DIRECTORY = "./.tmp", ARC_STORAGE_LOCAL_PATH = "./data/arc",
@@ -157,9 +166,10 @@ function rules.read_only_root(field, controller)
 end
 
 --- Returns true if an init container may give the data volume to the node's user.
-local function may_change_owner(setup)
-  for _, spec in ipairs(value.list(setup.pod, "spec.initContainers")) do
-    if contains(container.command_line(spec), "chown", "chmod") then return true end
+local function may_change_owner(controller)
+  for _, spec in ipairs(value.list(controller.setup.pod, "spec.initContainers")) do
+    local mount = value.find(value.list(spec, "volumeMounts"), "name", controller.volume.name or "")
+    if mount and contains(container.command_line(spec), "chown", "chmod") then return true end
   end
   return false
 end
@@ -178,7 +188,7 @@ function rules.user(field, controller)
   end
   local kind = controller.volume.kind
   local is_given = value.has(setup.pod, "spec.securityContext.fsGroup") and kind ~= "hostPath"
-  if is_given or kind == "emptyDir" or kind == "none" or may_change_owner(setup) then
+  if is_given or kind == "emptyDir" or kind == "none" or may_change_owner(controller) then
     return HARMLESS, "This user can write to the data volume."
   end
   return UNJUDGED,

@@ -315,6 +315,17 @@ function container.find_mount(setup, path)
   return mounts[deepest], deepest
 end
 
+--- Returns the name of the volume that holds a path, the path within that volume, and the mount.
+---@param setup import.Setup
+---@param path string
+---@return string?, string?, any
+function container.locate(setup, path)
+  local mount = path:find("^/") and container.find_mount(setup, Setup.clean_path(path))
+  if not mount or value.has(mount, "subPathExpr") then return nil end
+  local inner = Setup.clean_path(path):sub(#Setup.clean_path(text_at(mount, "mountPath")) + 2)
+  return text_at(mount, "name"), Setup.clean_path(inner, text_at(mount, "subPath")), mount
+end
+
 --- Returns the entry of `volumes` that a mount names, and its index.
 ---@param setup import.Setup
 ---@param mount any
