@@ -10,8 +10,9 @@ local OPERATION_BYTES = 256 * 1024 -- A file costs two disk operations besides o
 --- The hardware is that of --manifests (sim/tools/import/manifest/hardware.lua).
 local DEFAULTS = {
   check_load = true, files = 100, file_size = "20MiB", unmerged = 0, registrations = 0,
-  rate = "5/s", bytes = "64KiB", rows = 1000, measurements = 1, refills = 0, timeout = "auto",
+  rate = "5/s", bytes = "64KiB", rows = 1000, measurements = 1, refills = 0, walk_seconds = 0,
   disk = "125MB/s", iops = 3000, cache = "auto", network = "1Gbit/s", window = "4MiB",
+  timeout = "auto",
 }
 
 --- The keys that the parameters decide, by section.
@@ -38,13 +39,14 @@ local function join_section(name, own)
   end
 end
 
---- Returns the seconds in which `refills` pods can copy all data in turn, at half the speed of the hardware.
+--- Returns the seconds in which `refills` pods can walk and copy all files in turn, at half the expected speed.
 local function choose_timeout(p)
   local bytes = parse("size", p.file_size, "file_size")
   local file_s = math.max(bytes / parse("rate", p.disk, "disk"),
     bytes / parse("rate", p.network, "network"),
     p.iops > 0 and (2 + bytes / OPERATION_BYTES) / p.iops or 0)
-  return math.max(TIMEOUT_MIN_S, math.ceil(RESTART_S + 2 * p.refills * p.files * file_s))
+  local refill_s = p.walk_seconds + p.files * file_s
+  return math.max(TIMEOUT_MIN_S, math.ceil(RESTART_S + 2 * p.refills * refill_s))
 end
 
 --- Adds the load to a scenario, and returns it. The clients start before `run`, which gets them as its second argument.

@@ -5,6 +5,7 @@ local list = require "sim.base.lua.list"
 local load = require "sim.tools.check.model.load"
 local native = require "sim.tools.check.model.native"
 local releases = require "sim.base.lua.releases"
+local words = require "reports.lag.words"
 
 local scenario_load = {}
 
@@ -14,6 +15,8 @@ local PARTS_PER_S_MAX = 2500 -- A write has a part for each measurement, and eac
 local REFILL_WRITES_MAX = 2400000 -- A refill that takes twice as long stays within the 5 million writes of a run.
 local VOLUME_SHARE, INGEST_S = 0.9, 1800 -- The data leaves room for the ingest of this time.
 local UNMERGED_MAX = 90000000 -- within the limit of c:assume_files
+local WALK_SHARE = 0.5 -- A refill begins with a walk, which may add this share of its time.
+local WALK_NOTABLE_S = 60 -- Any timeout has room for a shorter walk.
 local UNITS = { { "GiB", 1 << 30 }, { "GB", 1000000000 }, { "MiB", 1 << 20 }, { "MB", 1000000 },
   { "KiB", 1 << 10 }, { "B", 1 } }
 
@@ -58,12 +61,28 @@ local function count_refills(model)
   return count
 end
 
+--- Returns the longest time in which a pod may copy its data, and the reason for that limit.
+local function limit_refill(context, params, refills, writes)
+  local affordable_s = REFILL_WRITES_MAX / writes.writes_per_s / writes.measurements / refills
+  if params.refills > 0 and context.is_light and LIGHT_REFILL_S < affordable_s then
+    return LIGHT_REFILL_S, "which refills in about 2 min"
+  end
+  return affordable_s, "since a longer refill would have too many writes"
+end
+
+--- Returns the number of unmerged files that a pod walks in at most this time, and that time.
+local function count_unmerged(model, plan, count, file_count, walk_max_s)
+  local walk_s = flushes.walk_s(model, count + file_count, plan.files_per_s)
+  if walk_s <= walk_max_s or count == 0 then return count, walk_s end
+  return count_unmerged(model, plan, count * 3 // 4, file_count, walk_max_s)
+end
+
 --- Returns the number of files that are simulated, and the reason if the load has more.
-local function count_files(context, params, refills, writes)
+local function count_files(context, refill_s, refill_reason)
   local chosen = context.load
   local count, reason = chosen.file_count, nil
   local function limit(bytes, text)
-    local count_max = math.max(math.floor(bytes / chosen.file_bytes), 1)
+    local count_max = math.max(math.floor(math.min(bytes / chosen.file_bytes, count)), 1)
     if count_max < count then count, reason = count_max, text end
   end
   local ingest_bytes_per_s = chosen.ingest_bytes / chosen.ingest_every_s
@@ -75,13 +94,7 @@ local function count_files(context, params, refills, writes)
       limit(math.max(room_bytes, bytes / 2), "to fit the volumes of " .. workload.name)
     end
   end
-  if refills > 0 then
-    local refill_s = REFILL_WRITES_MAX / writes.writes_per_s / writes.measurements / refills
-    limit(refill_s * refill_bytes_per_s, "since a longer refill would have too many writes")
-  end
-  if params.refills > 0 and context.is_light then
-    limit(LIGHT_REFILL_S * refill_bytes_per_s, "which refills in about 2 min")
-  end
+  limit(refill_s * refill_bytes_per_s, refill_reason)
   return count, reason
 end
 
@@ -114,14 +127,20 @@ function scenario_load.of(context, params)
   local writes = choose_writes(asked, plan.affordable or plan)
   local writes_per_ingest = writes.writes_per_s * chosen.ingest_every_s
   local refills = params.refills + count_refills(context.model)
-  local file_count, reason = count_files(context, params, refills, writes)
-  local reductions = { reason
-    and ("only %s, %s"):format(format.bytes(file_count * chosen.file_bytes), reason) }
+  local refill_s, refill_reason = limit_refill(context, params, refills, writes)
+  local file_count, reason = count_files(context, refill_s, refill_reason)
+  local all_unmerged = math.min(plan.unmerged_count + chosen.file_count - file_count, UNMERGED_MAX)
+  local unmerged_count, walk_s =
+    count_unmerged(context.model, plan, all_unmerged, file_count, WALK_SHARE * refill_s)
+  local amounts = { reason and format.bytes(file_count * chosen.file_bytes) }
+  amounts[#amounts + 1] = unmerged_count < all_unmerged
+    and words.count(unmerged_count) .. " unmerged files" or nil
+  local reductions = { amounts[1]
+    and ("only %s, %s"):format(table.concat(amounts, " and "), reason or refill_reason) }
   if describe_writes(writes) ~= describe_writes(asked) then
     table.insert(reductions, "only " .. describe_writes(writes) .. ", with the same bytes")
   end
   local has_own_rate = writes.writes_per_s == load.parse_frequency(params.rate)
-  local unmerged_count = plan.unmerged_count + chosen.file_count - file_count
   return {
     sets = list_sets(params, {
       { "files", file_count }, { "file_size", chosen.file_bytes, "size" },
@@ -129,7 +148,8 @@ function scenario_load.of(context, params)
       { "bytes", math.ceil(chosen.ingest_bytes / writes_per_ingest), "size" },
       { "rows", math.ceil(plan.rows / writes_per_ingest / writes.measurements) },
       { "measurements", writes.measurements }, { "refills", refills },
-      { "unmerged", context.model.is_arc and math.min(unmerged_count, UNMERGED_MAX) },
+      { "unmerged", context.model.is_arc and unmerged_count },
+      { "walk_seconds", refills > 0 and walk_s > WALK_NOTABLE_S and math.ceil(walk_s) },
       { "registrations", context.model.is_arc and tonumber(("%.4g"):format(plan.files_per_s)) },
       { "disk", chosen.disk_bytes_per_s, "rate" }, { "iops", chosen.disk_iops },
       { "cache", not chosen.defaults.cache and chosen.cache_bytes, "size" },

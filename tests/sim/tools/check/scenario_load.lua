@@ -7,11 +7,11 @@ local MIB, GIB = 1 << 20, 1 << 30
 local QUANTITIES = { ["20MiB"] = 20 * MIB, ["64KiB"] = 64 << 10, ["4MiB"] = 4 * MIB,
   ["125MB/s"] = 125000000, ["1Gbit/s"] = 125000000, ["1s"] = 1000000000 }
 rawset(native, "parse_quantity", function(_, text) return QUANTITIES[text] end)
-rawset(native, "walk_seconds", function() return 0 end)
+rawset(native, "walk_seconds", function(_, file_count) return file_count / 1000 end)
 
 local OLD_TEMPLATE = { files = 100, file_size = "20MiB", rate = "5/s", bytes = "64KiB" }
 local PARAMS = list.copy(OLD_TEMPLATE, { check_load = true, unmerged = 0, registrations = 0,
-  rows = 1000, measurements = 1, refills = 0, disk = "125MB/s", iops = 3000, cache = "auto",
+  rows = 1000, measurements = 1, refills = 0, walk_seconds = 0, disk = "125MB/s", iops = 3000, cache = "auto",
   network = "1Gbit/s", window = "4MiB" })
 local LOAD = { data_bytes = 500 * GIB, file_bytes = 20 * MIB, file_count = 25600,
   ingest_every_s = 5, ingest_bytes = 20 * MIB, measurements = 1, disk_bytes_per_s = 125000000,
@@ -45,8 +45,10 @@ local CASES = {
   { name = "a longer buffer age leaves fewer files", load = BUSY, age_ms = 5000,
     has = "unmerged=43200 registrations=6" },
   { name = "--light shortens a refill", load = BUSY, is_light = true,
-    params = list.copy(PARAMS, { refills = 1 }), has = "files=691 rate=50/s unmerged=1824909",
-    reduction = "only 13.5 GiB, which refills in about 2 min" },
+    params = list.copy(PARAMS, { refills = 1 }), has = "files=691 rate=50/s unmerged=57804",
+    reduction = "only 13.5 GiB and 57,804 unmerged files, which refills in about 2 min" },
+  { name = "a refill gets time for its walk", load = BUSY, params = list.copy(PARAMS, { refills = 1 }),
+    has = "files=25600 unmerged=1800000 walk_seconds=1826" },
   { name = "the hardware is set", has = "disk=50MB/s iops=0 cache=1GiB window=1MiB",
     load = { disk_bytes_per_s = 50000000, disk_iops = 0, cache_bytes = GIB, window_bytes = MIB,
       defaults = {} } },
@@ -57,7 +59,8 @@ local CASES = {
   { name = "pods that lose their volumes get time", volume = { kind = "emptyDir" },
     has = "files=25600 refills=3" },
   { name = "a refill stays within the writes of a run", volume = { kind = "emptyDir" }, load = BUSY,
-    has = "files=9216", reduction = "only 180 GiB, since a longer refill would have too many writes" },
+    has = "files=9216 walk_seconds=776",
+    reduction = "only 180 GiB and 766,287 unmerged files, since a longer refill would have too many writes" },
 }
 
 for _, case in ipairs(CASES) do
