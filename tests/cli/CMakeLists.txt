@@ -13,7 +13,7 @@ set_tests_properties(cli.check_clients cli.check_delivery cli.check_fields cli.c
     cli.each_step cli.explain_necessary cli.explain_story cli.shrink_cluster cli.import_setup
     cli.action cli.pull_requests cli.install cli.recipes cli.ci cli.deploy cli.api_page cli.docs_commands cli.complete cli.describe cli.config cli.lag cli.matrix
     cli.capacity cli.capacity_advice cli.capacity_limits cli.capacity_machine cli.check_load cli.reworded
-    cli.lag_answer cli.check_progress cli.check_properties cli.leading_cause cli.naive_account
+    cli.lag_answer cli.check_pace cli.check_progress cli.check_properties cli.leading_cause cli.naive_account
     cli.manifests_templates cli.lower_bounds_faults cli.one_figure cli.check_scenarios cli.check_review
     PROPERTIES LABELS slow)
 # These tests start real nodes or fuzzers, and mostly wait for real time to pass.

@@ -28,6 +28,7 @@ local OPERATION_PARAMETERS = {
   disk = { RATE, is_positive = true }, network = { RATE, is_positive = true },
   files = { COUNT }, merge = { COUNT }, pieces = { COUNT, is_positive = true },
   buffer_age = { DURATION }, measurements = { COUNT, is_positive = true },
+  merge_steps = { COUNT },
 }
 
 ---@class script.Settings

@@ -19,6 +19,8 @@ local JOIN_WAIT_S, PAUSE_ROUNDS = 15, 3
 ---@field sets table<string, table> the controllers by name; the scenario may add some
 ---@field options operations.Options
 ---@field began number the start of the metric `takes`, which omits the waits that an exact run does not have
+---@field step_count integer the steps that have begun
+---@field is_merge_due? boolean the only merge of the run has yet to start
 ---@field clients? table
 ---@field pace? pace.Pace
 ---@field is_staged? boolean the cluster has turned staged compaction on; absent unless that is watched
@@ -29,6 +31,7 @@ Operation.__index = Operation
 ---@class operations.Options
 ---@field patience number the seconds without progress after which a wait fails
 ---@field merge? integer the inputs of the merge that accompanies each step
+---@field merge_steps? integer if above 0, a run has exactly one merge, which accompanies one of this many first steps
 ---@field every number|string clients write `bytes` in this time; a duration, or a range of durations
 ---@field bytes number|string a size, or a range of sizes
 ---@field pieces? number the number of writes in that time; the default is 1
@@ -210,23 +213,53 @@ end
 
 -- ---- Steps --------------------------------------------------------------------------------------
 
---- A step closely follows a flush, so that it meets copies under way, and coincides with a merge if a pod is able
---- to make one.
-local function begin_step(self)
+--- Returns the running pods that merge, or nil unless there are some and all have caught up.
+local function find_mergers(self)
+  local nodes = self.c:nodes{ role = self.options.merger or "compactor", up = true }
+  for _, node in ipairs(nodes) do
+    if not node:ready() then return nil end
+  end
+  return nodes[1] and nodes
+end
+
+--- Starts a merge within 20 s. If no pod is able to make it then, it is skipped, unless it is the only one of the run.
+local function schedule_merge(self)
   local c, inputs = self.c, self.options.merge or 0
+  c:go(function()
+    c:sleep("0s..20s")
+    while self.is_merge_due and not find_mergers(self) do c:sleep(1) end
+    self.is_merge_due = false
+    local mergers = inputs > 1 and find_mergers(self)
+    if not mergers then return end
+    for _, node in ipairs(mergers) do
+      if #node:files{ limit = 2 * inputs + 1 } <= 2 * inputs then return end
+    end
+    c:compact{ inputs = inputs }
+  end)
+end
+
+--- Returns the number of the step that the only merge accompanies. Consecutive seeds try all steps. Their order shifts
+--- in each round, so that each step also meets each element of op:choose.
+local function choose_merge_step(self)
+  local index, count = self.c.seed - 1, self.options.merge_steps
+  return (index + index // count) % count + 1
+end
+
+--- A step closely follows a flush, so that it meets copies under way, and may coincide with a merge. The harm of merges
+--- adds up, so `merge_steps` keeps their number independent of how soon pods stop and recover.
+local function begin_step(self)
+  local c = self.c
+  self.step_count = self.step_count + 1
   if self.pace then self.began = self.began + self.pace:prepare_step(BUFFER_WAIT_S) end
   local file_count, deadline = self.clients:status().files, c:now() + BUFFER_WAIT_S
   self.clients:write()
   while self.clients:status().files == file_count and c:now() < deadline do c:sleep("50ms") end
-  c:go(function()
-    c:sleep("0s..20s")
-    local compactors = c:nodes{ role = self.options.merger or "compactor", up = true }
-    local can_merge = inputs > 1 and #compactors > 0
-    for _, node in ipairs(compactors) do
-      can_merge = can_merge and node:ready() and #node:files{ limit = 2 * inputs + 1 } > 2 * inputs
-    end
-    if can_merge then c:compact{ inputs = inputs } end
-  end)
+  if (self.options.merge_steps or 0) == 0 then
+    schedule_merge(self)
+  elseif self.step_count == choose_merge_step(self) then
+    self.is_merge_due = (self.options.merge or 0) > 1
+    schedule_merge(self)
+  end
   c:sleep("0s..2s")
   -- A piece for each writer ensures that the step also meets rows in its buffer.
   local has_pieces = (self.options.pieces or 1) > 1
@@ -467,6 +500,8 @@ end
 function Operation:finish(tail_s)
   self:recover("rolled_out_at")
   self.c:metric("takes", self.c:now() - self.began)
+  local deadline = self.c:now() + self.options.patience
+  while self.is_merge_due and self.c:now() < deadline do self.c:sleep(1) end
   self.c:sleep(tail_s)
   self:recover()
 end
@@ -491,7 +526,7 @@ end
 ---@param services? operations.Services
 ---@return operations.Operation
 function operations.begin(c, sets, options, services)
-  local self = setmetatable({ c = c, sets = sets, options = options }, Operation)
+  local self = setmetatable({ c = c, sets = sets, options = options, step_count = 0 }, Operation)
   self:connect(services or {})
   if (options.registrations or 0) > 0 then
     c:assume_files{ count = options.unmerged, rate = options.registrations }

@@ -6,6 +6,7 @@
 local effect = require "sim.tools.check.runs.effect"
 local judge = require "sim.tools.check.runs.judge"
 local list = require "sim.base.lua.list"
+local scenario = require "sim.tools.check.runs.scenario"
 
 local compare = {}
 
@@ -185,6 +186,9 @@ end
 ---@param comparisons preflight.Comparison[]
 function compare.run(context, comparisons)
   local runs, open = {}, comparisons
+  for _, each in ipairs(comparisons) do
+    each.old_text = each.old_text and scenario.share_pace(each.old_text, each.new_text)
+  end
   for round, count in ipairs(ROUNDS) do
     local worse = list.filter(comparisons, function(each) return each.grown_by end)
     if not open[1] or worse[1] and round > 2 then break end

@@ -97,8 +97,9 @@ for index, target in ipairs{ %s } do
 end]]
 
 local function draft_crash(context)
-  return { keeps_pods = true,
-    steps = CRASH:format(table.concat(choose_targets(context.model), ", ")) }
+  local targets = choose_targets(context.model)
+  return { keeps_pods = true, step_count = #targets,
+    steps = CRASH:format(table.concat(targets, ", ")) }
 end
 
 --- Drains the Nodes of one workload in a row, so that only a budget keeps its pods from being down together. The
@@ -199,6 +200,7 @@ local function draft_scale(context)
   end
   if #targets == 0 then return nil, "there are neither readers nor several writers to scale" end
   local draft = for_one_target(list.map(targets, steps.set), SCALE)
+  draft.step_count = 2
   draft.scaled = list.map(targets, function(workload) return workload.name end)
   return draft
 end

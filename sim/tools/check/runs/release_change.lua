@@ -111,7 +111,7 @@ function release_change.draft_fault(context)
   if not (draft and held) then return nil, why end
   -- The operation upgrade-pause covers the graceful stop of the only old pod.
   local faults = { "power-off", "crash", held.count > 1 and "drain" or nil }
-  draft.variants = #faults
+  draft.variants, draft.step_count = #faults, 2
   return append(draft, ("op:disrupt_leader(op:choose%s, 60)"):format(steps.list(faults)),
     ("op:release_partition(%s)"):format(steps.set(held)))
 end

@@ -155,6 +155,26 @@ local function writes_text(context, plan, writes, omitted_count)
     context.load.measurements and decimal(plan.files_per_s) or 0)
 end
 
+--- Returns the parameters that keep the operation's own pace from deciding its harm. Each follows a comma.
+local function pace_text(plan, draft)
+  return plan.merges.is_simulated and (", merge_steps = %d"):format(draft.step_count or 1) or ""
+end
+
+--- Returns the scenario from before a change with the parameters of pace_text that only the new one has, since a
+--- stored scenario may lack them.
+---@param old_text string
+---@param new_text string
+---@return string
+function scenario.share_pace(old_text, new_text)
+  for _, name in ipairs { "merge_steps" } do
+    local field = new_text:match((", %s = [%%d.]+"):format(name))
+    if field and not old_text:find((", %s = "):format(name), 1, true) then
+      old_text = old_text:gsub(" merge = %d+", "%0" .. field, 1)
+    end
+  end
+  return old_text
+end
+
 --- Returns the fewest old files with which an operation takes the same course.
 ---@param context preflight.Context
 ---@param operation preflight.Operation
@@ -186,6 +206,7 @@ end
 ---@field configs? string[] replaces that of the model
 ---@field keeps_pods? boolean containers may restart, but no pod is replaced
 ---@field variants? integer see preflight.Operation
+---@field step_count? integer the steps that the merge may accompany; the default is 1
 ---@field scaled? string[] the workload that each variant scales, which replaces %s in the operation's `opening`
 ---@field symptoms? preflight.Symptom[] those that need no run
 ---@field rollback? string of an upgrade: the statements that apply the old manifests again
@@ -242,7 +263,8 @@ function scenario.write(context, operation, draft, file_count, is_sparse)
     LIMITS = table.concat(limits, ", "), SETUP = setup_text(model, draft), STEPS = draft.steps,
     SHORTCUTS = not context.is_exact, BEGIN = steps.begin(model.workloads),
     PIECES = decimal(writes.writes_per_s * load.ingest_every_s),
-    WRITES = writes_text(context, plan, writes, load.file_count - (file_count or load.file_count)),
+    WRITES = writes_text(context, plan, writes, load.file_count - (file_count or load.file_count))
+      .. pace_text(plan, draft),
   }
   return (TEMPLATE:gsub("( *)%$(%u+)", function(indent, name)
     return indent .. tostring(values[name]):gsub("\n", "\n" .. indent)
