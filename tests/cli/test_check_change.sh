@@ -291,7 +291,7 @@ run check new.yaml --from old.yaml --data 300MiB --writes 5/s --seeds 1 --only p
 expect 0 '' "the same rows in more files"
 { cat base.yaml && awk -v RS='---\n' '/metadata: .name: arc-reader/ { printf "---\n%s", $0 }' base.yaml |
     sed 's/reader/compactor/g; s/replicas: 2/replicas: 1/'; } >new.yaml
-run check new.yaml --from base.yaml --data 200MiB --writes 1/s --seeds 2 --only scale --no-fixes --jobs 1 --out out
+run check new.yaml --from base.yaml --data 200MiB --writes 1/s --seeds 6 --only scale --no-fixes --jobs 1 --out out
 expect 0 '' "the same harm on another pod"
 grep -q scale/stuck/arc-compactor out/check.json || fail "the new pod does not show the harm: $(cat out.txt)"
 

@@ -40,12 +40,10 @@ spec:
 END
 }
 
-{ workload writer 3 && workload reader 2; } >plain.yaml
-{ cat plain.yaml && workload compactor 1; } >fast.yaml
+{ workload writer 3 && workload reader 2 && workload compactor 1; } >fast.yaml
 sed 's/^  podManagementPolicy.*/&\n  minReadySeconds: 30/' fast.yaml >available.yaml
 sed 's/port: 8000}/&, initialDelaySeconds: 30/' fast.yaml >probe.yaml
-hook='s/^ *readinessProbe.*/&\n          lifecycle: {preStop: {sleep: {seconds: 20}}}/'
-sed "$hook" fast.yaml >hook.yaml
+sed 's/^ *readinessProbe.*/&\n          lifecycle: {preStop: {sleep: {seconds: 20}}}/' fast.yaml >hook.yaml
 
 check() { run_without_plots check "$@" --data 16MiB --file-size 1MiB --seeds 1 --no-fixes --jobs 1; }
 
@@ -72,4 +70,27 @@ done
 # A stored scenario without the parameter has a merge at each step.
 sed 's/, merge_steps = [0-9]*//' available/pod-crash.lua >stored.lua
 [ "$(count_merges stored.lua 1)" -gt 2 ] || fail "a stored scenario has lost its merges"
+
+# ---- Writes that leave buffers empty come at uneven times, so a preStop sleep cannot align them with the stops ----
+check fast.yaml --writes 2/s --only rolling-restart --out known
+run run known/rolling-restart.lua --measure-only --trace trace.jsonl --trace-kinds flush-queued --trace-time 1s..14s
+python3 -S -c 'import json, sys
+times = [event["time_s"] for event in map(json.loads, sys.stdin) if event.get("name") == "flush-queued"]
+json.dump([later - earlier for earlier, later in zip(times, times[1:])], sys.stdout)' <trace.jsonl >gaps.json
+holds gaps.json "the times between writes" '0.2 < min(r) < 0.4' '0.6 < max(r) < 0.8' '22 < len(r) < 30'
+
+# ---- A baseline without these parameters is compared as if it had them ----
+# The stored sizes are too small, so that the failures are compared.
+python3 -S -c 'import json, re, sys
+document = json.load(sys.stdin)
+operation = document["operations"][0]
+operation["scenario"], count = re.subn(r", (merge_steps|jitter) = [0-9.]+", "", operation["scenario"])
+assert count == 2
+for symptom in operation["symptoms"]:
+    symptom["mean"].update(seconds=0, files=0, bytes=0)
+json.dump(document, sys.stdout)' <known/check.json >older.json
+check fast.yaml --writes 2/s --only rolling-restart --baseline older.json --json
+expect 0 '' "an older baseline"
+holds out.txt "an older baseline" '{each["baseline"]["before"] == each["baseline"]["after"]
+    for each in r["operations"][0]["symptoms"] if "before" in each.get("baseline", {})} == {True}'
 finish

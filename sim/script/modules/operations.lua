@@ -35,6 +35,7 @@ Operation.__index = Operation
 ---@field every number|string clients write `bytes` in this time; a duration, or a range of durations
 ---@field bytes number|string a size, or a range of sizes
 ---@field pieces? number the number of writes in that time; the default is 1
+---@field jitter? number each time between two writes varies by up to this share, from 0 to 1
 ---@field file_rows? integer in `bytes`
 ---@field measurements? integer this and `buffer_age` are options of c:clients
 ---@field buffer_age? number
@@ -79,6 +80,9 @@ local function client_options(options)
   local shortest_s, longest_s = read_ends(options, "every", "duration")
   local smallest, largest = read_ends(options, "bytes", "size")
   local pieces = math.min(options.pieces or 1, longest_s * WRITES_PER_S_MAX)
+  local jitter = options.jitter or 0
+  assert(jitter >= 0 and jitter <= 1, "jitter: expected a number from 0 to 1")
+  shortest_s, longest_s = shortest_s * (1 - jitter), longest_s * (1 + jitter)
   local function piece_bytes(bytes) return math.max(math.ceil(bytes / pieces), 1) end
   return {
     rate = shortest_s == longest_s and pieces / longest_s or nil,

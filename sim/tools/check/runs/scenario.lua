@@ -10,6 +10,7 @@ local LAG_TOLERANCE_S = 10
 local WALK_PATIENCE_S = 120 -- A pod that waits for a much longer walk counts as stuck.
 local KEYS_COLUMNS = 96
 local FILES_MIN = 64 -- enough for the merges of all steps
+local JITTER = 0.5
 -- A small refill still outlasts the limits and the restart of a pod, and still overflows the pull queue.
 local REFILL_MIN_S, QUEUE_FACTOR, QUEUE_SIZE_DEFAULT = 180, 1.25, 1024
 scenario.MERGE_INPUTS = 4
@@ -156,8 +157,13 @@ local function writes_text(context, plan, writes, omitted_count)
 end
 
 --- Returns the parameters that keep the operation's own pace from deciding its harm. Each follows a comma.
-local function pace_text(plan, draft)
-  return plan.merges.is_simulated and (", merge_steps = %d"):format(draft.step_count or 1) or ""
+local function pace_text(context, plan, writes, draft)
+  local text =
+    plan.merges.is_simulated and (", merge_steps = %d"):format(draft.step_count or 1) or ""
+  -- Writers take turns. With even gaps, the seconds between two stops would decide which one gets the last write. Only
+  -- --writes leaves gaps in which buffers are empty.
+  local has_gaps = writes.writes_per_s == context.load.writes_per_s
+  return has_gaps and writes.writer_count > 1 and text .. ", jitter = " .. JITTER or text
 end
 
 --- Returns the scenario from before a change with the parameters of pace_text that only the new one has, since a
@@ -166,7 +172,7 @@ end
 ---@param new_text string
 ---@return string
 function scenario.share_pace(old_text, new_text)
-  for _, name in ipairs { "merge_steps" } do
+  for _, name in ipairs { "merge_steps", "jitter" } do
     local field = new_text:match((", %s = [%%d.]+"):format(name))
     if field and not old_text:find((", %s = "):format(name), 1, true) then
       old_text = old_text:gsub(" merge = %d+", "%0" .. field, 1)
@@ -264,7 +270,7 @@ function scenario.write(context, operation, draft, file_count, is_sparse)
     SHORTCUTS = not context.is_exact, BEGIN = steps.begin(model.workloads),
     PIECES = decimal(writes.writes_per_s * load.ingest_every_s),
     WRITES = writes_text(context, plan, writes, load.file_count - (file_count or load.file_count))
-      .. pace_text(plan, draft),
+      .. pace_text(context, plan, writes, draft),
   }
   return (TEMPLATE:gsub("( *)%$(%u+)", function(indent, name)
     return indent .. tostring(values[name]):gsub("\n", "\n" .. indent)
