@@ -51,8 +51,9 @@ return {
   },
   ["last-flush-stays-behind"] = {
     harm = "Queries miss a stopped writer's last rows, which are lost if its volume is deleted.",
-    meanwhile = "Move clients away from a writer before it stops, and keep its volume. From \z
-      26.09.2 on, a lower " .. RESCAN .. " brings the rows sooner after its return.",
+    meanwhile = "Move clients away from a writer before it stops, and keep its volume. A preStop \z
+      sleep does not move clients that keep their connections. From 26.09.2 on, a lower "
+      .. RESCAN .. " brings the rows sooner after its return.",
     signs = "Other pods log " .. GIVES_UP .. " just after a writer has stopped.",
     source = "coordinator.go, Stop",
     notes = false,
