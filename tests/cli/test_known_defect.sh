@@ -102,6 +102,27 @@ for seed in 1 2 3 4 5 6; do
 done
 case $failure_count in 0 | 6) fail "$failure_count of 6 seeds fail, so race.lua has no race" ;; esac
 
+# A run as long as a rollout gets enough reruns to confirm a defect that spares some seeds.
+cat >last_write.lua <<'END'
+return { name = "last-write", closing = "short",
+  cluster = { writers = 3, readers = 2, files = { count = 100 }, config = { ["ingest.max_buffer_age_ms"] = "100" } },
+  expect = { judge = "clients", at_most = { incomplete = "10s" } },
+  run = function(c)
+    c:clients{ rate = "15/s", arrivals = "poisson" }
+    for _, id in ipairs{ "writer-3", "writer-2" } do
+      c:sleep("15s..20s")
+      c:node(id):stop{ grace = "60s" }
+      c:sleep("5s")
+      c:node(id):start{}
+    end
+    c:sleep("2m")
+  end }
+END
+if ! is_sanitized; then
+    summarize run last_write.lua --release 26.09.4 --seed 9
+    has said.txt 'defect last-flush-stays-behind'
+fi
+
 # This check depends only on the exact time, so any removal that changes the timing can end its failure.
 cat >coin.lua <<'END'
 return { name = "coin", shortcuts = true, cluster = { writers = 3, readers = 2 }, closing = "short", run = function(c)

@@ -8,18 +8,28 @@
 #include "sim/cli/common/options.h"
 #include "sim/tools/search/known_defect.h"
 
-#define REASONS_MAX     3
-#define EVENT_COUNT_MAX 5000000 /* for all reruns of one reason */
+#define REASONS_MAX       3
+#define EVENT_COUNT_USUAL 5000000 /* for all reruns of one reason */
+#define EVENT_COUNT_MAX   15000000
+#define RERUNS_NEEDED     50 /* to find and confirm a defect that harms every other seed */
 
 static bool must_stop(void)
 {
     return cli_watch_is_interrupted() || cli_watch_is_timed_out();
 }
 
+/* The budget grows only if it then suffices, so that a long run does not delay its answer in vain. */
+static uint64_t count_allowed_events(const json_t *run)
+{
+    const uint64_t needed_count = RERUNS_NEEDED * sim_json_get_count(run, "events");
+    return needed_count > EVENT_COUNT_USUAL && needed_count <= EVENT_COUNT_MAX ? EVENT_COUNT_MAX
+                                                                               : EVENT_COUNT_USUAL;
+}
+
 static json_t *diagnose(const struct script_options *script, const json_t *run,
                         const json_t *violation)
 {
-    struct search_budget budget = {cli_watch_now, must_stop, EVENT_COUNT_MAX};
+    struct search_budget budget = {cli_watch_now, must_stop, count_allowed_events(run)};
     return search_known_defects(script, run, violation, &budget);
 }
 
