@@ -13,6 +13,8 @@ local DEFAULTS = {
   rate = "5/s", bytes = "64KiB", rows = 1000, measurements = 1, refills = 0, walk_seconds = 0,
   disk = "125MB/s", iops = 3000, cache = "auto", network = "1Gbit/s", window = "4MiB",
   timeout = "auto",
+  -- Writers take turns. With even gaps, the seconds between two stops would decide which one gets the last write.
+  arrivals = "poisson",
 }
 
 --- The keys that the parameters decide, by section.
@@ -69,8 +71,8 @@ function load.scenario(scenario)
     if p.unmerged > 0 or p.registrations > 0 then
       c:assume_files{ count = p.unmerged, rate = p.registrations > 0 and p.registrations or nil }
     end
-    local clients =
-      c:clients{ rate = p.rate, bytes = p.bytes, rows = p.rows, measurements = p.measurements }
+    local clients = c:clients{ rate = p.rate, arrivals = p.arrivals, bytes = p.bytes, rows = p.rows,
+      measurements = p.measurements }
     return run(c, clients)
   end
   return scenario
