@@ -8,7 +8,6 @@ local scenarios = {}
 
 scenarios.TITLE = "Your scenarios"
 local NAMES_MAX = 3
-local OWN_LOAD = "as written in the file"
 local NOT_COMPARED = {
   unchanged = "Not compared, because nothing that they simulate has changed. They have no errors.",
   cached = "Their runs are cached as the baseline of later checks.",
@@ -38,20 +37,22 @@ function scenarios.count(check)
   return ("%s%s %s"):format(count < #summary.each and count .. " of " or "", all, word)
 end
 
-local function name_all(group)
+--- Returns the beginning of a sentence about some of the scenarios, such as "drain has".
+local function name_subject(group, all)
   local names, rest = list.head(list.map(group, function(each) return each.name end), NAMES_MAX)
-  return table.concat(names, ", ") .. (rest > 0 and (" and %d more"):format(rest) or "")
+  if not group[2] then return names[1] .. " has" end
+  return (#group == #all and "all" or table.concat(names, ", ")
+    .. (rest > 0 and (" and %d more"):format(rest) or "")) .. " have"
 end
 
 --- Says which load each scenario had.
 local function describe_loads(all)
-  local groups = list.group(all, function(each) return each.load or "" end)
-  local texts = list.map(groups, function(group)
-    return ("%s: %s"):format(all[2] and not groups[2] and "all" or name_all(group),
-      group[1].load or OWN_LOAD)
+  local texts = list.map(list.group(all, function(each) return each.load or "" end), function(group)
+    return name_subject(group, all) .. " " .. (group[1].load or group[2] and "their own" or "its own")
   end)
-  for _, each in ipairs(all) do
-    texts[#texts + 1] = each.reduction and ("%s: %s"):format(each.name, each.reduction)
+  local reduced = list.filter(all, function(each) return each.reduction end)
+  for _, group in ipairs(list.group(reduced, function(each) return each.reduction end)) do
+    texts[#texts + 1] = name_subject(group, all) .. " " .. group[1].reduction
   end
   return table.concat(texts, "; ")
 end
@@ -127,7 +128,7 @@ end
 function scenarios.details(check)
   return list.map(check.scenarios and check.scenarios.each or {}, function(each)
     if not each.table then return nil end
-    local load = (each.load or OWN_LOAD) .. (each.reduction and "; " .. each.reduction or "")
+    local load = (each.load or "its own") .. (each.reduction and "; " .. each.reduction or "")
     return { text = scenarios.sentence(check, each), grid = each.table,
       is_open = each.verdict ~= "pass",
       rows = { { "notes", { each.table.notes[1] and table.concat(each.table.notes, " ") } },

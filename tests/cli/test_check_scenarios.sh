@@ -51,7 +51,7 @@ accept_option() { sed -n 's/^accept  *--accept //p' out.txt; }
 write own/steady ''
 gate slow.yaml own --scenario-seeds 10 --cache-dir cache --junit junit.xml
 fits_screen 1 20
-has out.txt 'FAIL  1 scenario worse' 'Scenario steady is worse: ' 'steady: as written in the file'
+has out.txt 'FAIL  1 scenario worse' 'Scenario steady is worse: ' 'steady has its own'
 has junit.xml '<testcase name="steady" classname="replisim.check.scenarios"><failure ' '<testcase name="upgrade"'
 has out/index.html 'Scenario steady is worse' 'visible p90' ' steady/late,'
 result 'r["verdict"] == "fail" == r["scenarios"]["verdict"]' '"steady/visible.p90" in r["scenarios"]["failing"]'

@@ -270,9 +270,9 @@ static struct script_options make_options(const struct cli_check_sweeps *sweeps,
     };
 }
 
-json_t *cli_check_sweeps_run(const struct cli_check_sweeps *sweeps,
-                             const struct preflight_host *host, const json_t *sweep)
+json_t *cli_check_sweeps_run(const struct preflight_host *host, const json_t *sweep)
 {
+    const struct cli_check_sweeps *sweeps = host->sweeps;
     static const char *const stop_names[] = {[SWEEP_STOP_BUDGET] = "budget",
                                              [SWEEP_STOP_INTERRUPTED] = "signal",
                                              [SWEEP_STOP_BROKEN] = NULL};
@@ -347,9 +347,9 @@ static bool must_stop(void)
     return cli_watch_is_interrupted() || cli_watch_now() >= current->host->deadline_s;
 }
 
-json_t *cli_check_sweeps_examine(const struct cli_check_sweeps *sweeps,
-                                 const struct preflight_host *host, const json_t *sweep)
+json_t *cli_check_sweeps_examine(const struct preflight_host *host, const json_t *sweep)
 {
+    const struct cli_check_sweeps *sweeps = host->sweeps;
     const char **sets, *limit_text = sim_json_get_text(sweep, "limit");
     struct script_options script = make_options(sweeps, sweep, &sets);
     script.seed = sim_json_get_count(sweep, "seed");
@@ -378,8 +378,9 @@ json_t *cli_check_sweeps_examine(const struct cli_check_sweeps *sweeps,
     return found;
 }
 
-json_t *cli_check_sweeps_report(const struct cli_check_sweeps *sweeps, const json_t *options)
+json_t *cli_check_sweeps_report(const struct preflight_host *host, const json_t *options)
 {
+    const struct cli_check_sweeps *sweeps = host->sweeps;
     json_t *against = json_array(), *outcome = NULL;
     if (json_is_true(json_object_get(options, "is_compared"))) {
         (void)json_array_append_new(against,

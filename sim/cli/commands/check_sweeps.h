@@ -27,16 +27,10 @@ json_t *cli_check_sweeps_import(struct cli_check_sweeps *sweeps, const char *key
                                 const json_t *model, const struct cli_manifests *manifests,
                                 const char *release);
 
-/* Takes a preflight.Sweep, and returns its preflight.Swept. */
-json_t *cli_check_sweeps_run(const struct cli_check_sweeps *sweeps,
-                             const struct preflight_host *host, const json_t *sweep);
-
-/* Implements native.examine. */
-json_t *cli_check_sweeps_examine(const struct cli_check_sweeps *sweeps,
-                                 const struct preflight_host *host, const json_t *sweep);
-
-/* Takes the gates and `accepts` of a lag.Request, and `is_compared`. Returns a lag.Outcome, or else `refusal`. */
-json_t *cli_check_sweeps_report(const struct cli_check_sweeps *sweeps, const json_t *options);
+/* These implement the functions of sim/tools/check/model/native.lua. The host's `sweeps` is a struct cli_check_sweeps. */
+json_t *cli_check_sweeps_run(const struct preflight_host *host, const json_t *sweep);
+json_t *cli_check_sweeps_examine(const struct preflight_host *host, const json_t *sweep);
+json_t *cli_check_sweeps_report(const struct preflight_host *host, const json_t *options);
 
 /* Copies the databases into a folder. Returns false after printing an error. */
 bool cli_check_sweeps_save(const struct cli_check_sweeps *sweeps, const char *folder);

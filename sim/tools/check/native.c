@@ -214,9 +214,11 @@ static int make_folder(lua_State *lua)
     return 1;
 }
 
-/* Pushes the answer of the host, and releases both records. */
-static int push_answer(lua_State *lua, json_t *question, json_t *answer)
+/* Passes the record on the stack to a function of the host, and pushes its answer. */
+static int ask_host(lua_State *lua, json_t *(*ask)(const struct preflight_host *, const json_t *))
 {
+    json_t *question = sim_lua_to_json(lua);
+    json_t *answer = ask(host_of(lua), question);
     sim_lua_push_json(lua, answer);
     json_decref(answer);
     json_decref(question);
@@ -225,20 +227,17 @@ static int push_answer(lua_State *lua, json_t *question, json_t *answer)
 
 static int sweep(lua_State *lua)
 {
-    json_t *question = sim_lua_to_json(lua);
-    return push_answer(lua, question, host_of(lua)->sweep(host_of(lua), question));
+    return ask_host(lua, host_of(lua)->sweep);
 }
 
 static int examine(lua_State *lua)
 {
-    json_t *question = sim_lua_to_json(lua);
-    return push_answer(lua, question, host_of(lua)->examine(host_of(lua), question));
+    return ask_host(lua, host_of(lua)->examine);
 }
 
 static int report(lua_State *lua)
 {
-    json_t *question = sim_lua_to_json(lua);
-    return push_answer(lua, question, host_of(lua)->report(question));
+    return ask_host(lua, host_of(lua)->report);
 }
 
 struct main_call {

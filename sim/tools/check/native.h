@@ -23,7 +23,8 @@ struct preflight_host {
     /* These serve --scenarios (scenarios.lua). Each borrows a record, and returns a new one. */
     json_t *(*sweep)(const struct preflight_host *host, const json_t *sweep);
     json_t *(*examine)(const struct preflight_host *host, const json_t *sweep);
-    json_t *(*report)(const json_t *options);
+    json_t *(*report)(const struct preflight_host *host, const json_t *options);
+    const void *sweeps; /* their state */
 };
 
 /* Takes the preflight.Request of main.lua and returns its preflight.Response, which the caller owns. After an

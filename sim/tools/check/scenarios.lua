@@ -67,7 +67,8 @@ local function plan_scenario(request, file, sides)
   for _, side in ipairs(sides) do
     local load = scenario_load.of(side.context, file.params or {}) or {}
     local sets = list.extend(request.is_full and {} or list.copy(SHORTENING), load.sets or {})
-    plan.load, plan.reduction = load.text, load.reduction
+    plan.load = load.text
+    plan.reduction = load.reduction or plan.reduction and plan.reduction .. " (before the change)"
     table.insert(plan.sweeps, { name = file.name, path = file.path, side = side.name, sets = sets,
       manifests = side.manifests, is_lean = side.is_gated and is_all_arc(side.context.model) })
   end
@@ -161,9 +162,9 @@ end
 --- Returns a value of --at-most that the example of a worse row exceeds, but neither the baseline's run with that seed
 --- nor its usual run. Returns nil if the row is not a metric, or if there is no such value.
 local function choose_limit(row)
-  if row.part or not (row.example and row.tested_before) then return nil end
+  if row.part or not row.tested_before then return nil end
   local usual = row.is_sum and 0 or row.tested_before.value + row.allowance
-  local amount = math.max(row.example.before, usual < row.example.now and usual or 0)
+  local amount = math.max(row.example.before or 0, usual < row.example.now and usual or 0)
   if row.unit == "seconds" then
     return amount < math.huge and ("%s=%dms"):format(row.figure, math.ceil(1000 * amount)) or nil
   end
@@ -173,8 +174,8 @@ end
 --- Names the defects without which the example of a worse row does no worse than the baseline. If there are none, it
 --- sets the command that explains that run.
 local function find_cause(each, row, plan, context)
-  local limit = choose_limit(row)
   if not row.example then return end
+  local limit = choose_limit(row)
   local found = native.examine(list.copy(plan.sweeps[2], { seed = row.example.seed,
     limit = not (context.no_fixes or context.is_fail_fast) and limit or nil }))
   each.defects = found.defects
