@@ -77,8 +77,9 @@ end
 ---@param group table[] findings or items
 ---@return string
 function answer.also(group)
-  local names = list.map(list.group(group, function(each) return (each.shared or {}).workload or "" end),
-    function(alike, index) return index > 1 and alike[1].shared.workload end)
+  local workloads = list.group(group, function(each) return (each.shared or {}).workload or "" end)
+  local names =
+    list.map(workloads, function(alike, index) return index > 1 and alike[1].shared.workload end)
   return names[1] and (" The same applies to %s."):format(table.concat(names, ", ")) or ""
 end
 

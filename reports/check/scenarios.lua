@@ -48,7 +48,8 @@ end
 --- Says which load each scenario had.
 local function describe_loads(all)
   local texts = list.map(list.group(all, function(each) return each.load or "" end), function(group)
-    return name_subject(group, all) .. " " .. (group[1].load or group[2] and "their own" or "its own")
+    local own = group[2] and "their own" or "its own"
+    return name_subject(group, all) .. " " .. (group[1].load or own)
   end)
   local reduced = list.filter(all, function(each) return each.reduction end)
   for _, group in ipairs(list.group(reduced, function(each) return each.reduction end)) do

@@ -175,7 +175,8 @@ local function new_row(test, sides)
   if example then
     local run = test.new.runs[example]
     row["repeat"] = run["repeat"]
-    row.example = { seed = run.seed, before = test.old.values[example], now = test.new.values[example] }
+    row.example =
+      { seed = run.seed, before = test.old.values[example], now = test.new.values[example] }
   end
   if test.pairs == 0 and sides.old[1] and sides.new[1] and (is_named or not test.new.values[1]) then
     row.is_suspect, row["repeat"] = true, sides.new[1]["repeat"]

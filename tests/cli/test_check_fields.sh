@@ -162,6 +162,12 @@ sidecar/db/s@sidecar@- {name: s, image: busybox, command: [cat], tty: true}
 !sidecar-exits-s@sidecar@- {name: s, image: alpine, args: [sh, -c, "cp /a /b && echo done"]}
 !deletes-data-sidecar-s@sidecar@- {name: s, image: busybox, args: [sh, -c, "while :; do find /d -mtime +1 -delete; sleep 60; done"], volumeMounts: [{name: data, mountPath: /d}]}
 @pod@initContainers: [{name: i, image: busybox, command: [echo, hello]}]
+@pod@initContainers: [{name: i, image: "debian:12", command: [bash, -c, "echo hello"]}]
+init-container/db/i@pod@initContainers: [{name: i, image: alpine, command: [/bin/bash, -c, "echo hello"]}]
+init-container/db/i@pod@initContainers: [{name: i, image: busybox, env: [{name: PATH, value: /x}], command: [sleep, "1"]}]
+@pod@initContainers: [{name: i, image: "busybox:1.36", command: [chmod, "777", /d], volumeMounts: [{name: data, mountPath: /d}]}]
+init-container/db/i@pod@initContainers: [{name: i, image: "busybox:typo", command: [chmod, "777", /d], volumeMounts: [{name: data, mountPath: /d}]}]
+init-container/db/i@pod@initContainers: [{name: i, image: a.example/busybox, command: [chmod, "777", /d], volumeMounts: [{name: data, mountPath: /d}]}]
 init-container/db/i@pod@initContainers: [{name: i, image: busybox, command: [sh, -c, "until nslookup db; do sleep 1; done"]}]
 init-container/db/i@pod@initContainers: [{name: i, image: busybox, command: [rm, -rf, /d/lost+found], volumeMounts: [{name: data, mountPath: /d}]}]
 !deletes-data-init-container-i@pod@initContainers: [{name: i, image: tools, command: [sh, -c, "rm -rf /d/* || true"], volumeMounts: [{name: data, mountPath: /d, subPath: arc}]}]

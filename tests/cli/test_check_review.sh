@@ -43,6 +43,11 @@ expect 1 '' "$title"
 review class.yaml --accept field/arc-writer/runtimeClassName,field/arc-reader/runtimeClassName
 expect 0 '' "$title"
 
+sed '0,/runtimeClassName: other/s//runtimeClassName: third/' class.yaml >classes.yaml
+review classes.yaml
+has out.txt '2 edits need a review'
+lacks out.txt _all
+
 sed 's/^      containers:/      hostNetwork: true\n&/' class.yaml >host.yaml
 mkdir own
 echo 'return { name = "idle", run = function(c) c:sleep("1s..2s") end }' >own/idle.lua
@@ -51,6 +56,13 @@ has out.txt 'FAIL, '
 lacks out.txt 'no harm'
 [ "$(grep -c '^- ' out.txt)" -eq 1 ] || fail "$title: one mistake is not one entry: $(cat out.txt)"
 accepts host.yaml start/cannot_start/_all/no-cluster-dns,field/_all/runtimeClassName
+
+sed 's/replicas: 2/replicas: 1/' arc.yaml >one.yaml
+tac one.yaml | sed '0,/value: .*:9200"/s//value: "localhost:9200"/' | tac >loopback.yaml
+old=one.yaml
+review loopback.yaml
+old=arc.yaml
+has out.txt 'FAIL, ' 'is a loopback address'
 
 # ---- What merging does ----
 
@@ -69,7 +81,9 @@ lacks out.txt Restarts
 
 "$program" new refill/refill --like model-k8s-lost-volume >/dev/null
 sed '/QUERY_GATE/d' arc.yaml >ungated.yaml
-data=2GiB review ungated.yaml --scenarios refill --scenario-seeds 10
+data=2GiB
+review ungated.yaml --scenarios refill --scenario-seeds 10
+data=20MiB
 has out.txt 'Scenario refill is worse' '**Defect:** query-gate-off: ' '**Improves:** ' 'dead endpoint from'
 lacks out.txt Explain
 

@@ -78,7 +78,7 @@ has out.txt '--accept upgrade/' ',steady/'
 gate both.yaml own --scenario-seeds 10 --cache-dir cache --accept "$(accept_option)"
 fits_screen 0 8
 
-gate slow.yaml own --scenario-seeds 10 --cache-dir cache --gate visible.p99=1% --accept "$names"
+gate slow.yaml own --scenario-seeds 10 --cache-dir cache --gate visible.p99=1% --gate no_writer=5s --accept "$names"
 expect 1 '' "$title"
 [ "$(accept_option)" = steady/visible.p99 ] || fail "$title: $(cat out.txt)"
 
@@ -164,6 +164,14 @@ expect 2 'wrong/typo.lua:4: ' "$title"
 cp own/steady.lua slow/again.lua
 gate grace.yaml slow
 expect 2 'two scenarios are named steady' "$title"
+set -- check noted.yaml --from arc.yaml --scenarios once --data 20MiB --out
+for time in first second; do
+    run "$@" once/out
+    expect 0 '' "--out among the scenarios, the $time time"
+    echo 'error("read")' >once/out/stray.lua
+done
+run "$@" once
+expect 2 'holds the scenarios' "--out as the folder of the scenarios"
 gate grace.yaml models
 expect 2 'is not a directory' "$title"
 for options in '--gate lost=1' '--cache-dir cache' '--scenario-seeds 3' --full-scenarios \

@@ -296,7 +296,8 @@ local function judge_with_further_seeds(scenarios)
     return { name = "s" .. index, drawers = drawers, seeds = SEEDS, old = {}, new = {} }
   end)
   repeat
-    local by_name, tables, has_more = {}, nil, false
+    local by_name, has_more = {}, false
+    local tables
     verdict, tables = report(list.map(sides, function(each)
       for key, draw in pairs(each.drawers) do
         each.old[key], each.new[key] = each.old[key] or {}, each.new[key] or {}

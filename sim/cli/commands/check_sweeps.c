@@ -39,6 +39,23 @@ static bool read_scenario(const char *path, json_t *files)
     return is_read;
 }
 
+/* The scenarios that a check writes into --out are not the user's. Returns false after printing an error. */
+static bool find_scenarios(struct cli_check_sweeps *sweeps, const char *out)
+{
+    struct path_list found = {0};
+    const bool is_found = cli_scenarios_find(&found, sweeps->folder);
+    for (size_t index = 0; index < found.count; index += 1) {
+        const char *path = found.items[index];
+        if (!cli_is_same_file(cli_keep(sim_format("%.*s.", (int)(path_name(path) - path), path)),
+                              out)) {
+            path_list_add(&sweeps->paths, path);
+        }
+    }
+    path_list_clear(&found);
+    return is_found && ((sweeps->paths.count > 0 && !cli_is_same_file(sweeps->folder, out)) ||
+                        cli_refuse("--out %s: holds the scenarios; choose another directory", out));
+}
+
 static bool open_cache_folder(struct cli_check_sweeps *sweeps, const char *out)
 {
     if (!cli_folder_check(sweeps->cache_folder, "") || !cli_folder_make(sweeps->cache_folder)) {
@@ -69,7 +86,7 @@ json_t *cli_check_sweeps_begin(struct cli_check_sweeps *sweeps, const char *out)
     /* A gate must not run the bundled scenarios in place of a missing folder, as `sweep` does. */
     bool is_ready = path_is_folder(sweeps->folder) ||
                     cli_refuse("--scenarios %s: is not a directory", sweeps->folder);
-    is_ready = is_ready && cli_scenarios_find(&sweeps->paths, sweeps->folder);
+    is_ready = is_ready && find_scenarios(sweeps, out);
     json_t *files = json_array();
     for (size_t index = 0; is_ready && index < sweeps->paths.count; index += 1) {
         is_ready = read_scenario(sweeps->paths.items[index], files);

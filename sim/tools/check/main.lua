@@ -166,7 +166,7 @@ end
 
 local function warn_of_unused_names(context, request, findings, swept)
   local is_seen = list.set_of(table.concat(swept and swept.accepted or {}, " "))
-  local records = verdict.list_unjudged(context)
+  local records = verdict.list_unjudged(context) ---@type table[]
   for _, finding in ipairs(findings) do list.extend(records, finding.symptoms) end
   for _, record in ipairs(records) do
     is_seen[record.id or record.name] = true

@@ -120,7 +120,7 @@ end
 ---@field content? integer a hash of the input that it is about; an acceptance holds only while that stays the same
 ---@field losses? string[] what it could cost, if that is known; an acceptance holds while no loss is added
 ---@field failure? import.Failure
----@field paths? string the edited fields, if it is about an edit of which nothing else is known
+---@field edits? string identifies the edits, if it is about edits of which nothing else is known
 ---@field is_accepted? boolean verdict.lua of `replisim check` sets this
 
 --- What an item is certain to cause. A check that includes the operation reports a finding instead of the item.

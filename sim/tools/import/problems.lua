@@ -251,6 +251,7 @@ local KINDS = {
     .. "if NAME is defined earlier"),
   address_shared = wrong_address("$variable-is-the-same-for-all-pods--so-peers",
     "is the same for all pods, so peers cannot reach a particular one"),
+  address_loopback = wrong_address(nil, "is a loopback address, so peers cannot reach the pod"),
   address_wrong_service = wrong_address("$variable-is-not-the-pod-s-dns-name--because",
     "is not the pod's DNS name, because it does not use $name, the StatefulSet's serviceName"),
   address_not_headless = wrong_address(nil,
@@ -422,7 +423,7 @@ problems.certain = {}
 local is_reported = {}
 
 local HARMLESS_FOR_ONE_POD = { clustering_off = true, replication_off = true,
-  no_raft_address = true }
+  no_raft_address = true, address_loopback = true }
 
 --- Adds a problem to the notes of the import, and to `problems.certain`. A doubtful one is not judged instead.
 ---@param code string

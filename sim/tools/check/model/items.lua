@@ -36,7 +36,9 @@ end
 --- Returns true if the item stands for harm that is certain or was seen, and not for an open question.
 ---@param item import.Unjudged
 ---@return true?
-function items.is_known_harm(item) return (item.failure or kind_of(item) == "cause") and true or nil end
+function items.is_known_harm(item)
+  return (item.failure or kind_of(item) == "cause") and true or nil
+end
 
 --- Returns a name with ALL_WORKLOADS in place of its first workload, and that workload.
 local function generalize(context, name)
@@ -58,7 +60,8 @@ function items.share(context, record)
   if workload and record.item then -- The id ends with the name of the item.
     name = name:gsub("[^/]*$", "") .. generalize(context, record.item.name):gsub("/", "-")
   end
-  return workload and { name = name, key = name .. (record.paths or ""), workload = workload }
+  local edit = record.edits or (record.item or record).content
+  return workload and { name = name, key = ("%s %s"):format(name, edit), workload = workload }
 end
 
 --- Returns true if --accept names an item or a symptom.

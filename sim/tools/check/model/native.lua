@@ -160,8 +160,8 @@ local releases = require "sim.base.lua.releases"
 ---@field check_folder fun(scenarios: string): boolean see native.h
 ---@field make_folder fun(): string? creates a temporary directory that takes the place of --out
 ---@field sweep fun(sweep: preflight.Sweep): preflight.Swept
---- Takes a sweep with the `seed` of one of its runs, and returns the `arguments` of that run. With a `limit` that the run
---- exceeds, it also returns the `defects` of sim/tools/search/known_defect.h, if it finds any.
+--- Takes a sweep with the `seed` of one of its runs, and returns the `arguments` of that run. With a `limit` that the
+--- run exceeds, it also returns the `defects` of sim/tools/search/known_defect.h, if it finds any.
 ---@field examine fun(sweep: table): { arguments: string, defects: string[]? }
 --- Returns a lag.Outcome on the runs of native.sweep so far, or else only a `refusal`.
 ---@field report fun(options: { is_compared: boolean, gates: lag.Gate[], accepts: string[] }): table

@@ -14,6 +14,7 @@ local RAFT = { variable = "ARC_CLUSTER_RAFT_ADVERTISE_ADDR", bound = "ARC_CLUSTE
 local AFFECTED = {
   no_raft_address = { RAFT }, wrong_raft_port = { RAFT }, wrong_peer_port = { PEER },
   address_unexpanded = { PEER, RAFT }, address_shared = { PEER, RAFT },
+  address_loopback = { PEER, RAFT },
   address_wrong_service = { PEER, RAFT }, address_no_namespace = { PEER, RAFT },
   address_no_svc = { PEER, RAFT }, address_wrong_namespace = { PEER, RAFT },
 }

@@ -340,7 +340,8 @@ function transition.list_unknown(context, all)
     local suffix = first.path == "" and first.old and transition.REMOVED or ""
     return { name = item_name(is_workload and first.name or edits.key(first.object)) .. suffix,
       text = describe_unknown(group), file = first.file, line = first.line,
-      paths = table.concat(list.map(group, function(edit) return edit.path end), " ") }
+      edits = table.concat(list.map(group,
+        function(edit) return ("%s %s %s"):format(edit.path, edit.action, edit.after) end), " ") }
   end)
 end
 

@@ -21,6 +21,8 @@ local starts_with = value.starts_with
 
 -- These images have a shell and no entry point.
 local BASE_IMAGES = value.set_of "busybox alpine debian ubuntu"
+local IMAGES_WITH_BASH = value.set_of "debian ubuntu"
+local MOVING_TAGS = value.set_of "latest stable"
 -- A container with any other field may fail, or interfere with the node.
 local PLAIN_FIELDS = value.set_of [[
   name image imagePullPolicy command args env resources securityContext volumeMounts restartPolicy
@@ -59,6 +61,28 @@ local function has_only_harmless_commands(controller, view, trace)
   end)
   return trace.is_complete and not trace.has_failed
     and directories.are_prepared_by(others, controller, view)
+end
+
+--- Returns true if a base image is one of Docker Hub's, with a tag of the usual form.
+local function is_official(reference)
+  local path = reference:gsub("@.*", ""):gsub("^docker%.io/", ""):gsub("^library/", "")
+  local tag = path:match("^%l+:([^/]*)$") or path:find("^%l+$") and "latest"
+  return tag and (MOVING_TAGS[tag] or tag:find("^%d"))
+end
+
+--- Returns true if the container's image is known to have the programs of its script. A script that creates
+--- directories or changes their modes needs an official image.
+local function has_programs(setup, spec, trace, is_base)
+  local reference = value.text(spec, "image")
+  if value.find(value.list(spec, "env"), "name", "PATH") then return false end
+  if not is_base then
+    return image.program(reference) == "arc" and reference == setup.container.image
+  end
+  local uses_bash = container.command_line(spec):find("^[^ ]*bash%f[%W]")
+  local prepares = list.filter(trace.commands,
+    function(command) return value.contains(command.words[1], "mkdir", "chmod") end)[1]
+  return (not uses_bash or IMAGES_WITH_BASH[image.name(reference)])
+    and (not prepares or is_official(reference))
 end
 
 local function is_plain(spec)
@@ -154,9 +178,8 @@ function containers.judge(field, controller)
       { runner = runner, name = name })
   end
   local runs_as_root = not rules.security(setup, spec, "runAsUser")
-  local has_shell = is_base or image.program(value.text(spec, "image")) == "arc"
-    and spec.image == setup.container.image
-  if has_shell and is_plain(spec) and has_only_harmless_commands(controller, view, trace)
+  if has_programs(setup, spec, trace, is_base) and is_plain(spec)
+    and has_only_harmless_commands(controller, view, trace)
     and not (runs_as_root and rules.security(setup, spec, "runAsNonRoot")) then
     return HARMLESS, "Every command of its script is harmless."
   end

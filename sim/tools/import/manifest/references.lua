@@ -148,6 +148,7 @@ local function check_addresses(controller)
   for _, kind in ipairs(address.PEER_PORTS) do
     local setting, mistake, is_doubtful = setup:nonempty(kind.advertised), nil, nil
     if setting then mistake, is_doubtful = host_mistake(controller, setting.text) end
+    mistake = mistake or address.is_loopback(setup, kind.advertised) and "address_loopback"
     if mistake then
       is_doubtful = is_doubtful or setting.is_in_command or setup:may_differ(kind.advertised)
       setup:problem(mistake, { variable = kind.advertised, kind = controller.kind,
