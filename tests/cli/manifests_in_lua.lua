@@ -34,7 +34,7 @@ return {
     local readers = statefulset(c, "reader", { emptyDir = {}, minReadySeconds = 15 })
     local writers = statefulset(c, "writer",
       { config = writer_config, volumeClaimTemplates = { storage = "30Gi" } })
-    c:clients{ rate = "5/s", bytes = "64KiB", queries = readers }
+    c:clients{ rate = "5/s", arrivals = "poisson", bytes = "64KiB", queries = readers }
     c:sleep("15s..20s")
     readers:rollout{ wait = false }
     writers:rollout{ wait = false }

@@ -208,7 +208,7 @@ pinned sidecar_exits 12 sidecar-exits-s 's/^      containers:/&\n        - {name
 pinned init_never_succeeds 11 never-succeeds-init-container-i \
     's/^      containers:/      initContainers: [{name: i, image: busybox, command: [sleep, infinity]}]\n&/'
 
-# test_check_services.sh pins the ids of these kinds.
+# test_check_services.sh and test_check_review.sh pin the ids of these kinds.
 printf '%s\n' address_loopback blocked_dns blocked_clients no_governing_service seed_no_pod probe_node_scheme probe_host probe_grpc \
     service_selects_none service_without_pods service_wrong_role service_other_pods service_closed_port \
     service_unready_pods service_local_traffic route_unknown_port >>tested.txt

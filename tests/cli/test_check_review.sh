@@ -62,7 +62,7 @@ tac one.yaml | sed '0,/value: .*:9200"/s//value: "localhost:9200"/' | tac >loopb
 old=one.yaml
 review loopback.yaml
 old=arc.yaml
-has out.txt 'FAIL, ' 'is a loopback address'
+has out.txt 'FAIL, ' 'is a loopback address' 'arc-reader/address-loopback'
 
 # ---- What merging does ----
 
