@@ -127,7 +127,7 @@ function answer.counts(check)
   texts[#texts + 1] = parts.reviewed.numbers[1] and #parts.reviewed.numbers .. " accepted"
   texts[#texts + 1] = counted(#check.not_judged, "item") .. " not judged"
   if check.scenarios then -- What decides the verdict comes first.
-    local is_last = check.scenarios.verdict == "pass" and check.verdict ~= "pass"
+    local is_last = check.verdict ~= "pass" and check.scenarios.verdict ~= check.verdict
     table.insert(texts, is_last and #texts + 1 or 1, scenarios.count(check))
   end
   return table.concat(texts, ", ") .. (upgrade.one_way(check) and "; the upgrade is one-way" or "")

@@ -25,7 +25,7 @@ fingerprint()
 }
 
 loaded ''
-scenario 'cluster = { files = { count = 100, bytes = "20MiB" } },' "c:clients{ rate = '5/s' } $STEPS"
+scenario 'cluster = { files = { count = 100, bytes = "20MiB" } },' "c:clients{ rate = '5/s', arrivals = 'poisson' } $STEPS"
 usual=$(fingerprint loaded.lua)
 [ "$usual" = "$(fingerprint s.lua)" ] || fail 'the defaults are not the hardware of --manifests'
 for set in files=50 file_size=1MiB rate=6/min bytes=1MiB rows=5000000 measurements=2 unmerged=100000 \
@@ -34,11 +34,13 @@ for set in files=50 file_size=1MiB rate=6/min bytes=1MiB rows=5000000 measuremen
 done
 
 loaded '' 'print("timeout " .. c.params.timeout .. " writes " .. clients:status().writes)'
-run run loaded.lua --manifests arc.yaml --set unmerged=1000
+run run loaded.lua --manifests arc.yaml --set unmerged=1000 --set arrivals=even
 has err.txt 'timeout 600 writes 100'
 lacks out.txt 'no backlog'
 run run loaded.lua --manifests arc.yaml --set refills=2 --set disk=10MiB/s
 has err.txt 'timeout 1100 '
+run run loaded.lua --manifests arc.yaml --set refills=2 --set disk=10MiB/s --set walk_seconds=100
+has err.txt 'timeout 1500 '
 run run loaded.lua --manifests arc.yaml --set refills=2 --set timeout=5s
 has err.txt 'timeout 5s '
 
