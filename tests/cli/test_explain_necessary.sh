@@ -78,6 +78,7 @@ explain '' 'local a = c:attacker{ on_path = { "writer-1", "all" } }
     c:sleep("5s")
     c:check(c:node("reader-1"):has(path), "the file is missing")'
 is_unnecessary ':attacker{' 'is inconclusive'
+! grep -q 'no such call' out.txt || fail "$name: an error of the edited scenario: $(cat out.txt)"
 
 name="a module is not a fault"
 cat >_faults.lua <<'LUA'

@@ -31,6 +31,12 @@ tells 'the file is db/cpu/a.parquet' 'writer-1 FAULT: accepts no incoming' \
 run run case.lua --json
 tells '"subjects":\{"files":\["db/cpu/a.parquet"\],"nodes":\["reader-1"\],"log_entries":\[\]\}'
 
+name="a rescan of Arc also queues the files that are present"
+explain 'readers = 1, release = "26.09.4"' 'c:flush{ files = 12 } c:settle("1m") c.net:refuse("writer-1")
+    local path = c:flush()[1]
+    c:sleep("320s") c:check(c:node("reader-1"):has(path), "reader-1 lacks " .. path)'
+tells 'reader-1 .*ends a rescan with 1 file missing'
+
 name="a merge, without any fault"
 explain 'readers = 1, compactors = 1' 'local paths = c:flush{ files = 2, bytes = "1KiB" } c:settle("1m")
     c:compact{ inputs = 2 } c:sleep("5s")

@@ -199,7 +199,7 @@ return { name = "dropped", about = "An attacker drops what a reader asks for.", 
   end }
 LUA
 run explain dropped.lua -q
-grep -A1 'local a = c:attacker' out.txt | grep -q 'without it: the run is inconclusive, because the scenario stops: ' ||
+grep -A1 'local a = c:attacker' out.txt | grep -q 'without it: the run is inconclusive, because the scenario cannot run to its end$' ||
     fail "an error of the script as a proof: $(cat out.txt)"
 grep -A1 '^  a:drop' out.txt | grep -q 'without it: the run passes' || fail "the dropped messages: $(cat out.txt)"
 

@@ -44,8 +44,10 @@ local function describe_trial_outcome(target, run)
   if not run.is_complete and not failure then return "did not finish: " .. run.error end
   if report.is_alike(run, target) then return "fails in the same way" end
   if failure and failure.is_crash then return "crashes: " .. run.error end
-  if run.ending == "error" then return "is inconclusive, because the scenario "
-    .. "stops: " .. run.error end
+  -- The error is not shown, because it is about the edited scenario. The original one does not have it.
+  if run.ending ~= "pass" and run.ending ~= "fail" then
+    return "is inconclusive, because the scenario cannot run to its end"
+  end
   if not failure then return "passes" end
   if failure.place == target.place and target.file ~= "" then
     return ("fails in another way: it loses %d file%s, but not this file in this way")
