@@ -52,6 +52,8 @@ for limit in lag.max lag.p99 visible.max visible.p99; do
     explain --at-most $limit=3s
     says 'the file is db/cpu/b.parquet' 'reader-2 FAULT' 'reader-2 .*has the file'
 done
+explain --at-most late=0
+says 'the file is db/cpu/b.parquet' '^the slowest write took .*retrying'
 for limit in stale.max behind incomplete; do
     explain --at-most $limit=3s
     says 'the file is db/cpu/b.parquet' '^by then: reader-2 .*lacks'
@@ -69,6 +71,17 @@ explain --set case=lost --at-most avoidable_loss=0
 says '^scenario-check at expect/at-most-avoidable_loss' 'the file is db/cpu/b.parquet'
 run shrink case.lua -q -j 1 --tries 1 --set case=lost --at-most avoidable_loss=0 --out small.lua
 says '^scenario-check at expect/at-most-avoidable_loss'
+
+# Without a fault, the ordinary traffic of other files is not a cause.
+echo 'return { name = "idle", closing = "short", cluster = { writers = 3, readers = 1, release = "26.09.4" },
+  run = function(c) c:clients{ rate = "1/s" } c:sleep("25s") end }' >idle.lua
+for limit in late=1 visible.max=1s bytes=1; do
+    name="$limit without a fault"
+    run explain idle.lua -q -j 1 --config ingest.max_buffer_age_ms=12000 --at-most $limit --property "${limit%=*}"
+    expect 0 '' "$name"
+    ! grep -q 'what led to it' out.txt || fail "$name: unrelated events: $(cat out.txt)"
+    [ $limit = bytes=1 ] || says '^the slowest write took 12.* s: buffered 12 s' 'ingest.max_buffer_age_ms sets'
+done
 
 name="a replayed leave notice"
 run explain "$sources/scenarios/security/leave_replayed.lua" --set release=phase3 --property no-replay -q -j 1 --tries 1

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "reports/run/read.h"
+#include "reports/run/stages.h"
 #include "sim/base/json_value.h"
 #include "sim/cli/commands/manifests_option.h"
 #include "sim/tools/search/explain/explain.h"
@@ -323,6 +324,7 @@ static int write_folder(const char *out, json_t *explanation)
 static int explain(json_t *explanation)
 {
     explain_failure(&given.request, explanation);
+    (void)json_object_set_new(explanation, "stages", report_stages());
     end_line();
     int code = CLI_EXIT_PASS;
     if (given.out != NULL) {

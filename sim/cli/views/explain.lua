@@ -15,6 +15,7 @@ local FAULT_BYTES_MAX = 300
 
 ---@class explain.Document: explain.Explanation
 ---@field out? string the value of --out
+---@field stages { visible: { key: string, label: string }[] } see reports/run/stages.h
 ---@field template string the text of reports/page.html.in
 
 local function node_suffix(run)
@@ -99,6 +100,21 @@ local function print_faults(out, explanation)
   end
 end
 
+--- Prints where the slowest write or copy spent its time. Stages of less than 1 % are omitted.
+local function print_stages(out, account, stages)
+  local slowest = account.slowest
+  local delay_s = slowest.visible_s or slowest.lag_s
+  local parts = terminal.map(stages, function(stage)
+    local stage_s = slowest[stage.key] or 0
+    return stage_s >= delay_s / 100 and stage.label .. " " .. format.seconds(stage_s)
+  end)
+  out.raw("the slowest %s took %s: %s", slowest.visible_s and "write" or "copy",
+    format.seconds(delay_s), table.concat(parts, ", "))
+  if account.is_mostly_buffered then
+    out.raw("  ingest.max_buffer_age_ms sets how long a writer buffers a write")
+  end
+end
+
 local function print_story(out, explanation, lines_max)
   local reduced, count = explanation.reduced, reduced_fault_count(explanation)
   local account = explanation.story
@@ -111,6 +127,7 @@ local function print_story(out, explanation, lines_max)
       reduced.message)
   end
   if not account then return end
+  if account.slowest then print_stages(out, account, explanation.stages.visible) end
   local lines, omitted_count = story.lines(account, lines_max)
   if #account.steps > 0 then
     out.line("what led to it in %s run, without %d other events; [code in protocol/ that \z

@@ -30,6 +30,7 @@ local FAULTS_MAX = 6
 ---@field majority_lost? string when the majority of voters was lost, and why
 ---@field untried_count integer the faults that were too many to test, or that there was no time for
 ---@field has_hidden_faults boolean the reduced run has faults, but none is a statement that can be removed
+---@field is_faultless_limit boolean the failure is a limit that is exceeded without any fault
 ---@field reduced? shrink.Report the run with only the necessary and the contributing faults
 ---@field story? explain.Story
 ---@field is_story_reduced boolean the story is that of `reduced`, not of the original run
@@ -125,15 +126,15 @@ local function explanation_to_json(explanation)
     { "repeat", "replisim run " .. explanation.arguments.text },
     { "lost", first.lost_count }, { "lost_first", first.lost },
     { "releases", first.remarks.releases }, { "previews", first.remarks.previews },
-    { "warnings", first.remarks.warnings },
+    { "warnings", first.remarks.warnings }, { "slowest", account.slowest },
   }
 end
 
 --- Repeats a run up to its failure. Returns the story, or else the report, which has the recorder's Lua error if there
 --- was one.
-local function run_with_witness(small, trials, is_reduced)
+local function run_with_witness(small, trials, is_reduced, is_faultless_limit)
   local failure, earlier = small.failure, is_reduced and small.last or small.first
-  local recorder = witness.new(failure, earlier)
+  local recorder = witness.new(failure, earlier, is_faultless_limit)
   recorder.is_reduced = is_reduced
   local function simulate(job)
     local time_s, course = recorder.failure_s, 0
@@ -162,10 +163,14 @@ function explain.run(small)
   local found = { picture = "", majority_lost = describe_majority_loss(small, record) }
   found.reduced = small.text ~= "" and small.last.has_target and small.last or nil
   found.has_hidden_faults = found.reduced ~= nil and kept_count == 0 and small.kept_count > 0
+  found.is_faultless_limit = small.failure.limit ~= nil
+    and (small.fault_count == 0 or found.reduced ~= nil and small.kept_count == 0)
   -- A reduced run that fails on another node may have drifted to another cause.
+  local has_same_cause = small.last.node == small.first.node or found.is_faultless_limit
   found.is_story_reduced = found.reduced ~= nil and kept_count <= FAULTS_MAX
-    and small.last.node == small.first.node and not found.has_hidden_faults
-  local account, run = run_with_witness(small, trials, found.is_story_reduced)
+    and has_same_cause and not found.has_hidden_faults
+  local account, run =
+    run_with_witness(small, trials, found.is_story_reduced, found.is_faultless_limit)
   if run.recorder_error then
     found.error = "internal error while recording the events before the failure: "
       .. run.recorder_error

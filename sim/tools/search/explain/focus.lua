@@ -27,6 +27,7 @@ local OVERDUE_S = 1 -- A younger file is just on its way, and is not what a wait
 ---@field versions? table<string, table> by path and hash, the number of each version
 ---@field names? pod_names.Names
 ---@field is_loss? boolean
+---@field is_faultless_limit boolean see explain.Explanation
 ---@field is_guess? boolean the violation names no file
 
 --- Returns whether a node (sim/run/state.h) is running, and waits for something.
@@ -110,6 +111,7 @@ local function guess_files(found, failure, all, own)
   if LIMITS_ON_MISSING[failure.limit] then
     return { find_oldest_missing(all, own, found.time_s) }
   end
+  if found.is_faultless_limit then return {} end
   if failure.place == "story/check" then return { find_dropped_file(all) } end
   if failure.property == "scenario-check" or failure.place:find("^guarantee/") then return {} end
   for _, event in ipairs(all) do
@@ -159,6 +161,7 @@ function focus.find(witness, all)
     node = witness.node or "", nodes = {}, path = witness.files[1], files = {},
     log_index = run.subjects.log_entries[1], time_s = witness.failure_s,
     is_loss = failure.is_loss or failure.limit == "avoidable_loss", last_s = witness.last_s,
+    is_faultless_limit = witness.is_faultless_limit,
   }
   local own
   if failure.place == "guarantee/one-copy" then -- The cause is on a node that did not get a copy.
@@ -243,6 +246,9 @@ end
 ---@param event explain.Event
 ---@return number
 function focus.weigh(found, event)
+  -- Without a fault, other files and the periodic work of the nodes are ordinary traffic.
+  local is_ordinary = not (found.files[event.path] or event.is_life or found.topics.votes)
+  if found.is_faultless_limit and is_ordinary then return 0 end
   local is_here = event.node == found.node or event.is_message and event.peer == found.node
   local weight = (event.path and weigh_file_event or weigh_node_event)(found, event, is_here)
   if is_here and found.log_index and event.index == found.log_index then

@@ -34,6 +34,8 @@ local COLUMNS_MAX = 160 -- A line takes further steps of its node while it stays
 ---@field time_s number that of the failure
 ---@field path? string the file that the steps call "the file"
 ---@field endings string[] what the nodes were waiting for, and what they had not done
+---@field slowest? table see worst_sample.lua
+---@field is_mostly_buffered? boolean without a fault, that write spent most of its delay in the buffer
 ---@field event_count integer includes the events that are not steps
 ---@field faults explain.Fault[]
 ---@field node_count integer
@@ -216,6 +218,7 @@ function story.select(witness)
     steps = list.map(ranked, function(event) return make_step(found, event) end),
     time_s = found.time_s, path = found.path,
     endings = found.is_loss and {} or find_endings(witness, found, all),
+    slowest = witness.slowest, is_mostly_buffered = witness.is_mostly_buffered,
     event_count = witness.number,
     faults = witness.faults, node_count = witness.node_count, pods = pods,
   }

@@ -17,13 +17,21 @@ local function ring(capacity) return { capacity = capacity, count = 0 } end
 
 ---@param failure shrink.Failure
 ---@param run shrink.Report an earlier run of the same scenario, which has shown how it fails
+---@param is_faultless_limit boolean
 ---@return explain.Witness
-function on.new(failure, run)
+function on.new(failure, run, is_faultless_limit)
   local sample = failure.limit and worst_sample(failure.limit, run) or {}
   local files = sample.path and { sample.path } or run.subjects.files
+  local slowest = sample.slowest
+  -- A write that spent most of its delay in the buffer was not held up by anything that happened to its file.
+  local is_mostly_buffered = is_faultless_limit and slowest and slowest.buffered
+    and slowest.buffered > slowest.visible_s / 2
+  if is_mostly_buffered then files = {} end
   local witness = {
     failure_s = sample.time_s or run.time_s, node = sample.node or run.subjects.nodes[1],
     failure = failure, run = run, files = files, is_subject = {},
+    slowest = slowest, is_mostly_buffered = is_mostly_buffered,
+    is_faultless_limit = is_faultless_limit,
     rings = { subjects = ring(4096), nodes = ring(8192), files = ring(32768), routine = ring(256) },
     number = 0, -- Events are numbered in the order in which they end.
     frames = ring(256), -- the latest requests on the wire

@@ -6,7 +6,7 @@ local BEFORE_ARRIVAL_S = 1e-6
 
 local function end_of_delay(run, sample, from_s, delay_s)
   local end_s = delay_s and from_s + delay_s or math.max(from_s, run.virtual_s)
-  return { node = sample.node, path = sample.path, time_s = end_s }
+  return { node = sample.node, path = sample.path, time_s = end_s, slowest = delay_s and sample }
 end
 
 local function stalest_node(staleness, key)
@@ -20,14 +20,15 @@ local function stalest_node(staleness, key)
 end
 
 --- Returns the sample's node and file, and the time at which it is best examined. Each of them may be absent.
+--- `slowest` is a write or copy that has arrived, with the durations of its stages.
 ---@param limit string the name of a measure
 ---@param run shrink.Report
----@return { node: string?, path: string?, time_s: number? }
+---@return { node: string?, path: string?, time_s: number?, slowest: table? }
 return function(limit, run)
   local copy, write, service = run.samples.copy, run.samples.write, run.samples.service
   if limit:find("^lag%.") or limit == "missing" then
     return end_of_delay(run, copy, copy.from_s, copy.lag_s)
-  elseif limit:find("^visible%.") then
+  elseif write and (limit:find("^visible%.") or limit == "late" or limit == "never_visible") then
     return end_of_delay(run, write, write.acknowledged_s, write.visible_s)
   elseif limit == "stale.max" or limit == "behind" then
     return stalest_node(run.samples.staleness, limit == "behind" and "ready_max" or "max")
