@@ -95,7 +95,7 @@ review slow.yaml --scenarios own --scenario-seeds 10
 # shellcheck disable=SC2016 # Markdown
 eval "run $(sed -n 's/.* Explain: `replisim \(.*\)`$/\1/p' out.txt)"
 expect 0 '' "the explanation of $title"
-head -n 1 out.txt | grep -q 'at-most-visible' || fail "the explanation of $title: $(cat out.txt)"
+sed -n 2p out.txt | grep -q 'at-most-visible' || fail "the explanation of $title: $(cat out.txt)"
 
 # ---- Our own fixes ----
 

@@ -26,7 +26,7 @@ run_on_terminal explain deleted.lua --property serve-manifest-only --out cause
 expect 0 'Searching for the faults that cause the failure' "an explanation with a page"
 grep -Eq 'One run takes [0-9.]+ m?s\. A search typically needs 20 runs' err.txt || fail "no word of how long it takes: $(cat err.txt)"
 grep -q 'faults left: ' err.txt || fail "no progress: $(cat err.txt)"
-run explain deleted.lua --property serve-manifest-only --out cause
+run explain deleted.lua --property serve-manifest-only --out cause --verbose
 [ ! -s err.txt ] || fail "progress without a terminal: $(cat err.txt)"
 grep -A1 'isolate("reader-2"' out.txt | grep -q 'without it: the run passes' || fail "the cut is not named: $(cat out.txt)"
 grep -q '^page: cause/index.html$' out.txt || fail "the page is not named: $(cat out.txt)"
@@ -52,7 +52,7 @@ fi
 
 # The same run gives the same page, even if the folder already exists.
 cp cause/index.html before.html
-run explain deleted.lua --property serve-manifest-only --out cause -q -j 1
+run explain deleted.lua --property serve-manifest-only --out cause --verbose -q -j 1
 expect 0 '' "once more"
 cmp -s before.html cause/index.html || fail "another page: $(diff before.html cause/index.html | head -n 5)"
 
@@ -77,7 +77,7 @@ return { name = "restart", about = "A node restarts while a file is registered."
     c:sleep("5s")
   end }
 LUA
-run explain restart.lua --out restart -q
+run explain restart.lua --out restart -q --verbose
 expect 0 '' "a restart"
 grep -Eq '^  0\.[0-9]+ s reader-1 .*reports ready \[is_rule_met readiness.c' out.txt || fail "the early readiness is not told: $(cat out.txt)"
 if grep -Eq '^  -[0-9.]+ s ' out.txt; then

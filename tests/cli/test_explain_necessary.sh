@@ -97,13 +97,13 @@ grep -q 'not separate statements: 1 of 1' out.txt || fail "$name: $(cat out.txt)
 down='c:node("reader-1"):kill() c:node("reader-2"):kill()'
 name="the majority is lost before the failure"
 explain '' "$down"' c:check(false, "always") c:node("reader-1"):start() c:node("reader-2"):start()'
-head -n 1 out.txt | grep -q '^the majority of voters was lost before this failure: .* 2 of 3 voters' ||
+sed -n 2p out.txt | grep -q '^the majority of voters was lost before this failure: .* 2 of 3 voters' ||
     fail "$name: $(cat out.txt)"
 run explain case.lua -q --json
 grep -q '"majority_lost":"before this failure: ' out.txt || fail "$name: $(cat out.txt)"
 name="the majority is lost after the failure"
 explain '' 'c:check(false, "always") '"$down"
-head -n 1 out.txt | grep -q '^the majority of voters was lost by the end of the run: ' || fail "$name: $(cat out.txt)"
+sed -n 2p out.txt | grep -q '^the majority of voters was lost by the end of the run: ' || fail "$name: $(cat out.txt)"
 
 name="a pod cannot become ready without DNS"
 cat >dns.lua <<'LUA'

@@ -42,7 +42,7 @@ done <<'END'
 --out calibrate check explain fuzz import-k8s report run shrink sweep
 -o calibrate check explain fuzz import-k8s report run shrink sweep
 --without explain run shrink sweep
---verbose check import-k8s report run sweep
+--verbose check explain import-k8s report run sweep
 --budget check diff explain fuzz run shrink sweep
 --timeout check diff explain matrix run shrink sweep
 --time fuzz

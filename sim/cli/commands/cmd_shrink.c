@@ -6,6 +6,7 @@
 #include "reports/run/stages.h"
 #include "sim/base/json_value.h"
 #include "sim/cli/commands/manifests_option.h"
+#include "sim/cli/views/diagnosis.h"
 #include "sim/tools/search/explain/explain.h"
 
 #define TRIES_DEFAULT 3000
@@ -321,9 +322,22 @@ static int write_folder(const char *out, json_t *explanation)
     return cli_folder_commit(&folder, "index.html", NULL) ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
 }
 
+/* Returns the known defects behind the violation of the original run, or NULL. */
+static json_t *diagnose(const json_t *explanation)
+{
+    const json_t *first = json_object_get(explanation, "first");
+    const json_t *run = json_object_get(first, "members");
+    const json_t *violation = json_array_get(json_object_get(run, "violations"),
+                                             sim_json_get_count(first, "violation_index"));
+    const struct script_options script = shrink_script_options(&given.request, NULL);
+    return violation != NULL ? cli_diagnose(&script, run, violation) : NULL;
+}
+
 static int explain(json_t *explanation)
 {
     explain_failure(&given.request, explanation);
+    /* This comes last, so that its reruns do not use up the CPU time of the search. */
+    explain_conclude(explanation, diagnose(explanation));
     (void)json_object_set_new(explanation, "stages", report_stages());
     end_line();
     int code = CLI_EXIT_PASS;
@@ -363,6 +377,8 @@ static const struct cli_option explain_options[] = {
      .help = "also writes DIR/index.html, with a diagram of the messages and faults before the "
              "failure"},
     {"--json", .flag = &given.is_json, .help = "prints the explanation as JSON"},
+    {CLI_VERBOSE, .flag = &given.request.is_verbose,
+     .help = "names the function of protocol/ that decided each step, also for a model of Arc"},
     {0},
 };
 
@@ -374,10 +390,12 @@ const struct cli_command cli_explain_command = {
     .prose = "Explains why a run fails, in 40 lines. It reruns the scenario with fewer and fewer "
              "faults, typically 20 times, and prints those that cause the failure, and whether the "
              "original run passes without each. Then it follows the file, the nodes and the log "
-             "entry of the violation up to the failure. Each step names the function of protocol/ "
-             "that decided it.\n\n"
+             "entry of the violation up to the failure. For a model of Arc, it names the known "
+             "defect, with its place in Arc's source. For `current`, each step names the function "
+             "of protocol/ that decided it.\n\n"
              "Without --budget, the search stops before it has taken 30 s of CPU time. Ctrl-C "
-             "stops it too, and prints the result so far.\n",
+             "stops it too, and prints the result so far. Naming a defect takes further reruns, "
+             "as in `replisim run`.\n",
     .examples =
         "examples:\n"
         "  replisim explain model-replay --release arc-26.09\n"

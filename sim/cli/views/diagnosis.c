@@ -26,8 +26,8 @@ static uint64_t count_allowed_events(const json_t *run)
                                                                                : EVENT_COUNT_USUAL;
 }
 
-static json_t *diagnose(const struct script_options *script, const json_t *run,
-                        const json_t *violation)
+json_t *cli_diagnose(const struct script_options *script, const json_t *run,
+                     const json_t *violation)
 {
     struct search_budget budget = {cli_watch_now, must_stop, count_allowed_events(run)};
     return search_known_defects(script, run, violation, &budget);
@@ -41,7 +41,8 @@ void cli_diagnose_run(struct sim_result *result, const struct script_options *sc
     const char *digits =
         cli_keep(sim_lua_text("sim.result.reason", "position", json_incref(violations)));
     if (cli_parse_u64(digits, &position) && position > 0) {
-        result->diagnosis = diagnose(script, document, json_array_get(violations, position - 1));
+        result->diagnosis =
+            cli_diagnose(script, document, json_array_get(violations, position - 1));
     }
     json_decref(document);
 }
@@ -76,7 +77,7 @@ void cli_diagnose_sweep(json_t *document, const struct sweep_drive_spec *spec)
         script.seed = seed_of(reason);
         sweep_add_sets(&script, spec->plan->scenarios[index].sets, spec->variants, sets);
         if (strcmp(sim_json_get_text(reason, "end"), sweep_end_name(SWEEP_END_FAIL)) == 0) {
-            json_t *found = diagnose(&script, json_object_get(reason, "example"), reason);
+            json_t *found = cli_diagnose(&script, json_object_get(reason, "example"), reason);
             json_object_set_new(reason, "diagnosis", json_pack("o?", found));
         }
     }

@@ -1,7 +1,10 @@
 -- The text and the page of `replisim explain`, and the summary of `replisim shrink`.
+local defect_cards = require "sim.base.lua.defect_cards"
 local format = require "sim.base.lua.format"
 local html = require "reports.run.html"
+local list = require "sim.base.lua.list"
 local markup = require "sim.base.lua.markup"
+local outcome = require "reports.run.outcome"
 local remarks = require "reports.run.remarks"
 local story = require "sim.tools.search.explain.story"
 local terminal = require "sim.cli.views.terminal"
@@ -12,6 +15,7 @@ local explain = {}
 local LINES_MAX = 40 -- of all that the command prints
 local STORY_LINES_MIN = 8
 local FAULT_BYTES_MAX = 300
+local MODEL_NOTICE = "This is a result of replisim's model of Arc. Arc's own code did not run."
 
 ---@class explain.Document: explain.Explanation
 ---@field out? string the value of --out
@@ -35,7 +39,28 @@ local function print_other_properties(out, first)
   end
 end
 
-local function print_failure(out, failure, first)
+--- Returns the rows that name each defect with its place in Arc's source, or say what it means that there is none.
+local function defect_rows(explanation)
+  local rows = {}
+  for _, name in ipairs((explanation.diagnosis or {}).defects or {}) do
+    local card = defect_cards.get(name)
+    list.extend(rows, { outcome.defect { defects = { name } }, { "Arc's source", { card.source } },
+      { "Arc's notes", { card.notes or "no description was found" } } })
+  end
+  if rows[1] then return rows end
+  local row = outcome.defect(explanation.diagnosis)
+  if explanation.is_model_in_doubt then
+    table.insert(row[2], "The model may be wrong, or the scenario may expect too much. \z
+      Compare the events with Arc's source.")
+  elseif explanation.is_model then
+    table.insert(row[2], "The limit is exceeded without any fault. \z
+      Compare it with the settings and the load.")
+  end
+  return { row }
+end
+
+local function print_failure(out, explanation)
+  local failure, first = explanation.failure, explanation.first
   if failure.is_crash then
     out.raw("the program crashes: %s", first.error)
     if first.last_words then out.line("  %s", first.last_words) end
@@ -43,7 +68,7 @@ local function print_failure(out, failure, first)
     out.raw("%s at %s", out.paint("red", failure.property), failure.place)
     out.line("  at %.3f s%s: %s", first.time_s, node_suffix(first), first.detail)
   end
-  verdict.remarks(out, first)
+  verdict.remarks(out, first, function() verdict.rows(out, defect_rows(explanation)) end)
   verdict.late_warnings(out, first)
   if first.lost_count > 0 and not failure.is_loss then
     out.line("the run also lost %s, the first at %.3f s: %s",
@@ -130,8 +155,9 @@ local function print_story(out, explanation, lines_max)
   if account.slowest then print_stages(out, account, explanation.stages.visible) end
   local lines, omitted_count = story.lines(account, lines_max)
   if #account.steps > 0 then
-    out.line("what led to it in %s run, without %d other events; [code in protocol/ that \z
-      decided]%s:", is_other_run and "that" or "the original", omitted_count,
+    out.line("what led to it in %s run, without %d other events%s%s:",
+      is_other_run and "that" or "the original", omitted_count,
+      account.shows_code and "; [code in protocol/ that decided]" or "",
       account.path and "; the file is " .. account.path or "")
   end
   for _, line in ipairs(lines) do out.line("  %s", line) end
@@ -140,10 +166,11 @@ end
 
 local function print_text(out, explanation, story_lines_max)
   local property, rule = explanation.failure.property, explanation.rule
+  if explanation.is_model then out.raw(MODEL_NOTICE) end
   if explanation.majority_lost then
     out.line("the majority of voters was lost %s", explanation.majority_lost)
   end
-  print_failure(out, explanation.failure, explanation.first)
+  print_failure(out, explanation)
   if rule then
     out.raw("the rule: %s: %s (replisim describe %s)", property, rule.about, property)
   end
@@ -194,7 +221,11 @@ function explain.page(out, explanation)
     or ("At %.3f s%s: %s"):format(first.time_s, node_suffix(first), first.detail)
   local faults = terminal.map(explanation.necessary[1] and explanation.necessary
     or explanation.contributing, function(tried) return tried.fault end)
-  page:header({ verdict = "fail", title = title, reason = reason, remarks = first.remarks }, {
+  page:paragraph("soft", explanation.is_model and MODEL_NOTICE or nil)
+  page:header({
+    verdict = "fail", title = title, reason = reason, remarks = first.remarks,
+    outcome = defect_rows(explanation),
+  }, {
     remarks.configuration(first.config),
     { "run", { explanation.arguments.text } },
     { "faults", faults, is_command = true },

@@ -464,3 +464,11 @@ void explain_failure(const struct shrink_request *request, json_t *small)
     (void)json_object_update_new(
         small, shrink_call(system, "sim.tools.search.explain.explain", "run", small));
 }
+
+void explain_conclude(json_t *explanation, json_t *diagnosis)
+{
+    (void)json_object_set_new(explanation, "diagnosis", json_pack("o?", diagnosis));
+    (void)json_object_update_new(explanation, shrink_call((struct shrink_system){0},
+                                                          "sim.tools.search.explain.explain",
+                                                          "conclude", explanation));
+}

@@ -8,4 +8,7 @@
 /* Completes the result of shrink_make_small to an explain.Explanation (explain.lua). */
 void explain_failure(const struct shrink_request *request, json_t *small);
 
+/* Adds the result of search_known_defects, which may be NULL, and what follows from it. Takes ownership of it. */
+void explain_conclude(json_t *explanation, json_t *diagnosis);
+
 #endif

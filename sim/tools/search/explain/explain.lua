@@ -1,6 +1,7 @@
 -- Explains a failure. The search has found a few faults that suffice to cause it. This module repeats the whole run
 -- without each of them, and tells the story of the reduced run, or else of the original one.
 local Trials = require "sim.tools.search.shrink.trials"
+local defect_cards = require "sim.base.lua.defect_cards"
 local edit = require "sim.tools.search.shrink.edit"
 local guards = require "sim.tools.search.shrink.guards"
 local list = require "sim.base.lua.list"
@@ -37,6 +38,9 @@ local FAULTS_MAX = 6
 ---@field picture string
 ---@field error? string why the events are missing
 ---@field exit_code? integer set if that is a bug in replisim
+---@field is_model boolean some node ran a model of Arc
+---@field diagnosis? { defects: string[]?, is_unfinished: boolean? } the result of search_known_defects
+---@field is_model_in_doubt boolean a model of Arc fails for no known reason
 ---@field json table the output of --json
 
 --- Describes how a rerun with one fault removed ended. The text completes the sentence "the run ...".
@@ -102,6 +106,11 @@ local function faults_to_json(faults)
   end)
 end
 
+local function defect_to_json(name)
+  local card = defect_cards.get(name)
+  return object { { "name", name }, { "source", card.source }, { "notes", card.notes or nil } }
+end
+
 --- Omits the faults and events whose text is not UTF-8, which JSON cannot hold.
 local function explanation_to_json(explanation)
   local failure, first, reduced = explanation.failure, explanation.first, explanation.reduced
@@ -127,6 +136,9 @@ local function explanation_to_json(explanation)
     { "lost", first.lost_count }, { "lost_first", first.lost },
     { "releases", first.remarks.releases }, { "previews", first.remarks.previews },
     { "warnings", first.remarks.warnings }, { "slowest", account.slowest },
+    { "model", explanation.is_model },
+    { "defects", list.map((explanation.diagnosis or {}).defects or {}, defect_to_json) },
+    { "model_may_be_wrong", explanation.is_model_in_doubt },
   }
 end
 
@@ -135,7 +147,9 @@ end
 local function run_with_witness(small, trials, is_reduced, is_faultless_limit)
   local failure, earlier = small.failure, is_reduced and small.last or small.first
   local recorder = witness.new(failure, earlier, is_faultless_limit)
+  local releases = list.set_of(table.concat(small.first.remarks.releases, " "))
   recorder.is_reduced = is_reduced
+  recorder.shows_code = small.is_verbose or releases.current or failure.is_crash
   local function simulate(job)
     local time_s, course = recorder.failure_s, 0
     if failure.is_crash then time_s, course = math.huge, earlier.course end
@@ -161,6 +175,8 @@ function explain.run(small)
   local trials = Trials.new(small)
   local record, kept_count = recording.read(small.record), #small.replay.kept
   local found = { picture = "", majority_lost = describe_majority_loss(small, record) }
+  found.is_model =
+    list.filter(small.first.remarks.releases, function(name) return name ~= "current" end)[1] ~= nil
   found.reduced = small.text ~= "" and small.last.has_target and small.last or nil
   found.has_hidden_faults = found.reduced ~= nil and kept_count == 0 and small.kept_count > 0
   found.is_faultless_limit = small.failure.limit ~= nil
@@ -187,9 +203,18 @@ function explain.run(small)
   found.is_cut_short = small.is_cut_short or native.is_interrupted()
     or found.untried_count > 0 and kept_count <= FAULTS_MAX
   if found.has_hidden_faults then found.untried_count = small.kept_count end
-  for key, value in pairs(found) do small[key] = value end
-  found.json = explanation_to_json(small)
   return found
+end
+
+--- Returns the explain.Explanation fields that depend on the diagnosis.
+---@param explanation explain.Explanation
+---@return table
+function explain.conclude(explanation)
+  local has_defect = (explanation.diagnosis or {}).defects ~= nil
+  -- A limit that is exceeded without any fault may merely be too strict for normal operation.
+  local is_in_doubt = explanation.is_model and not has_defect and not explanation.is_faultless_limit
+  explanation.is_model_in_doubt = is_in_doubt
+  return { is_model_in_doubt = is_in_doubt, json = explanation_to_json(explanation) }
 end
 
 return explain

@@ -26,6 +26,7 @@ local OVERDUE_S = 1 -- A younger file is just on its way, and is not what a wait
 ---@field lacks_file boolean
 ---@field versions? table<string, table> by path and hash, the number of each version
 ---@field names? pod_names.Names
+---@field shows_code? boolean the steps name the code in protocol/ that decided them
 ---@field is_loss? boolean
 ---@field is_faultless_limit boolean see explain.Explanation
 ---@field is_guess? boolean the violation names no file

@@ -33,6 +33,7 @@ local COLUMNS_MAX = 160 -- A line takes further steps of its node while it stays
 ---@field steps explain.Step[] in the order of time
 ---@field time_s number that of the failure
 ---@field path? string the file that the steps call "the file"
+---@field shows_code boolean see explain.Focus
 ---@field endings string[] what the nodes were waiting for, and what they had not done
 ---@field slowest? table see worst_sample.lua
 ---@field is_mostly_buffered? boolean without a fault, that write spent most of its delay in the buffer
@@ -90,7 +91,8 @@ local function describe(found, event, is_general)
     return is_file and file_name(found, value, name == "file" and fields.sha256)
       or tostring(NODE_FIELDS[name] and found.names[value] or value):sub(1, 120)
   end)
-  return text .. (event.error and " (" .. event.error .. ")" or ""), where
+  text = text .. (event.error and " (" .. event.error .. ")" or "")
+  return text, found.shows_code and where or nil
 end
 
 --- Appends the faults as weighed events. In a reduced run each of them matters.
@@ -212,11 +214,12 @@ function story.select(witness)
   local found = focus.find(witness, all)
   local pods = state.pods(witness.states)
   found.versions, found.names = number_versions(all, found), pod_names.of(pods)
+  found.shows_code = witness.shows_code
   faults.describe_peers(witness, found.names)
   local ranked = rank_events(found, weigh_events(witness, found, all))
   return {
     steps = list.map(ranked, function(event) return make_step(found, event) end),
-    time_s = found.time_s, path = found.path,
+    time_s = found.time_s, path = found.path, shows_code = found.shows_code,
     endings = found.is_loss and {} or find_endings(witness, found, all),
     slowest = witness.slowest, is_mostly_buffered = witness.is_mostly_buffered,
     event_count = witness.number,

@@ -23,6 +23,8 @@
 ---@field is_of_arc? boolean the failure is a violation by a node of one of Arc's releases
 ---@field has_target boolean
 ---@field failure? shrink.Failure
+---@field members? table only in the first run of `explain`: the members of result.json
+---@field violation_index? integer the index of `failure` in `members.violations`, from 0
 ---@field other_properties? string[] the violated properties, except that of `failure`
 ---@field time_s number
 ---@field node string
@@ -47,6 +49,7 @@
 ---@field property? string the value of --property
 ---@field passes_with? string the value of --passes-with
 ---@field is_faults_only boolean
+---@field is_verbose boolean
 ---@field is_no_loss boolean
 ---@field has_manifests boolean the nodes come from --manifests
 ---@field timeout_s number see struct shrink_request, as for the next two

@@ -66,6 +66,7 @@ end
 
 local function describe_failure(run, result, violation)
   describe_violation(run, violation)
+  run.violation_index = violation.index
   run.failure = {
     is_crash = false, signal = 0, property = violation.property, place = violation.place,
     check = violation.check, is_loss = violation.is_loss, limit = violation.limit,
@@ -107,7 +108,7 @@ end
 function report.of_facts(facts, wanted)
   local run, result = report.incomplete(facts.error), facts.result
   run.is_complete, run.ending, run.record_count = true, facts.ending, facts.record_count
-  run.course = facts.course
+  run.course, run.members = facts.course, facts.members
   if not result then return run end
   run.no_leader, run.virtual_s = result.no_leader, result.virtual_s
   run.remarks, run.config, run.lost_count = result.remarks, result.config, result.lost_count

@@ -325,7 +325,8 @@ json_t *shrink_call(struct shrink_system system, const char *module, const char 
 
 /* ---- The search ------------------------------------------------------------------------------- */
 
-json_t *shrink_arguments(const struct shrink_request *request, const char *small_path)
+struct script_options shrink_script_options(const struct shrink_request *request,
+                                            const char *small_path)
 {
     struct script_options options = {.path = small_path,
                                      .manifests = request->manifests,
@@ -338,6 +339,12 @@ json_t *shrink_arguments(const struct shrink_request *request, const char *small
         options.set_count = request->set_count;
         options.is_no_loss = request->is_no_loss;
     }
+    return options;
+}
+
+json_t *shrink_arguments(const struct shrink_request *request, const char *small_path)
+{
+    const struct script_options options = shrink_script_options(request, small_path);
     return script_arguments(&options);
 }
 
@@ -350,9 +357,10 @@ json_t *shrink_make_small(const struct shrink_request *request)
         request->is_no_loss, "timeout_s", request->timeout_s, "budget_s", request->budget_s,
         "tries_max", sim_json_count(request->tries_max), "passes_with",
         json_string_nocheck(request->passes_with));
-    json_object_update_new(document, json_pack("{sf si sb}", "cpu_max_s", request->cpu_max_s,
-                                               "jobs", (int)request->jobs, "has_manifests",
-                                               request->manifests != NULL));
+    json_object_update_new(document,
+                           json_pack("{sb sf si sb}", "is_verbose", request->is_verbose,
+                                     "cpu_max_s", request->cpu_max_s, "jobs", (int)request->jobs,
+                                     "has_manifests", request->manifests != NULL));
     char *folder = sim_format("%s/replisim-other-XXXXXX", process_temporary_root());
     const bool has_folder = request->passes_with != NULL && process_temporary_folder(folder);
     json_t *small = shrink_call(

@@ -9,6 +9,7 @@
 #include <stdint.h>
 
 #include "sim/result/property.h"
+#include "sim/script/script.h"
 
 #define SHRINK_JOBS_MAX 64
 
@@ -36,6 +37,7 @@ struct shrink_request {
     double cpu_max_s; /* for this process and its workers; 0: none */
     uint64_t tries_max;
     bool is_faults_only; /* leaves the rest as it is */
+    bool is_verbose;     /* `explain` names the code in protocol/ for the models of Arc too */
     double (*now)(void); /* seconds of a monotonic clock */
     bool (*is_interrupted)(void);
     void (*on_progress)(const struct shrink_progress *progress);
@@ -45,7 +47,10 @@ struct shrink_request {
  * caller owns it. */
 json_t *shrink_make_small(const struct shrink_request *request);
 
-/* Returns the arguments (sim/base/arguments.h) that run the small scenario, or the original if `small_path` is NULL. */
+/* Returns the options that run the small scenario, or the original if `small_path` is NULL. */
+struct script_options shrink_script_options(const struct shrink_request *request,
+                                            const char *small_path);
+/* Returns the same as arguments (sim/base/arguments.h). */
 json_t *shrink_arguments(const struct shrink_request *request, const char *small_path);
 
 /* Returns the result of a function of file.lua for a shrink.Written. The caller owns it. */

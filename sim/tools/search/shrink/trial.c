@@ -153,7 +153,9 @@ static json_t *result_json(const struct script_outcome *outcome, const struct wa
     json_t *violations = json_array(), *losses = json_array(), *limits = json_object();
     for (size_t row = 0; row < result->violation_count; row += 1) {
         if (!result->violations[row].is_tolerated) {
-            json_array_append_new(violations, violation_json(&result->violations[row], watched));
+            json_t *violation = violation_json(&result->violations[row], watched);
+            json_object_set_new(violation, "index", sim_json_count(row));
+            json_array_append_new(violations, violation);
         }
     }
     for (size_t row = 0; row < result->lost_listed_count; row += 1) {
@@ -232,6 +234,9 @@ void shrink_simulate(lua_State *lua, const struct shrink_observer *observer)
                   json_string_nocheck(outcome.error), "course", (json_int_t)*system->course,
                   "record_count", sim_json_count(watched.record_count), "result",
                   outcome.result != NULL ? result_json(&outcome, &watched) : NULL);
+    if (outcome.result != NULL && watched.target == NULL && system->request->is_faults_only) {
+        json_object_set_new(facts, "members", sim_result_members(outcome.result));
+    }
     shrink_mechanisms_clear(&watched.mechanisms);
     if (observer != NULL) {
         observer->end(observer->context);
