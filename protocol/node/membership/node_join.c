@@ -562,6 +562,10 @@ static void ask(struct rp_node *node, struct rp_view address, struct rp_view id)
     if (node->phase != NODE_RUNNING) {
         return; /* a node that stops does not join again */
     }
+    /* Arc keeps running while it sends its leave notices. From 26.09 on, it does not ask to join meanwhile. */
+    if (node->membership->is_leaving && node->traits->discovery == RP_DISCOVERY_UNTIL_JOINED) {
+        return;
+    }
     rp_buffer_reset(&node->membership->asked_id);
     if (rp_buffer_set(&node->membership->asked_address, address) != 0 ||
         rp_buffer_append(&node->membership->asked_id, id) != 0) {

@@ -72,6 +72,7 @@ static bool is_there(const struct rp_peer *peer)
  * stop may await that each peer has read the notice and closed; then it leaves out peers that answer no dial. */
 void node_leave_broadcast(struct rp_node *node, bool is_awaited)
 {
+    node->membership->is_leaving = true;
     size_t cursor = 0;
     for (const struct rp_peer *peer; (peer = rp_peers_next(node->peers, &cursor)) != NULL;) {
         if (!peer->is_self && (is_there(peer) || !is_awaited) && peer->address.length_bytes != 0) {

@@ -92,6 +92,7 @@ struct node_membership {
     uint64_t held_raft_id; /* our raft id, once it is recorded under our name; else 0 */
     bool is_name_held; /* we still owned our name at the last check; reset by a new node record */
     /* node_leave.c */
+    bool is_leaving;      /* the leave notices were begun */
     size_t leave_count;   /* leave notices in transit */
     size_t removal_count; /* removals that this node has begun as the leader, and not finished */
     /* node_admit.c */
