@@ -44,6 +44,20 @@ static size_t first_suspect(const struct rp_node *node, size_t first, size_t end
     return first;
 }
 
+/* Returns how many files of the range the pass checks itself instead of queueing them (node_own_files.h). */
+static uint64_t count_own(const struct rp_node *node, size_t first, size_t end)
+{
+    if (rp_view_is(rp_view_text(node->config.role), "reader")) {
+        return 0;
+    }
+    uint64_t count = 0;
+    for (size_t index = first; index < end; index += 1) {
+        const struct rp_file_entry *entry = rp_manifest_file_at(node->manifest, index);
+        count += rp_view_equal(entry->origin_node_id, node_id(node));
+    }
+    return count;
+}
+
 struct rp_catchup_run node_pass_unchanged(struct rp_node *node, struct rp_view cursor,
                                           enum rp_announce_source source, size_t high_water,
                                           uint32_t worker_count)
@@ -71,12 +85,16 @@ struct rp_catchup_run node_pass_unchanged(struct rp_node *node, struct rp_view c
         rp_puller_resume_pass(node_puller(node), node_now(node));
         return (struct rp_catchup_run){0};
     }
-    const uint64_t depth = smaller(end - first, high_water);
-    const bool is_last_step = end - first <= step_count + depth;
+    const bool is_last_step = end - first <= step_count + high_water;
     const uint64_t count = is_last_step ? end - first : step_count;
+    const uint64_t own_count = count_own(node, first, first + count);
+    const uint64_t other_count = count - own_count;
+    const uint64_t depth = smaller(end - first, high_water) * other_count / count;
     const rp_time_ns paced_ns =
-        count / burst_count * RP_WALK_PAUSE_NS + count % burst_count * file_ns;
-    const rp_time_ns work_ns = paced_ns > count * file_ns ? paced_ns : count * file_ns;
+        other_count / burst_count * RP_WALK_PAUSE_NS + other_count % burst_count * file_ns;
+    const rp_time_ns checks_ns = other_count * file_ns;
+    const rp_time_ns work_ns =
+        (paced_ns > checks_ns ? paced_ns : checks_ns) + own_count * (unchanged.stat_ns + 1);
     const rp_time_ns wait_ns = average_wait_ns(depth * file_ns, smaller(work_ns, RP_WALK_PAUSE_NS));
     const rp_time_ns backlog_ns = is_last_step ? work_ns : work_ns + wait_ns;
     /* A rescan ends when it has queued the last file, while some of the run are still queued. Readiness waits until

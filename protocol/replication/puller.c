@@ -610,6 +610,11 @@ void rp_puller_skip(struct rp_puller *puller)
     puller->counters.skipped_dup += 1;
 }
 
+void rp_puller_skip_own(struct rp_puller *puller)
+{
+    puller->counters.skipped_self += 1;
+}
+
 void rp_puller_pass_over(struct rp_puller *puller, uint64_t count,
                          const struct rp_pull_backlog *backlog)
 {
@@ -639,7 +644,7 @@ static enum rp_announce_result announce(struct rp_puller *puller, const struct r
         return RP_ANNOUNCE_STOPPED;
     }
     if (skips_own(puller, entry, source)) {
-        puller->counters.skipped_self += 1;
+        rp_puller_skip_own(puller);
         return RP_ANNOUNCE_SELF;
     }
     if (source == RP_ANNOUNCE_WALK || source == RP_ANNOUNCE_RESCAN) {

@@ -101,6 +101,8 @@ void rp_puller_verify_first(struct rp_puller *puller, struct rp_view path);
 
 /* Instead of an announcement, when the version is known to be here: counted as a duplicate. */
 void rp_puller_skip(struct rp_puller *puller);
+/* Likewise for a file that this node wrote and still has. */
+void rp_puller_skip_own(struct rp_puller *puller);
 
 /* Stands for queued files that are passed over (node_unchanged.h). */
 struct rp_pull_backlog {

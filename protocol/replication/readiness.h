@@ -38,6 +38,8 @@ void rp_readiness_stop(struct rp_readiness *readiness); /* not ready from here o
 /* Catch-up waits for this path. Idempotent. Without memory the path is only counted, and the gate stays shut until a
  * rescan has tagged every missing file. */
 void rp_readiness_tag(struct rp_readiness *readiness, struct rp_view path);
+/* Undoes rp_readiness_tag for a file that catch-up has found present without a pull. */
+void rp_readiness_untag(struct rp_readiness *readiness, struct rp_view path);
 uint64_t rp_readiness_untagged_count(const struct rp_readiness *readiness);
 /* The queue refused a path: untag it and, if it was tagged, record the drop. */
 void rp_readiness_dropped(struct rp_readiness *readiness, struct rp_view path);

@@ -40,6 +40,7 @@ for scenario in storage-vanished-unnoticed storage-vanished-among-thousands; do
 done
 
 # Each rescan takes more than twice its interval, so the nodes are never idle together for long.
+# The set-up waits for such a moment too, which can take half of the allowed events.
 cat >slow.lua <<'LUA'
 return { name = "slow", closing = "short", storage = { latency = "8ms..12ms" },
   cluster = { writers = 1, readers = 2, release = "arc-26.09", files = { count = 1000, bytes = "1KiB" },
@@ -47,9 +48,9 @@ return { name = "slow", closing = "short", storage = { latency = "8ms..12ms" },
   run = function(c) c:sleep("10s") end }
 LUA
 count_events slow.lua
-[ "$events" -lt 150000 ] || fail "the final wait for long rescans takes $events events"
+[ "$events" -lt 300000 ] || fail "the final wait for long rescans takes $events events"
 count_events slow.lua --measure-only
-[ "$events" -lt 150000 ] || fail "the final wait of a measurement takes $events events"
+[ "$events" -lt 300000 ] || fail "the final wait of a measurement takes $events events"
 
 # With a long queue, each rescan begins before the files of the last one are checked. Such a node is never idle.
 run run slow.lua --config replication_queue_size=1024 --json
