@@ -156,6 +156,11 @@ void rp_puller_end_job(struct rp_puller *puller, struct job *job, enum rp_pull_o
     (RP_DECIDE((puller)->observer, .explains = RP_SEE_PULL_END, .path = (job)->entry->path),       \
      rp_puller_end_job(puller, job, __VA_ARGS__))
 
+void rp_puller_miss_refresh(struct rp_puller *puller, struct rp_view path)
+{
+    rp_demotions_add(&puller->missed_refreshes, SIZE_MAX, path, &(struct rp_pull_candidate){0});
+}
+
 void rp_puller_forget_in_flight(struct rp_puller *puller, struct job *job)
 {
     if (puller->traits->dedup != RP_DEDUP_NONE) {
@@ -326,6 +331,7 @@ int rp_puller_new(const struct rp_puller_settings *settings, const struct rp_all
     }
     rp_table_init(&puller->in_flight, alloc);
     rp_demotions_init(&puller->demotions, alloc);
+    rp_demotions_init(&puller->missed_refreshes, alloc);
     if (make_workers(puller) != 0) {
         rp_puller_free(puller);
         return RP_ERR_NOMEM;
@@ -379,6 +385,7 @@ void rp_puller_free(struct rp_puller *puller)
     rp_file_entry_release(puller->lent);
     rp_table_clear(&puller->in_flight);
     rp_demotions_clear(&puller->demotions);
+    rp_demotions_clear(&puller->missed_refreshes);
     rp_release(puller->alloc, puller->workers);
     rp_release(puller->alloc, puller);
 }
@@ -654,7 +661,12 @@ static enum rp_announce_result announce(struct rp_puller *puller, const struct r
                           ? NULL
                           : rp_table_get(&puller->in_flight, entry->path);
     if (job == NULL) {
-        return enqueue(puller, entry, source, is_suspect, now_ns);
+        is_suspect |= rp_demotions_forget(&puller->missed_refreshes, entry->path);
+        const enum rp_announce_result result = enqueue(puller, entry, source, is_suspect, now_ns);
+        if (is_suspect && result == RP_ANNOUNCE_DROPPED) {
+            rp_puller_miss_refresh(puller, entry->path);
+        }
+        return result;
     }
     if (puller->traits->dedup == RP_DEDUP_SUCCESSOR
             ? is_successor(job, entry, is_suspect)
@@ -704,6 +716,7 @@ void rp_puller_deleted(struct rp_puller *puller, struct rp_view path, rp_time_ns
     const bool is_heard = puller->traits->pull_membership == RP_PULL_MEMBERSHIP_HEARD;
     if (is_heard || puller->traits->dedup == RP_DEDUP_SUCCESSOR) {
         (void)rp_demotions_forget(&puller->demotions, path);
+        (void)rp_demotions_forget(&puller->missed_refreshes, path);
     }
     struct job *job = is_heard ? rp_table_get(&puller->in_flight, path) : NULL;
     if (job == NULL) {

@@ -104,7 +104,8 @@ struct rp_puller {
     bool was_retry;            /* the last job that a worker took */
     struct rp_table in_flight; /* path -> struct job; unused under RP_DEDUP_NONE */
     struct rp_demotions demotions;
-    struct worker *workers; /* owned */
+    struct rp_demotions missed_refreshes; /* used as a set of paths; see rp_puller_miss_refresh */
+    struct worker *workers;               /* owned */
     uint32_t busy_count;
     uint32_t busy_end;                /* all workers from this index on are idle */
     uint32_t ready_first, ready_last; /* RP_PULL_NO_WORKER: none */
@@ -125,6 +126,8 @@ struct rp_puller {
 void rp_puller_list_append(struct job_list *list, struct job *job);
 void rp_puller_list_remove(struct job *job);
 void rp_puller_job_free(struct rp_puller *puller, struct job *job);
+/* Records that a suspect copy was not replaced, so that the next announcement of its path is suspect too. */
+void rp_puller_miss_refresh(struct rp_puller *puller, struct rp_view path);
 void rp_puller_end_job(struct rp_puller *puller, struct job *job, enum rp_pull_outcome outcome,
                        rp_time_ns now_ns);
 void rp_puller_forget_in_flight(struct rp_puller *puller, struct job *job);

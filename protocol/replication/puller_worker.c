@@ -336,10 +336,20 @@ static void back_off(struct rp_puller *puller, struct worker *worker, rp_time_ns
     }
 }
 
+/* Ends a pull that has used up its attempts. A successor inherits the suspicion by itself. */
+static void give_up(struct rp_puller *puller, struct worker *worker, enum rp_pull_outcome outcome,
+                    rp_time_ns now_ns)
+{
+    if (worker->job->is_suspect && worker->job->successor == NULL) {
+        rp_puller_miss_refresh(puller, worker->job->entry->path);
+    }
+    end_worker(puller, worker, outcome, now_ns);
+}
+
 static void fail_attempt(struct rp_puller *puller, struct worker *worker, rp_time_ns now_ns)
 {
     if (worker->job->attempt >= puller->attempt_max) {
-        end_worker(puller, worker, RP_PULL_FAILED, now_ns);
+        give_up(puller, worker, RP_PULL_FAILED, now_ns);
     } else {
         back_off(puller, worker, now_ns);
     }
@@ -738,7 +748,7 @@ static void on_backoff_over(struct rp_puller *puller, struct worker *worker, rp_
     if (worker->job->attempt >= puller->attempt_max) {
         /* behaviour.md 7.3: the last attempt found no peer. */
         const bool is_counted = puller->traits->no_peers != RP_NO_PEERS_UNCOUNTED;
-        end_worker(puller, worker, is_counted ? RP_PULL_FAILED : RP_PULL_NO_PEERS, now_ns);
+        give_up(puller, worker, is_counted ? RP_PULL_FAILED : RP_PULL_NO_PEERS, now_ns);
     } else {
         begin_attempt(puller, worker, now_ns);
     }
