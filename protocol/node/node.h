@@ -85,7 +85,7 @@ bool rp_node_is_delaying_stop(const struct rp_node *node);
  * RP_ERR_INVALID (path not admissible), RP_ERR_STOPPED, RP_ERR_NO_LEADER (for longer than
  * flush_leader_timeout: nothing is stored). RP_ERR_FULL (registrar; the path is busy; the data folder is in doubt:
  * behaviour.md 1.9, 17.3): from within the call, nothing is stored, and the same flush may be tried again later;
- * releases that register once report it later, and have stored what they will not register. */
+ * in releases that register once, a full registrar drops the registration, and the flush succeeds. */
 struct rp_flush_request {
     void (*done)(struct rp_flush_request *request, int error);
     void *context;
