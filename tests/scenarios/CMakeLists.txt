@@ -156,6 +156,10 @@ add_test(NAME scenarios.arc_model
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_arc_model.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
 set_tests_properties(scenarios.arc_model PROPERTIES LABELS sim)
 
+add_test(NAME scenarios.arc_tests
+    COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_arc_tests.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
+set_tests_properties(scenarios.arc_tests PROPERTIES LABELS sim)
+
 add_test(NAME scenarios.models
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_models.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
 set_tests_properties(scenarios.models PROPERTIES LABELS sim)
