@@ -215,6 +215,12 @@ static void replay_only_unflushed_rows(struct rp_ingest_rules *rules)
     rules->replays_flushed_rows = false;
 }
 
+/* Arc's pull request 1118 */
+static void replay_failed_flushes(struct rp_ingest_rules *rules)
+{
+    rules->replays_failed_flush = true;
+}
+
 /* Arc's issue 888 */
 static void keep_wal_local(struct rp_ingest_rules *rules)
 {
@@ -351,6 +357,9 @@ static const struct rp_defect DEFECTS[] = {
      "a reader with wal.enabled stores the rows that a writer streams to it and also pulls their files, so its "
      "queries count them twice",
      "reference-reader-wal-doubles-rows", "", .fix_ingest = keep_wal_local},
+    {"failed-flush-not-replayed",
+     "after a flush fails, its rows are only in the write-ahead log, which the next graceful stop deletes",
+     "reference-failed-flush-not-replayed", "", .fix_ingest = replay_failed_flushes},
     {"query-gate-off",
      "a starting pod answers queries before it has its files, unless cluster.query_gate_on_catchup is set",
      "reference-query-gate-off", "", .fix_config = enable_query_gate},

@@ -41,6 +41,8 @@ struct rp_ingest_rules {
     bool awaits_leader; /* with authentication, HTTP opens only once a leader is known */
     bool wal_recovers;  /* otherwise recovery unlinks the WAL file that the new process writes */
     bool replays_flushed_rows;
+    bool replays_failed_flush;  /* otherwise its rows wait in the WAL, which a stop deletes */
+    bool checks_last_flush;     /* a stop keeps the WAL if its own flush fails */
     bool flushes_replayed_rows; /* recovery flushes its rows before it deletes their WAL files */
     bool
         journals_flushes; /* each file enters a journal, also during the start, and only then leaves the WAL */

@@ -322,6 +322,7 @@ struct sim_run {
     const struct sim_story *story;
     bool is_story_done, is_interrupted;
     bool skips_idle_ticks;  /* of Raft: with `shortcuts`, or late in the final checks */
+    bool is_tearing_down;   /* The final checks are stopping all nodes for good. */
     bool awaits_guarantees; /* This wait takes the other shortcuts of an idle cluster too. */
     struct sim_run
         *rehearsal; /* borrowed: a trial set-up in progress, which an interrupt ends too */

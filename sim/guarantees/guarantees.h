@@ -12,6 +12,8 @@ enum sim_guarantee { SIM_KEPT, SIM_READABLE, SIM_NOTHING_ELSE, SIM_AVAILABLE, SI
     X(LOST, SIM_KEPT, "lost", "the last copy of ",                                                 \
       " is gone, but not through damage or a lost volume")                                         \
     X(LOST_BUFFER, SIM_KEPT, "lost-buffer", "acknowledged writes were lost from a buffer", "")     \
+    X(ONLY_LOGGED, SIM_KEPT, "only-logged",                                                        \
+      "the rows of a failed flush are only in the log, which a graceful stop would delete", "")    \
     X(UNLISTED, SIM_KEPT, "lost-entry", "no client deleted ", ", but no query will return it")     \
     X(STRANDED, SIM_KEPT, "stranded", "the pod was scaled in with the last copy of ",              \
       ", so no query will return it")                                                              \

@@ -163,6 +163,8 @@ char *sim_loss_explain_buffer(const struct sim_copies *loss, uint64_t write_coun
         [SIM_LOSS_SHUTDOWN] = "its graceful stop ended without the last flush",
         [SIM_LOSS_FLUSH_FAILED] = "its flush failed, and its write-ahead log was off",
         [SIM_LOSS_WAL_DISCARDED] = "its recovery deleted the write-ahead log",
+        [SIM_LOSS_WAL_PURGED] =
+            "its flush failed, and its graceful stop deleted the write-ahead log",
         [SIM_LOSS_WAL_UNSYNCED] = "it lost power before the write-ahead log was synced",
         [SIM_LOSS_WAL_VOLUME] = "it lost the volume with its write-ahead log",
         [SIM_LOSS_WAL_STRANDED] = "it was scaled in, and its write-ahead log stays on its claim",

@@ -25,6 +25,7 @@
     X(SIM_LOSS_SHUTDOWN, "shutdown")           /* a graceful stop omitted the last flush */        \
     X(SIM_LOSS_FLUSH_FAILED, "flush-failed")   /* the flush failed, and the log was off */         \
     X(SIM_LOSS_WAL_DISCARDED, "wal-discarded") /* recovery deleted the log */                      \
+    X(SIM_LOSS_WAL_PURGED, "wal-purged")       /* a stop deleted the log of a failed flush */      \
     X(SIM_LOSS_WAL_UNSYNCED, "wal-unsynced")   /* a power loss came before the log's sync */       \
     X(SIM_LOSS_WAL_VOLUME, "wal-volume")       /* the log was lost with the volume */              \
     X(SIM_LOSS_WAL_STRANDED, "wal-stranded")   /* the log is on a claim that no pod mounts */      \

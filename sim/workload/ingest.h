@@ -33,6 +33,8 @@ RP_MUST_USE bool sim_ingest_accept(struct sim_pod *pod, const struct sim_ingest_
 /* Returns the free space below which the pod refuses writes for the sake of its WAL. */
 uint64_t sim_ingest_reserved_bytes(const struct sim_pod *pod);
 
+/* Returns true if the running process has logged rows whose flush failed, and will never replay them. */
+bool sim_ingest_has_abandoned_rows(const struct sim_pod *pod);
 /* Reports the unflushed writes that the pod's earlier processes have left in the WAL as lost. */
 void sim_ingest_lose_wal(struct sim_pod *pod, enum sim_loss_cause cause);
 

@@ -102,7 +102,7 @@ static void add_to_buffer(struct buffer *buffer, struct entry entry)
                          least_ns = ingest->pod->world->buffer_age_min_ns;
         arm(ingest, &buffer->age_timer, own_ns > least_ns ? own_ns : least_ns);
     }
-    entry.is_done = false;
+    entry.is_done = entry.is_only_logged = false;
     ingest_append(ingest->pod->world, &buffer->taken, entry);
     buffer->row_count += entry.write.row_count;
     ingest->process.wal_unflushed_bytes += logged_bytes(&entry);
@@ -157,30 +157,30 @@ bool ingest_record_file(const struct flush *flush)
     return is_stored;
 }
 
-/* Arc drops the rows of a failed flush, and may later replay those that its WAL has. Here those return to the buffer,
- * or wait for the next process once the scenario is over. */
+/* Arc drops the rows of a failed flush from its buffer. Those that its WAL has return to the buffer if the version
+ * replays them and the scenario is still running. Otherwise only the next process can recover them. */
 static void recover_failed_flush(const struct flush *flush)
 {
     struct buffer *buffer = flush->buffer;
-    const struct sim_ingest *ingest = buffer->ingest;
-    struct sim_world *world = ingest->pod->world;
+    struct process *process = &buffer->ingest->process;
+    struct sim_world *world = buffer->ingest->pod->world;
+    const bool is_replayed = process->rules->replays_failed_flush && !process->is_exiting &&
+                             world->run->phase == SIM_PHASE_STORY;
     struct entries lost = {0};
+    process->has_last_flush_failed |= process->is_exiting;
     for (size_t row = flush->first; row < flush->end; row += 1) {
         struct entry entry = buffer->taken.rows[row];
         ingest_mark_done(buffer, &buffer->taken.rows[row]);
-        buffer->taken.rows[row].unlogged = SIM_LOSS_FLUSH_FAILED;
         if (entry.unlogged != SIM_LOSS_NONE) {
-            entry.unlogged = ingest->process.has_wal ? entry.unlogged : SIM_LOSS_FLUSH_FAILED;
+            entry.unlogged = process->has_wal ? entry.unlogged : SIM_LOSS_FLUSH_FAILED;
             ingest_append(world, &lost, entry);
-            continue;
-        }
-        sim_world_warn(
-            world, "A flush failed, and the model kept the rows that were in the write-ahead log. "
-                   "Arc may replay them only at its next start, or delete them with the log.");
-        if (!ingest->process.is_exiting && world->run->phase == SIM_PHASE_STORY) {
+        } else if (is_replayed) {
+            sim_world_warn(world, "A flush failed, and the model soon flushed its rows again. Arc "
+                                  "replays them from its log, by default up to 5 minutes later.");
+            buffer->taken.rows[row].unlogged = SIM_LOSS_FLUSH_FAILED;
             add_to_buffer(buffer, entry);
         } else {
-            ingest_append(world, &buffer->logged, entry);
+            buffer->taken.rows[row].is_only_logged = true;
         }
     }
     ingest_report_unlogged(buffer, lost.rows, lost.count);

@@ -17,7 +17,8 @@ struct entry {
         append_number; /* its place in the WAL's queue, from 1; 0 if no crash can find it there */
     bool is_sync_lost; /* the disk failed or ignored its sync */
     bool is_replayed;
-    bool is_done; /* it is in a file, or was reported as lost, or a later entry repeats it */
+    bool is_done;        /* it has left the buffer, and no flush of it is in progress */
+    bool is_only_logged; /* its flush failed, and this process will not replay it */
 };
 
 struct entries {
@@ -57,7 +58,7 @@ struct process {
 
     bool is_starting, is_signalled, is_exiting;
     rp_time_ns started_ns, signalled_ns;
-    bool is_wal_unlinked;
+    bool is_wal_unlinked, has_last_flush_failed;
     rp_time_ns wal_file_began_ns;
     uint64_t wal_file_bytes;
     uint64_t wal_unflushed_bytes;

@@ -42,6 +42,8 @@ static const struct {
     {"wal-replays-flushed-rows", "26.09.1", true, "26.09.3"},
     {"part-file-counts-as-present", "26.06.3", true, "26.09.3"},
     {"lost-file-blocks-queries", "phase3", false, NULL},
+    {"failed-flush-not-replayed", "26.09.4", true, "27.01.1"},
+    {"failed-flush-not-replayed", "27.01.1", false, NULL},
     {"reader-wal-doubles-rows", "26.09.4", true, "27.01.1"},
     {"reader-wal-doubles-rows", "27.01.1", false, NULL},
     {"query-gate-off", "26.05.1", true, NULL},

@@ -78,6 +78,7 @@ file-not-in-journal 27.01.1 nothing-forgotten
 corrupt-peer-asked-again 26.09.1 converges
 replay-accepted 26.09.4 no-replay
 reader-wal-doubles-rows 26.09.4 readable
+failed-flush-not-replayed 26.09.4 kept
 query-gate-off 26.09.4 scenario-check
 wal-off 27.01.1 kept
 END

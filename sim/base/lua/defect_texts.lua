@@ -266,6 +266,16 @@ return {
     source = "coordinator.go, buildReplicationIngestHandler",
     notes = "the draft release notes of 27.01.1 (issue 888), which remove the stream",
   },
+  ["failed-flush-not-replayed"] = {
+    harm = "Queries miss the rows of a failed flush, and the writer's next rollout destroys them.",
+    meanwhile = "After a failed flush, do not stop the writer gracefully, even to upgrade it. \z
+      Move its clients away, let its buffer flush, and end Arc with SIGKILL, so that the next \z
+      start finds the log. Before 27.01, replay-not-registered then applies.",
+    signs = 'Since its last start, the writer has logged "Flush failed - data preserved in WAL \z
+      for recovery".',
+    source = "cmd/arc/main.go, the periodic recovery with SkipActiveFile, and wal-purge",
+    notes = "the draft release notes of 27.01.1 (pull request 1118), as reproduced on 26.09.4",
+  },
   ["query-gate-off"] = {
     harm = "A new or restarted pod returns incomplete results until it has pulled its files.",
     meanwhile = "From 26.06.1 on, set cluster.query_gate_on_catchup to true, and make clients \z

@@ -223,7 +223,7 @@ lost.files.shutdown_timeout_s: present if that limit ended the handover of `curr
   could have taken the file
 lost.files.writes: the number of writes in a lost buffer, which counts as one file. Its `cause` is
   `buffer` (a crash without a write-ahead log), `shutdown` (no last flush), `flush-failed`,
-  `wal-discarded` (by recovery), `wal-unsynced`, `wal-volume`,
+  `wal-discarded` (by recovery), `wal-purged` (by a graceful stop), `wal-unsynced`, `wal-volume`,
   `wal-stranded` (on a retained claim), `wal-failed` (the append failed),
   `wal-stalled` (a crash before the append) or `wal-unread` (a read error in recovery)
 service: what clients of the pods saw, in runs with controllers or `c:clients`. Clients make each

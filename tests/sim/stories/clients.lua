@@ -251,11 +251,27 @@ function cases.logged(c)
   return count
 end
 
+-- The flush of a logged write fails, and the writer is then restarted. With `after` at 0, that is its last flush.
+function cases.failed_flush(c)
+  local writer, write = choose_writer(c)
+  write()
+  writer:disk{ full = true }
+  c:sleep(c.params.after)
+  if c.params.after > 0 then writer:disk{} end
+  if c.params.how == "stay" then writer:stop{} else writer:kill{ host = c.params.how == "power" } end
+  writer:disk{}
+  writer:start()
+  c:sleep(70)
+  return 0
+end
+
 -- The first writer receives one write more than its volume holds. Returns the refused writes.
 function cases.capacity(c)
   local clients = manual_clients(c, { bytes = "400KiB",
     writes = statefulset(c, "writer", { nodes = { "writer-1" } }) })
-  for _ = 1, 3 do clients:write() end
+  for _ = 1, 2 do clients:write() end
+  c:sleep(7)
+  clients:write()
   c:sleep(20)
   return clients:status().refused
 end

@@ -115,8 +115,18 @@ sees 1 none append arc-27.01 wal=writer fault=sync_error
 sees 0 wal-failed append arc-27.01 wal=writer fault=write_error after=7 wal.ack_mode=queued
 sees 0 wal-unsynced append arc-27.01 wal=writer fault=lie_about_sync after=1 how=power
 sees 1 none append current wal=writer fault=full after=7
-sees 2 none logged arc-26.09 wal=writer fault=full
-warned 'the model kept the rows'
+sees 0 none logged arc-27.01 wal=writer fault=full
+warned 'soon flushed its rows again'
+run run "$sources/tests/sim/stories/clients.lua" --set case=logged --set release=26.09.4 --set wal=writer --json
+for text in '"lost_by_cause":{}' '"never_visible":1,' guarantee/only-logged; do
+    grep -Fq "$text" out.txt || fail "a failed flush without a stop: the result lacks $text"
+done
+for version in 26.09.1 26.09.2 26.09.4; do sees 0 wal-purged failed_flush $version wal=writer after=7; done
+sees 0 none failed_flush 27.01.1 wal=writer after=7
+sees 0 none failed_flush 26.09.4 wal=writer after=7 how=process
+sees 0 wal-unsynced failed_flush 26.09.4 wal=writer after=7 how=power wal.sync_mode=async
+sees 0 wal-purged failed_flush 26.09.1 wal=writer after=0 $slow
+for version in 26.09.2 26.09.4 27.01.1; do sees 0 none failed_flush $version wal=writer after=0 $slow; done
 sees 2 wal-discarded logged 26.06.3 wal=writer fault=full
 sees 2 none logged arc-26.09 wal=writer fault=full how=process
 warned 'could not create its write-ahead log'

@@ -16,6 +16,8 @@ local BUFFER_CAUSES = {
     "Give Arc more than its pause of 10 s to stop: set terminationGracePeriodSeconds to at least \z
     30 s more than preStop, and server.shutdown_timeout to at least 30." },
   ["wal-discarded"] = { "this version of Arc deletes its write-ahead log when it starts" },
+  ["wal-purged"] = { "the flush failed, and the stop deletes the write-ahead log",
+    "Give the writers larger volumes." },
   ["wal-unsynced"] = { "the write-ahead log was not synced",
     "Set ARC_WAL_SYNC_MODE=fdatasync in the writers." },
   ["wal-volume"] = { "the write-ahead log is lost with the volume" },
