@@ -143,6 +143,12 @@ static void trust_unknown_copies(struct rp_traits *traits)
     }
 }
 
+/* Arc's issue 1071. The rest of the journal would also end harm that has other causes. */
+static void sweep_missed_deletions(struct rp_traits *traits)
+{
+    traits->sweeps_without_journal = traits->copy_journal == RP_COPY_JOURNAL_NONE;
+}
+
 /* 9.1 */
 static void ask_responsive_peers_first(struct rp_traits *traits)
 {
@@ -360,6 +366,9 @@ static const struct rp_defect DEFECTS[] = {
     {"failed-flush-not-replayed",
      "after a flush fails, its rows are only in the write-ahead log, which the next graceful stop deletes",
      "reference-failed-flush-not-replayed", "", .fix_ingest = replay_failed_flushes},
+    {"missed-deletion-stays",
+     "a pod that misses the deletion of a file, for example while it is down, keeps its copy and reads it in queries",
+     "compaction-deletion-slept-through", "", .fix_traits = sweep_missed_deletions},
     {"query-gate-off",
      "a starting pod answers queries before it has its files, unless cluster.query_gate_on_catchup is set",
      "reference-query-gate-off", "", .fix_config = enable_query_gate},

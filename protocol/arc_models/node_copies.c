@@ -31,9 +31,15 @@ bool node_copies_are_recorded(const struct rp_node *node)
            node->config.is_replication_enabled && node->config.is_replication_catchup_enabled;
 }
 
+bool node_copies_are_swept(const struct rp_node *node)
+{
+    return node_copies_are_recorded(node) ||
+           (node->traits->sweeps_without_journal && node->ports.copies.find != NULL);
+}
+
 enum node_copy_verdict node_copies_observe(struct rp_node *node, const struct rp_file_entry *entry)
 {
-    if (!node_copies_are_recorded(node)) {
+    if (!node_copies_are_swept(node)) {
         return NODE_COPY_UNKNOWN;
     }
     struct rp_copy copy = find(node, entry->path);
@@ -60,7 +66,7 @@ bool node_copies_vouch_for(const struct rp_node *node, const struct rp_file_entr
 void node_copies_record(struct rp_node *node, const struct rp_file_entry *entry,
                         const struct rp_store_stat *stat, struct rp_view sha256_hex)
 {
-    if (!node_copies_are_recorded(node) || node->is_dead || entry->lsn == 0 ||
+    if (!node_copies_are_swept(node) || node->is_dead || entry->lsn == 0 ||
         rp_manifest_file(node->manifest, entry->path) == NULL) {
         return;
     }

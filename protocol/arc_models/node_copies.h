@@ -18,6 +18,8 @@ enum node_copy_verdict {
 };
 
 bool node_copies_are_recorded(const struct rp_node *node);
+/* Also returns true if copies are recorded only for the sweep (trait `sweeps_without_journal`). */
+bool node_copies_are_swept(const struct rp_node *node);
 /* Records the copy of an entry that the manifest lists, and returns what is known of it. Without a journal, that is
  * UNKNOWN. May be called from within apply. */
 enum node_copy_verdict node_copies_observe(struct rp_node *node, const struct rp_file_entry *entry);

@@ -29,7 +29,7 @@ struct node_sweep {
 
 static bool is_enabled(const struct rp_node *node)
 {
-    return node_copies_are_recorded(node) && node->config.is_stale_local_sweep;
+    return node_copies_are_swept(node) && node->config.is_stale_local_sweep;
 }
 
 /* The absence of a path means nothing until the node has applied its registration. */
@@ -171,6 +171,10 @@ static void on_timer(void *context)
     }
     if (!rp_node_awaits_sweep(node)) {
         skip(sweep);
+        return;
+    }
+    if (node->traits->sweeps_without_journal) { /* The release may lack the barrier's command. */
+        scan(sweep);
         return;
     }
     sweep->awaits_barrier = true;

@@ -41,7 +41,7 @@ lacks said.txt ' defect '
 
 # Removing unregistered-after-restart also adds deletion records. It is not blamed for harm that these alone end.
 summarize run compaction-deletion-slept-through --release arc-26.09 --set shortcuts=true
-has said.txt 'broken nothing-else'
+has said.txt 'broken nothing-else' 'defect missed-deletion-stays'
 lacks said.txt unregistered-after-restart compaction-not-atomic
 summarize run reference-killed-before-it-registered --release arc-26.09 --set shortcuts=true
 has said.txt 'defect unregistered-after-restart (no fix is released)'

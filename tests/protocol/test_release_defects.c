@@ -44,6 +44,8 @@ static const struct {
     {"lost-file-blocks-queries", "phase3", false, NULL},
     {"failed-flush-not-replayed", "26.09.4", true, "27.01.1"},
     {"failed-flush-not-replayed", "27.01.1", false, NULL},
+    {"missed-deletion-stays", "26.09.4", true, "27.01.1"},
+    {"missed-deletion-stays", "27.01.1", false, NULL},
     {"reader-wal-doubles-rows", "26.09.4", true, "27.01.1"},
     {"reader-wal-doubles-rows", "27.01.1", false, NULL},
     {"query-gate-off", "26.05.1", true, NULL},

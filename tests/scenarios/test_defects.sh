@@ -79,6 +79,8 @@ corrupt-peer-asked-again 26.09.1 converges
 replay-accepted 26.09.4 no-replay
 reader-wal-doubles-rows 26.09.4 readable
 failed-flush-not-replayed 26.09.4 kept
+missed-deletion-stays 26.09.4 no-resurrection
+missed-deletion-stays 26.06.3 no-resurrection
 query-gate-off 26.09.4 scenario-check
 wal-off 27.01.1 kept
 END

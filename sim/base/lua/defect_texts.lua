@@ -276,6 +276,15 @@ return {
     source = "cmd/arc/main.go, the periodic recovery with SkipActiveFile, and wal-purge",
     notes = "the draft release notes of 27.01.1 (pull request 1118), as reproduced on 26.09.4",
   },
+  ["missed-deletion-stays"] = {
+    harm = "A pod that was down returns deleted rows, or counts merged rows twice.",
+    meanwhile = "Give a reader an empty volume after a long absence, or after it was scaled in. \z
+      Even 27.01 keeps such files for 15 to 20 minutes.",
+    signs = "No error is logged. The pod returns more rows than the others, and its volume has \z
+      Parquet files that GET /api/v1/cluster/files does not list.",
+    source = "raft/fsm.go, Restore; in 27.01 stale_local.go, staleLocalPass",
+    notes = "the draft release notes of 27.01.1 (issue 1071)",
+  },
   ["query-gate-off"] = {
     harm = "A new or restarted pod returns incomplete results until it has pulled its files.",
     meanwhile = "From 26.06.1 on, set cluster.query_gate_on_catchup to true, and make clients \z
