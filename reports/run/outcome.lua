@@ -240,7 +240,7 @@ function outcome.lines(rows)
 end
 
 --- Returns the row that names the known defects behind a failure. It is empty unless they were searched for.
----@param diagnosis { defects: string[]?, is_unfinished: boolean? }? the result of search_known_defects
+---@param diagnosis { defects: string[]?, is_partial: boolean?, is_unfinished: boolean? }? from search_known_defects
 ---@return html.Row
 function outcome.defect(diagnosis)
   local names, text = diagnosis and diagnosis.defects or {}, nil
@@ -255,7 +255,9 @@ function outcome.defect(diagnosis)
     text = diagnosis.is_unfinished and "(not identified: the reruns confirmed no defect)"
       or "(no named defect explains this failure)"
   end
-  return { "defect", { text } }
+  local rest = diagnosis and diagnosis.is_partial
+    and "this explains the reason, but not all violations of its kind"
+  return { "defect", { text, rest or nil } }
 end
 
 --- Returns what must follow the word PASS, as in ", but writes never became visible", or "".

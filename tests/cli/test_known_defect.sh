@@ -148,6 +148,32 @@ for scenario in security-replay-other-node security-forward-at-new-leader; do
     has said.txt 'defect replay-accepted'
 done
 
+# A defect is named if it ends the reason, but not if it ends only a later failure of the same check or changes its text.
+cat >replays.lua <<'END'
+return { name = "replays", shortcuts = true, cluster = { writers = 1, readers = 1 }, closing = "short",
+  params = { order = "replay-first" },
+  run = function(c)
+    local writer, reader = c:node("writer-1"), c:node("reader-1")
+    local attacker = c:attacker{ on_path = { writer, reader } }
+    c:go(function() writer:flush{} end)
+    local request = attacker:capture{ type = "FetchFile", from = reader, to = writer }
+    c:settle("1m")
+    local is_served = attacker:replay(request, { after = "1s" }).code ~= "auth"
+    local function fail(message) c:check(false, message) end
+    if c.params.order == "other-first" then fail("any release fails") end
+    if is_served or c.params.order == "reworded" then fail(is_served and "served" or "refused") end
+    fail("any release fails")
+  end }
+END
+summarize run replays.lua --release 26.09.4
+has said.txt 'defect replay-accepted' 'explains the reason, but not all'
+summarize sweep replays.lua --release 26.09.4 --seeds 1
+has said.txt 'defect replay-accepted'
+for order in other-first reworded; do
+    summarize run replays.lua --release 26.09.4 --set order=$order
+    has said.txt 'no named defect explains'
+done
+
 # Harmful settings are named with the key that ends the harm.
 summarize run reference-query-gate-off --release arc-26.09
 has said.txt 'defect query-gate-off' query_gate_on_catchup

@@ -54,6 +54,7 @@ outcome.held_up: if writes were late, what limited the copy that the slowest wai
 outcome.broken, outcome.defects, outcome.is_unfinished: the broken guarantees; the known defects
   behind the reason; without any, whether their search was cut short or confirmed no suspect. Only
   `run` without `--quiet` stores the last two
+outcome.is_partial: present if other violations of the reason's kind remain without those defects
 previews: `{release, version, commit, text}` for each release whose model follows a commit of Arc's
   development branch. `text` is also a warning. The JSON of `sweep`, `report`, `matrix`, `shrink`,
   `explain` and `check` has this member too

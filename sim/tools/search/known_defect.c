@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "protocol/base/panic.h"
+#include "protocol/base/table.h"
 #include "protocol/release_defects.h"
 #include "sim/base/json_value.h"
 #include "sim/base/process/pool.h"
@@ -25,6 +26,8 @@ enum answer { ANSWER_UNCLEAR, ANSWER_STAYS, ANSWER_GONE };
 struct report {
     enum answer answer;
     uint64_t event_count;
+    uint64_t cause_count; /* violations with the same cause */
+    uint64_t reason_hash; /* of the text of the first of them at the examined place */
 };
 
 struct search {
@@ -34,6 +37,8 @@ struct search {
     struct search_budget *budget;
     struct sim_world *world; /* in the process of a rerun */
     struct report report;    /* of the latest rerun */
+    bool is_reason_only;     /* other violations of the same cause may stay */
+    struct report original;  /* of a rerun with all defects; zero unless `is_reason_only` */
     bool is_unfinished;
 };
 
@@ -65,7 +70,7 @@ static bool has_same_harm(const struct search *search, const struct sim_result *
     const uint64_t missing_count =
         sim_json_get_count(json_object_get(search->run, "lag_seconds"), "missing");
     if (is_property(search->property, SIM_PROP_KEPT)) {
-        return lost_count > 0 && rerun->lost_count > 0;
+        return lost_count > 0 && rerun->lost_count >= (search->is_reason_only ? lost_count : 1);
     }
     const struct sim_lag_statistics *copies = &rerun->lag.all;
     const bool are_late =
@@ -74,35 +79,42 @@ static bool has_same_harm(const struct search *search, const struct sim_result *
            (copies->ends[SIM_LAG_MISSING] > 0 || are_late);
 }
 
-static bool has_timed_out(const json_t *run)
+static size_t count_violations(const json_t *run, const char *property)
 {
     const json_t *rows = json_object_get(run, "violations");
+    size_t count = 0;
     for (size_t index = 0; index < json_array_size(rows); index++) {
-        if (is_property(sim_json_get_text(json_array_get(rows, index), "property"),
-                        SIM_PROP_LIVENESS)) {
-            return true;
-        }
+        count += strcmp(sim_json_get_text(json_array_get(rows, index), "property"), property) == 0;
     }
-    return false;
+    return count;
 }
 
-/* Other violations are ignored, except a new timeout: the scenario may then have ended before the cause. */
-static enum answer judge_rerun(const struct search *search, const struct script_outcome *outcome)
+/* Other violations are ignored, except a new timeout: the scenario may then have ended before the cause. A reason alone
+ * is gone if no violation has its text, and the cause has fewer violations, since a text can merely change. */
+static enum answer judge_rerun(struct search *search, const struct script_outcome *outcome)
 {
+    struct report *report = &search->report;
     if (outcome->end != SCRIPT_END_PASS && outcome->end != SCRIPT_END_FAIL) {
         return ANSWER_UNCLEAR;
     }
     enum answer answer = ANSWER_GONE;
+    bool stays = false;
     for (size_t index = 0; index < outcome->result->violation_count; index++) {
         const struct sim_violation *each = &outcome->result->violations[index];
         if (is_same_cause(search, each)) {
-            return ANSWER_STAYS;
-        }
-        if (is_property(each->property, SIM_PROP_LIVENESS) && !has_timed_out(search->run)) {
+            const uint64_t hash = rp_table_hash(rp_view_text(each->detail));
+            if (report->reason_hash == 0 && strcmp(each->place, search->place) == 0) {
+                report->reason_hash = hash;
+            }
+            report->cause_count += 1;
+            stays |= hash == search->original.reason_hash ||
+                     report->cause_count >= search->original.cause_count;
+        } else if (is_property(each->property, SIM_PROP_LIVENESS) &&
+                   count_violations(search->run, each->property) == 0) {
             answer = ANSWER_UNCLEAR;
         }
     }
-    return has_same_harm(search, outcome->result) ? ANSWER_STAYS : answer;
+    return stays || has_same_harm(search, outcome->result) ? ANSWER_STAYS : answer;
 }
 
 static void count_event(void *context, const struct sim_trace_record *record)
@@ -119,7 +131,7 @@ static void note_violation(void *context, struct sim_world *world,
                            const struct sim_violation *violation)
 {
     struct search *search = context;
-    if (is_same_cause(search, violation)) {
+    if (!search->is_reason_only && is_same_cause(search, violation)) {
         search->report.answer = ANSWER_STAYS;
         sim_world_interrupt(world);
     }
@@ -179,7 +191,7 @@ static enum answer rerun(struct search *search, rp_defect_set removed)
     struct process_pool *pool = process_pool_new(&spec);
     char note[PROCESS_NOTE_BYTES];
     search->script.removed_defects = removed;
-    search->report = (struct report){ANSWER_UNCLEAR, 0};
+    search->report = (struct report){.answer = ANSWER_UNCLEAR};
     if (may_run(search) && process_pool_start(pool, search, note) == 0) {
         while (process_pool_running(pool) > 0 && may_run(search)) {
             (void)process_pool_wait(pool, POLL_S);
@@ -327,6 +339,18 @@ static rp_defect_set find_candidates(struct search *search, rp_defect_set presen
     return is_gone_without(search, plain) ? plain : candidates;
 }
 
+/* Limits the search to the reason of the failure. Returns false if its cause has no other violation. */
+static bool narrow_to_reason(struct search *search)
+{
+    if (count_violations(search->run, search->property) < 2) {
+        return false;
+    }
+    search->is_reason_only = true;
+    (void)rerun(search, 0);
+    search->original = search->report;
+    return search->original.cause_count >= 2;
+}
+
 static json_t *names_of(rp_defect_set defects)
 {
     json_t *names = json_array();
@@ -366,7 +390,10 @@ json_t *search_known_defects(const struct script_options *script, const json_t *
         return NULL;
     }
     search.script.is_lean |= is_judged_by_lean_run(search.property);
-    const rp_defect_set candidates = find_candidates(&search, present, fixed);
+    rp_defect_set candidates = find_candidates(&search, present, fixed);
+    if (candidates == 0 && narrow_to_reason(&search)) {
+        candidates = find_candidates(&search, present, fixed);
+    }
     const rp_defect_set causes = candidates == 0 ? 0 : find_causes(&search, candidates);
     RP_ASSERT((causes & ~present) == 0);
     if (causes == 0 || !passes_control(&search, causes)) {
@@ -376,5 +403,6 @@ json_t *search_known_defects(const struct script_options *script, const json_t *
     if (confirmed == 0 || search.is_unfinished) {
         return json_pack("{sb}", "is_unfinished", true);
     }
-    return json_pack("{so}", "defects", names_of(confirmed));
+    return json_pack("{so so*}", "defects", names_of(confirmed), "is_partial",
+                     search.is_reason_only ? json_true() : NULL);
 }

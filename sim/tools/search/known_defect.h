@@ -21,7 +21,8 @@ struct search_budget {
  * and `violations` of its result. The violation has `property`, `place` and perhaps `line`. Each rerun has its own process.
  *
  * Returns NULL if nothing can be tried, and otherwise an object that the caller releases. It has one of these:
- *   defects       the names of the defects that the further seeds have confirmed
+ *   defects       the names of the defects that the further seeds have confirmed, and `is_partial` if their removal
+ *                 leaves other violations of the same property or check
  *   is_unfinished true if the search was cut short or confirmed no suspect, and false if no named defect explains the violation */
 json_t *search_known_defects(const struct script_options *script, const json_t *run,
                              const json_t *violation, struct search_budget *budget);
