@@ -94,6 +94,8 @@ local function explain_failure(result, worst)
   elseif is_loss then
     text = ("%s. The %sfile is %s because %s"):format(damage,
       result.lost.count == 1 and "" or "first ", first.on_claim and "stranded" or "lost", why)
+  elseif why and worst.place == "guarantee/lost" then
+    text = ("%s, and %s. The first loss: %s"):format(damage, text, why)
   elseif damage then
     text = damage .. ", and " .. text
   elseif unseen > 0 and guarantees.ORDER[worst.property] then

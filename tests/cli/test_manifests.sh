@@ -187,7 +187,35 @@ tac arc.yaml | sed '0,/\(ARC_CLUSTER_SEEDS, value: \).*/s//\1"other:9100"}/' | t
 run run s.lua --manifests foreign.yaml
 says 'arc-reader: ARC_CLUSTER_SEEDS names no pod and no Service'
 
+# ---- Causes ----
+title='a second cluster'
+for isolation in 90s 1ms; do
+    scenario 'expect = { properties = "report" },' '
+      local first = c:controller{ role = "writer" }:pod(0)
+      c.net:isolate(first, { for_ = "'$isolation'" })
+      first:stop{ volume = "lost" }
+      c:sleep("2m")'
+    run run s.lua --manifests arc.yaml --set shortcuts=true
+    if [ $isolation = 90s ]; then
+        says 'arc-writer-0 founded a second cluster' raft_bootstrap
+    else
+        lacks out.txt 'founded a second'
+    fi
+done
+
+title='a volume that is lost after a graceful stop'
+scenario '' '
+  local pod = c:controller{ role = "writer" }:pod(1)
+  c:clients{ rate = "1/s", writes = "pod/arc-writer-1" }
+  c.net:isolate(pod, { for_ = "30s" })
+  c:sleep("1s")
+  pod:stop{ volume = "lost" }
+  c:sleep("1m")'
+run run s.lua --manifests arc.yaml --set shortcuts=true
+says 'no fault excuses that. The first loss: arc-writer-1 was stopped gracefully and lost its volume'
+
 # ---- Without manifests ----
+scenario '' 'c:clients{ rate = "1/s" } c:sleep("5s")'
 title='the assumed buffer age'
 : >empty.toml
 run run s.lua --release 26.09.4 --config empty.toml
