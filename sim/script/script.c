@@ -256,6 +256,7 @@ static void judge(struct script_outcome *outcome)
     result->manifests = json_incref(json_object_get(outcome->script->manifests, "record"));
     sim_expect_apply(&outcome->expect, result, outcome->world, release_of);
     judge_faults(outcome->script, result);
+    script_manifests_check_failover(outcome->script, result);
     const char *refusal = outcome->script->live_refusal != NULL ? outcome->script->live_refusal
                                                                 : outcome->script->room_error;
     if (refusal != NULL && result->verdict != SIM_VERDICT_ERROR) {

@@ -187,6 +187,42 @@ tac arc.yaml | sed '0,/\(ARC_CLUSTER_SEEDS, value: \).*/s//\1"other:9100"}/' | t
 run run s.lua --manifests foreign.yaml
 says 'arc-reader: ARC_CLUSTER_SEEDS names no pod and no Service'
 
+# ---- Another release ----
+# upgrade MANIFESTS CALLS: makes the calls for each `set`, and then cuts the power of the primary writer.
+upgrade()
+{
+    scenario 'shortcuts = true, expect = { properties = "report" },' '
+      c:clients{ rate = "6/min" }
+      for _, set in ipairs(c:controllers()) do '"$2"' end
+      c:sleep("90s")
+      c:machine(c:primary()):power_off{ for_ = "3m" }
+      c:sleep("4m")'
+    title=$2
+    run run s.lua --manifests "$1" --json
+}
+grep -v FAILOVER_ENABLED arc.yaml >off.yaml
+with_variable ARC_CLUSTER_FAILOVER_ENABLED true <off.yaml >on.yaml
+with_variable ARC_AUTH_BOOTSTRAP_TOKEN short <off.yaml >token.yaml
+new='set:rollout{ release = "27.01.1" }'
+for calls in "$new" 'set:patch{ release = "arc-27.01" } set:wait()'; do
+    upgrade off.yaml "$calls"
+    holds out.txt "$title" 'r["outcome"]["no_writer_s"] > 150'
+done
+upgrade on.yaml "$new"
+holds out.txt "$title with failover" 'r["outcome"]["no_writer_s"] < 100' 'not any("failover" in w for w in r["warnings"])'
+upgrade off.yaml "set:rollout{ config = { failover_enabled = true } } $new"
+holds out.txt "$title" 'r["outcome"]["no_writer_s"] < 100'
+upgrade token.yaml "$new"
+expect 1 '' 'a token that the new release rejects'
+has out.txt manifests/mistake 'ARC_AUTH_BOOTSTRAP_TOKEN is at least 32 bytes'
+upgrade token.yaml ''
+expect 0 '' 'a token that the old release accepts'
+has out.txt 'failover_enabled is off, which is not simulated'
+for call in restart replace; do
+    upgrade off.yaml "set:pod(0):$call{ release = '27.01.1' }"
+    expect 2 'change it with set:rollout' "$title"
+done
+
 # ---- Causes ----
 title='a second cluster'
 for isolation in 90s 1ms; do

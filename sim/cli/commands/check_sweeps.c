@@ -109,9 +109,10 @@ static json_t *sets_to_json(const struct cli_sets *sets)
     return texts;
 }
 
+/* A scenario may roll out another release, which reads further settings. */
 static const char *digest_of(const json_t *supply)
 {
-    return sim_json_get_text(json_object_get(supply, "record"), "digest");
+    return sim_json_get_text(supply, "digest_with_releases");
 }
 
 json_t *cli_check_sweeps_import(struct cli_check_sweeps *sweeps, const char *key,

@@ -81,6 +81,7 @@ struct restart {
 static void read_next_release(const struct script_value *value)
 {
     const enum rp_release release = (enum rp_release)script_read_number(value);
+    script_check_node_release(value->lua, value->what, release);
     sim_pod_set_release(script_self(value->lua), release,
                         rp_version_parse(script_view(value->lua, -1)));
 }

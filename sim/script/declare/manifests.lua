@@ -37,18 +37,51 @@ function manifests.join(section, name)
   return simulated.sections[name] and native.merged(simulated.sections[name], section) or section
 end
 
+local function fail_with(mistake)
+  native.fail_with_mistake(
+    "pods would not work as configured (" .. mistake .. "); see the warning")
+end
+
 --- Prepares the cluster for the scenario's `run` function.
 ---@param c table
 function manifests.set_up(c)
   for _, warning in ipairs(supply.warnings) do c:warn(warning.text, { first = warning.first }) end
-  for _, mistake in ipairs(simulated.mistakes) do
-    native.fail_with_mistake(
-      "pods would not work as configured (" .. mistake .. "); see the warning")
-  end
+  for _, mistake in ipairs(simulated.mistakes) do fail_with(mistake) end
   for _, workload in ipairs(simulated.workloads) do
     local controller = c[workload.method](c, workload.fields)
     if not workload.is_replicating then require("replisim.operations").remove_copies(controller) end
   end
+end
+
+local chosen_keys = {} -- by workload: the set of the configuration keys that the scenario has set
+
+--- Returns the changes of a controller, with the settings of the manifests that only their release reads. Fails the run
+--- if that release would not work with the manifests.
+---@param name string
+---@param changes table
+---@param release string? the name of the release that the changes ask for
+---@return table
+function manifests.change(name, changes, release)
+  local config = rawget(changes, "config") or {}
+  if type(config) ~= "table" then return changes end
+  chosen_keys[name] = chosen_keys[name] or {}
+  for key in pairs(config) do
+    chosen_keys[name][string.gsub(tostring(key), "^cluster%.", "")] = true
+  end
+  local other, added = supply.releases[release], {}
+  if not other then return changes end
+  if type(other) == "string" then error("with the release " .. release .. ": " .. other) end
+  for _, text in ipairs(other.warnings) do native.warn(text) end
+  for _, mistake in ipairs(other.mistakes) do
+    local owner = string.match(mistake, "^%S+")
+    if owner == name or owner == "cluster" then fail_with(mistake) end
+  end
+  for key, value in pairs(other.settings[name]) do
+    local is_new = supply.settings[name][key] ~= value
+    if is_new and not chosen_keys[name][key] then added[key] = value end
+  end
+  if next(added) == nil then return changes end
+  return native.merged(changes, { config = native.merged(added, config) })
 end
 
 return manifests

@@ -21,7 +21,14 @@ static int native_fail_with_mistake(lua_State *lua)
     return 0;
 }
 
+static int native_warn(lua_State *lua)
+{
+    sim_world_warn(script_of(lua)->world, luaL_checkstring(lua, 1));
+    return 0;
+}
+
 static const luaL_Reg natives[] = {{"supply", native_supply},
+                                   {"warn", native_warn},
                                    {"merged", script_native_merged},
                                    {"fail_with_mistake", native_fail_with_mistake},
                                    {NULL, NULL}};
@@ -44,6 +51,41 @@ int script_manifests_set_up(lua_State *lua)
     script_call_helper(lua, &manifests, "set_up", 1, 0);
     script->is_setting_up = false;
     return 0;
+}
+
+void script_manifests_change(lua_State *lua, const char *controller)
+{
+    if (!script_has_manifests(lua) || !lua_istable(lua, 2)) {
+        return;
+    }
+    enum rp_release release;
+    char note[RP_RELEASE_NOTE_BYTES];
+    const bool has_release = script_get(lua, 2, "release") && lua_type(lua, -1) == LUA_TSTRING &&
+                             rp_release_resolve(script_view(lua, -1), &release, note);
+    lua_pushstring(lua, controller);
+    lua_pushvalue(lua, 2);
+    lua_pushstring(lua, has_release ? rp_release_name(release) : NULL);
+    script_call_helper(lua, &manifests, "change", 3, 1);
+    lua_replace(lua, 2);
+}
+
+void script_manifests_check_failover(const struct script *script, struct sim_result *result)
+{
+    const json_t *spans = json_object_get(result->availability, "primaries");
+    bool is_replaced = false, is_ignored = false;
+    for (size_t index = 1; index < json_array_size(spans); index += 1) {
+        is_replaced |= !json_equal(json_object_get(json_array_get(spans, index), "node"),
+                                   json_object_get(json_array_get(spans, 0), "node"));
+    }
+    RP_FOR_EACH_RELEASE (release) {
+        is_ignored |= (result->releases >> release & 1) != 0 &&
+                      rp_release_key_use(release, "failover_enabled").is_ignored;
+    }
+    if (is_replaced && is_ignored &&
+        json_is_true(json_object_get(script->manifests, "lacks_failover"))) {
+        sim_world_warn(script->world, "failover_enabled is off, which is not simulated before Arc "
+                                      "27.01: the model replaced the primary writer.");
+    }
 }
 
 /* Returns the room that a node needs for all files and one more. A full writer refuses further data, so that only its

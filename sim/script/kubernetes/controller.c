@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "protocol/config_file.h"
+#include "sim/script/declare/script_declare.h"
 #include "sim/script/kubernetes/calls.h"
 #include "sim/workload/settle.h"
 
@@ -324,6 +325,7 @@ static int call_rollout(lua_State *lua)
         lua_newtable(lua);
     }
     read_and_check_wait_options(lua, &options);
+    script_manifests_change(lua, script_self_name(lua));
     script_read_controller_spec(lua, &options);
     script_spend(lua, SCRIPT_KUBERNETES_WORK);
     sim_controller_apply(script_self(lua), &options.spec, true);
@@ -334,6 +336,7 @@ static int call_patch(lua_State *lua)
 {
     struct script_kubernetes_options options = {.spec = *sim_controller_spec(script_self(lua))};
     lua_settop(lua, 2);
+    script_manifests_change(lua, script_self_name(lua));
     script_read_controller_spec(lua, &options);
     script_spend(lua, SCRIPT_KUBERNETES_WORK);
     sim_controller_apply(script_self(lua), &options.spec, options.changes_template);

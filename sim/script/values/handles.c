@@ -186,6 +186,19 @@ void script_refuse_with_manifests(lua_State *lua, const char *what, const char *
     }
 }
 
+void script_check_node_release(lua_State *lua, const char *what, enum rp_release release)
+{
+    const json_t *own = script_of(lua)->manifests;
+    const json_t *other =
+        json_object_get(json_object_get(own, "releases"), rp_release_name(release));
+    const bool is_same =
+        json_equal(json_object_get(other, "settings"), json_object_get(own, "settings")) &&
+        json_array_size(json_object_get(other, "mistakes")) == 0;
+    if (other != NULL && !is_same && script_to_handle(lua, 1, SCRIPT_OBJECT_CONTROLLER) == NULL) {
+        script_refuse_with_manifests(lua, what, "release; change it with set:rollout");
+    }
+}
+
 bool script_push_field(lua_State *lua)
 {
     const struct script_handle *node = script_to_handle(lua, 1, SCRIPT_OBJECT_NODE);

@@ -50,6 +50,8 @@ struct sim_world *script_world(lua_State *lua);
 bool script_has_manifests(lua_State *lua);
 /* Raises "WHAT: the manifests supply the SUBJECT" if script_has_manifests. */
 void script_refuse_with_manifests(lua_State *lua, const char *what, const char *subject);
+/* Refuses to give a single node a release that reads the manifests differently from that of their image. */
+void script_check_node_release(lua_State *lua, const char *what, enum rp_release release);
 
 /* Pushes a new object of `size_bytes`, which is zero beyond its handle. */
 void *script_push_object(lua_State *lua, struct script_handle handle, size_t size_bytes);

@@ -206,6 +206,7 @@ static void read_option(const struct script_table *table, const struct script_op
             *(bool *)(target + option->given.offset) = true;
         }
         if (option->version.size_bytes > 0) {
+            script_check_node_release(lua, value.what, *(enum rp_release *)value.target);
             *(rp_version *)(target + option->version.offset) =
                 rp_version_parse(script_view(lua, top));
         }

@@ -75,7 +75,8 @@ json_t *import_model_of_files(const struct import_file *files, size_t file_count
                               struct import_result *result_out);
 json_t *import_model_of_objects(const json_t *objects, const struct import_options *options,
                                 struct import_result *result_out);
-/* Returns the result of supply.import (manifest/supply.lua), which the caller owns, or NULL with an error. */
+/* Returns the result of supply.import (manifest/supply.lua), which the caller owns, or NULL with an error. The files
+ * are read several times. */
 json_t *import_supply(const struct import_file *files, size_t file_count,
                       const struct import_options *options, struct import_result *result_out);
 /* Does the same with the `objects` of a model. */

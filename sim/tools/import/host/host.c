@@ -1,8 +1,10 @@
 /* Implements import.h. Each import runs in a Lua state of its own, whose memory is limited. */
 #include "sim/base/lua/host.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 
+#include "protocol/release_description.h"
 #include "sim/base/json_value.h"
 #include "sim/tools/import/host/native.h"
 #include "sim/tools/import/read/items.h"
@@ -299,12 +301,50 @@ json_t *import_model_of_objects(const json_t *objects, const struct import_optio
     return run_import(run, options, result_out);
 }
 
+/* Returns true if all nodes of the supply begin with exactly this release. */
+static bool begins_with(const json_t *supply, const char *release)
+{
+    const json_t *sections = json_object_get(json_object_get(supply, "simulated"), "sections");
+    const json_t *cluster = json_object_get(sections, "cluster");
+    return strcmp(sim_json_get_text(cluster, "release"), release) == 0 &&
+           json_object_get(cluster, "releases") == NULL;
+}
+
+/* Adds the member `releases`: what a rollout of each other release of Arc needs to know, or the error of its import. */
+static json_t *import_with_releases(struct import_run run, const struct import_options *options,
+                                    struct import_result *result_out)
+{
+    json_t *supply = run_import(run, options, result_out), *releases = json_object();
+    struct import_options other = *options;
+    struct import_result result;
+    const char *own = sim_json_get_text(json_object_get(supply, "record"), "digest");
+    uint64_t digest = strtoull(own, NULL, 16);
+    run.function = "import_for_rollout";
+    RP_FOR_EACH_RELEASE (release) {
+        other.other_release = rp_release_describe(release)->versions.last;
+        if (supply == NULL || other.other_release == NULL ||
+            begins_with(supply, rp_release_name(release))) {
+            continue;
+        }
+        for (size_t index = 0; index < run.file_count; index += 1) {
+            (void)fseek(run.files[index].stream, 0, SEEK_SET);
+        }
+        json_t *found = run_import(run, &other, &result);
+        digest = 31 * digest + strtoull(sim_json_get_text(found, "digest"), NULL, 16);
+        json_object_set_new(releases, rp_release_name(release),
+                            found != NULL ? found : sim_json_text(result.error));
+    }
+    json_object_set_new(supply, "releases", releases);
+    json_object_set_new(supply, "digest_with_releases", json_sprintf("%016" PRIx64, digest));
+    return supply;
+}
+
 json_t *import_supply(const struct import_file *files, size_t file_count,
                       const struct import_options *options, struct import_result *result_out)
 {
     const struct import_run run = {
         .module = "sim.tools.import.manifest.supply", "import", files, file_count};
-    return run_import(run, options, result_out);
+    return import_with_releases(run, options, result_out);
 }
 
 json_t *import_supply_of_objects(const json_t *objects, const struct import_options *options,
@@ -312,7 +352,7 @@ json_t *import_supply_of_objects(const json_t *objects, const struct import_opti
 {
     const struct import_run run = {
         .module = "sim.tools.import.manifest.supply", "import", .objects = objects};
-    return run_import(run, options, result_out);
+    return import_with_releases(run, options, result_out);
 }
 
 void import_result_clear(struct import_result *result)

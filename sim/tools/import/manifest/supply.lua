@@ -19,6 +19,17 @@ local supply = {}
 ---@field warnings { text: string, first: boolean }[]
 ---@field overrides table<string, true> the sets of the run that the import has applied
 ---@field record table the member `manifests` of a result
+---@field settings table<string, table> the configuration keys of each workload
+---@field lacks_failover boolean writers of Arc have failover off
+---@field releases table<string, import.Rollout|string> by the name of another release; host.c adds it
+---@field digest_with_releases string unlike the digest in `record`, it covers those; host.c adds it
+
+--- The manifests as they are with the image of another release.
+---@class import.Rollout
+---@field settings table<string, table>
+---@field mistakes string[]
+---@field warnings string[]
+---@field digest string
 
 --- Everything in the manifests that decides the events or the verdict of a run.
 ---@class import.Simulated
@@ -134,9 +145,27 @@ local function list_warnings()
   return warnings
 end
 
+local function list_settings(workloads)
+  local settings = {}
+  for _, workload in ipairs(workloads) do
+    local own = {}
+    for _, each in pairs(workload.settings) do own[#own + 1] = each.pair end
+    settings[workload.name] = evaluate(("{ %s }"):format(table.concat(own, ", ")))
+  end
+  return settings
+end
+
+local function lacks_failover(workload)
+  return workload.role == "writer" and workload.release ~= "current" and not workload.is_standalone
+    and not setting.of(workload, "ARC_CLUSTER_FAILOVER_ENABLED").flag
+end
+
 ---@return import.Supply
 function supply.import()
-  local applied = overrides.apply()
+  local applied, options = overrides.apply(), native.options
+  if options.is_rollout then
+    options.release, options.release_images = options.other_release, nil
+  end
   -- The order of the documents must not change a run.
   local controllers = list.sort_by(read.controllers(), function(each) return each.name end)
   for _, controller in ipairs(controllers) do
@@ -147,9 +176,21 @@ function supply.import()
   overrides.check()
   local simulated = simulate(described)
   return { simulated = simulated, overrides = applied, warnings = list_warnings(),
+    settings = list_settings(described.workloads),
+    lacks_failover = #list.filter(described.workloads, lacks_failover) > 0,
     record = { digest = ("%016x"):format(native.hash(native.encode(simulated))),
       fields = describe_fields(described.workloads, simulated), mistakes = simulated.mistakes,
       not_simulated = list.map(job.unjudged, function(item) return item.name end) } }
+end
+
+--- Imports the manifests with the release in the option `other_release`.
+---@return import.Rollout
+function supply.import_for_rollout()
+  native.options.is_rollout = true
+  local other = supply.import()
+  local function text_of(each) return each.text end
+  return { settings = other.settings, mistakes = other.simulated.mistakes,
+    warnings = list.map(other.warnings, text_of), digest = other.record.digest }
 end
 
 return supply

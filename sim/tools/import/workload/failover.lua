@@ -1,5 +1,6 @@
 -- Decides how the settings of Arc's writer failover are simulated. They matter from the version on in which only the
 -- primary writer takes writes. The models of earlier versions always replace a failed primary.
+local native = require "sim.tools.import.native"
 local releases = require "sim.base.lua.releases"
 local roles = require "sim.tools.import.workload.roles"
 
@@ -24,8 +25,13 @@ end
 ---@param setup import.Setup
 ---@return table?
 function failover.default_setting(setup)
-  if not is_simulated(setup) or setup.is_standalone then return nil end
-  if not setup:nonempty(ENABLED) then
+  if setup.is_standalone then return nil end
+  if not is_simulated(setup) then
+    if setup.program == "arc" and native.options.is_strict and not setup:is_on(ENABLED) then
+      setup:note("assumed", "a failed primary writer is replaced: failover_enabled is off, which \z
+        is not simulated before Arc 27.01")
+    end
+  elseif not setup:nonempty(ENABLED) then
     return { variable = ENABLED, key = "failover_enabled", text = "false", is_bool = true }
   elseif setup:is_on(ENABLED) then
     setup:note("assumed", "the license includes writer_failover")

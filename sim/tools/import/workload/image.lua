@@ -74,7 +74,7 @@ local function apply_release_option(setup, name, option, has_arc_settings)
   local release, note = native.resolve_release(setup.version)
   if not release then job.fail(setup.place, "--release: not a release") end
   setup.release = release
-  if options.sets and setup.tag ~= setup.version then
+  if options.sets and setup.tag ~= setup.version and not options.is_rollout then
     setup:note("severe", "--release overrides the image's tag: %s -> %s.", setup.tag, setup.version)
   end
   warn_of_inexact_release(setup, note)
