@@ -26,7 +26,7 @@ name="a pull that is never repeated"
 explain 'readers = 2, release = "arc"' 'c.net:refuse("writer-1") c:flush{ path = "db/cpu/a.parquet" } c:sleep("20s")
     c.net:heal()' --verbose
 tells 'the file is db/cpu/a.parquet' 'writer-1 FAULT: accepts no incoming' \
-    'reader-1 .*gives up pulling the file \[fail_attempt puller_worker.c:[0-9]+\]' \
+    'reader-1 .*gives up pulling the file \[give_up puller_worker.c:[0-9]+\]' \
     '^by then: reader-1 .*lacks db/cpu/a.parquet' '^still due since .*reader-1 has to try the file again in a rescan \['
 run run case.lua --json
 tells '"subjects":\{"files":\["db/cpu/a.parquet"\],"nodes":\["reader-1"\],"log_entries":\[\]\}'

@@ -20,6 +20,7 @@
 ---@field is_strict boolean
 ---@field volumes? "local"|"network"
 ---@field sets? string[] present only for --manifests: the sets of the run, see manifest/overrides.lua
+---@field is_rollout? boolean the manifests are read as a release that a scenario rolls out
 
 --- `template` is the path in Helm's `# Source:` comment.
 ---@alias import.Consumer fun(object: table, line: integer, template?: string): boolean?
