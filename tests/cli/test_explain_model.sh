@@ -41,7 +41,7 @@ explain case.lua --json
 has out.txt '"model":true,"defects":[{"name":"pull-not-retried","source":"' 'issue 393' '"model_may_be_wrong":false'
 lacks out.txt '.c]' '.c:'
 explain case.lua --verbose
-has out.txt 'code in protocol/' '[fail_attempt puller_worker.c:'
+has out.txt 'code in protocol/' '[give_up puller_worker.c:'
 
 # The defect is that of the selected violation.
 explain case.lua --property scenario-check --out cause
