@@ -554,6 +554,10 @@ void rp_node_has_stored(struct rp_node *node, const struct rp_file_entry *entry,
     } else {
         rp_presence_forget(node->presence, entry->path);
     }
+    /* Only the record of the new file shows a running check that it is hashing the former one. */
+    if (!rp_presence_holds(node->presence, entry)) {
+        cancel_checks(node, entry->path);
+    }
 }
 
 void node_presence_stored(struct rp_node *node, const struct rp_file_record *file,
@@ -565,6 +569,7 @@ void node_presence_stored(struct rp_node *node, const struct rp_file_record *fil
         rp_file_entry_release(entry);
     } else {
         rp_presence_forget(node->presence, file->path);
+        cancel_checks(node, file->path);
     }
 }
 

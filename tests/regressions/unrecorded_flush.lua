@@ -1,8 +1,8 @@
 -- A starting writer is hashing a large file when a flush replaces it. The writer has no memory to
--- record the new version, so it does not notice that the hash is of the former one.
+-- record the new version, and must still notice that the hash is of the former one.
 return {
-  name = "limit-unrecorded-flush",
-  about = "A node without memory reports a file as present after its own flush has replaced it.",
+  name = "unrecorded-flush",
+  about = "A node without memory does not report a file as present that its flush has replaced.",
   cluster = { writers = 1, readers = 2, leader = "reader-1" },
   closing = "short",
   run = function(c)
