@@ -264,8 +264,21 @@ static struct rp_view seed_at(const struct rp_node *node, size_t index)
     return rp_view_make(place, length);
 }
 
+/* A member that has moved can follow its leader and take writes before it has joined, but peers cannot fetch from it
+ * until then. So it must not depend on its seed addresses, which may lead to pods that are gone. */
+static struct rp_view leader_address(const struct rp_node *node)
+{
+    const struct rp_consensus_status status = node_consensus_status(node);
+    const bool is_asked = node->traits->discovery == RP_DISCOVERY_UNTIL_RECORDED &&
+                          status.has_leader && !status.is_leader;
+    const struct rp_peer *leader =
+        is_asked ? rp_peers_get_by_raft_id(node->peers, status.leader_raft_id) : NULL;
+    return leader != NULL ? leader->address : rp_view_make(NULL, 0);
+}
+
 /* The members that the folder knows follow the seeds, if there are no seeds or one of them has refused the folder.
- * A node on hold asks at least its own former address: if it is a copy, the original answers there. */
+ * A node on hold asks at least its own former address: if it is a copy, the original answers there. The leader comes
+ * last. */
 static struct rp_view address_at(struct rp_node *node, size_t index)
 {
     size_t count = 0;
@@ -284,7 +297,7 @@ static struct rp_view address_at(struct rp_node *node, size_t index)
             return rp_view_text(address);
         }
     }
-    return rp_view_make(NULL, 0);
+    return count == index ? leader_address(node) : rp_view_make(NULL, 0);
 }
 
 static void ask_next_seed(struct rp_node *node)
