@@ -78,4 +78,20 @@ try --only node-loss --volumes local --data 20MiB --fail-on manifests <<'END'
 1@Turn raft_bootstrap off@claim; script 'exec replisim node --bootstrap --data /data'
 1@Turn raft_bootstrap off@claim; mounted 'export ARC_CLUSTER_RAFT_BOOTSTRAP="1"'
 END
+
+# warns_of_votes WRITERS CHANGE: succeeds if the answer warns of the votes of three readers, whose manifest has CHANGE.
+warns_of_votes()
+{
+    sed 1,2d sound.yaml | sed 's/name: db}/name: reader}/; s/value: writer/value: reader/' >in.yaml
+    eval "$2"
+    mv in.yaml readers.yaml
+    sed "s/replicas: 3/replicas: $1/" sound.yaml >in.yaml
+    claim
+    run check in.yaml readers.yaml --only pod-crash --ingest 1/min --seeds 1 --jobs 1
+    [ "$code" -le 1 ] || fail "$1 writers: $(cat err.txt)"
+    tr -s ' \n' ' ' <out.txt | grep -q 'the readers of reader vote, but they have no claims'
+}
+warns_of_votes 2 : || fail "no warning of readers that vote without claims"
+! warns_of_votes 2 claim || fail "a warning of readers with claims"
+! warns_of_votes 3 : || fail "a warning although three writers hold the majority"
 finish
