@@ -193,7 +193,7 @@
     X(freshness_s, RP_MAC_TOLERANCE_S, 3,                                                          \
       "seconds by which a signed timestamp may differ from the clock")                             \
     X(absent_peer_s, RP_ABSENT_NS / RP_NS_PER_S, 2,                                                \
-      "seconds for which a node waits for a silent peer that may have a file")                     \
+      "seconds for which a node waits for a silent peer's files, or for a writer's vote")          \
     X(abandoned_merge_s, RP_COMPACTION_ABANDONED_NS / RP_NS_PER_S, 2,                              \
       "seconds after which the merge of a silent compactor is given up")                           \
     X(second_copy_s, 180, 2,                                                                       \

@@ -38,7 +38,7 @@
 ---@field crowded_nodes? replisim.Count # records from which the node table forgets absent nodes early
 ---@field receipts? replisim.Count # former registrations that the manifest remembers for each origin
 ---@field freshness_s? replisim.Count # seconds by which a signed timestamp may differ from the clock
----@field absent_peer_s? replisim.Count # seconds for which a node waits for a silent peer that may have a file
+---@field absent_peer_s? replisim.Count # seconds for which a node waits for a silent peer's files, or for a writer's vote
 ---@field abandoned_merge_s? replisim.Count # seconds after which the merge of a silent compactor is given up
 ---@field second_copy_s? replisim.Count # seconds for which a full node waits for a second copy of a merged file
 ---@field rescan_s? replisim.Count # seconds until the first rescan; the back-off ends at four times that
@@ -238,7 +238,7 @@
 ---@field crowded_nodes? replisim.Count # records from which the node table forgets absent nodes early
 ---@field receipts? replisim.Count # former registrations that the manifest remembers for each origin
 ---@field freshness_s? replisim.Count # seconds by which a signed timestamp may differ from the clock
----@field absent_peer_s? replisim.Count # seconds for which a node waits for a silent peer that may have a file
+---@field absent_peer_s? replisim.Count # seconds for which a node waits for a silent peer's files, or for a writer's vote
 ---@field abandoned_merge_s? replisim.Count # seconds after which the merge of a silent compactor is given up
 ---@field second_copy_s? replisim.Count # seconds for which a full node waits for a second copy of a merged file
 ---@field rescan_s? replisim.Count # seconds until the first rescan; the back-off ends at four times that

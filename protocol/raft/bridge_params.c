@@ -33,5 +33,6 @@ void rp_bridge_params_configure(struct rp_bridge_params *params, const struct rp
         params->is_candidate_at_once = !config->is_raft_pre_vote;
     }
     params->voter_max = config->voter_max;
+    params->absent_ns = traits->limits.absent_peer_s * RP_NS_PER_S;
     params->is_vote_by_join = !rp_release_manages_votes(traits);
 }

@@ -10,9 +10,10 @@
  *
  * A change is made only while a majority of the voters is reachable before and after it. Among odd
  * and even: with an even number of reachable voters one silent voter is kept unless a standby can
- * take its place, since it costs no tolerance and may come back. A voter that stops in good order keeps its
- * vote as long as a crashed one does: replaced at once, each rolling update would move the writers' votes to
- * readers. A standby whose vote the majority would need gets it only right after it has answered.
+ * take its place, since it costs no tolerance and may come back. A voter that stops gracefully keeps its
+ * vote as long as a crashed one does, unless it has a successor. One absent writer keeps its vote for minutes, if the
+ * writers would otherwise lose their majority. A standby whose vote the majority would need gets it only right after it
+ * has answered.
  *
  * Arc's releases have a simpler rule instead (voters_by_join.c). */
 #ifndef REPLISIM_PROTOCOL_RAFT_VOTERS_H

@@ -1,13 +1,13 @@
 -- Three writers run on their own hosts and six readers on spot instances. The writers get an ordinary rolling
--- update. Each is down long enough to count as failed, so a reader votes in its place. Later all spot instances are
--- reclaimed at once. Five nodes vote, and writers have priority: they get their votes back when they return, so
--- three of five voters are up and the cluster keeps working. If the votes stayed where the update put them, it would
+-- update. Later all spot instances are reclaimed at once. Five nodes vote, and writers have priority, so three of five
+-- voters are up and the cluster keeps working. If the update had moved the votes to readers for good, the cluster would
 -- be stuck with every writer running.
 --
--- With `--set calm=0s` the readers are reclaimed right after the update, while they still have the votes.
+-- With `--set away=6m` each writer is down long enough that a reader votes in its place until it is back. With
+-- `--set calm=0s` the readers are reclaimed right after the update.
 return {
   name = "votes-return",
-  about = "After a rolling update the writers get their votes back, so the cluster survives the loss of all readers.",
+  about = "After a rolling update the writers have their votes, so the cluster survives the loss of all readers.",
   phase = 3,
   params = { away = "5s..15s", calm = "1m" },
   cluster = { writers = 3, readers = 6 },

@@ -271,7 +271,8 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "A voter was not needed if the voters known to some former leader had a majority without "
         "it. There is no violation if a voter was killed or had waited for `shutdown_timeout`, or "
         "if all nodes stopped. An idle cluster of `current` must also have as many voters as "
-        "`voters` says; if it has fewer ready nodes, all must vote.",
+        "`voters` says; if it has fewer ready nodes, all must vote. An absent writer counts only "
+        "while it may keep its vote (15.2).",
     [SIM_PROP_FAILS_OVER] =
         "The roles are primary writer and active compactor (4). A node of `current` that cannot "
         "write must give up leadership and its role within 18 health check intervals plus 30 s, "

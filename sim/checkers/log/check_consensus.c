@@ -116,7 +116,7 @@ static void forget_departure(struct check_pod *pod)
     }
 }
 
-static struct check_voters find_voters(const struct sim_checks *checks)
+struct check_voters check_find_voters(const struct sim_checks *checks)
 {
     struct check_voters voters;
     voters.count =
@@ -137,7 +137,7 @@ bool check_has_vote(const struct check_voters *voters, uint64_t raft_id)
  * votes. Returns 0 otherwise, and if the whole cluster stops with all its configured voters: then nobody could take one. */
 static size_t count_nodes_if_needed(const struct check_pod *pod, uint64_t raft_id)
 {
-    struct check_voters voters = find_voters(pod->checks);
+    struct check_voters voters = check_find_voters(pod->checks);
     size_t running_count = 0, standby_count = 0;
     bool is_full_stop = voters.count >= pod->config->voter_max;
     if (!check_has_vote(&voters, raft_id)) {
@@ -170,7 +170,7 @@ static const struct departure *departure_of(const struct sim_checks *checks, uin
 
 static size_t count_stale_voters(const struct sim_checks *checks)
 {
-    struct check_voters voters = find_voters(checks);
+    struct check_voters voters = check_find_voters(checks);
     size_t count = 0;
     for (size_t row = 0; row < voters.count; row += 1) {
         const struct departure *departure = departure_of(checks, voters.ids[row]);
@@ -214,7 +214,7 @@ static bool is_running(const struct sim_checks *checks, uint64_t raft_id)
 
 bool check_consensus_is_lost_gracefully(const struct sim_checks *checks)
 {
-    struct check_voters voters = find_voters(checks);
+    struct check_voters voters = check_find_voters(checks);
     size_t row = 0;
     while (row < voters.count &&
            (is_running(checks, voters.ids[row]) || departure_of(checks, voters.ids[row]) != NULL)) {
@@ -230,7 +230,7 @@ static void rest_all(struct sim_checks *checks, bool is_live)
     if (is_live) {
         return;
     }
-    struct check_voters voters = find_voters(checks);
+    struct check_voters voters = check_find_voters(checks);
     const struct departure *blamed = NULL;
     size_t absent_count = 0;
     for (size_t row = 0; row < voters.count; row += 1) {

@@ -1,6 +1,7 @@
 /* Checks that an idle cluster has replaced a node that is gone: another node has its role (fails-over) and its vote
  * (keeps-majority). A cluster that has not still works, until the next failure. */
 #include "sim/checkers/common/checker.h"
+#include "sim/checkers/log/log.h"
 #include "sim/truth/recover.h"
 
 /* behaviour.md 4: a role moves at the second health check without its holder. */
@@ -22,6 +23,7 @@ static const struct {
 /* State for one process. Times are by check_clock. */
 struct standby_state {
     rp_time_ns sampled_ns;
+    rp_time_ns leader_changed_ns;
     rp_time_ns vacant_ns[ROLE_COUNT]; /* since when this leader has lacked a healthy holder, or 0 */
 };
 
@@ -50,6 +52,13 @@ static void sample_roles(struct check_pod *pod)
             state->vacant_ns[row] = state->sampled_ns;
         }
     }
+}
+
+static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
+{
+    (void)seen;
+    struct standby_state *state = pod->process_state[CHECK_STANDBY];
+    state->leader_changed_ns = check_clock(pod);
 }
 
 /* Heartbeats serve as a clock. */
@@ -90,6 +99,36 @@ static void check_role(struct check_pod *pod, size_t row)
     }
 }
 
+/* behaviour.md 15.2: returns true if this leader may keep the vote of an absent writer. That writer is the only absent
+ * one that votes, no running writer lacks a vote, the writers need it for their majority, and its time is not over. */
+static bool awaits_writer(struct check_pod *pod, rp_time_ns slack_ns)
+{
+    const struct standby_state *state = pod->process_state[CHECK_STANDBY];
+    const struct check_voters voters = check_find_voters(pod->checks);
+    size_t running_count = 0, absent_count = 0;
+    rp_time_ns absent_ns = 0;
+    for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
+        const struct rp_node_record *record =
+            rp_manifest_node(check_manifest_of(pod), sim_pod_goes_by(other->pod));
+        if (record == NULL || !rp_view_is(record->role, "writer")) {
+            continue;
+        }
+        const bool votes = check_has_vote(&voters, record->raft_id);
+        if (other->process.is_open && !votes) {
+            return false;
+        }
+        running_count += other->process.is_open;
+        if (!other->process.is_open && votes) {
+            absent_count += 1;
+            absent_ns = check_now(pod->checks) - other->ended_ns;
+        }
+    }
+    const rp_time_ns limit_ns = check_traits(pod)->limits.absent_peer_s * RP_NS_PER_S + slack_ns;
+    return pod->config->voter_max >= 3 && running_count == pod->config->voter_max / 2 &&
+           absent_count == 1 &&
+           (absent_ns < limit_ns || check_elapsed(pod, state->leader_changed_ns) < limit_ns);
+}
+
 /* Quiescence takes three health intervals without a fault. The votes are judged if that is time enough to move them. */
 static void check_voters(struct check_pod *pod)
 {
@@ -101,8 +140,8 @@ static void check_voters(struct check_pod *pod)
     struct sim_recover_log log = sim_recover_log(pod->checks->world);
     size_t running_count = log.up_count + log.apart_count;
     size_t ready_count = count_standbys(pod, NULL, limit_ns);
-    if (log.voter_count > 1 && running_count < pod->config->voter_max &&
-        running_count < ready_count) {
+    size_t wanted_count = pod->config->voter_max - awaits_writer(pod, limit_ns);
+    if (log.voter_count > 1 && running_count < wanted_count && running_count < ready_count) {
         check_violate(pod, SIM_PROP_KEEPS_MAJORITY, "rest/few-voters",
                       "only %zu running nodes vote, although %zu are ready and voters = %u",
                       running_count, ready_count, pod->config->voter_max);
@@ -123,6 +162,7 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
 
 const struct checker checker_standby = {
     .process_bytes = sizeof(struct standby_state),
+    .on[RP_SEE_LEADER] = on_leader,
     .on[RP_SEE_HEARTBEAT] = on_heartbeat,
     .idle = on_idle,
 };

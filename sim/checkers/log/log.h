@@ -10,6 +10,8 @@ struct check_voters {
     uint64_t ids[CHECK_VOTERS_MAX];
     size_t count;
 };
+/* Returns the voters in the freshest log. */
+struct check_voters check_find_voters(const struct sim_checks *checks);
 bool check_has_vote(const struct check_voters *voters, uint64_t raft_id);
 
 /* The digest of the manifest at a log index, and the pod that reached the index first. */
