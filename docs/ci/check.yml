@@ -1,6 +1,7 @@
 # Checks a Helm chart on each pull request, runs the scenarios in scenarios/ on it, and keeps one comment with the result
 # up to date. Copy this file to .github/workflows/ in the chart's repository, and replace OWNER/replisim and COMMIT with
-# your copy of replisim. The base branch must already have the chart. Without scenarios, remove the inputs `scenarios`.
+# your copy of replisim. Set LOAD, and correct the paths `chart` and `prod.yaml` in both jobs.
+# The base branch must already have the chart. Without scenarios, remove the inputs `scenarios`.
 # .github/actions/check/action.yml describes all inputs.
 name: replisim check
 on:
@@ -28,7 +29,7 @@ concurrency:
 
 env:
   # Set this to the load of your cluster. Copies of the templates get it too.
-  LOAD: --data 100GiB --ingest 12/min --writes 10/s --measurements 4
+  LOAD: --data 100GiB --ingest 30GB/day --writes 10/s --measurements 4
 
 jobs:
   check:

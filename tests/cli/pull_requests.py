@@ -204,9 +204,10 @@ def check_stored_workflow(sources: str) -> None:
 
 
 def check_commands(sources: str) -> None:
-    """Runs the guide's command for other CI systems, and the script that an earlier guide had."""
+    """Runs the command of the guide and the README, and the script that an earlier guide had."""
     guide = pathlib.Path(f"{sources}/docs/guides/rotations.md").read_text(encoding="utf-8")
     command, = set(re.findall(r"^\$ (replisim check .*\\\n.*)", guide, flags=re.M))
+    assert command in pathlib.Path(f"{sources}/README.md").read_text(encoding="utf-8")
     script = pathlib.Path(f"{sources}/{STORED}/gate.sh.txt").read_text(encoding="utf-8")
     env = os.environ | {"PATH": os.environ["RUNNER_TEMP"] + "/replisim-program/bin:" + os.environ["PATH"]}
     for values, code in (("team: other", 0), ("age: 8000", 1)):

@@ -9,20 +9,20 @@ has() { grep -Eq -- "$2" "$1" || fail "$1 lacks $2"; }
 # The README's picture is the one that its command draws.
 # shellcheck disable=SC2046 # a list of words
 run $(sed -n 's/^\$ replisim \(sweep model-rollout .*--vary.*\)/\1/p' "$sources/README.md")
-has out.txt '^effect: .*=300 to 30, better: slowest visible write from 4 min'
-has lag/index.html '^<h1>From [a-z_]*=300 to 30, better: slowest visible write from 4 min [0-9]+ s to [0-9.]+ s'
+has out.txt '^effect: .*=300 to 30, better: slowest visible write from 118 s'
+has lag/index.html '^<h1>From [a-z_]*=300 to 30, better: slowest visible write from 118 s to [0-9.]+ s'
 has lag/index.html '^<p class="bad">40 of 40 runs failed'
 has lag/report.md '^!\[.*\]\(over-time.svg\)'
 has lag/percentiles.svg '>99\.9<'
 has lag/over-time.svg '>stop arc-writer-0'
-has lag/over-time.svg 'never, in 32 runs'
+has lag/over-time.svg 'never, in 40 runs'
 texts() { grep -o '<text>.*</text>' "$1"; }
 [ "$(texts lag/over-time.svg)" = "$(texts "$sources/docs/over-time.svg")" ] || fail "docs/over-time.svg is outdated"
 
-run report lag/results.db --at-most incomplete=2m
+run report lag/results.db --at-most lag.max=2m
 expect 1 '' "a limit that one value meets"
 head -n 3 out.txt | tr -s '\n ' ' ' >answer.txt
-has answer.txt '^FAIL incomplete answers: over the limit .*=300, at worst .*; met with [a-z_]*=30 '
+has answer.txt '^FAIL lag max: over the limit .*=300, at worst .*; met with [a-z_]*=30 '
 has out.txt '^In time means within 10 s'
 
 run report lag/results.db --json
