@@ -132,7 +132,9 @@ const struct cli_command cli_conform_command = {
         "  skipped  the item was not run, for the reason printed below it\n\n"
         "With --listen it checks how the node fetches. It joins the cluster, registers files, and "
         "gives valid and invalid answers when the node fetches them. The node must lead a cluster "
-        "that holds no important files.\n\n" CLI_PEER_COMMAND_HELP
+        "that holds no important files.\n\n"
+        "With `-- COMMAND`, replisim starts the node itself. With --client, COMMAND is a fetch "
+        "client, and replisim plays the server. `replisim fuzz --help` describes both.\n\n"
         "In Arc before 26.09.2, every member is a voter, but --listen never votes. So it joins "
         "only if the nodes listed in --voters are a majority without it: all of 2 or 3 nodes must "
         "be up, 3 of 4, or 4 of 5.\n",

@@ -361,9 +361,6 @@ const struct cli_command cli_report_command = {
         "sweep --db`, a folder of `replisim run --out`, a trace of `replisim run --trace "
         "FILE.jsonl`, or a folder with one `replisim node --trace` file for each node. A folder of "
         "such folders counts as several runs.\n\n"
-        "The report begins with its answer: a failure or an exceeded limit, else the writes that "
-        "were lost or never visible, else how soon writes were visible. One table and the stages "
-        "of that time follow. A comparison begins with its greatest change.\n\n"
         "For a sweep with --vary, the table has a column for each value. If the values change the "
         "load, the answer is the highest one that is sustained. Otherwise each value is compared "
         "with the first.\n",
