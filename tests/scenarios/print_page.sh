@@ -1,5 +1,5 @@
 #!/bin/sh
-# Prints docs/reference/scenarios.md, which has two excerpts of `replisim list scenarios`.
+# Prints docs/reference/scenarios.md, which has an excerpt of `replisim list scenarios`.
 # usage: print_page.sh PROGRAM
 # shellcheck disable=SC2016 # backticks of Markdown, and a variable for the inner shell
 set -eu
@@ -27,16 +27,15 @@ cat <<'END'
 
 ## Arc's defects
 
-The scenarios in `scenarios/reference` reproduce defects in the [models of Arc's releases](arc-models.md).
-[defects.md](defects.md) explains the defects that `replisim check` names. The last column has the
-[property](properties.md) that a release violates (`--set release=NAME`), which `replisim matrix NAME` verifies. For
-recent releases, it also says where the defect is in Arc's source, or what fixed it. Arc fails some scenarios of other
-folders too; `replisim list scenarios --markdown` prints this column for all of them.
+[defects.md](defects.md) explains the defects that replisim names. The scenarios in `scenarios/reference` reproduce these
+and others in the [models of Arc's releases](arc-models.md). This command prints a table of them:
 
-`arc` stands for [version](arc-models.md#arcs-versions) 26.09.1, and `arc-26.09` for 26.09.4. A release that a row does
-not name may still fail that scenario through another defect.
+```sh
+replisim list scenarios --markdown scenarios/reference
+```
 
-| name | what it shows | violated by Arc |
-| --- | --- | --- |
+Each row says what the scenario shows, and which [property](properties.md) each release violates, which
+`replisim matrix NAME` verifies. For recent releases, it also says where the defect is in Arc's source, or what fixed it.
+There, `arc` stands for [version](arc-models.md#arcs-versions) 26.09.1, and `arc-26.09` for 26.09.4. A release that a row
+does not name may still fail that scenario through another defect. Arc fails some scenarios of other folders too.
 END
-"$program" list scenarios --markdown scenarios/reference | sed -n 's/^| `[^`]*[.]lua` //p'

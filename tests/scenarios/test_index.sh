@@ -10,8 +10,10 @@ sh "$sources/tests/scenarios/print_page.sh" "$program" >manual.md
 diff "$sources/docs/reference/scenarios.md" manual.md ||
     fail "the page is out of date: sh tests/scenarios/print_page.sh PROGRAM >docs/reference/scenarios.md"
 grep -q '^| `model-rollout` |' manual.md || fail "the page has no starting points"
-[ "$(grep -c '^| `reference-' manual.md)" -eq "$(find "$sources/scenarios/reference" -name '[!_]*.lua' | wc -l)" ] ||
-    fail "the page does not have a row for each scenario in scenarios/reference"
+# shellcheck disable=SC2046 # a list of words
+run $(sed -n 's/^replisim //p' manual.md)
+[ "$(grep -c '| `reference-' out.txt)" -eq "$(find "$sources/scenarios/reference" -name '[!_]*.lua' | wc -l)" ] ||
+    fail "the page's command does not print a row for each scenario in scenarios/reference"
 
 (cd "$sources" && "$program" list scenarios --markdown scenarios) >page.md
 count=$(find "$sources/scenarios" -name '*.lua' ! -path '*/scenarios/_*' ! -name '_*' | wc -l)
