@@ -38,6 +38,7 @@ struct search {
     struct sim_world *world; /* in the process of a rerun */
     struct report report;    /* of the latest rerun */
     bool is_reason_only;     /* other violations of the same cause may stay */
+    bool is_place_only;      /* violations of the same property at other places may stay */
     struct report original;  /* of a rerun with all defects; zero unless `is_reason_only` */
     bool is_unfinished;
 };
@@ -54,7 +55,7 @@ static bool is_same_cause(const struct search *search, const struct sim_violatio
         return false;
     }
     if (!is_property(each->property, SIM_PROP_SCENARIO_CHECK)) {
-        return true;
+        return !search->is_place_only || strcmp(each->place, search->place) == 0;
     }
     return (sim_is_loss(each->place) && sim_is_loss(search->place)) ||
            (strcmp(each->place, search->place) == 0 &&
@@ -242,6 +243,19 @@ static rp_defect_set find_causes(struct search *search, rp_defect_set candidates
     return search->is_unfinished ? 0 : causes;
 }
 
+/* Drops the defects that are needed only because the property would otherwise be violated in another way. */
+static rp_defect_set drop_other_causes(struct search *search, rp_defect_set causes)
+{
+    rp_defect_set kept = causes;
+    search->is_place_only = !search->is_reason_only;
+    for (rp_defect_set rest = causes; rest != 0 && search->is_place_only; rest &= rest - 1) {
+        const rp_defect_set others = kept & ~first_of(rest, 1);
+        kept = others != 0 && is_gone_without(search, others) ? others : kept;
+    }
+    search->is_place_only = kept != causes;
+    return kept;
+}
+
 /* Returns false if a side effect of the removals ends the violation, or if that cannot be ruled out. */
 static bool passes_control(struct search *search, rp_defect_set causes)
 {
@@ -273,16 +287,17 @@ static bool is_confirmed(struct search *search, rp_defect_set defect, rp_defect_
     return false;
 }
 
-/* Any removal changes the timing of a run, and can thereby end a harm that it has nothing to do with. */
-static rp_defect_set keep_confirmed(struct search *search, rp_defect_set causes)
+/* Any removal changes the timing of a run, and can thereby end a harm that it has nothing to do with. Each
+ * defect must be confirmed, because the removal of the others alone leaves the violation. */
+static bool are_confirmed(struct search *search, rp_defect_set causes)
 {
     for (rp_defect_set rest = causes; rest != 0; rest &= rest - 1) {
         const rp_defect_set defect = first_of(rest, 1);
         if (!is_confirmed(search, defect, causes & ~defect)) {
-            causes &= ~defect;
+            return false;
         }
     }
-    return causes;
+    return true;
 }
 
 static bool has_released_fix(size_t index, enum rp_release release, rp_version version)
@@ -394,15 +409,15 @@ json_t *search_known_defects(const struct script_options *script, const json_t *
     if (candidates == 0 && narrow_to_reason(&search)) {
         candidates = find_candidates(&search, present, fixed);
     }
-    const rp_defect_set causes = candidates == 0 ? 0 : find_causes(&search, candidates);
+    const rp_defect_set causes =
+        candidates == 0 ? 0 : drop_other_causes(&search, find_causes(&search, candidates));
     RP_ASSERT((causes & ~present) == 0);
     if (causes == 0 || !passes_control(&search, causes)) {
         return json_pack("{sb}", "is_unfinished", search.is_unfinished);
     }
-    const rp_defect_set confirmed = keep_confirmed(&search, causes);
-    if (confirmed == 0 || search.is_unfinished) {
+    if (!are_confirmed(&search, causes) || search.is_unfinished) {
         return json_pack("{sb}", "is_unfinished", true);
     }
-    return json_pack("{so so*}", "defects", names_of(confirmed), "is_partial",
-                     search.is_reason_only ? json_true() : NULL);
+    return json_pack("{so so*}", "defects", names_of(causes), "is_partial",
+                     search.is_reason_only || search.is_place_only ? json_true() : NULL);
 }
