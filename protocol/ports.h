@@ -246,8 +246,8 @@ struct rp_copy {
 struct rp_copies_port {
     void *state;
     struct rp_copy (*find)(void *state, struct rp_view path);
-    /* Records the file that is at `path` now, which must exist. */
-    void (*put)(void *state, struct rp_view path, uint64_t lsn, uint64_t checksum);
+    /* Records the file that is at `path` now, which must exist. A crash can lose a new record unless `is_synced`. */
+    void (*put)(void *state, struct rp_view path, uint64_t lsn, uint64_t checksum, bool is_synced);
     /* Visits the records in the order of their paths, and returns their number. */
     size_t (*each)(void *state, void (*visit)(void *context, struct rp_view path, uint64_t lsn),
                    void *context);

@@ -355,7 +355,7 @@ struct rp_traits {
     enum rp_restore_announce restore_announce;
     enum rp_dedup dedup;
     enum rp_copy_journal copy_journal;
-    bool sweeps_without_journal; /* the sweep of `copy_journal` alone, which no release has */
+    bool sweeps_without_journal; /* in no release: only the sweep, and it misses no file */
     enum rp_publish_check publish_check;
     enum rp_candidates candidates;
     enum rp_unresponsive_peers unresponsive_peers;

@@ -21,7 +21,8 @@ static void put(struct rp_node *node, const struct rp_file_entry *entry, const s
 {
     const uint64_t lsn = copy->lsn > entry->lsn ? copy->lsn : entry->lsn;
     if (lsn != copy->lsn || checksum != copy->checksum) {
-        node->ports.copies.put(node->ports.copies.state, entry->path, lsn, checksum);
+        node->ports.copies.put(node->ports.copies.state, entry->path, lsn, checksum,
+                               node->traits->sweeps_without_journal);
     }
 }
 

@@ -132,7 +132,8 @@ static void scan(struct node_sweep *sweep)
     const uint64_t tracked_count =
         node->ports.copies.each(node->ports.copies.state, add_if_stale, sweep);
     drop(node, &sweep->former, NULL);
-    const bool is_refused = sweep->confirmed_count >= BREAKER_COUNT_MIN &&
+    const bool is_refused = !node->traits->sweeps_without_journal &&
+                            sweep->confirmed_count >= BREAKER_COUNT_MIN &&
                             sweep->confirmed_count * UINT64_C(1000000) >
                                 tracked_count * node->config.stale_local_sweep_max_ppm;
     if (is_refused) {

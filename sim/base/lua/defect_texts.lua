@@ -279,7 +279,8 @@ return {
   ["missed-deletion-stays"] = {
     harm = "A pod that was down returns deleted rows, or counts merged rows twice.",
     meanwhile = "Give a reader an empty volume after a long absence, or after it was scaled in. \z
-      Even 27.01 keeps such files for 15 to 20 minutes.",
+      27.01 removes such files after 15 to 20 minutes. They can stay for ever if they arrived in \z
+      the second before a crash, or are at least 1,000 and over half of the pod's files.",
     signs = "No error is logged. The pod returns more rows than the others, and its volume has \z
       Parquet files that GET /api/v1/cluster/files does not list.",
     source = "raft/fsm.go, Restore; in 27.01 stale_local.go, staleLocalPass",

@@ -26,7 +26,7 @@ static struct rp_copy find(void *state, struct rp_view path)
     return copy_at(state, store_find(state, path));
 }
 
-static void put(void *state, struct rp_view path, uint64_t lsn, uint64_t checksum)
+static void put(void *state, struct rp_view path, uint64_t lsn, uint64_t checksum, bool is_synced)
 {
     struct sim_store *store = state;
     struct store_table *table = &store->table;
@@ -38,7 +38,7 @@ static void put(void *state, struct rp_view path, uint64_t lsn, uint64_t checksu
     const rp_time_ns sync_ns = (store_now(store) / SYNC_INTERVAL_NS + 1) * SYNC_INTERVAL_NS;
     table->copies[record->number] =
         (struct store_copy){{store_object_stat(store_table_get(table, record)), lsn, checksum},
-                            store->is_instant ? 0 : sync_ns};
+                            is_synced || store->is_instant ? 0 : sync_ns};
 }
 
 static size_t each(void *state, void (*visit)(void *context, struct rp_view path, uint64_t lsn),
