@@ -104,6 +104,7 @@ local function explain_failure(result, worst)
   local ending = list.filter(result.violations,
     function(item) return item.wait and item.place ~= "story/eventually" end)[1]
   if not ending or ending == worst then return text .. "." end
+  if ending.wait == "limit" then return ("%s. Also, %s."):format(text, excerpt(ending.message)) end
   return ("%s. A failed wait ended the scenario at %.3f s."):format(text, ending.time_s)
 end
 

@@ -43,6 +43,27 @@ lacks said.txt ' defect '
 summarize run compaction-deletion-slept-through --release arc-26.09 --set shortcuts=true
 has said.txt 'broken nothing-else' 'defect missed-deletion-stays'
 lacks said.txt unregistered-after-restart compaction-not-atomic
+# Arc 27.01 would lose its record of a file that arrives just before a crash. The removal of the defect does not.
+cat >crash.lua <<'END'
+return { name = "crash", shortcuts = true, cluster = { writers = 1, readers = 1 }, closing = "short",
+  run = function(c)
+    local paths, reader = c:flush{ files = 2 }, c:node("reader-1")
+    c:settle()
+    reader:kill{ host = false }
+    c:delete(paths[1])
+    c:sleep("30s")
+    c:truncate_log()
+    reader:start()
+    c:sleep("1m")
+  end }
+END
+summarize run crash.lua --release 26.09.4
+has said.txt 'broken nothing-else' 'defect missed-deletion-stays'
+# The card of the defect says that 27.01 can keep this file. The reason tells the scenario's limit from a failed wait.
+sed 's/"1m"/"1h"/' crash.lua >overtime.lua
+summarize run overtime.lua --release 27.01.1
+has said.txt 'broken nothing-else' 'Also, the scenario did not finish within its'
+lacks said.txt 'failed wait'
 summarize run reference-killed-before-it-registered --release arc-26.09 --set shortcuts=true
 has said.txt 'defect unregistered-after-restart (no fix is released)'
 
@@ -122,6 +143,20 @@ if ! is_sanitized; then
     summarize run last_write.lua --release 26.09.4 --seed 9
     has said.txt 'defect last-flush-stays-behind'
 fi
+
+# Without last-flush-stays-behind nothing is lost, but another file then stays unregistered, which also violates `kept`.
+cat >two_ways.lua <<'END'
+return { name = "two-ways", shortcuts = true, cluster = { writers = 3, readers = 1 }, closing = "short",
+  run = function(c)
+    c:clients{ rate = "2/s" }
+    c:sleep("7s")
+    c:node("writer-1"):replace{ identity = "stable", volume = "lost" }
+    c:sleep("30s")
+  end }
+END
+summarize run two_ways.lua --release 26.09.4
+has said.txt 'was lost' 'defect last-flush-stays-behind (' 'explains the reason, but not all'
+lacks said.txt registration-not-retried
 
 # This check depends only on the exact time, so any removal that changes the timing can end its failure.
 cat >coin.lua <<'END'
