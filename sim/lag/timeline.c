@@ -40,7 +40,10 @@ void sim_outage_record(struct sim_outage *outage, uint64_t file_count, rp_time_n
     if (outage->is_ongoing && file_count == 0) {
         rp_time_ns length_ns = now_ns - outage->since_ns;
         outage->total_ns += length_ns;
-        outage->longest_ns = length_ns > outage->longest_ns ? length_ns : outage->longest_ns;
+        if (length_ns > outage->longest_ns) {
+            outage->longest_ns = length_ns;
+            outage->longest_since_ns = outage->since_ns;
+        }
         outage->followed_until_ns = outage->is_followed ? now_ns : outage->followed_until_ns;
         outage->is_followed = false;
     } else if (!outage->is_ongoing && file_count != 0) {
@@ -83,8 +86,9 @@ json_t *sim_outage_json(struct sim_outage outage, rp_time_ns end_ns)
 {
     const bool is_ongoing = outage.is_ongoing;
     sim_outage_record(&outage, 0, end_ns);
-    return json_pack("{sf sf so sb}", "seconds", seconds(outage.total_ns), "longest_s",
-                     seconds(outage.longest_ns), "first_s",
+    return json_pack("{sf sf sf so sb}", "seconds", seconds(outage.total_ns), "longest_s",
+                     seconds(outage.longest_ns), "longest_from_s", seconds(outage.longest_since_ns),
+                     "first_s",
                      sim_json_real(outage.file_count_max == 0 ? NAN : seconds(outage.first_ns)),
                      "at_end", is_ongoing);
 }
@@ -105,7 +109,11 @@ void sim_outage_extend_json(const struct sim_outage *outage, rp_time_ns end_ns, 
     json_t *total = json_object_get(member, "seconds");
     json_t *longest = json_object_get(member, "longest_s");
     json_real_set(total, json_real_value(total) + seconds(until_ns - end_ns));
-    json_real_set(longest,
-                  fmax(json_real_value(longest), seconds(until_ns - outage->followed_since_ns)));
+    const double followed_s = seconds(until_ns - outage->followed_since_ns);
+    if (followed_s > json_real_value(longest)) {
+        json_real_set(longest, followed_s);
+        json_object_set_new(member, "longest_from_s",
+                            json_real(seconds(outage->followed_since_ns)));
+    }
     json_object_set_new(member, "after_s", json_real(seconds(until_ns - end_ns)));
 }

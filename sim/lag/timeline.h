@@ -24,7 +24,7 @@ struct sim_lane {
 /* The periods in which a condition held. */
 struct sim_outage {
     bool is_ongoing;
-    rp_time_ns first_ns, since_ns, total_ns, longest_ns;
+    rp_time_ns first_ns, since_ns, total_ns, longest_ns, longest_since_ns;
     uint64_t file_count_max;
     /* These members describe the time after sim_outage_follow. */
     bool is_followed;  /* the period that was open then has not ended */

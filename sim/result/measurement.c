@@ -67,7 +67,7 @@ static struct sim_measurement read_service(const struct sim_result *result,
     const double seconds = number_at(member, "seconds");
     const bool is_lower_bound = json_is_true(json_object_get(member, "lower_bound"));
     return (struct sim_measurement){seconds, is_lower_bound ? INFINITY : seconds, "",
-                                    number_at(member, "first_s")};
+                                    number_at(member, "longest_from_s")};
 }
 
 static struct sim_measurement read_visible(const struct sim_result *result,

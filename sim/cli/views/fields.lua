@@ -241,8 +241,8 @@ effects: what the faults, attacks and scheduled functions did, by line and kind:
 vacuous: true if `c:nemesis` did nothing or no file was fetched, so that the run proves little
 ]] },
   { "service", [[
-incomplete, no_reader, no_writer, no_leader: outages: `{seconds, longest_s, first_s, at_end,
-  after_s, lower_bound}`. `after_s` is the part of `seconds` that came after the scenario.
+incomplete, no_reader, no_writer, no_leader: outages: `{seconds, longest_s, longest_from_s, first_s,
+  at_end, after_s, lower_bound}`. `after_s` is the part of `seconds` that came after the scenario.
   `incomplete` names the `pod` that answered longest with missing or doubled rows
 lag_tolerance_s: the value of `expect.lag_tolerance`
 pods: `{name, controller, role, node, incomplete_s, missing, doubled, lane}`; `missing` and

@@ -1,5 +1,4 @@
 -- Finds the sample that contributed most to a metric. It is the subject of an exceeded limit.
-local list = require "sim.base.lua.list"
 
 --- Staleness peaks when a file arrives. This much earlier, the node is still missing that file.
 local BEFORE_ARRIVAL_S = 1e-6
@@ -34,12 +33,5 @@ return function(limit, run)
     return stalest_node(run.samples.staleness, limit == "behind" and "ready_max" or "max")
   end
   local totals = service and service[limit] or {}
-  if limit ~= "incomplete" then -- A lost write buffer has a path too, but it is not a file.
-    return { path = not totals.buffers and totals.path or nil }
-  end
-  local pod = list.filter(service.pods,
-    function(each) return each.name == totals.pod and each.incomplete_s > 0 end)[1]
-  local first = list.filter(pod and pod.lane or {},
-    function(span) return span.state == "missing" or span.state == "doubled" end)[1]
-  return { time_s = first and first.from_s }
+  return { path = not totals.buffers and totals.path or nil } -- A write buffer is not a file.
 end
