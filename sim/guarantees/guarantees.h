@@ -9,7 +9,7 @@ enum sim_guarantee { SIM_KEPT, SIM_READABLE, SIM_NOTHING_ELSE, SIM_AVAILABLE, SI
 
 /* X(name, guarantee, code, text before the path, text after it): the ways in which a guarantee can break. */
 #define SIM_BREACH_TABLE(X)                                                                        \
-    X(LOST, SIM_KEPT, "lost", "the last copy of ", " is gone, and no fault excuses that")          \
+    X(LOST, SIM_KEPT, "lost", "the last copy of ", " is gone, and that loss was avoidable")        \
     X(LOST_BUFFER, SIM_KEPT, "lost-buffer", "acknowledged writes were lost from a buffer", "")     \
     X(ONLY_LOGGED, SIM_KEPT, "only-logged",                                                        \
       "the rows of a failed flush are only in the log, which a graceful stop would delete", "")    \

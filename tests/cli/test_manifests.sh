@@ -248,7 +248,7 @@ scenario '' '
   pod:stop{ volume = "lost" }
   c:sleep("1m")'
 run run s.lua --manifests arc.yaml --set shortcuts=true
-says 'no fault excuses that. The first loss: arc-writer-1 was stopped gracefully and lost its volume'
+says 'that loss was avoidable. The first loss: arc-writer-1 was stopped gracefully and lost its volume'
 
 # ---- Without manifests ----
 scenario '' 'c:clients{ rate = "1/s" } c:sleep("5s")'

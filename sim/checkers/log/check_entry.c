@@ -152,7 +152,7 @@ static void check_told(struct check_pod *pod, const struct rp_manifest *manifest
     bool is_in_doubt = is_snapshot || changes->told.count != rp_manifest_file_count(manifest);
     if (is_in_doubt && !is_all_told(pod, manifest)) {
         check_violate(pod, SIM_PROP_CALLBACK_ORDER, "applied/untold",
-                      "the files in the manifest do not match the change notifications");
+                      "the node did not process every added or removed file of its manifest");
     }
     if (is_snapshot && changes->has_told_nothing_new) {
         check_violate(pod, SIM_PROP_CALLBACK_ORDER, "restored/twice",
