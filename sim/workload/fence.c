@@ -113,6 +113,19 @@ static bool check_contact(struct sim_pod *pod)
     return fence->has_lost_contact;
 }
 
+/* With failover, the leader would replace a primary in this state. */
+static void warn_of_disabled_failover(const struct sim_pod *leader)
+{
+    const enum rp_peer_state state = rp_node_lists(leader->node, named_primary(leader)->id);
+    if (!leader->fence->needs_contact && (state == RP_PEER_UNHEALTHY || state == RP_PEER_DEAD)) {
+        leader->world->run->result.has_warned_of_cause = true;
+        sim_warnings_add(&leader->world->run->result.warnings,
+                         "The primary writer failed, and no other writer replaced it, because "
+                         "failover_enabled (ARC_CLUSTER_FAILOVER_ENABLED) is off.",
+                         true);
+    }
+}
+
 /* Nothing else reports a change of a link or of a peer's health to the measurement, so readers tick too. */
 static void tick(void *context, uint64_t life)
 {
@@ -126,6 +139,9 @@ static void tick(void *context, uint64_t life)
     }
     if (!pod->is_frozen && !pod->fence->is_standalone) {
         pod->is_fenced = is_writer(pod) && (check_contact(pod) || names_other_primary(pod));
+        if (sim_pod_consensus_status(pod).is_leader && names_other_primary(pod)) {
+            warn_of_disabled_failover(pod);
+        }
         const enum sim_write_fate fate = sim_fence_route(pod, 0).fate;
         if (fate != pod->fence->sampled_fate) {
             pod->fence->sampled_fate = fate;

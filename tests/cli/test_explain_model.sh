@@ -55,6 +55,74 @@ explain idle.lua --at-most lag.max=1ms
 has out.txt 'The limit is exceeded without any fault' 'the slowest copy took'
 lacks out.txt 'may be wrong'
 
+# A known cause that is not a defect casts no doubt on the model.
+cat >causes.lua <<'LUA'
+local cases = {}
+function cases.full_disk(c)
+  c:node("reader-1"):disk{ full = true }
+  local path = c:flush{}[1]
+  c:sleep("5s")
+  c:check(c:node("reader-1"):has(path), "the reader has " .. path)
+end
+function cases.snapshot(c)
+  c:node("reader-1"):stop{}
+  c:flush{}
+  c:truncate_log()
+  c:node("reader-1"):start()
+  c:sleep("5s")
+end
+function cases.failover(c)
+  c:clients{ rate = 0.000001 }
+  for _, outage in ipairs{ "2s", "1m" } do
+    local primary = c:primary()
+    primary:kill()
+    c:sleep(outage)
+    primary:start()
+    c:sleep("20s")
+  end
+end
+return { name = "causes", shortcuts = true, closing = "short", params = { case = "" },
+  cluster = { writers = 3, readers = 1, release = "26.09.4" },
+  run = function(c) cases[c.params.case](c) end }
+LUA
+explain causes.lua --set case=full_disk
+has out.txt 'cause is a full disk' 'own disk (no space)' 'which it wrote itself'
+lacks out.txt 'may be wrong'
+explain causes.lua --set case=snapshot --property callback-order
+has out.txt 'Arc is known to violate'
+lacks out.txt 'may be wrong'
+
+# An exceeded limit on outages has the time of the longest one.
+set -- causes.lua --set case=failover --release 27.01.1 --at-most no_writer=10s
+explain "$@" --config failover_enabled=false
+has out.txt 'failover_enabled (ARC_CLUSTER_FAILOVER_ENABLED) is off' 'A warning names' '  at 22.000 s'
+lacks out.txt 'may be wrong'
+run run "$@" --quiet --json
+lacks out.txt ARC_CLUSTER_FAILOVER_ENABLED
+
+cat >cluster.lua <<'LUA'
+return { name = "cluster", shortcuts = true, closing = "short", run = function(c)
+  local first = c:controller{ role = "writer" }:pod(0)
+  c.net:isolate(first, { for_ = "1m" })
+  first:stop{ volume = "lost" }
+  c:sleep("20s")
+  c:check(false, "no defect causes this")
+end }
+LUA
+manifests=$sources/tests/data/check/arc-reader-empty-dir.yaml
+explain cluster.lua --manifests "$manifests" --property scenario-check
+has out.txt 'founded a second cluster' 'no fault was necessary' 'may be wrong'
+sed 's/c:check(.*/c:controller{ role = "writer" }:pod(0):flush{}/' cluster.lua >split.lua
+explain split.lua --manifests "$manifests"
+has out.txt 'founded a second cluster' 'A warning names'
+lacks out.txt 'may be wrong'
+sed 's/^\( *\)- {name: ARC_CLUSTER_ENABLED.*/&\n\1- {name: ARC_AUTH_BOOTSTRAP_TOKEN, value: short}/' "$manifests" >token.yaml
+echo 'return { name = "token", shortcuts = true, closing = "short",
+  run = function(c) c:controller{ role = "reader" }:patch{ release = "27.01.1" } end }' >token.lua
+explain token.lua --manifests token.yaml
+has out.txt ARC_AUTH_BOOTSTRAP_TOKEN 'A warning names'
+lacks out.txt 'may be wrong'
+
 explain idle.lua --at-most lag.max=1ms --release current
 has out.txt 'code in protocol/' '.c]'
 lacks out.txt 'model of Arc' defect

@@ -41,21 +41,16 @@ end
 
 --- Returns the rows that name each defect with its place in Arc's source, or say what it means that there is none.
 local function defect_rows(explanation)
-  local rows = {}
-  for _, name in ipairs((explanation.diagnosis or {}).defects or {}) do
+  local rows, diagnosis = {}, explanation.diagnosis or {}
+  for _, name in ipairs(diagnosis.defects or {}) do
     local card = defect_cards.get(name)
-    list.extend(rows, { outcome.defect { defects = { name } }, { "Arc's source", { card.source } },
+    list.extend(rows, { outcome.defect { defects = { name }, is_partial = diagnosis.is_partial },
+      { "Arc's source", { card.source } },
       { "Arc's notes", { card.notes or "no description was found" } } })
   end
   if rows[1] then return rows end
   local row = outcome.defect(explanation.diagnosis)
-  if explanation.is_model_in_doubt then
-    table.insert(row[2], "The model may be wrong, or the scenario may expect too much. \z
-      Compare the events with Arc's source.")
-  elseif explanation.is_model then
-    table.insert(row[2], "The limit is exceeded without any fault. \z
-      Compare it with the settings and the load.")
-  end
+  if explanation.is_model then table.insert(row[2], explanation.advice) end
   return { row }
 end
 

@@ -11,6 +11,7 @@ local recording = require "sim.tools.search.shrink.recording"
 local report = require "sim.tools.search.shrink.report"
 local story = require "sim.tools.search.explain.story"
 local units = require "sim.tools.search.shrink.units"
+local violations = require "reports.run.violations"
 local witness = require "sim.tools.search.explain.witness"
 
 local explain = {}
@@ -40,6 +41,7 @@ local FAULTS_MAX = 6
 ---@field exit_code? integer set if that is a bug in replisim
 ---@field is_model boolean some node ran a model of Arc
 ---@field diagnosis? { defects: string[]?, is_unfinished: boolean? } the result of search_known_defects
+---@field advice string what to make of a failure that has no named defect
 ---@field is_model_in_doubt boolean a model of Arc fails for no known reason
 ---@field json table the output of --json
 
@@ -206,15 +208,33 @@ function explain.run(small)
   return found
 end
 
+local function describe_other_cause(explanation)
+  local first = explanation.first
+  local violation = first.violation_index and first.members.violations[first.violation_index + 1]
+  -- A warning that the reduced run lacks is about a fault that the failure does not need.
+  local is_warned = first.has_warned_of_cause and (explanation.reduced or first).has_warned_of_cause
+  if explanation.is_faultless_limit then
+    return "The limit is exceeded without any fault. Compare it with the settings and the load."
+  elseif is_warned or explanation.failure.place == "manifests/mistake" then
+    return "A warning names the probable cause."
+  elseif explanation.story and explanation.story.has_full_disk then
+    return "The probable cause is a full disk."
+  elseif violation and violations.is_only_known(violation) then
+    return ("Arc is known to violate this internal rule; `replisim describe %s` says how.")
+      :format(violation.property)
+  end
+end
+
 --- Returns the explain.Explanation fields that depend on the diagnosis.
 ---@param explanation explain.Explanation
 ---@return table
 function explain.conclude(explanation)
   local has_defect = (explanation.diagnosis or {}).defects ~= nil
-  -- A limit that is exceeded without any fault may merely be too strict for normal operation.
-  local is_in_doubt = explanation.is_model and not has_defect and not explanation.is_faultless_limit
-  explanation.is_model_in_doubt = is_in_doubt
-  return { is_model_in_doubt = is_in_doubt, json = explanation_to_json(explanation) }
+  local other_cause = describe_other_cause(explanation)
+  explanation.is_model_in_doubt = explanation.is_model and not has_defect and not other_cause
+  local advice = other_cause or "The model may be wrong, or the scenario may expect too much. \z
+    Compare the events with Arc's source."
+  return { advice = advice, json = explanation_to_json(explanation) }
 end
 
 return explain

@@ -3,6 +3,7 @@ local events = require "sim.tools.search.explain.events"
 local expected = require "sim.tools.search.explain.expected"
 local faults = require "sim.tools.search.explain.faults"
 local focus = require "sim.tools.search.explain.focus"
+local format = require "sim.base.lua.format"
 local list = require "sim.base.lua.list"
 local pod_names = require "reports.run.pod_names"
 local state = require "sim.run.state"
@@ -37,6 +38,7 @@ local COLUMNS_MAX = 160 -- A line takes further steps of its node while it stays
 ---@field endings string[] what the nodes were waiting for, and what they had not done
 ---@field slowest? table see worst_sample.lua
 ---@field is_mostly_buffered? boolean without a fault, that write spent most of its delay in the buffer
+---@field has_full_disk boolean some step failed for lack of space
 ---@field event_count integer includes the events that are not steps
 ---@field faults explain.Fault[]
 ---@field node_count integer
@@ -85,13 +87,14 @@ local function describe(found, event, is_general)
   text = text:gsub("%$([%l_]+)", function(name)
     local value = fields[name == "file" and "path" or name == "number" and "amount" or name]
     if value == nil then return name == "peer" and "a peer" or "?" end
+    if name == "reason" then value = format.fetch_failure(value) end
     local is_file = name == "file" or name == "successor"
     local is_subject = found.files[value] or name == "index" and value == found.log_index
     if is_general and (math.type(value) or is_file) and not is_subject then return "" end
     return is_file and file_name(found, value, name == "file" and fields.sha256)
       or tostring(NODE_FIELDS[name] and found.names[value] or value):sub(1, 120)
   end)
-  text = text .. (event.error and " (" .. event.error .. ")" or "")
+  text = text .. (event.error and " (" .. event.error:lower():gsub("_", " ") .. ")" or "")
   return text, found.shows_code and where or nil
 end
 
@@ -222,6 +225,7 @@ function story.select(witness)
     time_s = found.time_s, path = found.path, shows_code = found.shows_code,
     endings = found.is_loss and {} or find_endings(witness, found, all),
     slowest = witness.slowest, is_mostly_buffered = witness.is_mostly_buffered,
+    has_full_disk = #list.filter(ranked, function(event) return event.error == "NO_SPACE" end) > 0,
     event_count = witness.number,
     faults = witness.faults, node_count = witness.node_count, pods = pods,
   }

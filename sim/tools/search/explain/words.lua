@@ -35,6 +35,7 @@ words.KINDS = {
     "learns that $file is deleted"), "on_deleted node_apply.c" },
   waits = { "files", "learns of $file, a merge output that waits", "on_waits node_apply.c" },
   announced = { "files", by_outcome { "does not queue $file ($source): $outcome",
+    self = "does not pull $file, which it wrote itself",
     queued = "queues $file ($source)", replaced = "queues $file in place of another ($source)" },
     "announce puller.c" },
   ["pull-begin"] = { "files", "starts pulling $file", "take_job puller_worker.c" },

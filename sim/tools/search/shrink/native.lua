@@ -21,6 +21,7 @@
 ---@field course? integer a hash of the kinds, nodes and errors of all protocol events, in their order
 ---@field symptoms table<string, boolean> all that went wrong (report.lua)
 ---@field is_of_arc? boolean the failure is a violation by a node of one of Arc's releases
+---@field has_warned_of_cause? boolean see struct sim_result
 ---@field has_target boolean
 ---@field failure? shrink.Failure
 ---@field members? table only in the first run of `explain`: the members of result.json

@@ -112,6 +112,7 @@ function report.of_facts(facts, wanted)
   if not result then return run end
   run.no_leader, run.virtual_s = result.no_leader, result.virtual_s
   run.remarks, run.config, run.lost_count = result.remarks, result.config, result.lost_count
+  run.has_warned_of_cause = result.has_warned_of_cause
   local lost = result.losses[1]
   if lost then run.lost_s, run.lost = lost.time_s, lost.path .. ": " .. lost.reason end
   local first = wanted.target and find_nearest_violation(result.violations, wanted.target)

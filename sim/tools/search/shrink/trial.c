@@ -178,6 +178,7 @@ static json_t *result_json(const struct script_outcome *outcome, const struct wa
         "lost_count", sim_json_count(result->lost_count), "virtual_s", result->virtual_seconds,
         "no_leader", result->no_leader, "remarks", report_remarks_document(&remarks), "config",
         result->config_json != NULL ? json_loads(result->config_json, 0, NULL) : NULL);
+    json_object_set_new(facts, "has_warned_of_cause", json_boolean(result->has_warned_of_cause));
     json_object_set_new(facts, "samples",
                         json_pack("{sO* sO* sO* sO*}", "copy",
                                   json_array_get(result->lag.slow_copies, 0), "write",
