@@ -1,6 +1,7 @@
 -- What all views of a check say about the change since the manifests of --from: the member `change` of the document.
 local defect_texts = require "sim.base.lua.defect_texts"
 local list = require "sim.base.lua.list"
+local outcome = require "reports.run.outcome"
 local words = require "reports.lag.words"
 
 local change = {}
@@ -56,8 +57,9 @@ local function list_improvements(check)
       texts[#texts + 1], is_ended[id:match("^[^/]*/([^/]*)")] = "no longer shows " .. id, true
     end
     for metric, contrast in pairs(operation.contrast or {}) do
+      local label = (outcome.NAMED[metric] or {}).label or metric
       texts[#texts + 1] = contrast == "smaller" and not is_ended[metric]
-        and ("less %s in %s"):format(metric, operation.title) or nil
+        and ('lower "%s" in %s'):format(label, operation.title) or nil
     end
   end
   for _, each in ipairs(check.verdict == "fail" and (check.scenarios or {}).each or {}) do

@@ -188,7 +188,7 @@ function outcome.rows(figures)
   end)
 end
 
-local TABLE_LINE = "%-26s %19s %19s  %s"
+local TABLE_LINE = "%-25s %19s  %19s  %s"
 
 --- Returns a line for each figure of a row. Those that are 0 in every run share the last line.
 local function table_lines(row, figures, runs)
