@@ -62,13 +62,16 @@ for bug in s w; do
     grep -q "^$bug-0123456789" "found-$bug"/* || fail "bug $bug: the saved input does not reproduce it"
 done
 
-# A leak is not replayed, so its names come from the search.
+# A leak is not replayed, so its names come from the search. A dangling link, a folder and a plain file are skipped.
+mkdir -p unusable/llvm-symbolizer-1
+ln -s absent unusable/llvm-symbolizer
+touch unusable/llvm-symbolizer-2
 for tool in addr2line:addr2line llvm-symbolizer:llvm-symbolizer-99; do
     command -v "${tool%:*}" >/dev/null || continue
     rm -rf 'the tools' corpus-l
     mkdir 'the tools'
     ln -s "$(command -v "${tool%:*}")" "the tools/${tool#*:}"
-    (PATH="$scratch/the tools:$PATH" && find_bug l)
+    (PATH="$scratch/unusable:$scratch/the tools:$PATH" && find_bug l)
     grep -q 'LLVMFuzzerTestOneInput .*target.c' out.txt || fail "a leak has no names with $tool: $(cat out.txt)"
 done
 

@@ -400,9 +400,12 @@ static const char *symbolizer_option(struct fuzz_run *run)
     for (; *at != '\0' && *option == '\0'; at += strspn(at, ":")) {
         const int length = (int)strcspn(at, ":");
         glob_t found = {0};
-        if (glob(FORMAT(run, "%.*s/llvm-symbolizer*", length, at), 0, NULL, &found) == 0 ||
-            glob(FORMAT(run, "%.*s/addr2line", length, at), 0, NULL, &found) == 0) {
-            option = FORMAT(run, "external_symbolizer_path=\"%s\"", found.gl_pathv[0]);
+        (void)glob(FORMAT(run, "%.*s/llvm-symbolizer*", length, at), 0, NULL, &found);
+        (void)glob(FORMAT(run, "%.*s/addr2line", length, at), GLOB_APPEND, NULL, &found);
+        for (size_t i = 0; i < found.gl_pathc && *option == '\0'; i++) {
+            if (path_is_file(found.gl_pathv[i]) && access(found.gl_pathv[i], X_OK) == 0) {
+                option = FORMAT(run, "external_symbolizer_path=\"%s\"", found.gl_pathv[i]);
+            }
         }
         globfree(&found);
         at += length;
