@@ -94,7 +94,15 @@ if [ -z "$slow" ]; then
     mock server "sed 's|db/a\"|db/a.parquet\"|' '$sources/tests/cli/faulty_server.py' >server.py
         ARC_CLUSTER_SHARED_SECRET=\$(cat secret.txt) exec python3 -B server.py none \"\${1#*:}\""
     mv "$scratch/bin/client" "$scratch/bin/server" .
+    # The corpus has five findings that wait for a time limit of the server.
+    mkdir -p corpus/server
+    for list in 'linger 0' 'fetch", "truncate 6", "linger 20' 'fetch", "truncate 6", "split 2 7000000", "linger 0' \
+        'fetch", "stall 12000' 'fetch", "set byte_offset 500000", "stall 12000'; do
+        printf '{"replisim_fuzz": 1, "side": "server", "needs_file": true, "file_size_bytes": 2000000, "steps": ["%s"]}' \
+            "$list" >"corpus/server/${#list}.json"
+    done
     run_page "$sources/docs/guides/fuzzing.md" 6 'fuzz --budget 60' # The README has run that command.
+    grep -q 'which run first: 5' "$steps"/*.out || fail "the guide does not replay the kept findings"
     run fuzz --client --cases 1 --corpus corpus -- ./client
     expect 1 '' "the finding that the guide keeps in its corpus"
     run fuzz --client --replay findings/fuzz-client-*.json -- python3 -B "$sources/tests/cli/fetch_client.py"

@@ -28,6 +28,14 @@ finds()
 "$program" fuzz --client --time 5 --cases 6 --fetch-timeout 4 --out total -- "$python" -S "$client" restarts-timeout >total.txt 2>&1 &
 "$program" fuzz --client --cases 1 --json -- "$python" -S "$client" >few.json 2>few.txt &
 
+# Twelve findings that wait for the client's timeout take 72 s if each is tried twice in turn.
+mkdir slow
+for size in $(seq 1001 1012); do
+    echo "{\"replisim_fuzz\": 1, \"side\": \"client\", \"steps\": [\"file $size\", \"answer stall\", \"omitted_bytes 9\"]}" \
+        >"slow/$size.json"
+done
+"$program" fuzz --client --replay slow/*.json --json -- "$python" -S "$client" >slow.json 2>slow.txt &
+
 # ---- Each fault. Those that take time run in the background. ----
 finds sliding-timeout time-limit/no-hang-up '"answer stall", "piece_count 99", "piece_bytes 1", "pause_ms 500"' &
 finds lingers hang/no-exit '"truncated_bytes 1"' &
@@ -95,6 +103,7 @@ expect 2 'step 1: .* without /' "a name that leaves the folder"
 wait
 [ ! -e missed.txt ] || fail "$(cat missed.txt)"
 holds late.json "the end of the time" 'r["verdict"] == "incomplete"' 'r["seconds"] < 55'
+holds slow.json "slow findings" '[f["verdict"] for f in r["files"]] == ["pass"] * 12' 'r["seconds"] < 50'
 holds few.json "too few cases" 'r["verdict"] == "incomplete"'
 grep -q client/time-limit total.txt || fail "a timeout that restarts after the ack: $(cat total.txt)"
 run fuzz --client --replay total/*.json -- true

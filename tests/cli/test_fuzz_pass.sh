@@ -18,7 +18,7 @@ serve slow
 fuzz --budget 1
 shows '^PASS .*; time limits were skipped$' '^  cases +(29[0-9]|[3-9][0-9][0-9]) '
 fuzz --cases 1
-shows '^PASS .*; some fixed cases were skipped'
+shows '^PASS .*; 0 random cases; some fixed cases were skipped'
 
 # ---- A fixed case finds bytes that are lost at a close ----
 serve drops-unsent
@@ -35,6 +35,30 @@ shows '^PASS [^;]*$'
 sed 's/{/{"reproduced": false, /' case.json >unproven.json
 fuzz --replay unproven.json
 shows '^PASS .*does not prove a fix'
+sed 's/{/{"id": "server\/crash", "reproduced": null, /' case.json >unproven.json
+fuzz --replay unproven.json
+shows '^PASS .*does not prove a fix'
+
+# ---- Each file of a replay gets a verdict, even after a crash. An invalid file prevents all replays ----
+sed 's/"fetch"/&, "set byte_offset -1"/' case.json >crash.json
+sed "s/\"fetch\"/&, \"set byte_offset $(wc -c <store/db/a)\"/" case.json | tee end-1.json >end-2.json
+sed 's/"fetch"/"dance"/' case.json >dance.json
+serve crash,offset-at-end
+fuzz --replay crash.json dance.json
+expect 2 'dance.json: step 1' "invalid steps in the second file"
+fuzz --replay crash.json absent.json
+expect 2 'absent.json' "a missing second file"
+fuzz --replay end-1.json case.json --replay end-2.json
+expect 1 '' "two files with the same finding"
+shows '^FAIL  2 findings' '^  fail +end-1.json' '^  pass +case.json' '^  fail +end-2.json'
+fuzz --replay crash.json case.json --json
+cp out.txt known.json
+fuzz --replay crash.json case.json -- python3 -B "$here/faulty_server.py" crash "${address#*:}"
+shows '^FAIL  1 finding' '^  fail +crash.json' '^  pass +case.json'
+serve crash
+fuzz --replay crash.json case.json --baseline known.json
+expect 3 'case.json: .* no verdict' "a file after a known crash"
+serve none
 
 # ---- A finding has only the log of its case. It is kept once, and replayed first ----
 kill $!

@@ -47,10 +47,15 @@ stand_in()
     chmod +x "usr/libexec/replisim/fuzz_$1"
 }
 for target in fetch_server fetch_client auth message json frame path; do
-    stand_in $target 'echo "stat::number_of_executed_units: 5"'
+    stand_in $target 'printf "#2\tINITED cov: 1\nstat::number_of_executed_units: 5\n"'
 done
-run fuzz --budget 1 --jobs 1 --seed 7 --json
+# The guide shares one corpus with the user's server, whose file has another size.
+mkdir -p shared/server
+echo '{"replisim_fuzz": 1, "side": "server", "needs_file": true, "needs_size": true, "file_size_bytes": 2000000,
+    "steps": ["fetch"]}' >shared/server/other.json
+run fuzz --budget 1 --jobs 1 --seed 7 --corpus shared --json
 expect 0 '' 'all parts'
+expect_json '.parts[-1] | .cases == 5 and .random_cases == 3' 'random cases'
 expect_json '.verdict == "pass" and ([.parts[] | select(.verdict == "pass" and .cases > 0)] | length) == 9' 'all parts'
 
 # A timeout that its input does not reproduce is ignored. One that recurs is a finding, which --corpus keeps.
@@ -112,6 +117,10 @@ echo '{"replisim_fuzz": 1, "side": "server", "steps": ["fetch"]}' >case.json
 run fuzz --replay case.json --json
 expect 0 '' 'a replay'
 expect_json '[.parts[].name] == ["server"]' 'a replay'
+echo '{"replisim_fuzz": 1, "side": "puller", "steps": ["file 1"]}' >puller.json
+run fuzz --replay puller.json case.json --json
+expect 0 '' 'a replay of both sides'
+expect_json '[.parts[].files[] | .file + " " + .verdict] == ["case.json pass", "puller.json pass"]' 'both sides'
 echo '{"replisim_fuzz": 1, "side": "server", "steps": ["dance"]}' >case.json
 run fuzz --replay case.json
 expect 2 'unknown step' 'an unknown step'

@@ -20,11 +20,12 @@
 #define JOBS_MAX        256
 
 static struct {
-    const char *target, *source, *corpus, *replay, *out, *unregistered, *junit,
-        *baseline;  /* NULL if not given */
-    double seconds; /* 0 if not given */
+    /* These are NULL or 0 if not given. */
+    const char *target, *source, *corpus, *replay, *out, *unregistered, *junit, *baseline;
+    struct cli_words replays; /* all files of --replay */
+    double seconds;
     uint64_t seed, case_count_max;
-    uint32_t jobs; /* 0 if not given */
+    uint32_t jobs;
     char **arguments;
     bool is_list, is_steps, keeps_going, is_strict, is_json;
 } given = {.seed = 1, .case_count_max = UINT64_MAX};
@@ -77,8 +78,8 @@ static void print_verdict(const struct fuzz_run *run, enum fuzz_result result)
 
 static void print_outcome(const struct fuzz_run *run)
 {
-    printf("executions  %llu in %.0f s, %llu a second\n", run->executions,
-           cli_watch_now() - began_s, run->per_second);
+    printf("executions  %llu in %.0f s, %llu a second; %llu were random\n", run->executions,
+           cli_watch_now() - began_s, run->per_second, run->executions - run->corpus_executions);
     printf("coverage    %llu edges, %llu features\n", run->edges, run->features);
     printf("corpus      %llu inputs; new ones are kept in %s\n", run->inputs, run->corpus);
     if (run->cause[0] != '\0') {
@@ -121,11 +122,6 @@ static const char *side_advice(json_t *document)
                                        : "with --listen";
 }
 
-static bool is_leak(json_t *finding)
-{
-    return strcmp(sim_json_get_text(finding, "kind"), "leak") == 0;
-}
-
 /* Returns an option that was used to find the finding and is absent now, or NULL. Without it the steps would test
  * something else, and the replay could pass although the defect remains. */
 static const char *missing_option(json_t *finding)
@@ -139,7 +135,8 @@ static const char *missing_option(json_t *finding)
     if (cli_peer.size == NULL && json_is_true(json_object_get(finding, "needs_size"))) {
         return "--size";
     }
-    if (is_leak(finding) && cli_peer.pid == 0 && cli_peer.command.count == 0) {
+    const bool is_leak = strcmp(sim_json_get_text(finding, "kind"), "leak") == 0;
+    if (is_leak && cli_peer.pid == 0 && cli_peer.command.count == 0) {
         return "--pid or `-- COMMAND`";
     }
     const double timeout_s = json_number_value(json_object_get(finding, "fetch_timeout_s"));
@@ -155,6 +152,11 @@ static json_t *read_finding(const char *path)
 {
     json_error_t error;
     json_t *finding = json_load_file(path, 0, &error);
+    /* The corpus may have findings of another server, which do not need its file on replisim's own node. */
+    if (cli_peer.guard != NULL && given.replay == NULL) {
+        (void)json_object_del(finding, "needs_file");
+        (void)json_object_del(finding, "needs_size");
+    }
     if (finding == NULL && error.line < 0) {
         cli_refuse("--replay: %s", error.text);
     } else if (finding == NULL) {
@@ -170,31 +172,50 @@ static json_t *read_finding(const char *path)
         cli_refuse("%s: this finding was found with %s, so the replay needs that option too", path,
                    missing_option(finding));
     } else {
+        json_object_set_new(finding, "file", sim_json_text(path));
         return finding;
     }
     json_decref(finding);
     return NULL;
 }
 
-/* Returns the findings that earlier runs have kept in --corpus. Exits after printing an error if one is invalid. */
-static json_t *read_kept_findings(void)
+/* Returns the side of the finding in the file, or an empty string. */
+static const char *read_side(const char *path)
+{
+    json_t *finding = json_load_file(path, 0, NULL);
+    const char *side = cli_keep(sim_copy_text(sim_json_get_text(finding, "side")));
+    json_decref(finding);
+    return side;
+}
+
+/* Returns the findings of --replay, or else those kept in --corpus. Returns NULL after printing an error. */
+static json_t *read_findings(void)
 {
     json_t *findings = json_array();
     struct path_list paths = {0};
+    bool is_valid = true;
+    for (size_t index = 0; index < given.replays.count && is_valid; index++) {
+        const char *path = given.replays.items[index];
+        /* Each of replisim's own nodes replays the files of its side. */
+        if (cli_peer.guard == NULL || strcmp(read_side(path), tested_side()) == 0) {
+            is_valid = json_array_append_new(findings, read_finding(path)) == 0;
+        }
+    }
     if (given.corpus != NULL && given.replay == NULL) {
         const char *folder = cli_keep(sim_format("%s/%s", given.corpus, tested_side()));
         if (!cli_folder_make(folder) || !path_list_folder(folder, &paths)) {
             exit(cli_error("replisim fuzz: --corpus: cannot use %s", folder));
         }
     }
-    for (size_t index = 0; index < paths.count; index++) {
-        if (fnmatch("*.json", paths.items[index], 0) == 0 &&
-            json_array_append_new(findings, read_finding(paths.items[index])) != 0) {
-            exit(CLI_EXIT_WRONG);
-        }
+    for (size_t index = 0; index < paths.count && is_valid; index++) {
+        is_valid = fnmatch("*.json", paths.items[index], 0) != 0 ||
+                   json_array_append_new(findings, read_finding(paths.items[index])) == 0;
     }
     path_list_clear(&paths);
-    return findings;
+    if (!is_valid) {
+        json_decref(findings);
+    }
+    return is_valid ? findings : NULL;
 }
 
 /* Adds the ids of a list of findings, or the texts of a list, to a set. Returns false if one is missing. */
@@ -294,14 +315,15 @@ static json_t *command_line(const char *last[][2], size_t last_count)
     return sim_json_text(cli_keep(sim_builder_take(&line)));
 }
 
-/* Returns the command that replays a finding of replisim's own node, or without a path repeats the whole search. */
-static json_t *own_command_line(const char *path)
+/* Returns the command that replays findings of replisim's own node, or without a path repeats the whole search. */
+static json_t *own_command_line(const char *const *paths, size_t path_count)
 {
     struct sim_builder line = {0};
-    if (path != NULL) {
-        sim_builder_text(&line, "replisim fuzz --replay ");
-        sim_shell_quote(&line, rp_view_text(path));
-    } else {
+    for (size_t index = 0; index < path_count; index++) {
+        sim_builder_text(&line, index == 0 ? "replisim fuzz --replay " : " ");
+        sim_shell_quote(&line, rp_view_text(paths[index]));
+    }
+    if (path_count == 0) {
         sim_builder_format(&line, "replisim fuzz --seed %" PRIu64 " --budget %g", given.seed,
                            given.seconds);
     }
@@ -351,8 +373,8 @@ static void save_finding(json_t *findings, size_t index, json_t *needs)
     }
     const char *seed = cli_keep(sim_format("%" PRIu64, given.seed));
     const char *number = cli_keep(sim_format("%" PRIu64, sim_json_get_count(finding, "case")));
-    const char *path = given.replay;
-    if (path == NULL) {
+    const char *path = cli_keep(sim_copy_text(sim_json_get_text(finding, "file")));
+    if (given.replay == NULL) {
         path = cli_keep(sim_format("%s%sfuzz-%s-%s-%s%s.json", given.out ? given.out : "",
                                    given.out ? "/" : "", tested_side(), seed, number, suffix));
     }
@@ -363,18 +385,18 @@ static void save_finding(json_t *findings, size_t index, json_t *needs)
                                                 tested_side(), rp_table_hash(rp_view_text(steps)))),
                             finding, needs);
     }
-    if (given.replay != NULL || write_finding(path, finding, needs)) {
+    if (given.replay != NULL ? path[0] != '\0' : write_finding(path, finding, needs)) {
         const char *replay[][2] = {{"--replay", path}};
         json_object_set_new(finding, "file", sim_json_text(path));
         json_object_set_new(finding, "replay",
-                            cli_peer.guard != NULL ? own_command_line(path)
+                            cli_peer.guard != NULL ? own_command_line(&path, 1)
                                                    : command_line(replay, 1));
     }
     if (given.replay == NULL) {
         const char *rerun[][2] = {{"--seed", seed}, {"--cases", number}, {"--keep-going", NULL}};
         const bool keeps_going = given.keeps_going || given.baseline != NULL;
         json_object_set_new(finding, "rerun",
-                            cli_peer.guard != NULL ? own_command_line(NULL)
+                            cli_peer.guard != NULL ? own_command_line(NULL, 0)
                                                    : command_line(rerun, keeps_going ? 3 : 2));
     }
 }
@@ -408,19 +430,16 @@ static int print_report(json_t *report, const char *view, int code)
 }
 
 /* Returns the exit code. Unless the options were wrong, it sets a report, which the caller releases. */
-static int fuzz_node(json_t *finding, json_t *baseline, json_t **report_out)
+static int fuzz_node(json_t *replays, json_t *baseline, json_t **report_out)
 {
-    json_t *replay = json_object_get(finding, "steps");
-    json_t *limits = json_pack("{sI sf so sb sO? so?}", "seed", (json_int_t)given.seed, "seconds",
+    json_t *limits = json_pack("{sI sf so sb sO so?}", "seed", (json_int_t)given.seed, "seconds",
                                given.seconds, "cases_max", sim_json_count(given.case_count_max),
-                               "keeps_going", given.keeps_going, "replay", replay, "unregistered",
+                               "keeps_going", given.keeps_going, "replays", replays, "unregistered",
                                json_string_nocheck(given.unregistered));
     json_object_update_new(limits,
                            json_pack("{sb sO* sb so*}", "is_strict", given.is_strict, "baseline",
-                                     baseline, "replays_leak", is_leak(finding), "pid",
+                                     baseline, "is_replay", given.replay != NULL, "pid",
                                      cli_peer.pid != 0 ? json_integer(cli_peer.pid) : NULL));
-    json_object_update_new(limits,
-                           json_pack("{sO* so}", "finding", finding, "kept", read_kept_findings()));
     cli_watch_begin(0);
     json_t *result =
         cli_peer_call(cli_peer.listen != NULL || cli_peer.is_client ? "fuzz.puller" : "fuzz.server",
@@ -453,9 +472,11 @@ static int fuzz_node(json_t *finding, json_t *baseline, json_t **report_out)
 
 static int fuzz_peer(void)
 {
-    if (cli_peer.is_client && (given.target != NULL || given.unregistered != NULL)) {
+    const bool has_word =
+        given.target != NULL || (given.replays.count > 1 && cli_peer.command.count == 0);
+    if (cli_peer.is_client && (has_word || given.unregistered != NULL)) {
         return cli_error("replisim fuzz: --client takes %s",
-                         given.target != NULL ? "its command after `--`" : "no --unregistered");
+                         has_word ? "its command after `--`" : "no --unregistered");
     }
     if (given.target != NULL || given.is_list || given.source != NULL) {
         return cli_error("replisim fuzz: %s takes no target, --list or --source",
@@ -471,19 +492,20 @@ static int fuzz_peer(void)
     if (given.baseline != NULL && baseline == NULL) {
         return CLI_EXIT_WRONG;
     }
-    json_t *finding = given.replay != NULL ? read_finding(given.replay) : NULL;
-    if (given.replay != NULL ? finding == NULL : !make_output_folder(given.out, tested_side())) {
+    const bool has_folder = given.replay != NULL || make_output_folder(given.out, tested_side());
+    json_t *replays = has_folder ? read_findings() : NULL;
+    if (replays == NULL) {
         json_decref(baseline);
         return CLI_EXIT_WRONG;
     }
     int code = cli_peer_open();
     if (code == CLI_EXIT_PASS) {
         json_t *report = NULL;
-        code = fuzz_node(finding, baseline, &report);
+        code = fuzz_node(replays, baseline, &report);
         code = report != NULL ? print_report(report, "fuzz.summary", code) : code;
     }
     json_decref(baseline);
-    json_decref(finding);
+    json_decref(replays);
     return cli_peer_close(code);
 }
 
@@ -492,9 +514,9 @@ static int fuzz_peer(void)
 /* Fails a report with a finding that no single case has caused. */
 static json_t *add_failure(json_t *report, const char *cause)
 {
-    json_object_update_new(report,
-                           json_pack("{ss s[{ss s[] so}]}", "verdict", "fail", "findings", "cause",
-                                     cause, "stack", "replay", own_command_line(given.replay)));
+    json_t *replay = own_command_line(given.replays.items, given.replays.count);
+    json_object_update_new(report, json_pack("{ss s[{ss s[] so}]}", "verdict", "fail", "findings",
+                                             "cause", cause, "stack", "replay", replay));
     return report;
 }
 
@@ -532,9 +554,11 @@ static json_t *fuzz_started_node(struct live_test_node *node)
         cli_peer.sha256 = node->file.sha256;
         given.unregistered = LIVE_TEST_UNREGISTERED;
     }
-    json_t *finding = given.replay != NULL ? read_finding(given.replay) : NULL, *report = NULL;
-    const int code = given.replay != NULL && finding == NULL ? CLI_EXIT_WRONG
-                                                             : fuzz_node(finding, NULL, &report);
+    json_t *replays = read_findings(), *report = NULL;
+    if (replays == NULL && given.replay == NULL) {
+        return NULL;
+    }
+    const int code = replays != NULL ? fuzz_node(replays, NULL, &report) : CLI_EXIT_WRONG;
     if (code == CLI_EXIT_WRONG) {
         return given.replay != NULL
                    ? json_pack("{sb}", "is_refused", true)
@@ -576,20 +600,22 @@ static json_t *fuzz_own_node(const char *side, const struct folder_guard *guard)
     return report;
 }
 
-/* Returns the side of the finding to replay, or NULL after printing an error. */
-static const char *replayed_side(void)
+/* Returns the sides of the findings to replay, separated by spaces, or NULL after printing an error. */
+static const char *replayed_sides(void)
 {
-    json_t *finding = json_load_file(given.replay, 0, NULL);
-    const char *side = cli_keep(sim_copy_text(sim_json_get_text(finding, "side")));
-    json_decref(finding);
-    if (strcmp(side, "server") == 0 || strcmp(side, "puller") == 0) {
-        return side;
+    const char *sides = "";
+    for (size_t index = 0; index < given.replays.count; index++) {
+        const char *side = read_side(given.replays.items[index]);
+        if (strcmp(side, "server") != 0 && strcmp(side, "puller") != 0) {
+            json_decref(read_finding(given.replays.items[index]));
+            fputs("--replay takes the JSON file of a node's finding. For a target's input, use the "
+                  "command that was printed with it.\n",
+                  stderr);
+            return NULL;
+        }
+        sides = strstr(sides, side) != NULL ? sides : cli_keep(sim_format("%s %s", sides, side));
     }
-    json_decref(read_finding(given.replay));
-    fputs("--replay takes the JSON file of a node's finding. For a target's input, use the command "
-          "that was printed with it.\n",
-          stderr);
-    return NULL;
+    return sides;
 }
 
 /* Returns false after printing an error if the run could not succeed. */
@@ -616,20 +642,20 @@ static int fuzz_protocol(void)
         return CLI_EXIT_WRONG;
     }
     given.seconds = given.seconds > 0 ? given.seconds : DEFAULT_SECONDS;
-    const struct cli_fuzz_suite suite = {.target = {.out = given.out,
-                                                    .seconds = given.seconds,
-                                                    .seed = (uint32_t)(given.seed % INT32_MAX) + 1,
-                                                    .on_build = print_building,
-                                                    .on_build_line = print_build_line},
-                                         .arguments = given.arguments,
-                                         .source = given.source,
-                                         .corpus = given.corpus,
-                                         .only_side = given.replay != NULL ? replayed_side() : NULL,
-                                         .jobs = given.jobs > 0 ? given.jobs
-                                                                : cli_default_jobs(JOBS_MAX),
-                                         .keeps_going = given.keeps_going,
-                                         .test_node = fuzz_own_node};
-    if (given.replay != NULL ? suite.only_side == NULL
+    const struct cli_fuzz_suite suite = {
+        .target = {.out = given.out,
+                   .seconds = given.seconds,
+                   .seed = (uint32_t)(given.seed % INT32_MAX) + 1,
+                   .on_build = print_building,
+                   .on_build_line = print_build_line},
+        .arguments = given.arguments,
+        .source = given.source,
+        .corpus = given.corpus,
+        .only_sides = given.replay != NULL ? replayed_sides() : NULL,
+        .jobs = given.jobs > 0 ? given.jobs : cli_default_jobs(JOBS_MAX),
+        .keeps_going = given.keeps_going,
+        .test_node = fuzz_own_node};
+    if (given.replay != NULL ? suite.only_sides == NULL
                              : !make_output_folder(given.out, "@(server|puller)")) {
         return CLI_EXIT_WRONG;
     }
@@ -638,10 +664,12 @@ static int fuzz_protocol(void)
     if (parts == NULL) {
         return code;
     }
-    if (json_is_true(json_object_get(json_array_get(parts, 0), "is_refused"))) {
-        sim_lines_write("", sim_json_get_text(json_array_get(parts, 0), "error"), stderr);
-        json_decref(parts);
-        return CLI_EXIT_WRONG;
+    for (size_t index = 0; index < json_array_size(parts); index++) {
+        if (json_is_true(json_object_get(json_array_get(parts, index), "is_refused"))) {
+            sim_lines_write("", sim_json_get_text(json_array_get(parts, index), "error"), stderr);
+            json_decref(parts);
+            return CLI_EXIT_WRONG;
+        }
     }
     json_t *report = json_pack("{ss so so}", "verdict", verdict_name(code), "seed",
                                sim_json_seed(given.seed), "parts", parts);
@@ -676,8 +704,13 @@ static bool check_target(const char *name)
                : cli_refuse("no target \"%s\"; replisim fuzz --list lists them", name);
 }
 
-static bool take_target(const char *word)
+/* A word after --replay is a further file, and any other word is the target. */
+static bool take_word(const char *word)
 {
+    if (given.replay != NULL) {
+        *SIM_APPEND(given.replays) = word;
+        return cli_path_claim("--replay", word, false);
+    }
     if (given.target != NULL) {
         return cli_refuse("takes one target, not two (%s and %s)", given.target, word);
     }
@@ -692,6 +725,7 @@ static bool parse_arguments(const struct cli_command *command, int argc, char **
     if (!cli_parse(command, argc, argv)) {
         return false;
     }
+    given.keeps_going |= given.replays.count > 1; /* Each file gets a verdict. */
     const bool has_peer = cli_peer.address != NULL || cli_peer.is_client;
     if ((has_peer || given.target != NULL) && (given.jobs > 0 || given.junit != NULL)) {
         return cli_refuse("--jobs and --junit cannot be used with a target, --peer or --client");
@@ -758,8 +792,8 @@ static const struct cli_option option_rows[] = {
     {"--corpus", "DIR", .folder = &given.corpus,
      .help = "folder of the corpus; default: ~/.cache/replisim/corpus/TARGET (or below "
              "XDG_CACHE_HOME), and in a checkout build/fuzz/corpus/TARGET. Without a target, each "
-             "gets a folder in DIR. Findings are kept in DIR, also those of a node or a client, "
-             "and later runs replay them first"},
+             "gets a folder in DIR. Findings are kept in DIR, and later runs replay them first; "
+             "those of a node or a client do not count towards --budget"},
     {"--source", "DIR", .folder = &given.source,
      .help = "builds the target and the nodes from this checkout"},
     CLI_HEADING("the whole protocol:"),
@@ -772,7 +806,8 @@ static const struct cli_option option_rows[] = {
     CLI_SEED_OPTION(.number = &given.seed),
     {"--keep-going", .flag = &given.keeps_going,
      .help = "continues after a finding, as long as the node answers"},
-    {"--replay", "FILE", .file = &given.replay, .help = "tries only the case of this finding"},
+    {"--replay", "FILE", .file = &given.replay, .list = &given.replays,
+     .help = "tries only the case of this finding; more files may follow"},
     {"--json", .flag = &given.is_json, .help = "prints the summary as one JSON object"},
     CLI_HEADING("a running node, or a client:"),
     {"--steps", .flag = &given.is_steps,
@@ -856,7 +891,7 @@ const struct cli_command cli_fuzz_command = {
                 "unreachable, overloaded, or "
                 "changed its state during the run\n"
                 "  130  interrupted before a finding\n",
-    .take_word = take_target,
+    .take_word = take_word,
     .claim_trailing = cli_peer_claim_command,
     .complete_first = complete_targets,
     .parse = parse_arguments,

@@ -91,9 +91,10 @@ static json_t *test_target(struct fuzz_run *run)
     if (finding == NULL && cli_fuzz_exit_code(run, result) != CLI_EXIT_PASS) {
         return NULL;
     }
-    return json_pack("{ss so so s[o*]}", "verdict", finding != NULL ? "fail" : "pass", "cases",
-                     sim_json_count(run->executions), "edges", sim_json_count(run->edges),
-                     "findings", finding);
+    return json_pack("{ss so so so s[o*]}", "verdict", finding != NULL ? "fail" : "pass", "cases",
+                     sim_json_count(run->executions), "random_cases",
+                     sim_json_count(run->executions - run->corpus_executions), "edges",
+                     sim_json_count(run->edges), "findings", finding);
 }
 
 static int run_part(void *context, void *job, int result_file)
@@ -137,6 +138,8 @@ static bool on_part_ended(void *context, const struct process_ended *ended)
     const bool is_failed = has_verdict(result, "fail"), is_passed = has_verdict(result, "pass");
     const uint64_t cases =
         sim_json_get_count(part->result, "cases") + sim_json_get_count(result, "cases");
+    const uint64_t random_cases = sim_json_get_count(part->result, "random_cases") +
+                                  sim_json_get_count(result, "random_cases");
     const double seconds =
         json_number_value(json_object_get(part->result, "seconds")) + ended->wall_s;
     if (!is_passed && ended->noise[0] != '\0') {
@@ -145,8 +148,9 @@ static bool on_part_ended(void *context, const struct process_ended *ended)
     if (is_failed || has_verdict(part->result, "pass") || has_verdict(part->result, "stopped")) {
         json_object_update(part->result, result);
     }
-    json_object_update_new(
-        part->result, json_pack("{so sf}", "cases", sim_json_count(cases), "seconds", seconds));
+    json_object_update_new(part->result,
+                           json_pack("{so so sf}", "cases", sim_json_count(cases), "random_cases",
+                                     sim_json_count(random_cases), "seconds", seconds));
     json_decref(result);
     runner->running_target_count -= !part->is_node;
     runner->has_finding |= is_failed;
@@ -189,7 +193,7 @@ static void run_parts(struct runner *runner)
             start_part(runner, pool, part);
         }
         const double elapsed_s = cli_watch_now() - began_s;
-        if (elapsed_s >= due_s && runner->suite->only_side == NULL) {
+        if (elapsed_s >= due_s && runner->suite->only_sides == NULL) {
             due_s += cli_has_terminal() ? 1 : elapsed_s < 60 ? 10 : 60;
             fprintf(stderr, "%.0f s, with a budget of %.0f s; parts running: %u%s", elapsed_s,
                     budget_s, process_pool_running(pool), cli_has_terminal() ? "\x1b[K\r" : "\n");
@@ -208,7 +212,7 @@ int cli_fuzz_suite_run(const struct cli_fuzz_suite *suite, json_t **parts_out)
     int code = switch_to_checkout(suite);
     runner.suite = suite;
     for (size_t index = 0; index < PART_COUNT && code == CLI_EXIT_PASS; index += 1) {
-        if (suite->only_side == NULL || strcmp(suite->only_side, NAMES[index]) == 0) {
+        if (suite->only_sides == NULL || strstr(suite->only_sides, NAMES[index]) != NULL) {
             struct part *part = &runner.parts[index];
             *part = (struct part){index < NODE_COUNT, true, suite->target,
                                   json_pack("{ss ss si sf s[]}", "name", NAMES[index], "verdict",

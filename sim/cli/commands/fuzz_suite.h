@@ -9,8 +9,8 @@
 struct cli_fuzz_suite {
     struct fuzz_run target;      /* what all targets share; `seconds` is the whole budget */
     const char *source, *corpus; /* NULL if not given */
-    const char *only_side;       /* the only part to run, or NULL */
-    char **arguments;            /* the command line; NULL-terminated */
+    const char *only_sides; /* the only nodes to run, separated by spaces; NULL for all parts */
+    char **arguments;       /* the command line; NULL-terminated */
     uint32_t jobs;
     bool keeps_going;
     /* Tests one side of a new node. Returns the report of `fuzz --peer`, or NULL after printing an error. */

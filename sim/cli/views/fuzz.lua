@@ -34,7 +34,8 @@ local function print_finding(out, finding, subject)
   for line in (finding.output or ""):gmatch("[^\n]+") do lines[#lines + 1] = line end
   print_rows(out, "output", { table.unpack(lines, math.max(#lines - OUTPUT_LINES_MAX, 0) + 1) })
   if not finding.reproduced and finding.rerun then
-    out.line("  note      These steps alone have not reproduced it. To rerun the search:")
+    out.line("  note      These steps %s. To rerun the search:",
+      finding.reproduced == false and "alone have not reproduced it" or "were not tried again")
     out.line("%12s%s", "", finding.rerun)
   end
   if finding.replay then out.line("replay: %s", finding.replay) end
@@ -66,6 +67,11 @@ local function describe_untested(verdict, reports)
   return text
 end
 
+-- Prints the verdict of each file of --replay.
+local function print_files(out, report)
+  for _, row in ipairs(report.files or {}) do out.line("  %-8s  %s", row.verdict, row.file) end
+end
+
 local function describe_verdict(report)
   local worst = report.findings[1]
   return ("%s in %s %s %s%s"):format(
@@ -82,7 +88,11 @@ end
 function fuzz.summary(out, report)
   local verdict = VERDICTS[report.verdict]
   out.write(out.paint(verdict[1], verdict[2]) .. "  ")
-  out.line("%s%s", describe_verdict(report), describe_untested(report.verdict, { report }))
+  local is_search_pass = report.verdict == "pass" and not report.files[1]
+  out.line("%s%s%s", describe_verdict(report),
+    is_search_pass and "; " .. terminal.count(report.random_cases, "random case") or "",
+    describe_untested(report.verdict, { report }))
+  print_files(out, report)
   out.line("  release   %s", report.release)
   out.line("  cases     %d in %s with seed %s, %.0f requests a second", report.cases,
     format.seconds(report.seconds), report.seed, report.requests / math.max(report.seconds, 0.001))
@@ -157,7 +167,9 @@ function fuzz.protocol(out, report)
     describe_untested(report.verdict, report.parts))
   for _, part in ipairs(report.parts) do
     out.raw("  %-13s %s%s", part.name, part.verdict, part.cases == 0 and ""
-      or ("  %s in %s"):format(terminal.count(part.cases, "case"), format.seconds(part.seconds)))
+      or ("  %s in %s, %d random"):format(terminal.count(part.cases, "case"),
+        format.seconds(part.seconds), part.random_cases))
+    print_files(out, part)
   end
   for _, part in ipairs(report.parts) do
     for _, note in ipairs(part.notes or {}) do

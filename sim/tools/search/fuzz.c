@@ -114,6 +114,8 @@ static void parse_libfuzzer_line(struct fuzz_run *run, const char *line)
     (void)sscanf(line, "Base64: %511s", run->input);
     parse_number_after_label(line, "stat::number_of_executed_units:", &run->executions);
     parse_number_after_label(line, "stat::average_exec_per_sec:", &run->per_second);
+    run->corpus_executions = run->has_run_corpus ? run->corpus_executions : run->executions;
+    run->has_run_corpus |= strstr(line, "\tINITED ") != NULL;
     /* The first error is the cause, and later ones are its consequences. */
     for (size_t i = 0; i < sizeof causes / sizeof causes[0] && run->cause[0] == '\0'; i++) {
         if (strstr(line, causes[i]) != NULL) {
@@ -427,9 +429,9 @@ static bool fails_with(const char *const *arguments, const char *variable, struc
     struct child_process child = {.spec = {.arguments = arguments, .environment = environment},
                                   .on_line = parse_libfuzzer_line};
     *trial = (struct fuzz_run){0};
-    const bool has_run = run_child_to_exit(trial, &child) && !child.is_interrupted;
+    trial->has_finished = run_child_to_exit(trial, &child) && !child.is_interrupted;
     sim_builder_clear(&trial->error);
-    return has_run && trial->cause[0] != '\0';
+    return trial->has_finished && trial->cause[0] != '\0';
 }
 
 /* Compares two error lines without the process ID, and up to the first value or address. */
@@ -463,9 +465,10 @@ static void minimise(struct fuzz_run *run)
     const char *names =
         sanitizer_variable(run, FORMAT(run, "malloc_context_size=8:%s", symbolizer_option(run)));
     const time_t until_s = time(NULL) + MINIMISE_S;
-    run->passes_alone =
-        !fails_with(replay, offsets, &original) || !is_same_cause(run->cause, original.cause);
-    while (!run->passes_alone && time(NULL) < until_s && fails_with(step, offsets, &shorter)) {
+    const bool recurs =
+        fails_with(replay, offsets, &original) && is_same_cause(run->cause, original.cause);
+    run->passes_alone = original.has_finished && !recurs;
+    while (recurs && time(NULL) < until_s && fails_with(step, offsets, &shorter)) {
         if (fails_with(check, offsets, &trial) && is_same_cause(run->cause, trial.cause) &&
             memcmp(original.stack, trial.stack, sizeof trial.stack) == 0 &&
             rename(candidate, run->written) == 0) {
@@ -473,7 +476,7 @@ static void minimise(struct fuzz_run *run)
         }
     }
     (void)unlink(candidate);
-    if (!run->passes_alone && fails_with(replay, names, &trial)) {
+    if (recurs && fails_with(replay, names, &trial)) {
         memcpy(run->cause, trial.cause, sizeof run->cause);
         memcpy(run->stack, trial.stack, sizeof run->stack);
         run->stack_count = trial.stack_count;

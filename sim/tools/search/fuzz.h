@@ -43,13 +43,15 @@ struct fuzz_run {
 
     /* Statistics and findings, parsed from libFuzzer's output. */
     unsigned long long executions, per_second, edges, features, inputs;
-    char cause[512];   /* empty if nothing was found */
-    char written[512]; /* the file with the failing input */
-    char input[512];   /* that input in Base64, if it is short */
+    unsigned long long corpus_executions; /* the first executions, which are not random */
+    char cause[512];                      /* empty if nothing was found */
+    char written[512];                    /* the file with the failing input */
+    char input[512];                      /* that input in Base64, if it is short */
     char stack[FUZZ_STACK_LINES][256];
     size_t stack_count;
     struct fuzz_report report;
-    bool has_finished; /* libFuzzer printed its final statistics */
+    bool has_run_corpus;
+    bool has_finished; /* libFuzzer printed its final statistics, or a trial ran to its end */
     bool passes_alone; /* a replay of the failing input passed, or failed differently */
 
     /* After a failure, `error` has a message, and the ring `tail` has the last lines of the failed process. */

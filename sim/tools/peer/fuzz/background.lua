@@ -29,6 +29,7 @@ function background.poll()
     if coroutine.status(slow.task) == "dead" then
       local case = table.remove(running, index).case
       run.requests = run.requests + case.request_count
+      if case.replay and not case.rule then run.end_replay(case.replay) end
       if case.rule and case.rule ~= "blocked" then table.insert(failed, slow) end
     end
   end

@@ -15,6 +15,7 @@ local SURPLUS_PATIENCE_NS, OPEN_PATIENCE_NS = 50 * MILLISECOND, 2 * MILLISECOND
 local QUOTABLE_BYTES_MAX = native.FRAME_LENGTH_MAX // 8
 local LINGER_S = native.FIRST_FRAME_TIMEOUT_NS // SECOND + 4
 local SLOW_READ_NS = 2 * SECOND -- between the reads of a stalled reader
+local KEPT_READING = ", although the client kept reading, with no pause over 5 s (wire.md 6.2)"
 local REPLICATE_SYNC = 0x10
 
 local is_served, surplus_patience_ns = judge.is_served, SURPLUS_PATIENCE_NS
@@ -150,8 +151,9 @@ local function check_body(link, request, size_bytes, slow_until_ns)
     if failure == "silent" or now_ns > until_ns then
       return outcome("hang", "hang", "that answer, and a body that stalls for 5 s or takes 60 s")
     elseif not bytes then
-      return not may_be_cut
-        and outcome("differs", "wrong-body", "that answer, and a body that is too short") or nil
+      local observed = "that answer, and a body that is too short"
+        .. (request.connection.stall_ns and KEPT_READING or "")
+      return not may_be_cut and outcome("differs", "wrong-body", observed) or nil
     end
     local right = content:sub(offset + 1, offset + #bytes)
     if bytes ~= right then

@@ -208,11 +208,11 @@ end
 
 -- Returns the steps that leak and the rise for each case, or nil.
 local function find_cause(resource, cases)
-  local usual = not native.options.replay and try_usual_cases(resource)
+  local usual = not native.options.is_replay and try_usual_cases(resource)
   local list = usual or bisect(resource, cases)
   local rate = list and measure(resource, { list }, HIGH_EFFORT) or 0
   if not list or rate < resource.rate_min then return nil end
-  if not usual and not native.options.replay then
+  if not usual and not native.options.is_replay then
     local until_ns = native.now_ns() + REDUCTION_NS
     list = run.reduce(list, function(shorter)
       return native.now_ns() < until_ns and can_continue()
@@ -329,7 +329,6 @@ end
 ---@return string?
 function leaks.begin(try, close)
   local options, note = native.options, "Leaks were not watched: give --pid, or `-- COMMAND`."
-  if options.replay and not options.replays_leak then return nil end
   local current = usage()
   if (options.pid or options.has_command) and holds_connections() then
     send, close_connections = try, close
@@ -366,11 +365,12 @@ function leaks.observe(list)
 end
 
 --- Investigates smaller rises at the end of a search, or the steps of a replayed leak.
+---@param replay? string[]
 ---@return fuzz.Outcome?
 ---@return string[]? steps
-function leaks.finish()
+function leaks.finish(replay)
   if not send then return nil end
-  local current, replay = usage(), native.options.replay
+  local current = usage()
   if current == NO_USAGE then table.insert(run.notes, "The watched process ended early.") end
   for _, resource in ipairs(RESOURCES) do
     update_suspects(resource, current)

@@ -49,6 +49,7 @@ local begun_counts = { [false] = 0, [true] = 0 } -- of fast and of slow cases
 local judged_count = 0 -- cases of the search that were not abandoned
 local history = {} -- the steps of the latest cases that the node has fetched, oldest first
 local reported = {} -- the set of faults
+local repeated = {} -- the set of the faults whose cases were tried again
 local health = "passed" -- or why the node cannot be tested further
 local evidence = {} -- for each fault, the `exit` and the `output` of the process that last showed it
 local tried_file = { path = "\0" } -- that of the latest case that ran alone
@@ -107,14 +108,15 @@ local function report(fault, list, is_reproduced)
     kind = row.kind, expected = row.expected, observed = row.observed, rule = row.rule,
     section = row.section, detail = fault:gsub("_", "-"), exit = process.exit,
     output = row.rule and (process.output or output_about(tried_file)),
-    former_id = (faults.FORMER[fault] or {}).id,
+    former_id = (faults.FORMER[fault] or {}).id, is_repeated = repeated[fault],
   }, list, is_reproduced)
 end
 
 -- The faults of requests do not depend on load. A second MAC is optional, so only `conform` mentions its absence.
 local function report_requests()
   for fault, case in pairs(member.problems) do
-    if faults.BY_NAME[fault].rule and not reported[fault] then report(fault, case.steps, true) end
+    local is_due = options.is_replay or not reported[fault]
+    if faults.BY_NAME[fault].rule and is_due then report(fault, case.steps, true) end
   end
 end
 
@@ -270,6 +272,7 @@ local function investigate(fault, lists)
     local until_ns = native.now_ns() + REDUCTION_NS
     result = confirm(lists[index], 2, fault)
     if result == "inconclusive" then break end
+    repeated[fault] = true
     if result ~= "passed" and not reported[result] then
       local worst, list = reduce(result, lists[index], until_ns)
       report(worst, list, true)
@@ -322,6 +325,7 @@ local function collect_cases(is_final)
     local fault = case.file.fault
     if case.file.is_judged or is_final and fault then
       run.cases, judged_count = run.cases + (case.is_slow and 1 or 0), judged_count + 1
+      run.random_cases = run.random_cases + (case.is_opening and 0 or 1)
       has_timed = has_timed or case.is_slow and begun_counts[true] > cases.SLOW_ACK_COUNT
       end_case(case)
       if fault and not reported[fault] then suspect(fault, case) end
@@ -424,6 +428,7 @@ local function test_sequence()
 end
 
 local function search()
+  run.begin_search()
   if options.listen and #run.findings == 0 then test_sequence() end
   while health == "passed" and not member.is_cancelled and not run.is_overdue() and begin_cases() do
     if not member:commit() and wait(SECOND // 50) then
@@ -452,15 +457,40 @@ local function search()
   has_doubt = has_doubt or judged_count <= run.unconfirmed
 end
 
--- The steps of a finding that was not reproduced are a list of suspected cases.
-local function replay(finding)
-  for _, case in ipairs(finding.reproduced and { finding.steps } or split(finding.steps, "file")) do
-    local result = confirm(case, 2)
-    run.cases, has_doubt = run.cases + 1, has_doubt or result == "inconclusive"
-    judged_count = judged_count + 1
-    if faults.BY_NAME[result] then report(result, case, true) end
-    if #run.findings > 0 then return end
+-- Tries each case of the replays twice, concurrently. Returns the first fault of each case, or "passed".
+local function try_replays_concurrently()
+  local lists, trials, results = {}, {}, {}
+  for _, finding in ipairs(run.replays) do lists = steps.join({ lists, finding.cases }) end
+  for index = 1, 2 * #lists + RUNNING_MAX do
+    if index <= 2 * #lists then trials[index] = begin_case(lists[(index + 1) // 2]) end
+    member:commit()
+    local oldest = trials[index - RUNNING_MAX]
+    if oldest then
+      while not oldest.file.is_judged and wait(SECOND) do end
+      end_case(oldest)
+      if (results[oldest.steps] or "passed") == "passed" then
+        results[oldest.steps] = oldest.file.fault or "passed"
+      end
+    end
   end
+  return results
+end
+
+-- The steps of a finding that was not reproduced are a list of suspected cases. A case without a certain result is
+-- repeated alone.
+local function replay(finding, results)
+  local is_judged, is_sequence = true, finding.reproduced and not options.is_client
+  run.replayed = finding
+  for _, case in ipairs(is_sequence and { finding.steps } or finding.cases) do
+    local seen = results[case]
+    local result = (seen == "passed" or is_certain(seen)) and seen or confirm(case, 2, seen)
+    if result == "passed" and faults.BY_NAME[seen] then run.unconfirmed = run.unconfirmed + 1 end
+    run.cases, is_judged = run.cases + 1, is_judged and result ~= "inconclusive"
+    judged_count, has_doubt = judged_count + 1, has_doubt or not is_judged
+    if faults.BY_NAME[result] then report(result, case, true) end
+    if finding.verdict == "fail" then return end
+  end
+  if is_judged then run.end_replay(finding) end
   -- A finding of another rule is fixed even if the requests are wrong.
   local rule = finding.rule
   if not rule or rule == "invalid-request" then report_requests() end
@@ -505,7 +535,7 @@ local function conclude()
   elseif health ~= "passed" and #run.findings == 0 then
     return run.stop("incomplete",
       "the client cannot be tested further: " .. faults.BY_NAME[health].observed)
-  elseif options.is_client and not options.replay and opening[1] and #run.findings == 0 then
+  elseif options.is_client and not options.is_replay and opening[1] and #run.findings == 0 then
     return run.stop("incomplete", "a client passes only after all fixed cases; raise --cases")
   end
   return "ok"
@@ -516,10 +546,11 @@ local function fuzz(origin, join_failure)
   local problem = check_node(join_failure)
   if member.is_cancelled then return "interrupted" end
   if problem then return run.stop("invalid", problem) end
+  local results = options.is_client and try_replays_concurrently() or {} -- A node has few workers.
   for _, finding in ipairs(run.replays) do
-    if #run.findings == 0 or options.keeps_going then replay(finding) end
+    if #run.findings == 0 or options.keeps_going then replay(finding, results) end
   end
-  if not options.replay then search() end
+  if not options.is_replay then search() end
   return conclude()
 end
 
@@ -527,10 +558,11 @@ end
 function puller.run()
   for _, finding in ipairs(run.replays) do
     local count = 0
-    for _, case in ipairs(split(finding.steps, "file")) do
+    finding.cases = split(finding.steps, "file")
+    for _, case in ipairs(finding.cases) do
       local _, index, problem = answer.parse(case)
       if problem then
-        return run.result(run.refuse_steps(("step %d: %s"):format(count + index, problem)))
+        return run.result(run.refuse_steps(finding, ("step %d: %s"):format(count + index, problem)))
       end
       count = count + #case
     end

@@ -15,10 +15,11 @@ local EXTRA_NS_MAX = 10 * client.SECOND
 
 local options = native.options
 local began_ns, elapsed_ns = native.now_ns(), 0
+local search_began_ns ---@type integer? The budget begins after the replays.
 
 local run = {
   LONG_OVERTIME_S = LONG_OVERTIME_S,
-  cases = 0, requests = 0,
+  cases = 0, random_cases = 0, requests = 0,
   extra_ns = 0, -- the time of leak checks or of cases.SEQUENCE, of which EXTRA_NS_MAX do not count towards --budget
   unconfirmed = 0, -- cases that went wrong, but could not be confirmed
   findings = {}, -- those that fail the run, worst first
@@ -26,9 +27,11 @@ local run = {
   differences = {}, -- without --strict
   skipped = {}, notes = {},
   untested = {}, ---@type ("fixed_cases"|"time_limits"|"fix")[] what a pass does not cover
-  replays = options.kept or {}, -- the findings of --corpus or --replay
+  replays = options.replays or {}, -- the findings of --corpus or --replay, each with its `file` and `verdict`
 }
-if options.replay then run.replays = { options.finding or { steps = options.replay } } end
+for _, replay in ipairs(run.replays) do replay.verdict = "incomplete" end
+-- A finding is attributed to this replay, unless its outcome names another.
+run.replayed = #run.replays == 1 and run.replays[1] or nil
 local listed = {} -- the set of the ids in the three lists
 local renamed = {} -- the set of their former ids
 local baseline = options.baseline or { ids = {}, skipped = {} }
@@ -46,6 +49,8 @@ local baseline = options.baseline or { ids = {}, skipped = {} }
 ---@field exit? string how the node's process ended
 ---@field output? string its last output
 ---@field output_start? integer the bytes that it had printed before the case
+---@field is_repeated? boolean its steps were tried again
+---@field replay? table the element of run.replays that caused it
 
 --- Returns the id of a finding. It is the same in all runs, so it has nothing of the case or of a message.
 ---@param outcome fuzz.Outcome
@@ -71,8 +76,17 @@ function run.is_listed(id) return listed[id] == true end
 ---@param overtime_s? number
 ---@return boolean
 function run.is_overdue(overtime_s)
-  return not options.replay and options.seconds > 0
-    and (native.now_ns() - began_ns) / 1e9 >= options.seconds + (overtime_s or OVERTIME_S)
+  return search_began_ns ~= nil and options.seconds > 0
+    and (native.now_ns() - search_began_ns) / 1e9 >= options.seconds + (overtime_s or OVERTIME_S)
+end
+
+--- Starts the clock of --budget.
+function run.begin_search() search_began_ns, run.replayed = native.now_ns(), nil end
+
+--- Records that a replay has run to its end.
+---@param replay table an element of run.replays
+function run.end_replay(replay)
+  if replay.verdict == "incomplete" and not native.is_interrupted() then replay.verdict = "pass" end
 end
 
 --- Reports progress. Returns false if the run must not start another case.
@@ -90,23 +104,27 @@ function run.continues(keeps_going, is_fixed)
   if native.is_interrupted() or #run.findings > 0 and not keeps_going then return false end
   if run.cases == 0 then return true end
   local overtime_s = is_fixed and OVERTIME_S or math.min(run.extra_ns, EXTRA_NS_MAX) / 1e9
-  return not options.replay and run.cases < options.cases_max and not run.is_overdue(overtime_s)
+  return not options.is_replay and run.cases < options.cases_max and not run.is_overdue(overtime_s)
 end
 
 local FINDING_KEYS = { "id", "rule", "section", "rank", "kind", "expected", "observed",
-  "reproduced", "case", "steps", "exit", "output" }
+  "reproduced", "case", "steps", "exit", "output", options.is_replay and "file" or nil }
 
---- Lists a violation or a difference, unless its id is listed already.
+--- Lists a violation or a difference, unless its id is listed already. Each file of --replay gets its own findings.
+--- `reproduced` is null if the steps were not tried again.
 ---@param outcome fuzz.Outcome
 ---@param list string[] the steps
 ---@param is_reproduced boolean the steps alone caused the finding again
 function run.add_finding(outcome, list, is_reproduced)
   local id, rule = run.id(outcome), rules.BY_NAME[outcome.rule] or {}
-  if listed[id] then return end
-  listed[id] = true
-  if outcome.former_id then renamed[outcome.former_id] = true end
   local target = not (outcome.rule or options.is_strict) and run.differences
     or (baseline.ids[id] or baseline.ids[outcome.former_id]) and run.known or run.findings
+  local replay = target ~= run.differences and (outcome.replay or run.replayed) or {}
+  if replay.verdict ~= "fail" then replay.verdict = target == run.known and "known" or "fail" end
+  local key = options.is_replay and id .. (replay.file or "") or id
+  if listed[key] then return end
+  listed[id], listed[key] = true, true
+  if outcome.former_id then renamed[outcome.former_id] = true end
   local position = #target + 1
   while position > 1 and run.order(target[position - 1]) > run.order(outcome) do
     position = position - 1
@@ -114,9 +132,10 @@ function run.add_finding(outcome, list, is_reproduced)
   table.insert(target, position, setmetatable({
     id = id, rule = outcome.rule, section = outcome.section or rule.section, rank = rule.rank,
     kind = outcome.kind, expected = outcome.expected, observed = outcome.observed,
-    reproduced = is_reproduced, case = run.cases, steps = list, exit = outcome.exit,
-    output = outcome.output,
+    case = run.cases, steps = list, exit = outcome.exit, output = outcome.output,
+    file = replay.file,
   }, FINDING_KEYS))
+  if is_reproduced or outcome.is_repeated then target[position].reproduced = is_reproduced end
 end
 
 --- Returns the list without each element that `still_fails` does not need. The result is not empty.
@@ -146,11 +165,12 @@ function run.stop(status, reason)
 end
 
 --- Prints why the steps of a finding are invalid, and returns the status.
+---@param replay table an element of run.replays
 ---@param problem string
 ---@return peer.Status
-function run.refuse_steps(problem)
-  if options.replay then return run.stop("invalid", "--replay: " .. problem) end
-  return run.stop("incomplete", "a finding in --corpus: " .. problem)
+function run.refuse_steps(replay, problem)
+  if options.is_replay then return run.stop("invalid", replay.file .. ": " .. problem) end
+  return run.stop("incomplete", ("a finding in --corpus: %s: %s"):format(replay.file, problem))
 end
 
 --- Records what a pass does not cover.
@@ -161,24 +181,22 @@ function run.omit(name, note)
   table.insert(run.notes, note)
 end
 
--- The steps of some findings have never reproduced them, and only --replay measures whether given steps leak.
-local function note_unproven_fixes()
-  for _, finding in ipairs(run.replays) do
-    if finding.reproduced == false or options.replay and run.unconfirmed > 0
-      or finding.kind == "leak" and not options.replay then
-      run.omit("fix", ("The steps of %s alone do not reliably reproduce it. To prove a fix, rerun "
-        .. "the search that found it."):format(finding.id or "the finding"))
-    end
-  end
+-- Steps that have never reproduced their finding are only suspects, except those of a server's slow case, which is
+-- never repeated. Only --replay measures whether given steps leak.
+local function is_fix_unproven(finding)
+  local is_suspect = finding.reproduced == false or finding.id and not finding.reproduced
+  if is_suspect and not finding.is_slow then return true end
+  if options.is_replay then return run.unconfirmed > 0 end
+  return finding.kind == "leak"
 end
 
 local REPORT_KEYS = { "seconds", "cases", "requests", "unconfirmed", "notes", "findings", "known",
-  "differences", "skipped", "fails_for_skipped", "resolved", "untested" }
+  "differences", "skipped", "fails_for_skipped", "resolved", "untested", "random_cases", "files" }
 
--- A replay tries one case, so it says nothing about other messages and findings.
+-- A replay tries only its own cases, so it says nothing about other messages and findings.
 local function compare_with_baseline(report, status)
   report.resolved, report.fails_for_skipped = {}, false
-  if options.replay then return end
+  if options.is_replay then return end
   for _, name in ipairs(run.skipped) do
     if options.is_strict and not baseline.skipped[name] then report.fails_for_skipped = true end
   end
@@ -193,11 +211,21 @@ end
 ---@param status peer.Status
 ---@return { status: peer.Status, report: table }
 function run.result(status)
-  if status == "ok" and #run.findings + #run.known == 0 then note_unproven_fixes() end
-  if status == "ok" and run.replays[1] and not options.replay then
+  local files, may_pass = {}, #run.findings == 0 and not native.is_interrupted()
+  for index, replay in ipairs(run.replays) do
+    if options.is_replay then files[index] = { file = replay.file, verdict = replay.verdict } end
+    if replay.verdict == "incomplete" and status == "ok" and may_pass then
+      status = run.stop("incomplete", replay.file .. ": the node stopped answering, so the replay "
+        .. "has no verdict")
+    elseif replay.verdict == "pass" and is_fix_unproven(replay) then
+      run.omit("fix", ("The steps of %s alone are not known to reproduce it. To prove a fix, rerun "
+        .. "the search that found it."):format(replay.file))
+    end
+  end
+  if status == "ok" and run.replays[1] and not options.is_replay then
     table.insert(run.notes, ("Findings in --corpus, which run first: %d."):format(#run.replays))
   end
-  local report = { seconds = (native.now_ns() - began_ns) / 1e9 }
+  local report = { seconds = (native.now_ns() - began_ns) / 1e9, files = files }
   for _, key in ipairs(REPORT_KEYS) do report[key] = report[key] or run[key] end
   compare_with_baseline(report, status)
   return {

@@ -30,6 +30,7 @@ local REPEAT_COUNT = 8
 local SLOW_RUN_S = 15 -- A run of this length waits for the slow cases that test time limits.
 local RACE_NS = 3 * SECOND -- A replay repeats concurrent connections this long.
 local REPLAY_COUNT = 100 -- It repeats other steps this often within that time, since a fault may be rare.
+local CONNECTIONS_MAX = 60 -- of concurrent replays; a node must serve 64 (wire.md 6.2)
 local SKEW_S = 20 -- between the clocks of two hosts, if no heartbeat tells the node's time
 local SIGHTINGS_MAX = 3 -- A wrong answer that no repetition confirms is a finding when it is seen this often.
 local REDUCTION_NS = 20 * SECOND
@@ -266,6 +267,7 @@ local function fails_again(suspicion, list)
   if is_node_lost or suspicion.control_failure or native.is_interrupted() then return false end
   if run.is_overdue() then return false end
   local outcome, former = try(list), suspicion.outcome
+  former.is_repeated = true
   local control = suspicion.is_outage and try_control_twice()
     or (former.rule or outcome.rule) and try_control() or { wait_ns = 0 }
   if native.is_interrupted() then return false end -- A signal cuts a wait short.
@@ -320,8 +322,9 @@ end
 
 ---- Findings ----
 
--- Returns true if a listed finding may explain the outcome of these steps.
+-- Returns true if a listed finding may explain the outcome of these steps. A replay needs its own verdict.
 local function is_explained(outcome, list)
+  if options.is_replay and run.replayed and run.replayed.steps == list then return false end
   local id = run.id(outcome)
   for _, topic in ipairs(HAS_TOPIC[outcome.rule] and cases.topics(list) or {}) do
     if run.is_listed(id .. "/" .. topic) then return true end
@@ -333,7 +336,7 @@ end
 local function report(suspicion, list, is_reproduced)
   local first = suspicion.outcome
   -- A case of the opening is short already, and each trial that hangs takes 5 s.
-  local is_final = options.replay or is_opening and first.kind == "hang"
+  local is_final = options.is_replay or is_opening and first.kind == "hang"
   if is_reproduced and not is_final then list = reduce(suspicion, list) end
   local outcome = suspicion.outcome
   -- The first outcome may have led to a worse one, whose id does not explain it.
@@ -369,9 +372,9 @@ local function investigate_outage(control)
     control.observed = "no answer within 30 s"
   end
   local suspicion = { outcome = control, is_outage = true }
-  if options.replay then
-    report(suspicion, options.replay, true)
-    is_node_lost = true
+  if options.is_replay then
+    report(suspicion, run.replayed and run.replayed.steps or suspects, run.replayed ~= nil)
+    is_node_lost = not (options.keeps_going and await_restart(control))
   elseif run.is_overdue() then
     report(suspicion, suspects, false)
     is_node_lost = true
@@ -413,7 +416,7 @@ local function report_slow_case()
   local list, outcome, control = slow.steps, slow.case, try_control()
   if control.is_wrong then return investigate_outage(control) end
   if HAS_TOPIC[outcome.rule] then outcome.detail = cases.topics(list)[1] end
-  if not outcome.is_unreachable then add_finding(outcome, list, options.replay ~= nil) end
+  if not outcome.is_unreachable then add_finding(outcome, list, outcome.replay ~= nil) end
 end
 
 local function try_and_investigate(list)
@@ -424,10 +427,13 @@ local function try_and_investigate(list)
   return outcome
 end
 
+local function may_continue()
+  return not is_node_lost and (#run.findings == 0 or options.keeps_going)
+end
+
 -- Sends cheap fetches until at most `count` slow cases remain, or a finding ends the run.
 local function await_slow_cases(count)
-  while background.count() > count and not native.is_interrupted()
-    and (#run.findings == 0 or options.keeps_going) do
+  while background.count() > count and not native.is_interrupted() and may_continue() do
     if run.is_overdue() then
       return stop("incomplete", "the time ended before a slow case was judged; raise --budget")
     end
@@ -446,17 +452,55 @@ end
 local function report_leak(outcome, list)
   if not outcome then return end
   add_finding(outcome, list, true)
-  if run.continues() then native.restart_peer() end -- It would soon run out of the resource.
+  -- The node would soon run out of the resource.
+  if run.continues() or options.is_replay and options.keeps_going then native.restart_peer() end
 end
 
-local function replay(list)
-  local until_ns = native.now_ns() + RACE_NS
-  run.cases = run.cases + 1
+local function replay_fast(finding)
+  local list, until_ns = finding.steps, native.now_ns() + RACE_NS
+  run.cases, run.replayed = run.cases + 1, finding
   for _ = 1, is_race(list) and math.maxinteger or REPLAY_COUNT do
-    local has_ended = try_and_investigate(list).is_wrong or background.count() > 0
-    if has_ended or native.now_ns() >= until_ns or native.is_interrupted() then break end
+    local is_wrong = try_and_investigate(list).is_wrong
+    if is_wrong or native.now_ns() >= until_ns or native.is_interrupted() then break end
+  end
+  if options.is_replay and finding.kind == "leak" and may_continue() then
+    report_leak(leaks.finish(list))
+  end
+  if not is_node_lost then run.end_replay(finding) end
+end
+
+-- Replays the slow findings concurrently, in batches that fit into the node's connections.
+local function replay_slow()
+  local used_count = 0
+  for _, finding in ipairs(run.replays) do
+    if finding.is_slow and used_count + finding.connection_count > CONNECTIONS_MAX then
+      await_slow_cases(0)
+      used_count = 0
+    end
+    if finding.is_slow and may_continue() then
+      run.cases, run.replayed = run.cases + 1, used_count == 0 and finding or nil
+      try(finding.steps).replay, used_count = finding, used_count + finding.connection_count
+    end
   end
   await_slow_cases(0)
+end
+
+-- Checks the steps of all findings before any runs. Returns true if one of them is a leak.
+local function prepare_replays()
+  local has_leak = false
+  for _, finding in ipairs(run.replays) do
+    local connections, problem = request.build(node, finding.steps, node_unix_s())
+    if not connections then
+      status, is_node_lost = run.refuse_steps(finding, problem --[[@as string]]), true
+      break
+    end
+    finding.is_slow, finding.connection_count = connections.is_slow, 0
+    for _, connection in ipairs(connections) do
+      finding.connection_count = finding.connection_count + (connection.count or 1)
+    end
+    has_leak = has_leak or finding.kind == "leak"
+  end
+  return has_leak
 end
 
 -- A replay that passes proves nothing if its offsets now mean other places in the file, or if its body is shorter.
@@ -470,9 +514,11 @@ local function check_replayed_file(finding)
   local has_offset = table.concat(finding.steps, " "):find("byte_offset", 1, true)
   if has_offset and file.size_bytes ~= size_bytes
     or file.size_bytes < size_bytes and finding.rank ~= "security" then
-    stop("invalid", ("--file %s has %d bytes, but this finding needs a file of %s%d bytes; the "
-      .. "replay cannot show that it is fixed")
-      :format(file.path, file.size_bytes, has_offset and "" or "at least ", size_bytes))
+    finding.verdict = "incomplete"
+    if status ~= "ok" then return end
+    stop("invalid", ("%s: --file %s has %d bytes, but this finding needs a file of %s%d bytes; the "
+      .. "replay cannot show that it is fixed"):format(finding.file, file.path, file.size_bytes,
+      has_offset and "" or "at least ", size_bytes))
   end
 end
 
@@ -480,6 +526,7 @@ end
 local function search()
   local drawn_count, fixed_count, began_ns = 0, #opening.cases(file), native.now_ns()
   local list
+  run.begin_search()
   while not is_node_lost and run.continues(
     is_opening and run.findings[1] and is_minor(run.findings[1]), drawn_count < fixed_count) do
     if not has_slow_cases and drawn_count >= opening.IDLE_COUNT
@@ -492,6 +539,7 @@ local function search()
     try_and_investigate(list)
     if not is_node_lost then report_leak(leaks.observe(list)) end
   end
+  run.random_cases = math.max(drawn_count - fixed_count, 0)
   if drawn_count < fixed_count and #run.findings == 0 and not is_node_lost then
     local note = ("%d of the %d fixed cases did not run")
       :format(fixed_count - drawn_count, fixed_count)
@@ -512,37 +560,35 @@ function server.run()
   learn()
   node.encoding = "current" -- A node must ignore the keys that it does not know.
   node:close()
-  for _, finding in ipairs(run.replays) do
-    local _, problem = request.build(node, finding.steps, node_unix_s())
-    if problem and status == "ok" then status, is_node_lost = run.refuse_steps(problem), true end
-  end
+  local has_leak = status == "ok" and prepare_replays()
   if not options.file.path then
     table.insert(run.notes, "Bodies and offsets were not tested: name a file with --file.")
   end
   if node.peer_id == "" and not native.traits.lacks_second_mac then
     table.insert(run.notes, "Correct second MACs were not tested: name the node with --node-id.")
   end
-  local problem = not is_node_lost and leaks.begin(try_for_leaks, cancel_slow_cases) or nil
+  local is_watched = not is_node_lost and (has_leak or not options.is_replay)
+  local problem = is_watched and leaks.begin(try_for_leaks, cancel_slow_cases) or nil
   if problem then stop("invalid", problem) end
   for _, finding in ipairs(run.replays) do
-    if not is_node_lost and (#run.findings == 0 or options.keeps_going) then
-      replay(finding.steps)
-    end
+    if not finding.is_slow and may_continue() then replay_fast(finding) end
   end
-  if not is_node_lost and not options.replay then search() end
+  replay_slow()
+  if not is_node_lost and not options.is_replay then search() end
   background.cancel()
-  if not is_node_lost and #run.findings == 0 then report_leak(leaks.finish()) end
+  if not (is_node_lost or options.is_replay or run.findings[1]) then report_leak(leaks.finish()) end
   if not is_node_lost and #run.findings == 0 and run.is_overdue(run.LONG_OVERTIME_S) then
     stop("incomplete", "the time ended before a suspected leak was judged; raise --budget")
   end
   -- The last case may have killed the node.
   local control = not is_node_lost and #run.findings == 0 and try_control_twice()
   if control and control.is_wrong then investigate_outage(control) end
-  if is_node_lost and status == "ok" and #run.findings == 0 and not options.replay then
+  if is_node_lost and status == "ok" and #run.findings == 0 and not options.is_replay then
     stop("incomplete", "the node cannot be tested further after a finding of the baseline")
   end
+  local checks_files = options.is_replay or #run.findings + #run.known == 0
   for _, finding in ipairs(run.replays) do
-    if not is_node_lost and #run.findings + #run.known == 0 then check_replayed_file(finding) end
+    if checks_files and finding.verdict == "pass" then check_replayed_file(finding) end
   end
   node:close()
   local result = run.result(status)
