@@ -235,7 +235,8 @@ void node_vouch_forget_candidates(struct rp_node *node)
 void node_vouch_add_candidate(struct rp_node *node, const struct rp_file_entry *entry)
 {
     struct node_vouch *vouch = node->vouch;
-    if (!vouch->has_candidates || vouch->candidate_count == CANDIDATES_MAX) {
+    if (!vouch->has_candidates ||
+        vouch->candidate_count == rp_limits_page(&node->traits->limits, CANDIDATES_MAX)) {
         node_vouch_forget_candidates(node);
         return;
     }
