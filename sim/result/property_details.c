@@ -244,8 +244,9 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "The limit is ten minutes plus that of `converges`, counted while no fault prevents the "
         "fetch. Damage that does not change a file's size need only be found by the scrub. If a "
         "node becomes ready with more than 256 files missing, only 256 of them are timed.\nIf "
-        "`max_staleness` is set, a node that has no leader, is behind the log or lacks rows must "
-        "be unready within `max_staleness` plus 10 s. A file that the node has given up as lost "
+        "`max_staleness` is set, a node that has no leader, is behind the log, or lacks rows or "
+        "their rewrite must be unready within `max_staleness` plus 10 s. A further rewrite does "
+        "not restart that time. A file that the node has given up as lost "
         "does not count, nor do merges or rewrites of it, until a peer sends the lost file after "
         "all.",
     [SIM_PROP_LISTS_MEMBERS] =

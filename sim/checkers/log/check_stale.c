@@ -25,6 +25,14 @@ struct removal_while_stale {
     const struct sim_version *version;
 };
 
+/* A file that was replaced, while the node's copy has stayed as it was. */
+struct outdated_copy {
+    const struct sim_truth_file *file; /* NULL if there is none */
+    const struct sim_version *stored;  /* NULL if the node has no known version */
+    rp_time_ns delete_ns; /* of `file`; it changes if the name is deleted and used again */
+    rp_time_ns since_clock_ns;
+};
+
 /* State for one process. Fields with `clock` in their name use the node's clock (check_clock); the others use the
  * simulator's time. */
 struct staleness_check_state {
@@ -37,6 +45,7 @@ struct staleness_check_state {
     rp_time_ns awaited_clock_ns;
     const struct sim_rows *missing_rows; /* rows missing since `missing_clock_ns`, or NULL */
     rp_time_ns missing_clock_ns;
+    struct outdated_copy outdated;
     /* The first and the last sample of the latest period in which a fault may have kept the node behind. */
     rp_time_ns hindered_first_ns, hindered_last_ns;
     rp_time_ns given_up_ns;      /* when a mark was last added to `given_up` */
@@ -51,10 +60,10 @@ static rp_time_ns max_staleness_of(const struct check_pod *pod)
     return check_traits(pod)->staleness == RP_STALENESS_LIMITED ? pod->config->max_staleness_ns : 0;
 }
 
-/* Returns true if queries on the node miss these rows. Rows do not count if their file is damaged without the node's
+/* Returns true if queries on the node must return these rows. Rows do not count if their file is damaged without the node's
  * knowledge, is the node's own pending flush, is a file that the node has given up fetching, or was lost and then
  * deleted by a reconciliation. */
-static bool are_rows_missing(struct check_pod *pod, const struct sim_rows *rows)
+static bool are_rows_owed(struct check_pod *pod, const struct sim_rows *rows)
 {
     const struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
     bool is_registered = false;
@@ -66,8 +75,12 @@ static bool are_rows_missing(struct check_pod *pod, const struct sim_rows *rows)
             return false;
         }
     }
-    return is_registered && sim_rows_must_be_retained(rows) &&
-           sim_pod_read_count(pod->pod, rows) == 0;
+    return is_registered && sim_rows_must_be_retained(rows);
+}
+
+static bool are_rows_missing(struct check_pod *pod, const struct sim_rows *rows)
+{
+    return are_rows_owed(pod, rows) && sim_pod_read_count(pod->pod, rows) == 0;
 }
 
 /* Returns the first rows of this version that queries on the node miss, or NULL. */
@@ -102,6 +115,44 @@ static void track_oldest_missing_rows(struct check_pod *pod,
         if (rows != NULL) {
             staleness->missing_rows = rows;
             oldest_ns = files[row]->commit_ns;
+        }
+    }
+}
+
+/* Returns true if the node owes the file's rows, but lacks the latest of its versions. Sources stand in for a merge. */
+static bool lacks_replacement(struct check_pod *pod, const struct sim_truth_file *file)
+{
+    bool is_owed = file->is_registered && file->version != NULL && file->version->has_others &&
+                   !sim_version_is_merge(file->version) &&
+                   !sim_truth_holds(CHECK_TRUTH(pod), pod->pod, file);
+    for (size_t part = 0; is_owed && part < file->version->part_count; part += 1) {
+        is_owed = are_rows_owed(pod, file->version->parts[part]);
+    }
+    return is_owed;
+}
+
+static const struct sim_version *stored_version(struct check_pod *pod, struct rp_view path)
+{
+    return CHECK_SHOWN(pod, path, check_stored(pod, path));
+}
+
+/* A rewrite keeps the identity of its rows, and a flush to a used name ends it, so the age of missing rows shows neither.
+ * An outdated copy ages until it changes, however often its file is replaced meanwhile. */
+static void track_outdated_copy(struct check_pod *pod, struct outdated_copy *copy)
+{
+    const struct sim_truth_file *files[MISSING_MAX], *file = copy->file;
+    if (file != NULL && lacks_replacement(pod, file) && file->delete_ns == copy->delete_ns &&
+        stored_version(pod, file->path) == copy->stored) {
+        return;
+    }
+    size_t count = check_has_catchup(pod) ? check_list_missing_files(pod, files, MISSING_MAX) : 0;
+    copy->file = NULL;
+    for (size_t row = 0; row < count; row += 1) {
+        file = files[row];
+        if ((copy->file == NULL || file->commit_ns < copy->file->commit_ns) &&
+            lacks_replacement(pod, file)) {
+            *copy = (struct outdated_copy){file, stored_version(pod, file->path), file->delete_ns,
+                                           check_clock(pod)};
         }
     }
 }
@@ -171,6 +222,7 @@ static void on_step(struct check_pod *pod)
         staleness->leader_clock_ns = check_clock(pod);
     }
     track_oldest_missing_rows(pod, staleness);
+    track_outdated_copy(pod, &staleness->outdated);
     check_reached(pod, SIM_PROP_STAYS_COMPLETE);
     check_ready_within_staleness(pod, staleness->leader_clock_ns, "stale/leader",
                                  "without a leader");
@@ -178,6 +230,10 @@ static void on_step(struct check_pod *pod)
     if (staleness->missing_rows != NULL) {
         check_ready_within_staleness(pod, staleness->missing_clock_ns, "stale/rows",
                                      "without committed rows");
+    }
+    if (staleness->outdated.file != NULL) {
+        check_ready_within_staleness(pod, staleness->outdated.since_clock_ns, "stale/replaced",
+                                     "without the current version of a replaced file");
     }
 }
 
@@ -415,6 +471,9 @@ static void on_pull_given_up(struct check_pod *pod, const struct rp_observation 
         /* A peer may offer the file again before the next sample, which restarts its age. */
         if (staleness->missing_rows != NULL) {
             track_oldest_missing_rows(pod, staleness);
+        }
+        if (staleness->outdated.file != NULL) {
+            track_outdated_copy(pod, &staleness->outdated);
         }
     }
 }
