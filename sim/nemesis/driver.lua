@@ -209,6 +209,9 @@ function driver.is_active()
   return action_count > 0 or latest ~= nil and latest.native.has_faults()
 end
 
+--- Counts a fault that the scenario has injected itself as one of the latest nemesis.
+function driver.note_fault() assert(latest).native.note_action() end
+
 --- Starts a nemesis without a schedule, and returns a function that injects one fault or action now.
 ---@param c replisim.Cluster
 ---@param options table the options `heal`, `max_down`, `recoverable` and `within_model` of c:nemesis

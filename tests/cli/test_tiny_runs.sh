@@ -1,5 +1,5 @@
 #!/bin/sh
-# Tests the tiny and busy runs of everything.lua, the limits that it lowers, and the count of runs without a leader.
+# Tests the tiny runs, busy runs and sieges of everything.lua, the limits that it lowers, and the count of runs without a leader.
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
@@ -14,10 +14,19 @@ expect 0 '' "tiny runs"
 [ "$(member events)" -lt $((20 * 20000)) ] || fail "20 tiny runs have $(member events) events"
 [ "$(member vacuous)" -lt 3 ] || fail "$(member vacuous) tiny runs tested nothing"
 
+# Most sieges have a fault of 20 s or more, and `faults` restricts its kind.
+run sweep "$generator" --seeds 1..20 --set siege=1 --json
+expect 0 '' "sieges"
+[ "$(member vacuous)" -lt 2 ] || fail "$(member vacuous) sieges tested nothing"
+[ "$(grep -Ec '"for_ns":[2-4][0-9]{10},' out.txt)" -ge 8 ] || fail "few sieges have a long fault"
+run sweep "$generator" --seeds 1..10 --set siege=1 --set faults=pause --set mixed=0 --json
+kinds=$(grep -o '"nemesis":[0-9]*,"kind":"[a-z_]*"' out.txt | cut -d'"' -f6 | sort -u)
+[ "$kinds" = pause ] || fail "sieges with faults=pause have these faults: $kinds"
+
 # The shares do not change a seed that they do not select.
-run run "$generator" --seed 1 --set tiny=0 --set busy=0 --set short_limits=0 --json
+run run "$generator" --seed 1 --set tiny=0 --set siege=0 --set busy=0 --set short_limits=0 --json
 unselected=$(member fingerprint)
-run run "$generator" --seed 1 --set tiny=0.001 --set busy=0.001 --set short_limits=0.001 --json
+run run "$generator" --seed 1 --set tiny=0.001 --set siege=0.001 --set busy=0.001 --set short_limits=0.001 --json
 [ "$(member fingerprint)" = "$unselected" ] || fail "the shares change a usual run"
 
 # Draw 1,000 set-ups with the default parameters, without running them.
@@ -30,11 +39,12 @@ local function lowers_most(limits, rows)
   return 2 * count >= #rows
 end
 return { name = "shares", closing = "short", run = function(c)
-  local busy, lowered, receipts = 0, 0, 0
+  local busy, sieges, lowered, receipts = 0, 0, 0, 0
   for _ = 1, 1000 do
     local drawn = generator.draw(generator.params, c.rng)
     local limits = drawn.cluster.limits
     if drawn.load then busy = busy + 1 end
+    if drawn.is_siege then sieges = sieges + 1 end
     if limits.receipts then receipts = receipts + 1 end
     if lowers_most(limits, tables.limits) and lowers_most(limits, tables.time_limits) then
       lowered = lowered + 1
@@ -42,6 +52,7 @@ return { name = "shares", closing = "short", run = function(c)
     c:sleep("1us")
   end
   c:check(busy > 70 and busy < 130, busy .. " are busy")
+  c:check(sieges > 400 and sieges < 500, sieges .. " are sieges")
   c:check(lowered > 400 and lowered < 550, lowered .. " lower most limits")
   c:check(receipts > 300, receipts .. " lower the receipts")
 end }

@@ -11,10 +11,10 @@ set -eu
 sources=$1
 shift
 is_recorded=false
-shares=
+shares="--set siege=0"
 if [ "$*" = --recorded ]; then
     is_recorded=true
-    shares="--set busy=0 --set short_limits=0.2"
+    shares="$shares --set busy=0 --set short_limits=0.2"
     shift
 fi
 [ $# -gt 0 ] || set -- hmac-replay-accepted:46 puller-delete-during-pull:2 handover-skipped:2 \

@@ -47,7 +47,8 @@ set_tests_properties(scenarios.ordinary_use PROPERTIES LABELS "sim;slow")
 # These seeds reach orders of events that depend on the timing of the whole run.
 function(ordinary_seed_test name seed)
     add_test(NAME scenarios.${name}
-        COMMAND replisim run ${PROJECT_SOURCE_DIR}/scenarios/nemesis/everything.lua --set ordinary=1 --seed ${seed})
+        COMMAND replisim run ${PROJECT_SOURCE_DIR}/scenarios/nemesis/everything.lua --set ordinary=1 --set siege=0
+            --seed ${seed})
     set_tests_properties(scenarios.${name} PROPERTIES LABELS sim)
 endfunction()
 # A pull begins while another one gives up the last place for a partial file.

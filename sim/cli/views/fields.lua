@@ -28,9 +28,9 @@ warning: a caveat of the verdict, such as an assumption of the importer or the t
   does not change the exit code
 mixed: a parameter of nemesis/everything.lua: the share of the seeds in which some or all nodes run
   an Arc release. The folder mixed/ has scenarios with several releases
-tiny, busy, short_limits: parameters of nemesis/everything.lua: the shares of the seeds that are
-  small runs with actions a few protocol steps apart, that fill the links while pods are replaced,
-  and that lower most limits of size and time
+tiny, siege, busy, short_limits: parameters of nemesis/everything.lua: the shares of the seeds with
+  actions a few protocol steps apart, with one long fault, with full links while pods are replaced,
+  and with most limits of size and time lowered
 ]] },
   { "result.json", [[
 version, closing: 1; `full` or `short`

@@ -233,6 +233,7 @@ static void observe_run(struct items *items, uint64_t seed)
                           seed % 10 == 1 ? "mixed=1" : "mixed=0",
                           "tiny=0",
                           "busy=0",
+                          "siege=0",
                           seed % 4 == 0 ? "within_model=1" : "within_model=0"};
     const struct script_options options = {.path = REPLISIM_SOURCE_DIR
                                            "/scenarios/nemesis/everything.lua",
