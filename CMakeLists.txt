@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(replisim VERSION 0.4.0 LANGUAGES C
+project(replisim VERSION 0.5.0 LANGUAGES C
         DESCRIPTION "Deterministic simulation and protocol testing of peer file replication")
 
 include(GNUInstallDirs)

@@ -58,7 +58,7 @@ jobs:
           scenarios: scenarios
           options: ${{ env.LOAD }} --fail-on manifests --strict --light
           # To skip the build, name the tarball of a release:
-          # tarball: https://github.com/OWNER/replisim/releases/download/v0.4.0/replisim-0.4.0-linux-x86_64.tar.gz
+          # tarball: https://github.com/OWNER/replisim/releases/download/v0.5.0/replisim-0.5.0-linux-x86_64.tar.gz
           # sha256: CHECKSUM
 
   nightly:

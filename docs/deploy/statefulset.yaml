@@ -53,7 +53,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: node
-          image: registry.example.com/replisim:0.4.0 # docs/ci/Dockerfile
+          image: registry.example.com/replisim:0.5.0 # docs/ci/Dockerfile
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
