@@ -23,6 +23,7 @@ KEYS: dict[str, Any] = {"path": "", "node_id": "", "nonce": "", "timestamp": 0, 
                         "bound_hmac": ""}
 nonces: set[str] = set()
 lock, body_lock = threading.Lock(), threading.Lock()
+accepting = threading.Condition()
 shared = os.open("store/db/a", os.O_RDONLY)
 leaked: list[object] = []
 
@@ -35,7 +36,13 @@ def receive(link: socket.socket, size: int, deadline: float) -> bytes:
     data = b""
     while len(data) < size:
         link.settimeout(10 if has("timeout-per-read") else max(deadline - time.monotonic(), 0.001))
-        piece = link.recv(size - len(data))
+        try:
+            piece = link.recv(size - len(data))
+        except TimeoutError:
+            if has("timeout-on-accept"):  # An expired connection is closed only when another arrives.
+                with accepting:
+                    accepting.wait()
+            raise
         data += piece
         if not piece and has("leaks-unfinished"):
             leaked.append(data)
@@ -187,6 +194,8 @@ listener = socket.create_server(("127.0.0.1", int(sys.argv[2]) if len(sys.argv) 
 print("port", listener.getsockname()[1], flush=True)
 while True:
     accepted = listener.accept()[0]
+    with accepting:
+        accepting.notify_all()
     accepted.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     if has("one-thread"):
         serve_and_close(accepted)

@@ -12,6 +12,7 @@ one-thread blocked
 global-lock blocked
 timeout-per-read time-limit
 timeout-per-part time-limit
+timeout-on-accept time-limit
 short-timeout valid-refused/pieces
 body-timeout wrong-body
 forgets-nonces replay/later'

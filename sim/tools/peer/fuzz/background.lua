@@ -18,9 +18,7 @@ function background.start(list, case, connections)
   running[#running + 1] = { steps = list, case = case, task = task }
 end
 
---- Lets each case continue. Silence means nothing here, because the node's answer is not awaited.
-function background.poll()
-  if #running == 0 or native.now_ns() < due_ns then return end
+local function resume_all()
   due_ns = native.now_ns() + POLL_NS
   for index = #running, 1, -1 do
     local slow = running[index]
@@ -32,6 +30,16 @@ function background.poll()
       if case.replay and not case.rule then run.end_replay(case.replay) end
       if case.rule and case.rule ~= "blocked" then table.insert(failed, slow) end
     end
+  end
+end
+
+--- Lets each case continue. Silence means nothing here, because the node's answer is not awaited.
+function background.poll()
+  if #running == 0 or native.now_ns() < due_ns then return end
+  resume_all()
+  while #running > 0 and links.is_quiet() and not native.is_interrupted() do
+    native.pause(POLL_NS)
+    resume_all()
   end
 end
 

@@ -14,6 +14,7 @@ local SURPLUS_PATIENCE_NS, OPEN_PATIENCE_NS = 50 * MILLISECOND, 2 * MILLISECOND
 -- A refusal may quote the request with escapes, and is not sent if it exceeds a frame (wire.md 1.1).
 local QUOTABLE_BYTES_MAX = native.FRAME_LENGTH_MAX // 8
 local LINGER_S = native.FIRST_FRAME_TIMEOUT_NS // SECOND + 4
+local QUIET_FROM_NS = native.FIRST_FRAME_TIMEOUT_NS - 2 * SECOND
 local SLOW_READ_NS = 2 * SECOND -- between the reads of a stalled reader
 local KEPT_READING = ", although the client kept reading, with no pause over 5 s (wire.md 6.2)"
 local REPLICATE_SYNC = 0x10
@@ -205,7 +206,9 @@ local function check_waiting(link, request)
   local space_count, left_s = request.is_first and request.connection.space_count, LINGER_S
   for _, pause in ipairs(request.connection.pauses) do left_s = left_s - pause.span_ns // SECOND end
   for second = 1, space_count and math.max(left_s, 1) or 0 do
-    if select(2, link:receive(native.now_ns() + SECOND)) ~= "silent" then return nil end
+    local now_ns = native.now_ns()
+    if now_ns - link.dialed_ns >= QUIET_FROM_NS then links.keep_quiet(SECOND * 5 // 4) end
+    if select(2, link:receive(now_ns + SECOND)) ~= "silent" then return nil end
     if second <= space_count then native.send(link.member, link.connection, " ") end
   end
   if space_count then

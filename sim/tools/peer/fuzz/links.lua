@@ -6,6 +6,8 @@ local links = {}
 
 local IDLE_NS = client.SECOND // 1000
 
+local quiet_until_ns = 0
+
 ---@class fuzz.Link: peer.Client
 ---@field case fuzz.Exchange
 ---@field is_concurrent boolean
@@ -40,6 +42,13 @@ function links.pause(link, span_ns)
   end
 end
 
+--- Holds back other cases while a time limit ends, since their traffic could make the node enforce it.
+---@param span_ns integer
+function links.keep_quiet(span_ns) quiet_until_ns = native.now_ns() + span_ns end
+
+---@return boolean
+function links.is_quiet() return native.now_ns() < quiet_until_ns end
+
 --- Opens a connection and sends its bytes. Returns nil, the failure and its reason if the dial fails.
 ---@param case fuzz.Exchange
 ---@param connection peer.Connection
@@ -52,6 +61,7 @@ function links.open(case, connection, is_concurrent)
   link.case, link.is_concurrent = case, is_concurrent
   if is_concurrent then link.receive = receive_in_turn end
   if connection.wait_ns then links.pause(link, connection.wait_ns) end
+  while case.is_slow and links.is_quiet() do coroutine.yield() end
   link.dialed_ns = native.now_ns()
   local handle, failure, reason = native.dial(link.member, connection.stall_ns ~= nil)
   if not handle then return nil, failure, reason end
