@@ -23,7 +23,6 @@ static const struct {
 /* State for one process. Times are by check_clock. */
 struct standby_state {
     rp_time_ns sampled_ns;
-    rp_time_ns leader_changed_ns;
     rp_time_ns vacant_ns[ROLE_COUNT]; /* since when this leader has lacked a healthy holder, or 0 */
 };
 
@@ -52,13 +51,6 @@ static void sample_roles(struct check_pod *pod)
             state->vacant_ns[row] = state->sampled_ns;
         }
     }
-}
-
-static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
-{
-    (void)seen;
-    struct standby_state *state = pod->process_state[CHECK_STANDBY];
-    state->leader_changed_ns = check_clock(pod);
 }
 
 /* Heartbeats serve as a clock. */
@@ -103,14 +95,16 @@ static void check_role(struct check_pod *pod, size_t row)
  * one that votes, no running writer lacks a vote, the writers need it for their majority, and its time is not over. */
 static bool awaits_writer(struct check_pod *pod, rp_time_ns slack_ns)
 {
-    const struct standby_state *state = pod->process_state[CHECK_STANDBY];
+    const struct rp_manifest *manifest = check_manifest_of(pod);
     const struct check_voters voters = check_find_voters(pod->checks);
     size_t running_count = 0, absent_count = 0;
     rp_time_ns absent_ns = 0;
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
         const struct rp_node_record *record =
-            rp_manifest_node(check_manifest_of(pod), sim_pod_goes_by(other->pod));
-        if (record == NULL || !rp_view_is(record->role, "writer")) {
+            rp_manifest_node(manifest, sim_pod_goes_by(other->pod));
+        /* A volume takes its raft id along to a node of another name. */
+        if (record == NULL || !rp_view_is(record->role, "writer") ||
+            record != rp_manifest_node_by_raft_id(manifest, record->raft_id)) {
             continue;
         }
         const bool votes = check_has_vote(&voters, record->raft_id);
@@ -124,9 +118,9 @@ static bool awaits_writer(struct check_pod *pod, rp_time_ns slack_ns)
         }
     }
     const rp_time_ns limit_ns = check_traits(pod)->limits.absent_peer_s * RP_NS_PER_S + slack_ns;
+    const rp_time_ns led_ns = check_now(pod->checks) - pod->process.observed[RP_SEE_LEADER].at_ns;
     return pod->config->voter_max >= 3 && running_count == pod->config->voter_max / 2 &&
-           absent_count == 1 &&
-           (absent_ns < limit_ns || check_elapsed(pod, state->leader_changed_ns) < limit_ns);
+           absent_count == 1 && (absent_ns < limit_ns || led_ns < limit_ns);
 }
 
 /* Quiescence takes three health intervals without a fault. The votes are judged if that is time enough to move them. */
@@ -162,7 +156,6 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
 
 const struct checker checker_standby = {
     .process_bytes = sizeof(struct standby_state),
-    .on[RP_SEE_LEADER] = on_leader,
     .on[RP_SEE_HEARTBEAT] = on_heartbeat,
     .idle = on_idle,
 };
