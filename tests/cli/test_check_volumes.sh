@@ -89,9 +89,10 @@ warns_of_votes()
     claim
     run check in.yaml readers.yaml --only pod-crash --ingest 1/min --seeds 1 --jobs 1
     [ "$code" -le 1 ] || fail "$1 writers: $(cat err.txt)"
-    tr -s ' \n' ' ' <out.txt | grep -q 'the readers of reader vote, but they have no claims'
+    tr -s ' \n' ' ' <out.txt | grep -q 'the pods of reader have no claims'
 }
 warns_of_votes 2 : || fail "no warning of readers that vote without claims"
+warns_of_votes 1 "edit 's/value: reader/value: compactor/; s/replicas: 3/replicas: 1/'" || fail "no warning of a compactor"
 ! warns_of_votes 2 claim || fail "a warning of readers with claims"
 ! warns_of_votes 3 : || fail "a warning although three writers hold the majority"
 finish

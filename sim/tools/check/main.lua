@@ -265,7 +265,7 @@ function main.check(request)
   for _, text in ipairs(load.list_warnings(context.load)) do
     table.insert(context.warnings, text)
   end
-  safeguards.warn_of_reader_votes(context)
+  safeguards.warn_of_fragile_votes(context)
   local outcomes = old and gate.run(context, old, plan) or run_plan(context, plan)
   local undecided = known and not old and baseline.accept(context, known, outcomes)
   cause = undecided and conditions.explain_conflict(context, request, undecided)

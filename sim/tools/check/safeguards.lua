@@ -73,23 +73,23 @@ function safeguards.note_short_grace(context)
   end)
 end
 
---- Warns if readers have votes that disappear with their pods. No operation replaces all readers at once.
+--- Warns if other pods than writers have votes that disappear with them. No operation replaces them all at once.
 ---@param context preflight.Context
-function safeguards.warn_of_reader_votes(context)
+function safeguards.warn_of_fragile_votes(context)
   local writer_count, names = 0, {}
-  for _, workload in ipairs(context.model.workloads) do
+  for _, workload in ipairs((context.target or context.model).workloads) do
     local is_member = workload.replicas > 0 and not workload.is_standalone
     if is_member and workload.role == "writer" then
       writer_count = writer_count + workload.replicas
     elseif is_member and releases.by_name[workload.release].manages_votes
-      and workload.role == "reader" and not workload.volume.kind:find("Claim") then
+      and not workload.volume.kind:find("Claim") then
       names[#names + 1] = workload.name
     end
   end
   if writer_count >= 3 or not names[1] then return end
-  table.insert(context.warnings, ("With fewer than three writers, the readers of %s vote, but \z
-    they have no claims. If half of the voters lose their volumes at once, no leader can be \z
-    elected until you force a new cluster. Run three writers, or give the readers claims.")
+  table.insert(context.warnings, ("With fewer than three writers, readers and compactors vote, \z
+    but the pods of %s have no claims. If half of the voters lose their volumes at once, no \z
+    leader can be elected until you force a new cluster. Run three writers, or add claims.")
     :format(table.concat(names, " and ")))
 end
 
