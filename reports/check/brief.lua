@@ -44,7 +44,7 @@ end
 ---@return brief.Brief
 function brief.of(check)
   local short = summary.build(check, math.huge)
-  local head = { join_rows(short, "changed"), join_rows(short, "merging"),
+  local head = { join_rows(short, "changed"), join_rows(short, "if merged"),
     join_rows(short, "improves"), join_rows(short, "accepted") }
   local failures = list.map(short.entries,
     function(entry) return entry.finding.is_failing and describe_failure(check, entry) end)

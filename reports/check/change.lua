@@ -22,6 +22,10 @@ local function describe_edit(group)
     edit.after) or edit.action
   local names = list.map(list.group(group, function(each) return each.name end),
     function(alike) return alike[1].name end)
+  if names[2] and path ~= "" then -- A line that is cut short must still show the edit.
+    return ("%s %s in %s %s (%s:%d)"):format(path, action, edit.kind, table.concat(names, ", "),
+      edit.file, edit.line)
+  end
   return ("%s %s%s %s (%s:%d)"):format(edit.kind, table.concat(names, ", "),
     path == "" and "" or ": " .. path, action, edit.file, edit.line)
 end
@@ -98,7 +102,7 @@ function change.rows(check)
   return { { "changed", texts },
     { "not run", { not summary.is_simulated and (check.verdict == "pass" and UNAFFECTED
       or "The verdict follows from the manifests alone.") or nil } },
-    { "merging", { describe_merging(check) } }, { "improves", { list_improvements(check) } },
+    { "if merged", { describe_merging(check) } }, { "improves", { list_improvements(check) } },
     { "sidecar", { summary.alters_sidecar and "A changed sidecar is assumed to start." or nil } },
     { "light", { check.is_light and summary.is_simulated and LIGHT or nil } },
     { "version", { way_back and ("%s replaces %s. %s%s%s"):format(check.release_title,

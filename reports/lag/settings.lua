@@ -109,7 +109,7 @@ end
 settings.DIFFERENCES_MAX = 32
 
 --- Only for these kinds does an absent value mean that the setting is unset, and not that it is unknown.
-local UNSET = { param = "not set", config = "as in the scenario", field = "not set",
+local UNSET = { param = "as in the scenario", config = "as in the scenario", field = "not set",
   mistake = "not set", digest = "none" }
 
 --- Lists the settings in which two groups of one scenario differ, with a `text` such as "files: 4 -> 8".

@@ -67,7 +67,7 @@ has out.txt 'FAIL, ' 'is a loopback address' 'arc-reader/address-loopback'
 sed 's/periodSeconds: 5/periodSeconds: 60/' arc.yaml >slow.yaml
 title='an improvement has the label of its metric'
 run check class.yaml --from slow.yaml --data 20MiB --ingest 1/min --only delete-all --seeds 6 --strict --jobs 1
-has out.txt 'lower "no reader" in delete all pods'
+has out.txt 'lower "no reader" in delete all pods' 'runtimeClassName added in StatefulSet arc-writer, arc-reader'
 
 # ---- What merging does ----
 

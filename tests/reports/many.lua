@@ -238,7 +238,7 @@ function tests.other_settings_are_compared_and_named()
     { "config", workers, now = "4" },
     { "config", workers, before = "8", text = workers .. ": 8 -> 4" },
     { "param", "files", before = "3", now = "4", text = "files: 3 -> 4" },
-    { "param", "files", now = "4", text = "files: not set -> 4" },
+    { "param", "files", now = "4", text = "files: as in the scenario -> 4" },
     { "origin", "replisim", before = "1", now = "2", text = "replisim: 1 -> 2" },
     { "origin", "replisim", now = "2" },
     { "file", "x/a.lua", "y/a.lua", before = "1", now = "2", text = "a.lua has changed" },

@@ -197,8 +197,8 @@ local function list_paragraphs(check, short)
   return paragraphs
 end
 
---- Prints the answer of a gate. While it is too long, its longest paragraph loses a line. That on
---- merging stays whole, since it ends with its advice.
+--- Prints the answer of a gate. While it is too long, its longest paragraph loses a line. The one
+--- on merging stays whole, since it ends with its advice.
 local function print_brief(out, check)
   local short = brief.of(check)
   local paragraphs = list_paragraphs(check, short)
@@ -207,7 +207,7 @@ local function print_brief(out, check)
   for _, paragraph in ipairs(paragraphs) do excess = excess + #paragraph.lines end
   for _ = 1, excess do
     local lines = list.sort_by(list.map(paragraphs,
-      function(each) return each.lead ~= lead_of { "merging" } and each.lines end),
+      function(each) return each.lead ~= lead_of { "if merged" } and each.lines end),
       function(each) return -#each end)[1]
     if lines[2] then
       table.remove(lines)
