@@ -3,7 +3,7 @@
 return {
   name = "consensus-leader-with-slow-disk",
   about = "The leader's disk is seconds behind while the set of voters changes. Every file is still registered.",
-  cluster = { writers = 3, readers = 3 },
+  cluster = { writers = 3, readers = 3, limits = { absent_peer_s = 2 } }, -- A stopped writer loses its vote.
   closing = "short",
   run = function(c)
     local leader = c:leader()

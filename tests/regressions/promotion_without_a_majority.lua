@@ -9,12 +9,12 @@ return {
   run = function(c)
     local function lose_readers()
       for _, reader in ipairs(c:nodes{ role = "reader", up = true }) do
-        reader:replace{ identity = "new", grace = 0, start_delay = "1s" }
+        reader:replace{ identity = "new", grace = 0, start_delay = "200ms" }
       end
     end
     local writer = c:node("writer-3")
     lose_readers()
-    c:sleep("1.5s")
+    c:sleep("1.8s") -- The leader misses the readers before it steps down.
     writer:kill()
     c:sleep("5s")
     c:check(c:leader() == nil, "the dead readers lost their votes before the crash")
