@@ -141,7 +141,7 @@ chart()
     has chart/over-time.svg 'the longest at each moment'
 }
 
-# count NUMBER PATTERN...: the chart has this many matches of each pattern. Consecutive lines of one style are one path.
+# count NUMBER PATTERN...: the chart has this many matches of each pattern.
 count()
 {
     wanted=$1
@@ -152,26 +152,40 @@ count()
     done
 }
 
+# lines NUMBER STYLE: the chart has this many single straight lines of this style, apart from horizontal ones such as the
+# legend's. gnuplot 5 joins consecutive lines into one path, and gnuplot 6 does not.
+lines()
+{
+    found=$(tr '\n\t' '  ' <chart/over-time.svg | grep -Eo "<path $2[^>]*>" | tr M '\n' |
+        grep -E "^[0-9.,]+ L[0-9.,]+ *('|\$)" | grep -Evc '^[0-9.]+,([0-9.]+) L[0-9.]+,\1\b' || true)
+    [ "$found" -eq "$1" ] || fail "$title: the chart has $found lines with $2, not $1"
+}
+
 event_line="stroke='rgb\(217, 177, +0\)' stroke-dasharray"
 limit_line="stroke='rgb\(179, +38, +30\)' stroke-dasharray"
-cross="stroke='rgb\( 34, +40, 143\)' +d='M[0-9.,]+ L[0-9.,]+ M" # in the colour of the first curve
+cross_line="stroke='rgb\( 34, +40, 143\)'" # A cross has two lines, in the colour of the first curve.
 
 chart "one event" '--seeds 1' --at-most visible.max=1s
 count 1 '>kill reader-1<' "$event_line" 'limit 1 s<' "$limit_line"
-count 0 'stops and faults' never "$cross" band
+count 0 'stops and faults' never band
+lines 0 "$cross_line"
 
 chart "many events" '--seeds 1..2 --set restarts=7' --at-most visible.p99=1s --at-most lag.max=1s
-count 1 "$event_line" '7 stops and faults' 'band: all runs'
+count 1 '7 stops and faults' 'band: all runs'
+lines 7 "$event_line"
 count 0 '>kill' limit "$limit_line"
 
 chart "a lost write" '--seeds 1..2 --set ending=lost'
-count 1 '>never<' 'x never, in 2 runs' "$cross"
+count 1 '>never<' 'x never, in 2 runs'
+lines 4 "$cross_line"
 
 chart "a wait that the end of the run cuts short" '--seeds 1 --set ending=late'
-count 0 never "$cross"
+count 0 never
+lines 0 "$cross_line"
 
 chart "one value loses a write" '--seeds 1 --vary ending=lost,visible'
-count 1 '>ending=lost<' '>ending=visible<' 'x never, in 1 run' "$cross"
+count 1 '>ending=lost<' '>ending=visible<' 'x never, in 1 run'
+lines 2 "$cross_line"
 
 sed -i 's/closing = "short",/& expect = { at_most = { ["visible.max"] = "2s" } },/' chart.lua
 chart "the limit of a scenario" '--seeds 1'
