@@ -26,6 +26,7 @@ lock, body_lock = threading.Lock(), threading.Lock()
 accepting = threading.Condition()
 shared = os.open("store/db/a", os.O_RDONLY)
 leaked: list[object] = []
+cached: list[bytearray] = []
 
 
 def has(mistake: str) -> bool:
@@ -132,7 +133,7 @@ def send_body(link: socket.socket, offset: int) -> None:
         link.sendall(CONTENT[offset:])
 
 
-def leak(code: str, path: str) -> None:
+def leak(code: str, path: str, offset: int) -> None:
     if has("leaks-descriptor") and code == "bad_offset":
         leaked.append(os.dup(shared))
     if has("leaks-on-long-path") and len(path) > 200:
@@ -141,11 +142,13 @@ def leak(code: str, path: str) -> None:
         threading.Thread(target=threading.Event().wait, daemon=True).start()
     if has("leaks-body") and not code:
         leaked.append(bytearray(CONTENT))
-    # The remaining two are not mistakes, since they have a limit.
+    # The remaining three are not mistakes, since they have a limit.
     if has("closes-late") and code == "bad_offset":
         threading.Timer(3, os.close, [os.dup(shared)]).start()
-    if has("caches-bodies") and not code and len(leaked) < 100:
-        leaked.append(bytearray(CONTENT))
+    if has("caches-bodies") and not code and len(cached) < 100:
+        cached.append(bytearray(CONTENT))
+    if has("caches-tails") and not code and offset == 1 and len(cached) < 100:
+        cached.append(bytearray(CONTENT))
 
 
 def serve(link: socket.socket) -> None:
@@ -161,7 +164,7 @@ def serve(link: socket.socket) -> None:
     link.settimeout(10 if has("body-timeout") else 120)
     code, text = check(fetch)
     offset = fetch["byte_offset"]
-    leak(code, fetch["path"])
+    leak(code, fetch["path"], offset)
     if has("logs"):
         print("request at offset", offset, flush=True)
     time.sleep(0.2 if has("very-slow") else 0.01 * has("slow"))

@@ -37,7 +37,8 @@ tests=
 watch leaks-descriptor 1 'worst rank: unavailable' 'server/leak/descriptors' 'set byte_offset' '^replay: .* --pid '
 watch leaks-on-long-path 1 'server/leak/descriptors' '(set|lengthen) path'
 watch leaks-thread 1 'server/leak/threads' 'set path'
-watch leaks-unfinished 1 'server/leak/memory' 'truncate'
+# The cache is suspected first, and must not hide the leak.
+watch caches-tails,leaks-unfinished 1 'server/leak/memory' 'truncate'
 watch leaks-body 1 'server/leak/memory' 'steps +fetch$'
 watch closes-late,caches-bodies 0 'no finding'
 for test in $tests; do

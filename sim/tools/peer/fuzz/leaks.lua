@@ -193,26 +193,36 @@ local function confirm(resource, list, rate)
   return resource == MEMORY and driven or rate -- `driven` also counts connections that close late.
 end
 
--- Returns the first of the usual cases that raises the use twice in a row, or nil.
+-- Returns true if a usual case raises the use twice in a row.
+local function is_suspect(resource, list)
+  -- A leak first fills the allocator's free memory, and on a busy host a measurement ends before that is used up.
+  local is_padded = (list[2] or ""):find("^pad ")
+  if resource == MEMORY and is_padded then repeat_cases({ list }, WARM_UP_COUNT) end
+  return measure(resource, { list }, 1) >= 2 * resource.rate_min
+    and measure(resource, { list }, 2) >= 2 * resource.rate_min
+end
+
+-- Returns the first usual case that leaks and the rise for each case, or nil. A suspect may only have filled a cache
+-- or a heap, so one that is not confirmed does not end the search.
 local function try_usual_cases(resource)
   for _, list in ipairs(USUAL_CASES) do
-    -- A leak first fills the allocator's free memory, and on a busy host a measurement ends before that is used up.
-    local is_padded = (list[2] or ""):find("^pad ")
-    if resource == MEMORY and is_padded then repeat_cases({ list }, WARM_UP_COUNT) end
-    if measure(resource, { list }, 1) >= 2 * resource.rate_min
-      and measure(resource, { list }, 2) >= 2 * resource.rate_min then
-      return list
-    end
+    if not can_continue() then return nil end
+    local rate = is_suspect(resource, list)
+      and confirm(resource, list, (measure(resource, { list }, HIGH_EFFORT)))
+    if rate then return list, rate end
   end
 end
 
 -- Returns the steps that leak and the rise for each case, or nil.
 local function find_cause(resource, cases)
-  local usual = not native.options.is_replay and try_usual_cases(resource)
-  local list = usual or bisect(resource, cases)
+  if not native.options.is_replay then
+    local usual, usual_rate = try_usual_cases(resource)
+    if usual then return usual, usual_rate end
+  end
+  local list = bisect(resource, cases)
   local rate = list and measure(resource, { list }, HIGH_EFFORT) or 0
   if not list or rate < resource.rate_min then return nil end
-  if not usual and not native.options.is_replay then
+  if not native.options.is_replay then
     local until_ns = native.now_ns() + REDUCTION_NS
     list = run.reduce(list, function(shorter)
       return native.now_ns() < until_ns and can_continue()
