@@ -4,8 +4,10 @@
 #include "protocol/node/node_context.h"
 #include "protocol/node/transfer/node_pull.h"
 
-#define RUN_COUNT_MIN 16
-#define STEP_NS       RP_NS_PER_S
+#define RUN_COUNT_MIN    16
+#define STEP_NS          RP_NS_PER_S
+#define SAMPLE_COUNT_MAX 128
+#define GOLDEN_FRACTION  0x9e3779b9U /* 0.618 in units of 2^-32 */
 
 static uint64_t smaller(uint64_t left, uint64_t right)
 {
@@ -44,18 +46,24 @@ static size_t first_suspect(const struct rp_node *node, size_t first, size_t end
     return first;
 }
 
-/* Returns how many files of the range the pass checks itself instead of queueing them (node_own_files.h). */
-static uint64_t count_own(const struct rp_node *node, size_t first, size_t end)
+/* Returns about how many of `count` files the pass checks itself instead of queueing them (node_own_files.h). A long
+ * run is sampled, so that the cost of a rescan does not grow with the manifest. The samples follow the golden ratio,
+ * since evenly spaced ones could all hit one of several writers that take turns. */
+static uint64_t estimate_own(const struct rp_node *node, size_t first, uint64_t count)
 {
+    RP_ASSERT(count > 0 && count <= UINT32_MAX);
     if (rp_view_is(rp_view_text(node->config.role), "reader")) {
         return 0;
     }
-    uint64_t count = 0;
-    for (size_t index = first; index < end; index += 1) {
-        const struct rp_file_entry *entry = rp_manifest_file_at(node->manifest, index);
-        count += rp_view_equal(entry->origin_node_id, node_id(node));
+    const uint64_t sample_count = smaller(count, SAMPLE_COUNT_MAX);
+    uint64_t own_count = 0;
+    for (uint64_t sample = 0; sample < sample_count; sample += 1) {
+        const uint64_t fraction = (sample * GOLDEN_FRACTION) & UINT32_MAX;
+        const uint64_t offset = sample_count == count ? sample : (fraction * count) >> 32;
+        const struct rp_file_entry *entry = rp_manifest_file_at(node->manifest, first + offset);
+        own_count += rp_view_equal(entry->origin_node_id, node_id(node));
     }
-    return count;
+    return own_count * count / sample_count;
 }
 
 struct rp_catchup_run node_pass_unchanged(struct rp_node *node, struct rp_view cursor,
@@ -87,7 +95,7 @@ struct rp_catchup_run node_pass_unchanged(struct rp_node *node, struct rp_view c
     }
     const bool is_last_step = end - first <= step_count + high_water;
     const uint64_t count = is_last_step ? end - first : step_count;
-    const uint64_t own_count = count_own(node, first, first + count);
+    const uint64_t own_count = estimate_own(node, first, count);
     const uint64_t other_count = count - own_count;
     const uint64_t depth = smaller(end - first, high_water) * other_count / count;
     const rp_time_ns paced_ns =

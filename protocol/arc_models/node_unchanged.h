@@ -4,7 +4,8 @@
  * node only counts the files and waits for as long as the checks would take. Files that are announced meanwhile wait
  * for the average time that they would spend behind the run, and find the queue as full as the run can make it. If
  * the pass returns to single checks halfway, the files that are waiting then are pulled at once. The node's own files
- * take their time but no room in the queue, although the counters include them as queued.
+ * take their time but no room in the queue, although the counters include them as queued. Their share of a long
+ * run is estimated from a sample.
  *
  * Invariant: each file of the run would have ended as `present` when the run began, and no failure of it is on record.
  * Where the node keeps a journal of its copies, that has the checksum of each file.
