@@ -18,7 +18,7 @@ enum cli_exit {
     CLI_EXIT_PASS = 0,
     CLI_EXIT_FAIL = 1,   /* a property failed */
     CLI_EXIT_WRONG = 2,  /* what the user gave is wrong */
-    CLI_EXIT_BROKEN = 3, /* the program itself failed: a crash, time-out, non-determinism */
+    CLI_EXIT_BROKEN = 3, /* no decision: see verdict.h; or replisim failed, as by a crash */
     CLI_EXIT_INTERRUPTED = 130
 };
 
