@@ -138,7 +138,7 @@ sweep secret --seeds 1..2 --verbose --out results/sweep --junit results/junit.xm
 expect 0 '' "$title"
 cp out.txt err.txt results
 "$program" run s.lua --manifests secret.yaml --config ingest.max_buffer_age_ms=1 >results/overridden.txt
-has results/overridden.txt '(secret) -> 1'
+has results/overridden.txt '(hidden) -> 1'
 run_without_plots run s.lua --manifests secret.yaml --json --out results/run --trace results/trace.jsonl
 cp out.txt results/result.json
 has out.txt '"arc-writer ingest.max_buffer_age_ms":"(secret)"'

@@ -79,6 +79,12 @@ static bool read_file(const char *option, const char *path, const char *example,
 /* Adds one entry of a TOML file as if it were given as --set KEY=VALUE. */
 static int add_toml_parameter(void *context, const struct rp_toml_entry *entry, char note_out[160])
 {
+    /* Results and errors quote parameters, so the credentials in an arc.toml must not become any. `seeds` is both. */
+    struct rp_arc_setting arc;
+    if (rp_arc_read_toml_entry(entry, &arc) && arc.key != NULL && strcmp(arc.key, "seeds") != 0) {
+        (void)snprintf(note_out, 160, "%s is a key of arc.toml; use --config", arc.key);
+        return RP_ERR_TYPE;
+    }
     const char *text = cli_keep(
         sim_format("%.*s=%.*s", (int)entry->key.length_bytes, (const char *)entry->key.bytes,
                    (int)entry->value.length_bytes, (const char *)entry->value.bytes));
@@ -249,7 +255,7 @@ static bool parse_config_assignment(const char *value, struct cli_sets *sets)
     char error[SCRIPT_TEXT_MAX];
     const char *text = cli_keep(sim_format(SCRIPT_SET_CONFIG "%s", value));
     if (strlen(text) >= PAIR_BYTES_MAX) {
-        return cli_refuse("--config %.64s...: is too long", value);
+        return cli_refuse("--config %.*s: is too long", (int)strcspn(value, "="), value);
     }
     if (script_check_config(text, error) != 0) {
         return cli_refuse("%s", error);

@@ -26,8 +26,8 @@ local PAIRS_MAX = 10000 -- Longer lists without names are compared as a whole.
 
 --- These fields hold no credentials. Of any other, only booleans are printed.
 local PUBLIC = { "Seconds$", "Threshold$", "[rR]eplicas$", "%.minAvailable$", "%.maxUnavailable$",
-  "[pP]ort$", "Policy$", "%.image$", "%.storage$", "%.cpu$", "%.memory$", "%.mountPath$",
-  "%.serviceName$", "%.topologyKey$" }
+  "%f[%a]port$", "Port$", "Policy$", "%.image$", "%.storage$", "%.cpu$", "%.memory$",
+  "%.mountPath$", "%.serviceName$", "%.topologyKey$" }
 
 local function show(edit, member)
   local text = type(member) ~= "table" and member ~= nil and edit.kind ~= "Secret"

@@ -64,7 +64,7 @@ function edit.assignment(site, variable, value)
   for _, list in ipairs { "command", "args" } do
     local text, count = table.concat(site.container[list] or {}, "\0"), 0
     for _, name in ipairs { variable, variable:sub(#"ARC_CLUSTER_" + 1):lower() } do
-      local rewritten, found = text:gsub("(" .. name .. "=[\"']?)[%w.:,_-]+", "%1" .. value)
+      local rewritten, found = text:gsub("(" .. name .. "=[\"']?)[%w.:,/_-]+", "%1" .. value)
       text, count = rewritten, count + found
     end
     if count > 0 then

@@ -204,7 +204,7 @@ local function report_closed_port(controller, service, entry, index)
   local setup, target = controller.setup, address.target_port(entry)
   local port, variable = address.http_port(setup), address.http_variable(setup)
   local is_protocol = port ~= 0 and address.resolve_port(setup, target) == port
-  local is_public = port ~= 0 and not (setup.settings[variable] or {}).is_secret
+  local is_public = port ~= 0 and setup:may_show(variable)
   report(controller, "service_closed_port", service, { field = "spec.ports." .. index,
     port = native.printable(value.scalar(target)
       .. (is_protocol and "/" .. value.text(entry, "protocol") or "")),

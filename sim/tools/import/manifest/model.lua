@@ -9,6 +9,7 @@ local list = require "sim.base.lua.list"
 local native = require "sim.tools.import.native"
 local network = require "sim.tools.import.manifest.network"
 local problems = require "sim.tools.import.problems"
+local public = require "sim.tools.import.public"
 local read = require "sim.tools.import.manifest.read"
 local roles = require "sim.tools.import.workload.roles"
 local sidecars = require "sim.tools.import.fields.sidecars"
@@ -17,13 +18,6 @@ local value = require "sim.tools.import.value"
 local model = {}
 
 local function only_name(member) return { name = member.name } end
-
--- These settings are not simulated, but their values are no credentials and help to explain a finding.
-local PUBLIC_SETTINGS = value.set_of [[
-  ARC_CLUSTER_ENABLED ARC_CLUSTER_ROLE ARC_CLUSTER_SEEDS ARC_CLUSTER_RAFT_BOOTSTRAP ARC_SERVER_PORT
-  ARC_CLUSTER_COORDINATOR_ADDR ARC_CLUSTER_ADVERTISE_ADDR ARC_STORAGE_LOCAL_PATH
-  ARC_CLUSTER_CONTROL_ADDR ARC_CLUSTER_RAFT_BIND_ADDR ARC_DATABASE_MEMORY_LIMIT
-  ARC_COMPACTION_HOURLY_MIN_AGE_HOURS]]
 
 --- Adds the line of each key below `member` to `lines`. A list element has the line of its first key.
 local function add_lines(document, member, prefix, lines)
@@ -72,26 +66,20 @@ local function name_source(setting)
   return setting.is_variable and "variable" or "file"
 end
 
---- Returns the value of a known setting for printing. Other characters could be those of a URL with a password.
-local function show(setting, is_public)
-  return is_public and not setting.is_secret and setting.text:match("^[%w_.,:/ -]+$") or "(hidden)"
-end
-
 --- Returns the members `settings` and `shown_settings` of a workload.
 local function describe_settings(setup)
   local settings, shown = value.new_map(), value.new_map()
   for variable, setting in pairs(setup.settings) do
-    local lua = cluster.setting_as_lua(setting)
-    local is_public = not setting.is_secret and (lua or PUBLIC_SETTINGS[variable])
     local text = setup:value(variable)
     local number = text and (tonumber(text) or native.parse_duration(setting.key or "", text))
     value.put(settings, variable, { text = text, number = number,
       flag = text and is_true(setup, text, setting.key), identity = setting.text,
-      source = name_source(setting), is_secret = not is_public, pair = lua })
-    value.put(shown, variable, show(setting, is_public))
+      source = name_source(setting), is_secret = not public.may_show(setting),
+      pair = cluster.setting_as_lua(setting) })
+    value.put(shown, variable, public.text(setting))
   end
   for _, setting in ipairs(setup.ignored) do
-    if setting.is_public then value.put(shown, setting.variable, show(setting, true)) end
+    if setting.is_listed then value.put(shown, setting.variable, public.text(setting)) end
   end
   return settings, shown
 end
@@ -132,8 +120,7 @@ end
 function model.describe_workload(controller)
   local setup = controller.setup
   local settings, shown_settings = describe_settings(setup)
-  local path = setup.settings.ARC_STORAGE_LOCAL_PATH
-  if setup:knows_data_directory() and not (path and path.is_secret) then
+  if setup:knows_data_directory() and setup:may_show("ARC_STORAGE_LOCAL_PATH") then
     controller.volume.directory = setup:data_directory()
   end
   controller.volume.places = { files = locate(setup, "ARC_STORAGE_LOCAL_PATH", "./data/arc"),

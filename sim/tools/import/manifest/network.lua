@@ -144,7 +144,7 @@ end
 
 local function public_port(setup, kind)
   local port = address.port(setup, kind.bound, kind.default)
-  return port ~= 0 and not (setup.settings[kind.bound] or {}).is_secret and port or nil
+  return port ~= 0 and setup:may_show(kind.bound) and port or nil
 end
 
 --- Returns true if the controller's version forwards writes from a standby writer to the primary.

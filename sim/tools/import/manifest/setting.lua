@@ -8,7 +8,7 @@ local setting = {}
 ---@field flag? boolean
 ---@field identity string `text` with marks for its unknown parts, for comparisons
 ---@field source "image"|"file"|"variable"|"command" each overrides those before it; `--config KEY=VALUE` is the last
----@field is_secret boolean it comes from a Secret, or may be a credential
+---@field is_secret boolean sim/tools/import/public.lua does not allow showing it
 ---@field pair? string the Lua fragment "key = value", if the setting is simulated
 
 local UNSET = {}

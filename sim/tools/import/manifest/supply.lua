@@ -8,6 +8,7 @@ local model = require "sim.tools.import.manifest.model"
 local native = require "sim.tools.import.native"
 local overrides = require "sim.tools.import.manifest.overrides"
 local problems = require "sim.tools.import.problems"
+local public = require "sim.tools.import.public"
 local read = require "sim.tools.import.manifest.read"
 local setting = require "sim.tools.import.manifest.setting"
 local steps = require "sim.tools.import.manifest.steps"
@@ -170,7 +171,9 @@ function supply.import()
   local controllers = list.sort_by(read.controllers(), function(each) return each.name end)
   for _, controller in ipairs(controllers) do
     -- A result lists the values of the keys that all nodes share, so a secret one must not be shared.
-    for _, one in pairs(controller.setup.settings) do one.is_own = one.is_own or one.is_secret end
+    for _, one in pairs(controller.setup.settings) do
+      one.is_own = one.is_own or not public.may_show(one)
+    end
   end
   local described = model.describe(controllers)
   overrides.check()

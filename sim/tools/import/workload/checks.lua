@@ -123,7 +123,8 @@ local function check_volumes(setup)
     setup:doubt("data-directory", nil,
       "no volume is mounted at storage.local_path (%s%s), so the files are "
       .. "deleted with the pod.", path and "" or "default: ",
-      path and path.is_secret and "from a Secret" or native.printable(setup:data_directory()))
+      setup:may_show("ARC_STORAGE_LOCAL_PATH") and native.printable(setup:data_directory())
+        or "hidden")
   elseif mount.readOnly == true then
     setup:problem("read_only_volume", { field = ("volumeMounts.%d.readOnly"):format(index),
       depends_on = not path and "ARC_STORAGE_LOCAL_PATH" or nil })

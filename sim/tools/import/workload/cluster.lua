@@ -5,6 +5,7 @@ local job = require "sim.tools.import.job"
 local list = require "sim.base.lua.list"
 local native = require "sim.tools.import.native"
 local problems = require "sim.tools.import.problems"
+local public = require "sim.tools.import.public"
 local scenario = require "sim.tools.import.workload.scenario"
 local value = require "sim.tools.import.value"
 
@@ -44,7 +45,7 @@ function cluster.setting_as_lua(setting)
   local key, flag = setting.key, native.parse_flag(setting.text)
   if not key or setting.text == "" then return nil end
   -- A key that accepts any text could carry a password into the scenario.
-  if not MODES[setting.text] and (setting.is_secret or not setting.text:find("^[%w_.-]+$"))
+  if not MODES[setting.text] and not public.may_show(setting)
     and native.is_config_value(key, "any text") then
     return nil
   end
@@ -70,7 +71,7 @@ local function add_config_keys(self)
     local own, all = {}, {}
     for _, setting in pairs(setup.settings) do
       local lua = cluster.setting_as_lua(setting)
-      all[#all + 1] = lua
+      all[#all + 1] = lua and (public.may_show(setting) and lua or setting.key .. " = (hidden)")
       if lua and not is_shared(self.setups, setting) then
         table.insert(own, lua)
       elseif lua and index == 1 then

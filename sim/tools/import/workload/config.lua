@@ -7,6 +7,7 @@ local image = require "sim.tools.import.workload.image"
 local job = require "sim.tools.import.job"
 local list = require "sim.base.lua.list"
 local native = require "sim.tools.import.native"
+local public = require "sim.tools.import.public"
 local roles = require "sim.tools.import.workload.roles"
 local start = require "sim.tools.import.workload.start"
 local unsimulated = require "sim.tools.import.workload.unsimulated"
@@ -58,10 +59,6 @@ local OPAQUE = { "_SECRET", "_KEY", "_FILE", "_HUB_ID" }
 
 -- Settings
 
-local function shown(setting)
-  return setting.is_secret and "(secret)" or printable(setting.text or "the default")
-end
-
 --- For --manifests, this reports each value that the command line overrides, or loses to a pod's variable.
 local function store(setup, setting)
   local former = setup.settings[setting.variable] or {}
@@ -71,7 +68,7 @@ local function store(setup, setting)
     setup:note("severe", "%s overrides %s%s: %s -> %s.",
       setting.is_option and "--config" or setting.option_file or setting.variable,
       setting.key or setting.variable, former.option_file and " in " .. former.option_file or "",
-      shown(former), shown(setting))
+      former.text and public.text(former) or "the default", public.text(setting))
   end
   value.put(setup.settings, setting.variable, setting)
 end
@@ -80,8 +77,8 @@ local function convert_like_arc(setting, warning, key, text)
   if not warning then return end
   local is_short_flag = key and setting.is_bool and setting.text:find("^[tTfF]$")
   if warning ~= "" and not is_short_flag then
-    setting.warning = setting.is_secret and key and key .. ": Arc misreads the value in the Secret"
-      or printable(warning)
+    local is_hidden = key and setting.text ~= "" and not public.may_show(setting)
+    setting.warning = is_hidden and key .. ": Arc misreads its value" or printable(warning)
   end
   if key then
     setting.text = value.string(text)
@@ -93,7 +90,7 @@ end
 --- Handles a setting whose value is not in the input. `enabled` and any boolean from a Secret are assumed to be true;
 --- other settings stay unchanged.
 local function apply_unresolved(setup, setting)
-  local is_on = setting.key == "enabled" or setting.is_secret and setting.is_bool
+  local is_on = setting.key == "enabled" or setting.is_from_secret and setting.is_bool
   setup:doubt("unknown-value", setting.variable,
     "the value of %s is not in the input. It is assumed to be %s.",
     setting.variable, is_on and "true" or "unset")
@@ -162,7 +159,7 @@ local function read_toml(setup, path, marked_text, option_file)
     if not contains(key, ".") then return end
     local variable = printable("ARC_" .. key:upper():gsub("%.", "_"))
     apply(setup, { variable = variable, name = printable(key), text = value.string(text),
-      is_secret = is_secret, option_file = option_file }, { key, text, kind })
+      is_from_secret = is_secret, option_file = option_file }, { key, text, kind })
   end)
   if cause then
     setup:problem("invalid_toml", { path = printable(path), line = line, cause = printable(cause) })
@@ -232,8 +229,8 @@ local function read_variable(setup, name, marked_text, is_in_command)
   local text, is_secret = strip_secret_marks(marked_text)
   -- An empty variable counts as unset.
   if text == "" then return end
-  apply(setup, { variable = printable(name), text = text, is_variable = true, is_secret = is_secret,
-    is_in_command = is_in_command })
+  apply(setup, { variable = printable(name), text = text, is_variable = true,
+    is_from_secret = is_secret, is_in_command = is_in_command })
 end
 
 local function word_at(command, position) return command:match("^[^ \t\n;&\"']*", position) end

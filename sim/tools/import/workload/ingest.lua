@@ -61,7 +61,7 @@ end
 local function find_better_directory(setup, data_mount)
   local directory = Setup.clean_path("../wal", setup:data_directory())
   return data_mount and setup:knows_data_directory() and directory ~= setup:data_directory()
-    and not (setup.settings.ARC_STORAGE_LOCAL_PATH or {}).is_secret
+    and setup:may_show("ARC_STORAGE_LOCAL_PATH")
     and container.find_mount(setup, directory) == data_mount and directory or nil
 end
 
@@ -84,7 +84,7 @@ local function find_misplaced_log(controller)
     fate = "may be deleted with the container"
   end
   if fate then
-    local is_hidden = not is_known or (setup.settings[WAL_DIRECTORY] or {}).is_secret
+    local is_hidden = not (is_known and setup:may_show(WAL_DIRECTORY))
     return { directory = is_hidden and "wal.directory" or native.printable(directory),
       deleted_with = deleted_with, fate = fate, is_known = is_known, is_enabled = setup:is_on(WAL),
       better_directory = find_better_directory(setup, data_mount) }

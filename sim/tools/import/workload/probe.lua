@@ -102,7 +102,7 @@ local function check_address(setup, name, spec)
   local variable = is_arc and "ARC_SERVER_PORT" or CONTROL_ADDRESS
   local own_port = address.port(setup, variable, is_arc and 8000 or 0)
   local source = setup:hidden_source(variable)
-  local is_secret = setup:value(variable) and setup.settings[variable].is_secret
+  local is_secret = setup:value(variable) and not setup:may_show(variable)
   local shown_port = not is_secret and tostring(own_port) or nil
   local needs_http_port = is_http or not may_be_peer_port(setup, port)
   local problem = { probe = name, field = ("%s.%s.port"):format(name, kind), port = shown_port,

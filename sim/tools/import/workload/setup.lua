@@ -4,13 +4,14 @@ local image = require "sim.tools.import.workload.image"
 local job = require "sim.tools.import.job"
 local native = require "sim.tools.import.native"
 local problems = require "sim.tools.import.problems"
+local public = require "sim.tools.import.public"
 local value = require "sim.tools.import.value"
 
 --- The effective value of one configuration key.
 ---@class import.Setting
 ---@field variable string the environment variable's name, even if a file sets the value
 ---@field key? string the name in protocol/config.h; nil if it is not simulated
----@field text string may be secret, and may contain the marks below
+---@field text string may contain the marks below; public.lua decides whether it may be shown
 ---@field warning? string set if Arc interprets the value differently than written
 ---@field is_bool? boolean
 ---@field is_variable? boolean set by an environment variable, which overrides any file
@@ -19,7 +20,8 @@ local value = require "sim.tools.import.value"
 ---@field is_option? boolean set by --config KEY=VALUE
 ---@field option_file? string the file of --config that sets it
 ---@field is_own? boolean it goes into the workload's entry of `configs`, even if all workloads agree
----@field is_secret? boolean a part of `text` comes from a Secret
+---@field is_from_secret? boolean a part of `text` comes from a Secret
+---@field is_listed? boolean unsimulated.lua lists it by name
 
 ---@class import.Setup
 ---@field workload table
@@ -95,7 +97,7 @@ end
 ---@return import.Unjudged
 function Setup:tie(about, item)
   local setting = self.settings[about] or {}
-  return job.tie(item, not setting.is_secret and setting.text or (self.container or {})[about])
+  return job.tie(item, not setting.is_from_secret and setting.text or (self.container or {})[about])
 end
 
 --- Leaves something not judged, under the name CODE/WORKLOAD or CODE/WORKLOAD/ABOUT.
@@ -195,6 +197,11 @@ end
 function Setup:runs_replisim_node()
   return self.program == "replisim" and value.contains(self.command, "node\n", "node ")
 end
+
+--- Returns true if the variable's value, or a part of it such as a port, may appear in an output.
+---@param variable string
+---@return boolean
+function Setup:may_show(variable) return public.may_show(self.settings[variable]) end
 
 --- Returns the setting, unless it is unset or empty.
 ---@param variable string

@@ -149,7 +149,9 @@ function Shell:substitute(source)
   local name, operator = source:match("^%${?([%w_]+)([^}]*)")
   local text = self.variables[name]
   if operator == "" then return text end
-  if operator == "##*-" and text and is_known(text) then return text:match("[^-]*$") end
+  if operator == "##*-" and text and is_known(text) then
+    return (text:match(Setup.SECRET) or "") .. text:match("[^-]*$")
+  end
   local default = operator and operator:match("^:%-([%w_./:-]*)$")
   return default and text and (text == "" and default or text)
 end

@@ -116,7 +116,7 @@ local function judge(setup, setting, known, is_referenced)
   local variable, name = setting.variable, setting.name or setting.variable
   local row = find_row(variable)
   -- A glob could match the name of a credential, so only the keys that a row spells out are public.
-  setting.is_public = row and row.effect and value.set_of(row[1])[variable:match("^ARC_(.*)")]
+  setting.is_listed = row and row.effect and value.set_of(row[1])[variable:match("^ARC_(.*)")]
   local effect = RUNTIME[variable] and "It changes how the node's program runs."
     or row and row.effect and not matches_any(setting.text, row.unless) and row.effect
   if not (row and row.effect) and not effect and not is_referenced[variable] then
@@ -129,7 +129,7 @@ local function judge(setup, setting, known, is_referenced)
   end
   if not effect then return end
   local item = setup:leave_unjudged("setting", variable, "%s is not simulated. %s", name, effect)
-  job.tie(item, not setting.is_secret and setting.text)
+  job.tie(item, not setting.is_from_secret and setting.text)
   item.failure = row and setup.program == "arc" and matches_any(setting.text, row.invalid or {})
     and (setting.is_variable or not setup.variables[variable]) and not setup:may_differ(variable)
     and setup:failure("Correct the value.") or nil
