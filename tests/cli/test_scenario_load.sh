@@ -52,4 +52,19 @@ expect 2 'storage.read: replisim.load sets this' 'a key that a parameter decides
 loaded 'params = { rate = 5 },'
 run run loaded.lua --manifests arc.yaml
 expect 2 'params.rate: expected a string such as "5/s"' 'a default of another type'
+
+# ---- An invalid value names its parameter, also in a check, which computes with it before the first run ----
+loaded ''
+for set in files=2.5 unmerged=-1 iops=-1 rows=0 measurements=0 measurements=1001 registrations=-1 refills=-1 \
+    walk_seconds=-5 file_size=x bytes=x cache=x window=auto disk=0MB/s network=x rate=0/s timeout=x; do
+    run run loaded.lua --manifests arc.yaml --set $set
+    expect 2 "params.${set%=*}: " "--set $set"
+done
+for value in 0 2.5; do
+    loaded "params = { measurements = $value },"
+    mkdir -p invalid
+    cp loaded.lua invalid
+    run check arc.yaml --scenarios invalid --data 20MiB --only pod-crash --seeds 1
+    expect 2 "params.measurements: expected a whole number from 1 to 1000, got $value" "a check with $value measurements"
+done
 finish

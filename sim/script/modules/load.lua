@@ -17,6 +17,33 @@ local DEFAULTS = {
   arrivals = "poisson",
 }
 
+local MAX = 100000000 -- of the numbers without their own bound; the calls that use them may accept less
+local NUMBERS = {
+  files = { is_whole = true }, unmerged = { is_whole = true }, iops = { is_whole = true },
+  rows = { min = 1, max = 0xffffffff, is_whole = true }, registrations = {}, refills = {},
+  measurements = { min = 1, max = 1000, is_whole = true }, walk_seconds = {},
+}
+local QUANTITIES = {
+  file_size = "size", bytes = "size", cache = "size", window = "size", disk = "rate",
+  network = "rate", rate = "frequency", timeout = "duration",
+}
+
+--- Raises an error that names an invalid parameter. `check` computes with the parameters before any call uses them.
+local function check_params(params)
+  for name, bounds in pairs(NUMBERS) do
+    local value, min, max = params[name], bounds.min or 0, bounds.max or MAX
+    local is_within = value >= min and value <= max
+    if not is_within or bounds.is_whole and value % 1 ~= 0 then
+      error(("params.%s: expected a %s from %d to %d, got %s"):format(name,
+        bounds.is_whole and "whole number" or "number", min, max, value), 0)
+    end
+  end
+  for name, kind in pairs(QUANTITIES) do
+    local is_auto = params[name] == "auto" and DEFAULTS[name] == "auto"
+    if not is_auto then parse(kind, params[name], "params." .. name) end
+  end
+end
+
 --- The keys that the parameters decide, by section.
 local SECTIONS = {
   cluster = function(p) return { files = { count = p.files, bytes = p.file_size } } end,
@@ -30,6 +57,7 @@ local SECTIONS = {
 --- Returns a section that has the scenario's own keys and those of the parameters.
 local function join_section(name, own)
   return function(params, ...)
+    check_params(params) -- --set may have changed them.
     local section = SECTIONS[name](params)
     for key, value in pairs(type(own) == "function" and own(params, ...) or own or {}) do
       if section[key] ~= nil then
@@ -63,6 +91,7 @@ function load.scenario(scenario)
       error(("params.%s: expected a %s such as %q"):format(name, type(default), default), 0)
     end
   end
+  check_params(params)
   for name in pairs(SECTIONS) do scenario[name] = join_section(name, scenario[name]) end
   scenario.params, scenario.limit = params, scenario.limit or "30d"
   scenario.run = run and function(c)
