@@ -108,6 +108,8 @@ def check(fetch: dict[str, Any]) -> tuple[str, str]:
         return "invalid_path", ""
     if not is_known:
         return "unknown" if has("wrong-code") and "." not in path else "manifest", ""
+    if has("broken-disk"):
+        return "backend", ""
     return ("", "") if 0 <= fetch["byte_offset"] < len(CONTENT) + has("offset-at-end") else ("bad_offset", "")
 
 
@@ -116,7 +118,7 @@ def send_body(link: socket.socket, offset: int) -> None:
         os.lseek(shared, offset, os.SEEK_SET)
         while piece := os.read(shared, 65536):
             link.sendall(piece)
-    elif has("rare-damage") and len(nonces) % 20 == 0:
+    elif has("zeros") or (has("rare-damage") and len(nonces) % 20 == 0):
         link.sendall(bytes(len(CONTENT) - offset))
     elif has("drops-unsent") and 10000 < len(CONTENT) - offset < 300000:
         link.sendall(CONTENT[offset:])

@@ -149,6 +149,13 @@ listen "$leader" --release arc
 expect_refused 'and --release arc-26.09'
 listen "$leader" --release arc-26.09
 expect_events one-writer "$visit"
+# The mock takes no registration. A baseline that accepts this leaves all other items unjudged.
+listen "$leader" --release arc-26.09 --json
+expect 1 '' "a node that takes no registration"
+mv out.txt unregistered.json
+listen "$leader" --release arc-26.09 --baseline unregistered.json
+expect 3 '' "a baseline that leaves nothing to fetch"
+grep -q '^INCOMPLETE .*nothing to fetch' out.txt || fail "nothing to fetch: $(head -n 1 out.txt)"
 run conform "$leader" --voters none
 expect 2 'needs --listen' "--voters alone"
 
@@ -167,6 +174,7 @@ for signal in INT TERM; do
     mock "$signal" --voters 3 --take-commands
     interrupt "$signal" command
     expect 130 'interrupted; leaving the cluster' "SIG$signal"
+    grep -q '^INTERRUPTED ' out.txt || fail "SIG$signal: $(head -n 1 out.txt)"
     expect_events "$signal" 'join replisim-conform;command;command;left replisim-conform'
 done
 mock joining --voters 3 --slow-join

@@ -26,7 +26,8 @@ start mutual --role writer --config tls_enabled=true --config tls_cert_file=node
     --config tls_ca_file=ca.crt
 port=${peers#*:}
 set -- --tls-ca ca.crt --tls-cert suite.crt --tls-key suite.key
-run conform "localhost:$port" --quick "$@"
+give "$control" "$sources/tests/data/parquet/plain.parquet"
+run conform "localhost:$port" --quick --file "$file" "$@"
 expect 0 '' "as a client"
 run conform "localhost:$port" --quick --listen 127.0.0.1:0 "$@"
 expect 0 '' "as a server"
@@ -56,7 +57,8 @@ expect 2 'missing.crt: No such file' "a missing file"
 
 # ---- A node that accepts any client, and one without TLS ----
 start open --role writer --config tls_enabled=true --config tls_cert_file=other.crt --config tls_key_file=other.key
-run fuzz --peer "$peers" --cases 10 --tls-ca other.crt
+give "$control" "$sources/tests/data/parquet/plain.parquet"
+run fuzz --peer "$peers" --file "$file" --cases 10 --tls-ca other.crt
 expect 0 '' "no client certificate is needed"
 start plain --role writer
 run conform "$peers" --tls

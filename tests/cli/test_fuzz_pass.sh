@@ -25,7 +25,7 @@ serve drops-unsent
 fuzz --cases 400
 shows 'id +server/wrong-body' 'too short'
 
-# ---- A replay finds a rare fault, and says if its pass proves nothing ----
+# ---- A replay finds a rare fault, and is undecided if it cannot prove a fix ----
 serve rare-damage
 replay '"fetch"'
 expect 1 '' "a rare fault"
@@ -34,10 +34,10 @@ replay '"fetch"'
 shows '^PASS [^;]*$'
 sed 's/{/{"reproduced": false, /' case.json >unproven.json
 fuzz --replay unproven.json
-shows '^PASS .*does not prove a fix'
+shows '^UNDECIDED .*does not prove a fix'
 sed 's/{/{"id": "server\/crash", "reproduced": null, /' case.json >unproven.json
 fuzz --replay unproven.json
-shows '^PASS .*does not prove a fix'
+shows '^UNDECIDED .*does not prove a fix'
 
 # ---- Each file of a replay gets a verdict, even after a crash. An invalid file prevents all replays ----
 sed 's/"fetch"/&, "set byte_offset -1"/' case.json >crash.json

@@ -74,6 +74,9 @@ cmp fuzz-frame-timeout-1 kept/fuzz-frame-timeout-1 || fail "the corpus lacks the
 # shellcheck disable=SC2016 # the stand-in expands it
 stand_in frame 'kill -KILL $PPID'
 stand_in auth 'exit 0'
+run fuzz auth
+expect 3 'exited early' 'a target that does not run'
+head -n 1 out.txt | grep -q '^INCOMPLETE ' || fail "a target that does not run: $(cat out.txt)"
 stand_in path 'echo "path.c:1: assertion failed: a <rule>"; exit 1'
 run fuzz --budget 10m --jobs 1 --json --junit found.xml
 expect 1 '' 'a finding'
@@ -121,6 +124,11 @@ echo '{"replisim_fuzz": 1, "side": "puller", "steps": ["file 1"]}' >puller.json
 run fuzz --replay puller.json case.json --json
 expect 0 '' 'a replay of both sides'
 expect_json '[.parts[].files[] | .file + " " + .verdict] == ["case.json pass", "puller.json pass"]' 'both sides'
+sed 's/{/{"reproduced": false, /' case.json >unproven.json
+run fuzz --replay unproven.json --junit unproven.xml
+expect 3 '' 'a replay that proves no fix'
+head -n 1 out.txt | grep -q '^UNDECIDED ' || fail "a replay that proves no fix: $(cat out.txt)"
+grep -q 'failures="0" errors="1"' unproven.xml || fail "a replay that proves no fix: $(cat unproven.xml)"
 echo '{"replisim_fuzz": 1, "side": "server", "steps": ["dance"]}' >case.json
 run fuzz --replay case.json
 expect 2 'unknown step' 'an unknown step'

@@ -84,7 +84,7 @@ expect 2 'takes no target' "a target with --peer"
 # A case may hold a message that the node's release lacks.
 # shellcheck disable=SC2016 # a variable of steps
 steps '"forge ForwardApply", "resize nonce 70 $PEER"'
-run fuzz --peer "$old_peers" --release phase2 --replay case.json
+run fuzz --peer "$old_peers" --release phase2 --file "$old_file" --replay case.json
 expect 0 '' "a forwarded command for phase2"
 
 # A node of `phase2` does not notice that its copy is damaged, and serves it.

@@ -26,12 +26,12 @@ expect_replay()
     expect_listed "$1" findings
 }
 
-# expect_known BASELINE: the last run of `conform` has accepted exactly the failures of the baseline. Only items that the
-# baseline does not have may fail.
+# expect_known BASELINE [CODE]: the last run of `conform` has accepted exactly the failures of the baseline. Only items that the
+# baseline does not have may fail. CODE is the exit code if none does.
 expect_known()
 {
     items="json.load(open('$1'))['items']"
-    holds out.txt "$1" "$code == (1 if r['failed'] else 0)" \
+    holds out.txt "$1" "$code == (1 if r['failed'] else ${2:-0})" \
         "{item['id'] for item in r['items'] if item['verdict'] == 'known'} ==
             {item['id'] for item in $items if item['verdict'] == 'failed'}" \
         "{item['name'] for item in r['items'] if item['verdict'] == 'failed'}.isdisjoint(item['name'] for item in $items)"
@@ -197,8 +197,8 @@ conform_client()
 }
 
 conform_client 0
-[ "$code" -le 1 ] || fail "a client that only connects gets no verdict: $(cat err.txt)"
-expect_known conform-client-baseline.json
+holds out.txt "a client that only connects" 'r["reason"] == "the client has fetched no file"'
+expect_known conform-client-baseline.json 3
 conform_client 1
 expect 1 '' "a client that breaks another rule"
 holds out.txt "a client that breaks another rule" 'r["known"] == 0'
@@ -230,9 +230,15 @@ expect_corpus server known
 [ "$(echo corpus/*/*)" = "$kept" ] || fail "a finding of the corpus is removed, or kept twice: $(echo corpus/*/*)"
 
 # ---- The replays on replisim's own nodes ----
-for name in $own_findings; do
-    wait "$(cat "$name.pid")" || fail "fuzz-$name.json: exit code $?: $(cat "$name.err" "$name.out")"
-    holds "$name.out" "fuzz-$name.json" \
-        "[(part['name'], part['verdict'], part['cases']) for part in r['parts']] == [('${name%%-*}', 'pass', 1)]"
-done
+# expect_own NAME VERDICT CODE
+expect_own()
+{
+    code=0
+    wait "$(cat "$1.pid")" || code=$?
+    [ "$code" -eq "$3" ] || fail "fuzz-$1.json: exit code $code: $(cat "$1.err" "$1.out")"
+    holds "$1.out" "fuzz-$1.json" "r['verdict'] == '$2'" \
+        "[(part['name'], part['verdict'], part['cases']) for part in r['parts']] == [('${1%%-*}', '$2', 1)]"
+}
+expect_own server-3-51 pass 0
+expect_own puller-3-15 undecided 3 # Its steps have never reproduced it.
 finish

@@ -44,20 +44,6 @@ static json_t *call_catalogue(const char *function)
         cli_has_terminal() ? show_progress : NULL);
 }
 
-/* Prints the report, and writes the JUnit file. Returns the exit code. */
-static int print_report(json_t *report)
-{
-    int code = sim_json_get_count(report, "failed") > 0 ? CLI_EXIT_FAIL : CLI_EXIT_PASS;
-    if (!given.is_json) {
-        cli_view(stdout, "conform.report", json_incref(report));
-    } else if (cli_print_json(json_incref(report), JSON_INDENT(2)) != CLI_EXIT_PASS) {
-        code = CLI_EXIT_BROKEN;
-    }
-    return given.junit == NULL || cli_file_write_view(given.junit, "junit.conform", report)
-               ? code
-               : CLI_EXIT_WRONG;
-}
-
 static int conform_command(void)
 {
     if (!cli_check_wire(cli_peer.release)) {
@@ -80,8 +66,13 @@ static int conform_command(void)
     if (code == CLI_EXIT_PASS) {
         json_t *result = call_catalogue("run");
         fputs(cli_has_terminal() ? "\x1b[K" : "", stderr);
-        code = cli_peer_exit_code(result);
-        code = code == CLI_EXIT_PASS ? print_report(json_object_get(result, "report")) : code;
+        code = CLI_EXIT_WRONG;
+        if (cli_peer_verdict(result) != NULL) {
+            json_t *report = json_pack("{ss}", "verdict", cli_peer_verdict(result));
+            json_object_update(report, json_object_get(result, "report"));
+            code = cli_peer_print_report(report, given.is_json ? NULL : "conform.report",
+                                         given.junit, "junit.conform");
+        }
         json_decref(result);
     }
     return cli_peer_close(code);
@@ -114,7 +105,7 @@ static const struct cli_option option_rows[] = {
 const struct cli_command cli_conform_command = {
     .name = "conform",
     .summary = "checks whether a running node follows the protocol",
-    .usage = "HOST:PORT --secret-file FILE --cluster NAME [OPTION...] [-- COMMAND...]\n"
+    .usage = "HOST:PORT --secret-file FILE --file PATH [OPTION...] [-- COMMAND...]\n"
              "HOST:PORT --listen HOST:PORT --secret-file FILE [OPTION...]\n"
              "--client [OPTION...] -- COMMAND...",
     .prose =
@@ -140,18 +131,19 @@ const struct cli_command cli_conform_command = {
         "be up, 3 of 4, or 4 of 5.\n",
     .examples = "examples:\n"
                 "  replisim conform --list\n"
-                "  replisim conform 127.0.0.1:9101 --secret-file secret.txt --cluster arc-cluster\n"
-                "  replisim conform 127.0.0.1:9101 --secret-file secret.txt --quick\n",
+                "  replisim conform 127.0.0.1:9101 --secret-file secret.txt --file db/a.parquet\n"
+                "  replisim conform --client --quick -- ./client\n",
     .options = option_rows,
     .common_options = "--secret-file --cluster --release --file --client --quick --junit",
     .epilogue =
         "exit codes:\n"
-        "  0  no item failed\n"
-        "  1  an item failed\n"
+        "  0  PASS: a file was fetched, and no item failed\n"
+        "  1  FAIL: an item failed\n"
         "  2  no item was checked: an option, a file or the secret is wrong, or TLS fails; with "
         "--listen, the node is not the leader or its cluster could lose its majority; with "
         "--client, COMMAND does not connect\n"
-        "  3  the node cannot be reached, its cluster has no leader, or replisim itself failed\n"
+        "  3  INCOMPLETE: no file was fetched, as without --file, or the test ended early. Also if "
+        "the node cannot be reached, or replisim itself failed\n"
         "  130  interrupted; --listen has left the cluster\n",
     .take_word = take_address,
     .claim_trailing = cli_peer_claim_command,

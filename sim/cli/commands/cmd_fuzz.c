@@ -13,6 +13,7 @@
 #include "sim/base/printable.h"
 #include "sim/cli/commands/fuzz_suite.h"
 #include "sim/cli/commands/peer_common.h"
+#include "sim/cli/common/verdict.h"
 #include "sim/tools/node/test_node.h"
 
 #define DEFAULT_SECONDS 60.0
@@ -66,14 +67,12 @@ static void print_progress(const struct fuzz_run *run)
     }
 }
 
-static void print_verdict(const struct fuzz_run *run, enum fuzz_result result)
+static const char *target_verdict(const struct fuzz_run *run, enum fuzz_result result)
 {
-    const bool is_found = run->cause[0] != '\0', is_done = result == FUZZ_DONE;
-    const enum cli_colour colour = is_done ? CLI_GREEN : CLI_YELLOW;
-    const char *verdict = is_done ? "PASS" : "INTERRUPTED";
-    printf("%s%s%s  %s finding in the target %s\n", cli_colour(stdout, is_found ? CLI_RED : colour),
-           is_found ? "FAIL" : verdict, cli_colour(stdout, CLI_PLAIN), is_found ? "1" : "no",
-           run->target);
+    return run->cause[0] != '\0'        ? "fail"
+           : result == FUZZ_DONE        ? "pass"
+           : result == FUZZ_INTERRUPTED ? "interrupted"
+                                        : "incomplete";
 }
 
 static void print_outcome(const struct fuzz_run *run)
@@ -94,11 +93,14 @@ static int fuzz(struct fuzz_run *run)
     run->on_progress = print_progress;
     enum fuzz_result result = fuzz_search(run);
     fputs(cli_has_terminal() ? "\x1b[K" : "", stderr);
+    const char *verdict = target_verdict(run, result);
+    cli_view(stdout, "fuzz.target", json_pack("{ss ss}", "verdict", verdict, "name", run->target));
     if (result != FUZZ_NOT_RUN) {
-        print_verdict(run, result);
         print_outcome(run);
+    } else {
+        (void)cli_fuzz_exit_code(run, result); /* This prints the error. */
     }
-    return run->cause[0] != '\0' ? CLI_EXIT_FAIL : cli_fuzz_exit_code(run, result);
+    return cli_verdict_exit_code(verdict, false);
 }
 
 /* ---- A running node -------------------------------------------------------------------------- */
@@ -411,26 +413,8 @@ static void print_peer_progress(json_t *progress)
     }
 }
 
-static const char *verdict_name(int code)
-{
-    return code == CLI_EXIT_PASS          ? "pass"
-           : code == CLI_EXIT_FAIL        ? "fail"
-           : code == CLI_EXIT_INTERRUPTED ? "interrupted"
-                                          : "incomplete";
-}
-
-/* Prints the report and releases it. `code` is the exit code of the run. Returns that of the command. */
-static int print_report(json_t *report, const char *view, int code)
-{
-    if (given.is_json) {
-        return cli_print_json(report, JSON_INDENT(2)) == CLI_EXIT_PASS ? code : CLI_EXIT_BROKEN;
-    }
-    cli_view(stdout, view, report);
-    return code;
-}
-
-/* Returns the exit code. Unless the options were wrong, it sets a report, which the caller releases. */
-static int fuzz_node(json_t *replays, json_t *baseline, json_t **report_out)
+/* Returns a report, which the caller releases, or NULL if the options were wrong. */
+static json_t *fuzz_node(json_t *replays, json_t *baseline)
 {
     json_t *limits = json_pack("{sI sf so sb sO so?}", "seed", (json_int_t)given.seed, "seconds",
                                given.seconds, "cases_max", sim_json_count(given.case_count_max),
@@ -445,7 +429,6 @@ static int fuzz_node(json_t *replays, json_t *baseline, json_t **report_out)
         cli_peer_call(cli_peer.listen != NULL || cli_peer.is_client ? "fuzz.puller" : "fuzz.server",
                       "run", limits, print_peer_progress);
     json_t *run = json_object_get(result, "report"), *findings = json_object_get(run, "findings");
-    int code = cli_peer_exit_code(result);
     if (cli_peer.guard == NULL && cli_peer.listen != NULL) {
         json_array_append_new(
             json_object_get(run, "notes"),
@@ -454,20 +437,16 @@ static int fuzz_node(json_t *replays, json_t *baseline, json_t **report_out)
     fputs(cli_has_terminal() ? "\x1b[K" : "", stderr);
     for (size_t index = 0; index < json_array_size(findings); index++) {
         save_finding(findings, index, json_object_get(result, "needs"));
-        code = CLI_EXIT_FAIL;
     }
-    if (code == CLI_EXIT_PASS && json_is_true(json_object_get(run, "fails_for_skipped"))) {
-        code = CLI_EXIT_FAIL;
-    }
-    if (code != CLI_EXIT_WRONG) {
-        *report_out =
-            json_pack("{ss so ss ss so}", "verdict", verdict_name(code), "peer",
-                      sim_json_text(cli_peer.address), "side", tested_side(), "release",
-                      rp_release_name(cli_peer.release), "seed", sim_json_seed(given.seed));
-        json_object_update(*report_out, run);
+    json_t *report = NULL;
+    if (cli_peer_verdict(result) != NULL) {
+        report = json_pack("{ss so ss ss so}", "verdict", cli_peer_verdict(result), "peer",
+                           sim_json_text(cli_peer.address), "side", tested_side(), "release",
+                           rp_release_name(cli_peer.release), "seed", sim_json_seed(given.seed));
+        json_object_update(report, run);
     }
     json_decref(result);
-    return code;
+    return report;
 }
 
 static int fuzz_peer(void)
@@ -500,9 +479,9 @@ static int fuzz_peer(void)
     }
     int code = cli_peer_open();
     if (code == CLI_EXIT_PASS) {
-        json_t *report = NULL;
-        code = fuzz_node(replays, baseline, &report);
-        code = report != NULL ? print_report(report, "fuzz.summary", code) : code;
+        json_t *report = fuzz_node(replays, baseline);
+        const char *view = given.is_json ? NULL : "fuzz.summary";
+        code = report != NULL ? cli_peer_print_report(report, view, NULL, NULL) : CLI_EXIT_WRONG;
     }
     json_decref(baseline);
     json_decref(replays);
@@ -554,17 +533,19 @@ static json_t *fuzz_started_node(struct live_test_node *node)
         cli_peer.sha256 = node->file.sha256;
         given.unregistered = LIVE_TEST_UNREGISTERED;
     }
-    json_t *replays = read_findings(), *report = NULL;
+    json_t *replays = read_findings();
     if (replays == NULL && given.replay == NULL) {
         return NULL;
     }
-    const int code = replays != NULL ? fuzz_node(replays, NULL, &report) : CLI_EXIT_WRONG;
-    if (code == CLI_EXIT_WRONG) {
+    json_t *report = replays != NULL ? fuzz_node(replays, NULL) : NULL;
+    if (report == NULL) {
         return given.replay != NULL
                    ? json_pack("{sb}", "is_refused", true)
                    : add_failure(json_object(), "The node cannot complete a valid fetch.");
     }
-    const char *cause = code == CLI_EXIT_PASS ? audit_node(node) : "";
+    const bool has_ended =
+        cli_fuzz_has_verdict(report, "pass") || cli_fuzz_has_verdict(report, "undecided");
+    const char *cause = has_ended ? audit_node(node) : "";
     return cause[0] != '\0' ? add_failure(report, cause) : report;
 }
 
@@ -660,7 +641,7 @@ static int fuzz_protocol(void)
         return CLI_EXIT_WRONG;
     }
     json_t *parts = NULL;
-    int code = cli_fuzz_suite_run(&suite, &parts);
+    const int code = cli_fuzz_suite_run(&suite, &parts);
     if (parts == NULL) {
         return code;
     }
@@ -671,13 +652,10 @@ static int fuzz_protocol(void)
             return CLI_EXIT_WRONG;
         }
     }
-    json_t *report = json_pack("{ss so so}", "verdict", verdict_name(code), "seed",
+    json_t *report = json_pack("{ss so so}", "verdict", cli_fuzz_suite_verdict(parts), "seed",
                                sim_json_seed(given.seed), "parts", parts);
-    if (given.junit != NULL && !cli_file_write_view(given.junit, "junit.fuzz", report) &&
-        code == CLI_EXIT_PASS) {
-        code = CLI_EXIT_WRONG;
-    }
-    return print_report(report, "fuzz.protocol", code);
+    return cli_peer_print_report(report, given.is_json ? NULL : "fuzz.protocol", given.junit,
+                                 "junit.fuzz");
 }
 
 /* ---- The command ----------------------------------------------------------------------------- */
@@ -836,7 +814,7 @@ const struct cli_command cli_fuzz_command = {
     .group = "Test an implementation of the protocol",
     .summary = "feeds random input to the fetch protocol, or to a running node",
     .usage = "[TARGET] [OPTION...]\n"
-             "--peer HOST:PORT --secret-file FILE [OPTION...] [-- COMMAND...]\n"
+             "--peer HOST:PORT --secret-file FILE --file PATH [OPTION...] [-- COMMAND...]\n"
              "--client [OPTION...] -- COMMAND...\n"
              "--list",
     .prose =
@@ -877,19 +855,20 @@ const struct cli_command cli_fuzz_command = {
         "worst "
         "first. "
         "`skipped` lists messages, and `resolved` the ids of the baseline that did not appear.\n",
-    .examples = "examples:\n"
-                "  replisim fuzz --budget 10\n"
-                "  replisim fuzz fetch_client --budget 10m\n"
-                "  replisim fuzz --peer 127.0.0.1:9101 --secret-file secret.txt\n",
+    .examples =
+        "examples:\n"
+        "  replisim fuzz --budget 10\n"
+        "  replisim fuzz fetch_client --budget 10m\n"
+        "  replisim fuzz --peer 127.0.0.1:9101 --secret-file secret.txt --file db/a.parquet\n",
     .options = option_rows,
-    .common_options = "--budget --out --replay --peer --secret-file --release --client",
+    .common_options = "--budget --out --replay --peer --secret-file --file --release --client",
     .epilogue = "exit codes:\n"
-                "  0  no finding\n"
-                "  1  a finding, or with --strict a skipped message\n"
+                "  0  PASS: no finding\n"
+                "  1  FAIL: a finding, or with --strict a skipped message\n"
                 "  2  an option or the secret is wrong, or the target cannot be built\n"
-                "  3  no verdict: a target did not run, a case was not judged, or the node is "
-                "unreachable, overloaded, or "
-                "changed its state during the run\n"
+                "  3  INCOMPLETE: no file was fetched, as without --file, a target did not run, or "
+                "a case was not judged. UNDECIDED: a replay does not prove a fix. Also if the node "
+                "cannot be reached\n"
                 "  130  interrupted before a finding\n",
     .take_word = take_word,
     .claim_trailing = cli_peer_claim_command,

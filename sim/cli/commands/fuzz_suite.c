@@ -26,7 +26,6 @@ struct runner {
     struct part parts[PART_COUNT];
     struct folder_guard guard;
     uint32_t running_target_count;
-    bool has_finding, is_incomplete;
 };
 
 int cli_fuzz_exit_code(struct fuzz_run *run, enum fuzz_result result)
@@ -56,7 +55,6 @@ static int prepare_target(struct runner *runner, struct part *part)
     if (result != FUZZ_NOT_INSTALLED) {
         return cli_fuzz_exit_code(&part->run, result);
     }
-    runner->is_incomplete = true;
     json_object_update_new(part->result,
                            json_pack("{ss so}", "verdict", "not installed", "error",
                                      sim_json_text(cli_keep(sim_builder_take(&part->run.error)))));
@@ -106,7 +104,7 @@ static int run_part(void *context, void *job, int result_file)
     return json_dumpfd(result, result_file, JSON_COMPACT) == 0 ? CLI_EXIT_PASS : CLI_EXIT_BROKEN;
 }
 
-static bool has_verdict(const json_t *result, const char *verdict)
+bool cli_fuzz_has_verdict(const json_t *result, const char *verdict)
 {
     return strcmp(sim_json_get_text(result, "verdict"), verdict) == 0;
 }
@@ -135,7 +133,8 @@ static bool on_part_ended(void *context, const struct process_ended *ended)
     const struct part *part = ended->job;
     json_t *result = json_loads(ended->output, JSON_ALLOW_NUL, NULL);
     result = result != NULL ? result : describe_end(part, ended);
-    const bool is_failed = has_verdict(result, "fail"), is_passed = has_verdict(result, "pass");
+    const bool is_failed = cli_fuzz_has_verdict(result, "fail"),
+               is_passed = cli_fuzz_has_verdict(result, "pass");
     const uint64_t cases =
         sim_json_get_count(part->result, "cases") + sim_json_get_count(result, "cases");
     const uint64_t random_cases = sim_json_get_count(part->result, "random_cases") +
@@ -145,7 +144,8 @@ static bool on_part_ended(void *context, const struct process_ended *ended)
     if (!is_passed && ended->noise[0] != '\0') {
         json_object_set_new(result, "error", sim_json_text(ended->noise));
     }
-    if (is_failed || has_verdict(part->result, "pass") || has_verdict(part->result, "stopped")) {
+    if (is_failed || cli_fuzz_has_verdict(part->result, "pass") ||
+        cli_fuzz_has_verdict(part->result, "stopped")) {
         json_object_update(part->result, result);
     }
     json_object_update_new(part->result,
@@ -153,8 +153,6 @@ static bool on_part_ended(void *context, const struct process_ended *ended)
                                      sim_json_count(random_cases), "seconds", seconds));
     json_decref(result);
     runner->running_target_count -= !part->is_node;
-    runner->has_finding |= is_failed;
-    runner->is_incomplete |= !is_passed;
     return !is_failed || runner->suite->keeps_going;
 }
 
@@ -163,7 +161,9 @@ static void start_part(struct runner *runner, struct process_pool *pool, struct 
     char note[PROCESS_NOTE_BYTES];
     if (part->can_run && process_pool_start(pool, part, note) != 0) {
         cli_refuse("%s", note);
-        runner->is_incomplete = true;
+        if (!cli_fuzz_has_verdict(part->result, "fail")) {
+            json_object_set_new(part->result, "verdict", json_string("incomplete"));
+        }
     } else if (part->can_run && !part->is_node) {
         runner->running_target_count += 1;
         part->run.seed += 1;
@@ -235,8 +235,23 @@ int cli_fuzz_suite_run(const struct cli_fuzz_suite *suite, json_t **parts_out)
     run_parts(&runner);
     folder_guard_stop(&runner.guard); /* This also waits for the end of the nodes. */
     *parts_out = list;
-    return runner.has_finding           ? CLI_EXIT_FAIL
-           : cli_watch_is_interrupted() ? CLI_EXIT_INTERRUPTED
-           : runner.is_incomplete       ? CLI_EXIT_BROKEN
-                                        : CLI_EXIT_PASS;
+    return CLI_EXIT_PASS;
+}
+
+const char *cli_fuzz_suite_verdict(const json_t *parts)
+{
+    bool is_incomplete = false, is_undecided = false;
+    for (size_t index = 0; index < json_array_size(parts); index += 1) {
+        const json_t *part = json_array_get(parts, index);
+        if (cli_fuzz_has_verdict(part, "fail")) {
+            return "fail";
+        }
+        is_undecided |= cli_fuzz_has_verdict(part, "undecided");
+        is_incomplete |=
+            !cli_fuzz_has_verdict(part, "pass") && !cli_fuzz_has_verdict(part, "undecided");
+    }
+    return cli_watch_is_interrupted() ? "interrupted"
+           : is_incomplete            ? "incomplete"
+           : is_undecided             ? "undecided"
+                                      : "pass";
 }

@@ -17,8 +17,11 @@ struct cli_fuzz_suite {
     json_t *(*test_node)(const char *side, const struct folder_guard *guard);
 };
 
-/* Returns the exit code. Unless it has printed an error, it sets a list of parts, which the caller releases. */
+/* Sets a list of parts, which the caller releases. If it cannot run them, it prints an error and returns its exit code. */
 int cli_fuzz_suite_run(const struct cli_fuzz_suite *suite, json_t **parts_out);
+/* Returns the verdict of a run with these parts. */
+const char *cli_fuzz_suite_verdict(const json_t *parts);
+bool cli_fuzz_has_verdict(const json_t *result, const char *verdict);
 /* Prints the error of a target's result, if it has one, and returns its exit code. */
 int cli_fuzz_exit_code(struct fuzz_run *run, enum fuzz_result result);
 

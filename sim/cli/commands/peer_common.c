@@ -8,6 +8,7 @@
 #include "sim/base/arguments.h"
 #include "sim/base/json_value.h"
 #include "sim/base/printable.h"
+#include "sim/cli/common/verdict.h"
 #include "sim/tools/peer/process.h"
 
 struct cli_peer_options cli_peer = {.release = RP_RELEASE_CURRENT, .start_timeout_s = 60};
@@ -427,4 +428,28 @@ int cli_peer_exit_code(const json_t *result)
            : strcmp(status, "incomplete") == 0  ? CLI_EXIT_BROKEN
            : strcmp(status, "interrupted") == 0 ? CLI_EXIT_INTERRUPTED
                                                 : CLI_EXIT_WRONG;
+}
+
+const char *cli_peer_verdict(const json_t *result)
+{
+    const char *status = sim_json_get_text(result, "status");
+    return json_is_true(json_object_get(result, "is_failed")) ? "fail"
+           : strcmp(status, "ok") == 0                        ? "pass"
+           : strcmp(status, "invalid") == 0                   ? NULL
+                                                              : status;
+}
+
+int cli_peer_print_report(json_t *report, const char *view, const char *junit,
+                          const char *junit_view)
+{
+    const int code = cli_verdict_exit_code(sim_json_get_text(report, "verdict"), false);
+    if (junit != NULL && !cli_file_write_view(junit, junit_view, report) && code == CLI_EXIT_PASS) {
+        json_decref(report);
+        return CLI_EXIT_WRONG;
+    }
+    if (view == NULL) {
+        return cli_print_json(report, JSON_INDENT(2)) == CLI_EXIT_PASS ? code : CLI_EXIT_BROKEN;
+    }
+    cli_view(stdout, view, report);
+    return code;
 }

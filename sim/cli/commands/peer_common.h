@@ -55,7 +55,7 @@ bool cli_peer_claim_command(const char *word);
              "`none` if the node gives a compactor no vote"}, \
     {"--file", "PATH", .text = &cli_peer.file, \
      .help = "the path of a file that the node serves, as in its file manifest. " \
-             "Without one, bodies and offsets are not tested"}, \
+             "A server passes only if this file was fetched and is not empty"}, \
     {"--sha256", "HEX", .text = &cli_peer.sha256, .take = cli_peer_take_sha256}, \
     {"--size", "BYTES", .text = &cli_peer.size, .take = cli_peer_take_size, \
      .help = "the hash and size of that file; default: those that the node announces"}, \
@@ -103,5 +103,11 @@ json_t *cli_peer_call(const char *module, const char *function, json_t *options,
 
 /* Returns the exit code for the `status` in the result of such a call. */
 int cli_peer_exit_code(const json_t *result);
+/* Returns the verdict of a test's result, which it borrows, or NULL if the test has refused the options. */
+const char *cli_peer_verdict(const json_t *result);
+/* Writes the report to the file `junit`, unless that is NULL, and then prints it, as JSON if `view` is NULL. Releases
+ * the report, and returns the exit code. */
+int cli_peer_print_report(json_t *report, const char *view, const char *junit,
+                          const char *junit_view);
 
 #endif

@@ -1,4 +1,5 @@
 -- The items and results of `replisim conform`.
+local fuzz = require("sim.cli.views.fuzz")
 local conform = {}
 
 ---@alias conform.Report table the output of `conform --json`
@@ -37,13 +38,14 @@ function conform.report(out, report)
   local line = ("%d held, %d failed, %d differ, %d known weaknesses of %s, %d skipped"):format(
     report.held, report.failed, report.differs, report.weak, report.release, report.skipped)
   if report.known > 0 then line = ("%s, %d in the baseline"):format(line, report.known) end
+  if report.reason then line = line .. "; " .. report.reason end
   if #report.skipped_messages > 0 then
     line = line .. "; not answered, so not tested: " .. table.concat(report.skipped_messages, ", ")
   end
-  local is_pass = report.failed == 0
-  out.raw("%s  %s", out.paint(is_pass and "green" or "red", is_pass and "PASS" or "FAIL"), line)
+  out.raw("%s  %s", fuzz.verdict_word(out, report.verdict), line)
   if report.needs_node_id then out.raw("Valid second MACs were not tested: give --node-id.") end
-  if report.items[1].rank and report.items[1].name ~= "fetch" then
+  local first = report.items[1] or {}
+  if first.rank and first.name ~= "fetch" then
     out.raw("The first item failed: check the secret, --cluster, --release and the clocks.")
   end
   out.write("\n")

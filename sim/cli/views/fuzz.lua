@@ -7,7 +7,14 @@ local fuzz = {}
 local VERDICTS = {
   pass = { "green", "PASS" }, fail = { "red", "FAIL" },
   interrupted = { "yellow", "INTERRUPTED" }, incomplete = { "yellow", "INCOMPLETE" },
+  undecided = { "yellow", "UNDECIDED" },
 }
+
+--- Returns the first word of an answer of `fuzz` or `conform`.
+---@param out terminal.Output
+---@param verdict string
+---@return string
+function fuzz.verdict_word(out, verdict) return out.paint(table.unpack(VERDICTS[verdict])) end
 
 local STEPS_MAX, OUTPUT_LINES_MAX = 12, 20
 
@@ -53,15 +60,15 @@ end
 
 local UNTESTED = {
   fixed_cases = "some fixed cases were skipped", time_limits = "time limits were skipped",
-  fix = "a replay does not prove a fix",
 }
 
--- Returns what a PASS of these reports does not cover, for the line of the verdict.
+-- Returns what --cases or --budget has excluded from a PASS of these reports, for the line of the verdict.
 local function describe_untested(verdict, reports)
   local text, seen = "", {}
   for _, report in ipairs(verdict == "pass" and reports or {}) do
     for _, name in ipairs(report.untested or {}) do
-      if not seen[name] then text, seen[name] = text .. "; " .. UNTESTED[name], true end
+      if UNTESTED[name] and not seen[name] then text = text .. "; " .. UNTESTED[name] end
+      seen[name] = true
     end
   end
   return text
@@ -86,10 +93,9 @@ end
 ---@param out terminal.Output
 ---@param report table the output of `fuzz --peer --json`
 function fuzz.summary(out, report)
-  local verdict = VERDICTS[report.verdict]
-  out.write(out.paint(verdict[1], verdict[2]) .. "  ")
+  out.write(fuzz.verdict_word(out, report.verdict) .. "  ")
   local is_search_pass = report.verdict == "pass" and not report.files[1]
-  out.line("%s%s%s", describe_verdict(report),
+  out.line("%s%s%s%s", describe_verdict(report), report.reason and "; " .. report.reason or "",
     is_search_pass and "; " .. terminal.count(report.random_cases, "random case") or "",
     describe_untested(report.verdict, { report }))
   print_files(out, report)
@@ -118,6 +124,13 @@ function fuzz.summary(out, report)
     out.write("\n")
     print_differences(out, report.differences)
   end
+end
+
+---@param out terminal.Output
+---@param target { verdict: string, name: string }
+function fuzz.target(out, target)
+  out.raw("%s  %s finding in the target %s", fuzz.verdict_word(out, target.verdict),
+    target.verdict == "fail" and "1" or "no", target.name)
 end
 
 ---@param out terminal.Output
@@ -161,7 +174,7 @@ function fuzz.protocol(out, report)
   end
   local failed, absent = parts_with("fail"), parts_with("not installed")
   out.raw("%s  %s; %d of %s passed, with seed %s%s",
-    out.paint(table.unpack(VERDICTS[report.verdict])),
+    fuzz.verdict_word(out, report.verdict),
     failed[1] and "a finding in " .. table.concat(failed, ", ") or "no finding",
     #parts_with("pass"), terminal.count(#report.parts, "part"), report.seed,
     describe_untested(report.verdict, report.parts))

@@ -160,6 +160,17 @@ function junit.sweep(out, sweep)
   print_suite(out, suite)
 end
 
+--- Prints a suite of `conform` or `fuzz`. A verdict other than a pass that no test case shows gets its own.
+local function print_peer_suite(out, suite, report)
+  if report.verdict ~= "pass" and suite.failures + suite.errors == 0 then
+    local reason = report.reason or report.verdict
+    suite.errors = 1
+    table.insert(suite.cases, tag('<testcase name="complete" classname="replisim">\z
+      <error message="%s" type="%s">%s</error></testcase>', reason, report.verdict, reason))
+  end
+  print_suite(out, suite)
+end
+
 local CONFORM_OUTCOMES = {
   held = "", failed = '<failure type="conform" message="%s">%s</failure>',
   skipped = '<skipped message="%s"/>',
@@ -179,11 +190,11 @@ function junit.conform(out, report)
         item.section, item.seconds, item.name, item.claim)
       .. tag(CONFORM_OUTCOMES[item.verdict], item.note, item.note) .. "</testcase>"
   end)
-  print_suite(out, {
+  print_peer_suite(out, {
     name = "replisim conform, release " .. report.release, failures = report.failed, errors = 0,
     skipped = report.skipped, seconds = seconds, release = report.release, warnings = {},
     cases = cases,
-  })
+  }, report)
 end
 
 local FUZZ_ELEMENTS = { pass = "system-out", fail = "failure", stopped = "skipped" }
@@ -205,9 +216,9 @@ function junit.fuzz(out, report)
       part.name, part.seconds, element, markup.raw(message or ""),
       markup.raw(text(details .. table.concat(part.notes or {}, "\n"))), element)
   end)
-  print_suite(out, { name = "replisim fuzz", failures = counts.failure, errors = counts.error,
+  print_peer_suite(out, { name = "replisim fuzz", failures = counts.failure, errors = counts.error,
     skipped = counts.skipped, seconds = seconds, release = "current", warnings = {},
-    cases = cases })
+    cases = cases }, report)
 end
 
 --- Returns the content of an operation's test case. `findings` has the finding of each symptom by its id.

@@ -17,7 +17,8 @@
 
 ---@alias peer.Message table<string, any> the name of the `type`, and each key of wire.md 3 except lists
 ---@alias peer.File { path: string?, sha256: string?, size_bytes: integer }
----@alias peer.Status "ok"|"invalid"|"incomplete"|"interrupted" how a command ended, apart from its findings
+---@alias peer.Status "ok"|"invalid"|"incomplete"|"undecided"|"interrupted" how a command ended, apart from its findings
+---@alias peer.Result { status: peer.Status, is_failed: boolean, report: table, needs: table? }
 
 ---@class peer.Usage the sums over a process and its descendants
 ---@field descriptors integer

@@ -20,6 +20,7 @@ local TICK_NS = client.SECOND // 10
 ---@field has_queue? boolean a node gets more files than it has workers, so each may have to wait for the others
 ---@field has_verdict? boolean ends `wait`
 ---@field has_accepted? boolean a client has connected
+---@field has_published? boolean a client has published the right bytes of a file that is not empty
 ---@field is_cancelled? boolean
 ---@field note string the reason for the last refusal, or the leader's address
 ---@field lag_ns integer the longest delay of this process, or of an answer from the node; users may reset it

@@ -104,6 +104,7 @@ end
 ---@return boolean
 function Probe:on_published(bytes)
   local is_right = native.hex(native.hash(bytes)) == self.sha256
+  if is_right and bytes ~= "" then self.origin.has_published = true end
   if not is_right then
     self:fail("wrong_bytes")
   elseif not self.may_have_file then

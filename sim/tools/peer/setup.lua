@@ -76,11 +76,22 @@ local function diagnose(node)
     return "invalid"
   elseif options.file.path and (code == "manifest" or code == "not_found") then
     native.warn(("--file %s: the node has no such file; give a path from its file manifest (for "
-      .. "`replisim node`, the first column that `replisim flush` prints), or omit the option")
+      .. "`replisim node`, the first column that `replisim flush` prints)")
       :format(options.file.path))
     return "invalid"
   end
   return "ok"
+end
+
+--- Returns why a test of the server is incomplete, or nil if it has verified the bytes of a file.
+---@param size_bytes? integer of the file that was fetched and verified
+---@return string?
+function setup.explain_missing_file(size_bytes)
+  if not native.options.file.path then
+    return "no file was fetched: give --file PATH, with a file that the node serves"
+  end
+  if not size_bytes then return "the file of --file was not fetched correctly" end
+  return size_bytes == 0 and "no bytes were fetched: give --file a file that is not empty" or nil
 end
 
 --- Returns "invalid" after printing an error. "mute" means that the node answers nothing; it may expect TLS.

@@ -127,22 +127,26 @@ end
 ---@return table[]
 function puller.list() return suite.list(ITEMS) end
 
----@return { status: peer.Status, report: table }
+---@return peer.Result
 function puller.run()
   local report, record = suite.begin(ITEMS)
+  local reason ---@type string?
   local status = (native.options.is_client and launcher or membership).run(function(member, failure)
     member.has_queue = true
-    local reason = "the node has nothing to fetch"
-    if record_request(member, record, JOIN, "the join", failure) and run_files(member, record) then
+    local is_complete = record_request(member, record, JOIN, "the join", failure)
+      and run_files(member, record)
+    if is_complete then
       judge_requests(member, record)
-      if native.options.is_quick then reason = suite.QUICK else run_files(member, record, true) end
+      is_complete = native.options.is_quick or run_files(member, record, true)
     end
-    for number in ipairs(ITEMS) do
-      record(number, "skipped", member.is_cancelled and "interrupted" or reason)
+    if not is_complete then
+      reason = member.is_cancelled and "interrupted" or "the node has nothing to fetch"
     end
+    for number in ipairs(ITEMS) do record(number, "skipped", reason or suite.QUICK) end
+    if is_complete and not member.has_published then reason = "the client has fetched no file" end
     return "ok"
   end)
-  return { status = status, report = report }
+  return suite.result(report, status, reason)
 end
 
 return puller

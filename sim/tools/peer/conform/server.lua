@@ -8,6 +8,7 @@ local disclosure = require("sim.tools.peer.disclosure")
 local native = require("sim.tools.peer.native")
 local process = require("sim.tools.peer.process")
 local request = require("sim.tools.peer.request")
+local setup = require("sim.tools.peer.setup")
 local suite = require("sim.tools.peer.conform.suite")
 local server = {}
 
@@ -25,6 +26,7 @@ local node = client.new()
 local found ---@type peer.Abilities
 local differences, difference = {}, nil -- the notes of all items so far, and the first new one of this item
 local disclosed = nil -- what an answer to this item has revealed
+local verified_size_bytes ---@type integer? of --file, once its body has had the right hash
 
 function node.on_answer(sent, answer)
   if disclosed or not answer.error then return end
@@ -226,7 +228,7 @@ local function send_together(crowd, requests)
   for index, sent in ipairs(requests) do
     crowd[index] = crowd[index] or client.new()
     demand_of({ type = "unreachable" },
-      crowd[index]:send({ bytes = sent.bytes:sub(1, -2), pauses = {} }))
+      crowd[index]:send({ bytes = sent.bytes:sub(1, -2), pauses = {} }) ~= nil)
   end
   native.pause(SECOND // 20)
   for index, sent in ipairs(requests) do
@@ -277,6 +279,7 @@ local function check_body()
   demand(hash == ack.sha256, "the hash of the body differs from the announced one")
   demand((file.size_bytes or ack.size_bytes) == ack.size_bytes and (file.sha256 or hash) == hash,
     "the file does not match --sha256 and --size")
+  verified_size_bytes = ack.size_bytes
   demand(not node:receive(native.now_ns() + client.PATIENCE_NS),
     "more bytes arrived than were announced", "weak")
 end
@@ -499,7 +502,7 @@ local RULES_OF_SECTIONS = {
 ---@return table[]
 function server.list() return suite.list(ITEMS) end
 
----@return { status: peer.Status, report: table }
+---@return peer.Result
 function server.run()
   local report, record = suite.begin(ITEMS)
   found = abilities.discover(node)
@@ -526,7 +529,13 @@ function server.run()
     end
     record(number, result.verdict, result.note, took_ns, result.rule or RULES_OF_SECTIONS[item[2]])
   end
-  return { status = "ok", report = report }
+  local reason = setup.explain_missing_file(verified_size_bytes)
+  -- The baseline may accept a crash, and with it the failures of all later items.
+  if report.failed == 0 and report.known > 0 and fetch(ABSENT).type ~= "FetchFileAck" then
+    reason = reason or "the node cannot be tested further after a failure of the baseline"
+  end
+  node:close()
+  return suite.result(report, "ok", reason)
 end
 
 return server

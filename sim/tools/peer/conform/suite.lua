@@ -17,7 +17,7 @@ suite.QUICK = "skipped because of --quick"
 local RESULT_KEYS = { "number", "name", "section", "claim", "verdict", "note", "seconds",
   "id", "rank", "broken_section" }
 local REPORT_KEYS = { "peer", "release", "items", "held", "failed", "weak", "skipped", "differs",
-  "known", "skipped_messages", "needs_node_id" }
+  "known", "skipped_messages", "needs_node_id", "reason" }
 
 local function describe(items, number)
   local item = items[number]
@@ -89,6 +89,16 @@ function suite.begin(items)
       native.progress(report.items[#report.items])
     end
   end
+end
+
+--- Returns the result for the command. `reason` says what the run has not judged, if anything.
+---@param report table
+---@param status peer.Status
+---@param reason? string
+---@return peer.Result
+function suite.result(report, status, reason)
+  if status == "ok" and reason then status, report.reason = "incomplete", reason end
+  return { status = status, is_failed = report.failed > 0, report = report }
 end
 
 return suite

@@ -554,7 +554,7 @@ local function fuzz(origin, join_failure)
   return conclude()
 end
 
----@return { status: peer.Status, report: table }
+---@return peer.Result
 function puller.run()
   for _, finding in ipairs(run.replays) do
     local count = 0

@@ -27,6 +27,7 @@ local run = {
   differences = {}, -- without --strict
   skipped = {}, notes = {},
   untested = {}, ---@type ("fixed_cases"|"time_limits"|"fix")[] what a pass does not cover
+  reason = nil, ---@type string? why the run is incomplete or undecided
   replays = options.replays or {}, -- the findings of --corpus or --replay, each with its `file` and `verdict`
 }
 for _, replay in ipairs(run.replays) do replay.verdict = "incomplete" end
@@ -161,6 +162,7 @@ end
 ---@return peer.Status
 function run.stop(status, reason)
   native.warn(reason)
+  run.reason = reason
   return status
 end
 
@@ -191,7 +193,8 @@ local function is_fix_unproven(finding)
 end
 
 local REPORT_KEYS = { "seconds", "cases", "requests", "unconfirmed", "notes", "findings", "known",
-  "differences", "skipped", "fails_for_skipped", "resolved", "untested", "random_cases", "files" }
+  "differences", "skipped", "fails_for_skipped", "resolved", "untested", "random_cases", "files",
+  "reason" }
 
 -- A replay tries only its own cases, so it says nothing about other messages and findings.
 local function compare_with_baseline(report, status)
@@ -207,20 +210,26 @@ local function compare_with_baseline(report, status)
   table.sort(report.resolved)
 end
 
---- Returns the result for the command.
+--- Returns the result for the command. `omission` makes a run incomplete that has otherwise ended well.
 ---@param status peer.Status
----@return { status: peer.Status, report: table }
-function run.result(status)
+---@param omission? string
+---@return peer.Result
+function run.result(status, omission)
+  if status == "ok" and omission then status, run.reason = "incomplete", omission end
   local files, may_pass = {}, #run.findings == 0 and not native.is_interrupted()
   for index, replay in ipairs(run.replays) do
-    if options.is_replay then files[index] = { file = replay.file, verdict = replay.verdict } end
     if replay.verdict == "incomplete" and status == "ok" and may_pass then
       status = run.stop("incomplete", replay.file .. ": the node stopped answering, so the replay "
         .. "has no verdict")
     elseif replay.verdict == "pass" and is_fix_unproven(replay) then
       run.omit("fix", ("The steps of %s alone are not known to reproduce it. To prove a fix, rerun "
         .. "the search that found it."):format(replay.file))
+      replay.verdict = "undecided"
     end
+    if options.is_replay then files[index] = { file = replay.file, verdict = replay.verdict } end
+  end
+  if status == "ok" and may_pass and options.is_replay and run.untested[1] then
+    status, run.reason = "undecided", "a replay does not prove a fix"
   end
   if status == "ok" and run.replays[1] and not options.is_replay then
     table.insert(run.notes, ("Findings in --corpus, which run first: %d."):format(#run.replays))
@@ -230,6 +239,7 @@ function run.result(status)
   compare_with_baseline(report, status)
   return {
     status = native.is_interrupted() and "interrupted" or status,
+    is_failed = #run.findings > 0 or status ~= "invalid" and report.fails_for_skipped,
     report = setmetatable(report, REPORT_KEYS),
   }
 end

@@ -17,6 +17,7 @@ local opening = require("sim.tools.peer.fuzz.opening")
 local request = require("sim.tools.peer.request")
 local rules = require("sim.tools.peer.rules")
 local run = require("sim.tools.peer.fuzz.run")
+local setup = require("sim.tools.peer.setup")
 local steps = require("sim.tools.peer.steps")
 local server = {}
 
@@ -54,6 +55,7 @@ local has_slow_cases, is_opening = false, false
 local sightings = {} -- how often each outcome was seen, or SIGHTINGS_MAX once it is listed
 local status, is_node_lost = "ok", false
 local needs = {} -- what a replay of the findings needs; it is saved with them
+local verified_size_bytes ---@type integer? of --file, once its body has had the right hash
 
 local function stop(new_status, reason)
   status, is_node_lost = run.stop(new_status, reason), true
@@ -161,7 +163,8 @@ local function learn()
   -- Arc without a secret refuses every fetch as not authentic. It would accept any join, so it gets no case.
   local is_served = ack.type == "FetchFileAck" and ack.status == "ok"
   if not (path and is_served or not path and client.is_absent(ack)) then
-    explain_failure("a valid fetch failed: " .. client.describe(ack))
+    explain_failure(("a valid fetch%s failed: %s")
+      :format(path and " of --file" or "", client.describe(ack)))
   elseif path and ack.size_bytes > FILE_BYTES_MAX then
     stop("invalid", "--file: the file must have at most 64 MiB")
   elseif path and not read_file(ack) then
@@ -169,6 +172,8 @@ local function learn()
     add_finding({ kind = "bytes", rule = "wrong-body", expected = expected,
       observed = "a different body" }, CONTROL, true)
     is_node_lost = true
+  elseif path then
+    verified_size_bytes = file.size_bytes
   end
 end
 
@@ -555,15 +560,20 @@ local function search()
   end
 end
 
----@return { status: peer.Status, report: table, needs: table? }
+-- Returns false for a replay of findings that were all found without --file, since none of them depends on a file.
+local function must_fetch_file()
+  for _, finding in ipairs(run.replays) do
+    if finding.needs_file ~= false then return true end
+  end
+  return not options.is_replay
+end
+
+---@return peer.Result
 function server.run()
   learn()
   node.encoding = "current" -- A node must ignore the keys that it does not know.
   node:close()
   local has_leak = status == "ok" and prepare_replays()
-  if not options.file.path then
-    table.insert(run.notes, "Bodies and offsets were not tested: name a file with --file.")
-  end
   if node.peer_id == "" and not native.traits.lacks_second_mac then
     table.insert(run.notes, "Correct second MACs were not tested: name the node with --node-id.")
   end
@@ -583,7 +593,9 @@ function server.run()
   -- The last case may have killed the node.
   local control = not is_node_lost and #run.findings == 0 and try_control_twice()
   if control and control.is_wrong then investigate_outage(control) end
-  if is_node_lost and status == "ok" and #run.findings == 0 and not options.is_replay then
+  local omission = must_fetch_file() and setup.explain_missing_file(verified_size_bytes) or nil
+  local is_cut_short = is_node_lost and not (options.is_replay or omission)
+  if is_cut_short and status == "ok" and #run.findings == 0 then
     stop("incomplete", "the node cannot be tested further after a finding of the baseline")
   end
   local checks_files = options.is_replay or #run.findings + #run.known == 0
@@ -591,8 +603,9 @@ function server.run()
     if checks_files and finding.verdict == "pass" then check_replayed_file(finding) end
   end
   node:close()
-  local result = run.result(status)
-  return { status = result.status, report = result.report, needs = next(needs) and needs }
+  local result = run.result(status, omission)
+  result.needs = next(needs) and needs
+  return result
 end
 
 return server

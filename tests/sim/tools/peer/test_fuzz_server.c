@@ -159,13 +159,14 @@ static json_t *fuzz_mock(struct mock *mock, enum rp_release release, const char 
                                    .cluster = rp_view_text("cluster"),
                                    .warn = keep_warning};
     struct sim_builder error = {0};
-    json_t *options =
-        json_pack("{si s{ss?} sb s[{ss s[ss]}]}", "seed", 1, "file", "path", file, "is_replay",
-                  true, "replays", "file", "case.json", "steps", "fetch", "set path a/trigger");
+    json_t *options = json_pack("{si s{ss?} sb s[{ss sb s[ss]}]}", "seed", 1, "file", "path", file,
+                                "is_replay", true, "replays", "file", "case.json", "needs_file",
+                                false, "steps", "fetch", "set path a/trigger");
     json_t *result = peer_run(&spec, "fuzz.server", "run", options, &error);
     ck_assert_msg(result != NULL, "%s", error.bytes);
-    ck_assert_str_eq(sim_json_get_text(result, "status"), is_incomplete ? "incomplete" : "ok");
     json_t *report = json_incref(json_object_get(result, "report"));
+    const char *ended = sim_json_get_count(report, "unconfirmed") > 0 ? "undecided" : "ok";
+    ck_assert_str_eq(sim_json_get_text(result, "status"), is_incomplete ? "incomplete" : ended);
     json_decref(result);
     json_decref(options);
     return report;
