@@ -174,19 +174,44 @@ run import-k8s --events cut.json --out own.json
 expect 2 '^cut.json:[0-9]+: .*truncated$' "a truncated file"
 { cmp -s "$events" own.json && [ "$(echo own.json*)" = own.json ]; } || fail "--out was touched by an error"
 
+# --out replaces only an imported scenario that was not edited.
+# expect_kept NAME: importing into kept.lua fails, and leaves it as it was.
+expect_kept()
+{
+    cp kept.lua before.txt
+    run import-k8s --events "$events" --out kept.lua
+    expect 2 'kept.lua: was not written by import-k8s, or was edited since' "$1"
+    { cmp -s before.txt kept.lua && [ "$(echo kept.lua*)" = kept.lua ]; } || fail "$1 was touched"
+}
+"$program" import-k8s --events own.json >printed.lua 2>/dev/null
+echo 'return { name = "mine", run = function() end }' >kept.lua
+expect_kept "a scenario of the user"
+# shellcheck disable=SC2016 # scripts of sed
+for edit in 's/files = 20/files = 21/' '$a -- a note' '1s/$/ Mine./' 1d '1i -- Mine.'; do
+    sed "$edit" printed.lua >kept.lua
+    expect_kept "a scenario after the edit $edit"
+done
+"$program" import-k8s --events "$events" --out new.lua 2>/dev/null
+for earlier in printed.lua new.lua "$sources"/tests/data/stored/import/*.lua /dev/null; do
+    cat "$earlier" >kept.lua
+    run import-k8s --events "$events" --out kept.lua
+    expect 0 '' "replacing $earlier"
+    cmp -s new.lua kept.lua || fail "$earlier was not replaced"
+done
+
 # same FORM ARGUMENT...: form.txt, from standard input, gives what plain.lua has, but for numbers of lines.
 same()
 {
     form=$1
     shift
     run import-k8s "$@" - <form.txt
-    sed 's/line [0-9]*$//' out.txt | cmp -s - plain.lua || fail "$form: $(cat err.txt) $(diff out.txt plain.lua)"
+    sed 's/line [0-9]*$//; 1s/ (checksum .*//' out.txt | cmp -s - plain.lua || fail "$form: $(cat err.txt) $(diff out.txt plain.lua)"
 }
 forms()
 {
     file=$1
     shift
-    "$program" import-k8s "$@" - <"$file" 2>/dev/null | sed 's/line [0-9]*$//' >plain.lua
+    "$program" import-k8s "$@" - <"$file" 2>/dev/null | sed 's/line [0-9]*$//; 1s/ (checksum .*//' >plain.lua
     has plain.lua 'return {'
     { printf '\357\273\277' && sed 's/$/\r/' "$file"; } >form.txt
     same "a mark and CRLF" "$@"

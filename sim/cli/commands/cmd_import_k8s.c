@@ -82,7 +82,7 @@ static bool write_scenario(const char *scenario, const char *path)
         (void)fflush(stdout); /* flush before the summary; main reports a write error */
         return true;
     }
-    return cli_file_write(path, scenario);
+    return cli_import_check(path) && cli_file_write(path, scenario);
 }
 
 static int import_and_write_scenario(void)
@@ -98,7 +98,7 @@ static int import_and_write_scenario(void)
     if (!is_imported) {
         return cli_error("%s", result.error);
     }
-    bool is_written = write_scenario(result.scenario, out);
+    bool is_written = write_scenario(cli_import_add_checksum(result.scenario), out);
     if (is_written) {
         (void)fprintf(stderr, "%s\nNext%s:\n  %s\n", result.summary,
                       out == NULL ? ", after saving the scenario (--out scenario.lua)" : "",
@@ -143,7 +143,8 @@ static const struct cli_option option_rows[] = {
      .help = "the time at which a table of events was printed; its ages are relative to this"},
     CLI_HEADING("results:"),
     {CLI_OUT_FILE, .file = &given.out,
-     .help = "writes the scenario to FILE, atomically; default: standard output"},
+     .help = "writes the scenario to FILE, atomically; default: standard output. It replaces only "
+             "an imported scenario that you have not edited"},
     {CLI_VERBOSE, .flag = &given.choice.options.is_verbose,
      .help = "also lists ignored fields that cannot change the verdict, such as labels"},
     {0},

@@ -18,6 +18,8 @@
 #define LIST_NAME      ".replisim-files"
 #define MARK_BYTES_MAX (1u << 20)
 #define MARK_PAGE      "<!DOCTYPE html>*var(--ground); color: var(--ink); font: 15px/1.5*"
+#define MARK_IMPORT    "-- @(Written|An incident, written) by `replisim import-k8s` from *"
+#define CHECKSUM_START " (checksum "
 
 /* How to recognise a file without its digest. Its `companions` must be recognised too. If the list lacks the file, it must
  * also lack them, which shows that the whole output was written without a list. */
@@ -181,6 +183,36 @@ bool cli_report_check(const char *option, const char *path, const char *mark)
            cli_refuse("%s: %s would overwrite it, but did not write it; move it or choose another "
                       "name",
                       path, option);
+}
+
+const char *cli_import_add_checksum(const char *scenario)
+{
+    const int length = (int)strcspn(scenario, "\n");
+    return cli_keep(sim_format("%.*s" CHECKSUM_START "%016" PRIx64 ")%s", length, scenario,
+                               XXH64(scenario, strlen(scenario), 0), scenario + length));
+}
+
+static bool is_unedited_import(const char *path)
+{
+    struct sim_text text;
+    if (!has_mark(path, MARK_IMPORT) || sim_text_read_any(path, SIM_TEXT_BYTES_MAX, &text) != 0) {
+        return false;
+    }
+    const char *whole = cli_keep(text.bytes), *rest = whole + strcspn(whole, "\n");
+    const char *checksum = strstr(whole, CHECKSUM_START);
+    if (checksum == NULL) {
+        return true; /* Earlier releases wrote none. */
+    }
+    const char *scenario = cli_keep(sim_format("%.*s%s", (int)(checksum - whole), whole, rest));
+    return strcmp(cli_import_add_checksum(scenario), whole) == 0;
+}
+
+bool cli_import_check(const char *path)
+{
+    return !path_is_file(path) || size_of(path) == 0 || is_unedited_import(path) ||
+           cli_refuse("%s: was not written by import-k8s, or was edited since; move it or choose "
+                      "another name for --out",
+                      path);
 }
 
 /* ---- Folders --------------------------------------------------------------------------------- */

@@ -27,6 +27,10 @@ bool cli_path_claim(const char *option, const char *path, bool is_output);
 /* Checks that a report may be written to `path`. If a file is there, it must be an earlier report with this mark.
  * `mark` is NULL for a report that is appended. */
 bool cli_report_check(const char *option, const char *path, const char *mark);
+/* Returns an imported scenario with a checksum in its first line, which shows later edits even in a copy of the file. */
+const char *cli_import_add_checksum(const char *scenario);
+/* Checks that an imported scenario may be written to `path`. If a file is there, it must be an unedited import. */
+bool cli_import_check(const char *path);
 
 /* Checks before the work that the folder is writable, and that `names` matches neither a user's file nor another
  * output. */
