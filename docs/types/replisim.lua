@@ -95,10 +95,10 @@
 ---@field accept? any[] # releases, or ranges such as "arc..", whose known violations do not fail the run
 ---@field judge? "all"|"current"|"clients" # "current" limits a run with Arc's releases to what nodes of `current` cause by themselves. "clients" judges Arc's releases by the limits instead of the properties
 ---@field lost? replisim.Count # how many acknowledged writes may be lost; a file of `c:flush` is one write
----@field at_most? table<string, number|string> # limits on metrics, with the names and values of `--at-most`
+---@field at_most? table<string, number|string> # limits on metrics, with the names and values of `--at-most`. `lost` and `never_visible` are 0 by default, and can be "any"
 ---@field lag_tolerance? replisim.Duration # how long a pod may answer without new rows before `incomplete` counts
 ---@field properties? "fail"|"report" # "report" tolerates violations; only limits, the scenario's checks and timed-out waits fail the run
----@field may_have_no_effect? string[]|boolean # calls such as "n:hostile", or kinds of faults, whose lack of an effect is not a warning; true stands for all
+---@field may_have_no_effect? string[]|boolean # calls such as "n:hostile", or kinds of faults, whose lack of an effect does not leave the run undecided; true stands for all
 
 ---@class (exact) replisim.Scenario
 ---@field name string # a-z, 0-9 and "-"; unique in its folder
@@ -136,6 +136,7 @@
 
 ---@class (exact) replisim.Cluster.warn
 ---@field first? boolean # shows it before other warnings
+---@field undecided? boolean # says that the run missed its subject; it is then UNDECIDED unless it fails
 
 ---@class (exact) replisim.Cluster.nodes
 ---@field role? "writer"|"reader"|"compactor"

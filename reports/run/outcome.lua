@@ -260,7 +260,7 @@ function outcome.defect(diagnosis)
   return { "defect", { text, rest or nil } }
 end
 
---- Returns what must follow the word PASS, as in ", but writes never became visible", or "".
+--- Returns the harm that a PASS or MEASURED has allowed, as in "; writes never became visible", or "".
 ---@param all outcome.Figures[] one for each scenario
 ---@param unjudged string|false|nil says in which runs no guarantee was judged; "" for the only run
 ---@return string
@@ -275,7 +275,7 @@ function outcome.reservation(all, unjudged)
     list.filter(all, function(each) return outcome.worst(each.attacks_accepted) > 0 end)
   parts[#parts + 1] = attacked[1] and "attacks were accepted"
   if unjudged then parts[#parts + 1] = "no guarantee was judged" .. unjudged end
-  return parts[1] and ", but " .. table.concat(parts, ", and ") or ""
+  return parts[1] and "; " .. table.concat(parts, ", and ") or ""
 end
 
 return outcome

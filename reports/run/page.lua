@@ -26,8 +26,9 @@ local function put_header(page, run, result)
   local reservation =
     outcome.reservation({ figures }, guarantees.are_unjudged(result.guarantees) and "")
   page:header({
-    verdict = is_overloaded and lines[1].label or result.verdict or "error",
-    title = (result.scenario or "(no name)") .. (is_pass and reservation or ""),
+    verdict = result.verdict or "error",
+    title = (result.scenario or "(no name)") .. (is_pass and reservation or "")
+      .. (is_overloaded and "; overloaded" or ""),
     about = result.about, reason = result.reason, remarks = run.remarks,
     outcome = list.extend(outcome.rows(figures), { outcome.defect(result.outcome) }),
     guarantees = guarantees.of_run(result.guarantees),

@@ -7,10 +7,11 @@ return load.scenario {
   about = "All workloads replace their pods at the same time under load, as in `helm upgrade`.",
   -- These are the defaults for `run` and `sweep`. A write has `bytes`.
   params = { files = 100, file_size = "20MiB", rate = "5/s", bytes = "64KiB" },
-  -- Set your own objectives here. `replisim run --help` lists the other limits, such as `no_reader`.
+  -- Set your own objectives here. `replisim run --help` lists the other limits, such as `visible.p99`.
   expect = {
     judge = "clients", -- On Arc's releases, violations of properties are only reported.
-    at_most = { lost = 0, never_visible = 0, wrong_rows = "0s", incomplete = "10s" },
+    at_most = { lost = 0, never_visible = 0, wrong_rows = "0s", incomplete = "10s",
+      no_reader = "30s", no_writer = "30s" },
   },
   closing = "short",
 

@@ -8,6 +8,7 @@ return {
   params = { files = 3, bytes = "64KiB" },
   cluster = { writers = 1, readers = 2 },
   closing = "short",
+  expect = { lost = 1 },
 
   run = function(c)
     local paths = c:flush{ files = c.params.files, bytes = c.params.bytes }

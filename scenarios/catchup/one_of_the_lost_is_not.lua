@@ -7,6 +7,7 @@ return {
   params = { files = 12 },
   cluster = { writers = 1, readers = 0 },
   closing = "short",
+  expect = function(params) return { lost = params.files - 1 } end,
 
   run = function(c)
     local writer = c:node("writer-1")

@@ -8,6 +8,7 @@ return {
   phase = 3,
   cluster = { writers = 1, readers = 0, config = { replication_queue_size = 8 } },
   closing = "short",
+  expect = { lost = 1 },
 
   run = function(c)
     local writer = c:node("writer-1")

@@ -6,6 +6,7 @@ return {
   about = "A merged file is lost, so nodes fetch its sources again. A fetched source does not overwrite an unregistered flush of the same path.",
   cluster = { writers = 1, compactors = 1, readers = 1 },
   closing = "short",
+  expect = { lost = 1 },
 
   run = function(c)
     local writer, leader, reader = c:node("writer-1"), c:node("compactor-1"), c:node("reader-1")

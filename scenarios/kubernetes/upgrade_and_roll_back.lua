@@ -24,7 +24,8 @@ return {
   params = { every = 5, bytes = 4096, patience = 420 },
   cluster = { writers = 3, readers = 2, release = OLD, advertise = "name" },
   closing = "short", limit = "2h",
-  expect = { accept = { OLD, NEW }, violates = "scenario-check" },
+  -- Old writers leave files unregistered.
+  expect = { accept = { OLD, NEW }, violates = "scenario-check", at_most = { never_visible = "any" } },
 
   run = function(c)
     assert(c:leader().release == OLD, "the upgrade begins with " .. OLD)

@@ -8,7 +8,8 @@ return {
   params = { files = 5 },
   cluster = { writers = 1, readers = 2, release = "arc", releases = { ["reader-2"] = "phase3" } },
   closing = "short",
-  expect = { accept = { "arc", "phase3" } },
+  -- The reader that is cut off answers queries without the files.
+  expect = { accept = { "arc", "phase3" }, at_most = { never_visible = "any" } },
 
   run = function(c)
     local near, far = c:node("reader-1"), c:node("reader-2")

@@ -9,6 +9,7 @@ return {
   params = { bytes = "64KiB" },
   cluster = { writers = 1, readers = 3, release = "current" },
   closing = "short",
-  expect = { accept = { "arc" } },
+  -- A writer of `arc` does not repeat a registration that failed.
+  expect = { accept = { "arc" }, at_most = { never_visible = "any" } },
   run = upgrade("current", "arc"),
 }

@@ -5,7 +5,7 @@ return {
   phase = 3,
   cluster = { writers = 1, readers = 1 },
   closing = "short",
-  expect = { properties = "report" }, -- only the checks of Arc's test decide
+  expect = { properties = "report", lost = 1 }, -- only the checks of Arc's test decide
 
   run = function(c)
     local path = c:flush{ bytes = 64 }[1]

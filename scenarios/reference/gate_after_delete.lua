@@ -11,6 +11,7 @@ return {
   cluster = { writers = 2, readers = 1 },
   closing = "short",
   breaks = { arc = "becomes-ready" },
+  expect = { lost = 1 },
 
   run = function(c)
     local reader = c:node("reader-1")

@@ -10,6 +10,7 @@ return {
   closing = "short",
   breaks = { ["arc.."] = "scenario-check" },
   source = "Stays in 27.01: filereplication/puller.go, finishEntryMarking and FullyCaughtUp.",
+  expect = { lost = 1 },
 
   run = function(c)
     local reader = c:node("reader-1")

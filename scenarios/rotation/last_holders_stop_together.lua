@@ -20,7 +20,8 @@ return {
     .. "a remaining node has it.",
   cluster = { writers = 2, readers = 3, configs = { ["reader-3"] = { replication_enabled = false } } },
   closing = "short",
-  expect = { lost = 0 },
+  -- reader-3 answers queries, but does not replicate.
+  expect = { lost = 0, at_most = { never_visible = 1 } },
 
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")

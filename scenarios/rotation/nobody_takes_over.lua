@@ -8,6 +8,7 @@ return {
   params = { files = 5, bytes = "64KiB", grace = "20s" },
   cluster = { writers = 1, readers = 2 },
   closing = "short",
+  expect = function(params) return { lost = params.files } end,
 
   run = function(c)
     local writer = c:node("writer-1")

@@ -9,6 +9,7 @@ return {
   closing = "short",
   breaks = { arc = "query-complete", phase3 = "query-complete", phase2 = "query-complete" },
   limit = "1h",
+  expect = { lost = 1 },
 
   run = function(c)
     local p = c.params

@@ -7,7 +7,8 @@ return {
   params = {},
   cluster = { writers = 1, readers = 2, release = "arc" },
   closing = "short",
-  expect = { violates = "liveness" },
+  -- The upgraded reader answers queries without the new files.
+  expect = { violates = "liveness", at_most = { never_visible = "any" } },
 
   run = function(c)
     c:flush{ files = 5 }

@@ -23,5 +23,7 @@ return {
     c:flush{ files = 5, bytes = "64KiB" }
     c:settle("5m") -- a pull may try each reader first, since their failure is not yet detected
     c:check(#c:manifest() == before + 5, "files flushed afterwards are not registered")
+    for _, reader in ipairs(c:readers()) do reader:start() end
+    c:settle("5m")
   end,
 }

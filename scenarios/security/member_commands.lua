@@ -21,6 +21,8 @@ return {
   params = {},
   cluster = { writers = 2, compactors = 1, readers = 1 },
   closing = "short",
+  -- No client asked for the deletion that the member makes.
+  expect = { lost = 1 },
 
   run = function(c)
     local leader, rogue = c:leader(), c:attacker{ member = "writer-2" }

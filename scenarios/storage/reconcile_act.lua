@@ -20,6 +20,7 @@ return {
     }
   end,
   limit = "2d",
+  expect = { lost = 1 },
 
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")

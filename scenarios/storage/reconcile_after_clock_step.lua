@@ -7,6 +7,7 @@ return {
   about = "The wall clock jumps forward by a day. Reconciliation still waits for the full grace period before it deletes an orphan.",
   cluster = reconcile.cluster,
   closing = "short",
+  expect = { lost = 1 },
 
   run = function(c)
     local writer = c:node("writer-2")

@@ -9,6 +9,7 @@ return {
   about = "A reconciliation run stops at its deletion limit, which counts entries and files together. The next run continues.",
   cluster = reconcile.cluster,
   closing = "short",
+  expect = { lost = 1 },
 
   run = function(c)
     local writer = c:node("writer-2")

@@ -15,6 +15,7 @@ return {
   about = "Reconciliation runs are ended by timeouts and by a shutdown. They delete nothing, and do not block the next run.",
   cluster = reconcile.cluster,
   closing = "short",
+  expect = { lost = 2 },
 
   run = function(c)
     local writer = c:node("writer-2")

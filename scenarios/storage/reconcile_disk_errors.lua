@@ -7,6 +7,7 @@ return {
   about = "Reconciliation keeps an entry if a disk error prevents checking its file, and counts a failed removal as an error.",
   cluster = reconcile.cluster,
   closing = "short",
+  expect = { lost = 1 },
 
   run = function(c)
     local writer = c:node("writer-2")

@@ -15,6 +15,7 @@ return {
   about = "Reconciliation finds exactly the orphans in a manifest of several pages, and in several databases.",
   cluster = cluster,
   closing = "short",
+  expect = { lost = #LOST },
 
   run = function(c)
     local writer, files, copies = c:node("writer-1"), c:manifest(), {}

@@ -15,6 +15,7 @@ return {
   about = "A path becomes an orphan more than once, with a new version or after it was repaired. Its grace period starts over each time.",
   cluster = reconcile.cluster,
   closing = "short",
+  expect = { lost = 2 },
 
   run = function(c)
     local writer = c:node("writer-2")

@@ -8,6 +8,7 @@ return {
   about = "Reconciliation cannot commit the deletion of an entry. The run ends without removing any file.",
   cluster = reconcile.cluster,
   closing = "short",
+  expect = { lost = 1 },
 
   run = function(c)
     local writer, others = c:node("writer-2"), { c:node("writer-1"), c:node("reader-1") }

@@ -8,6 +8,7 @@ return {
   cluster = { writers = 1, readers = 2 },
   closing = "short",
   breaks = { arc = "registers-all", phase3 = "registers-all", phase2 = "registers-all" },
+  expect = { lost = 1 },
 
   run = function(c)
     local writer, readers = c:node("writer-1"), c:readers()

@@ -143,6 +143,7 @@ struct kube_pod *kube_create_pod(struct sim_controller *controller, size_t ordin
                         template->has_release ? template->version : member->version);
     sim_pod_set_config(node, template->config != NULL ? template->config : member->config);
     struct kube_pod *pod = add_pod(controller, ordinal, revision, node);
+    sim_effect_add(revision->effect);
     kube_record_event(pod, "Created", "");
     return pod;
 }
@@ -200,6 +201,10 @@ static struct kube_revision *add_revision(struct sim_controller *controller,
 static void set_desired_revision(struct sim_controller *controller, struct kube_revision *revision)
 {
     if (revision != controller->update) {
+        if (controller->update != NULL) {
+            revision->effect = sim_effects_expect(sim_world_reach(controller->kube->world),
+                                                  "rollout", rp_view_text(""));
+        }
         controller->previous = controller->update;
         controller->update = revision;
         controller->is_progressing = true;

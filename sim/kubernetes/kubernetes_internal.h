@@ -49,6 +49,7 @@ struct kube_revision {
     struct sim_pod_template template;
     uint32_t desired_count; /* Deployment: the pods that this revision should have */
     uint32_t total_max;     /* Deployment: replicas + maxSurge when desired_count was last set */
+    json_t *effect;         /* borrowed; the record of the call that last rolled it out, or NULL */
 };
 
 /* The state that outlives pods: one ordinal of a StatefulSet, or a whole Deployment. */

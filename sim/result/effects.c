@@ -51,6 +51,7 @@ static const struct kind {
     {"replace", "pod", "replaced", "", false},
     {"delete_pod", "pod", "deleted", "", false},
     {"evict", "pod", "evicted", "", false},
+    {"rollout", "pod", "updated", "no pod got the new revision", false},
     {"machine", "pod", "disrupted", "the machine had no pod", false},
     {"capture", "message", "captured", "the attacker saw no matching message", false},
     {"tamper", "message", "altered", "the attacker saw no matching message", false},
@@ -193,18 +194,26 @@ json_t *sim_effects_list(const struct sim_effects *effects)
     return list;
 }
 
-void sim_effects_warn(json_t *list, const json_t *excused, struct sim_warnings *warnings)
+bool sim_effects_is_excused(const json_t *excused, const char *name)
 {
+    return json_is_true(excused) || json_object_get(excused, name) != NULL;
+}
+
+const char *sim_effects_warn(json_t *list, const json_t *excused, struct sim_warnings *warnings)
+{
+    const char *first = NULL;
     /* Each warning goes to the front, so the last record comes first. */
     for (size_t index = json_array_size(list); index > 0; index -= 1) {
         json_t *record = json_array_get(list, index - 1);
         const char *text = json_string_value(json_object_get(record, "warning"));
-        const bool is_fine = sim_json_get_count(record, "count") > 0 || json_is_true(excused) ||
-                             json_object_get(excused, sim_json_get_text(record, "call")) != NULL ||
-                             json_object_get(excused, sim_json_get_text(record, "kind")) != NULL;
+        const bool is_fine = sim_json_get_count(record, "count") > 0 ||
+                             sim_effects_is_excused(excused, sim_json_get_text(record, "call")) ||
+                             sim_effects_is_excused(excused, sim_json_get_text(record, "kind"));
         const bool is_due = !is_fine || json_is_true(json_object_get(record, "prevented"));
         char *added = text != NULL && is_due ? sim_warnings_add_leading(warnings, text) : NULL;
         json_object_set_new(record, "warning", sim_json_text(added));
+        first = added != NULL && !is_fine ? sim_json_get_text(record, "warning") : first;
         free(added);
     }
+    return first;
 }

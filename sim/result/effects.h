@@ -1,5 +1,5 @@
 /* The effects of faults and attacks, such as the number of answers that a hostile peer forged. A call without an effect
- * tested nothing, so the run warns of it. Counting is invisible to the simulation.
+ * tested nothing, so the run is undecided. Counting is invisible to the simulation.
  *
  * Each line, call and kind has one record, a JSON object that becomes an item of `effects` in result.json. Faults that no
  * line asked for, such as those of c:nemesis, share one record for each kind, which never warns. A kind is the name of a
@@ -36,8 +36,11 @@ void sim_effects_move(struct sim_reach *reach, const char *kind, uint64_t from, 
 
 /* Returns the member `effects` of a result, as a copy that the caller releases. */
 struct json_t *sim_effects_list(const struct sim_effects *effects);
-/* Warns of each call in that list without an effect, unless `excused` is true or has its call or kind as a key. */
-void sim_effects_warn(struct json_t *list, const struct json_t *excused,
-                      struct sim_warnings *warnings);
+/* `excused` is the scenario's `may_have_no_effect`: true, an object with calls and kinds as keys, or NULL. */
+bool sim_effects_is_excused(const struct json_t *excused, const char *name);
+/* Warns of each call in that list that had no effect and is not excused. Returns the warning of the first, which is
+ * borrowed from the list, or NULL. */
+const char *sim_effects_warn(struct json_t *list, const struct json_t *excused,
+                             struct sim_warnings *warnings);
 
 #endif

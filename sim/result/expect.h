@@ -20,6 +20,8 @@ struct sim_expect {
         is_reporting_properties; /* `properties = "report"`: their violations do not fail the run */
     enum sim_judge judge;
     struct sim_limit at_most[SIM_MEASURE_COUNT]; /* by measure */
+    /* The scenario has replaced the default limit on lost writes, or on the other writes that never become visible. */
+    bool allows_lost, allows_never_visible;
 };
 
 /* Adds a limit. Of two limits on one measure the stricter one applies. */
@@ -30,7 +32,9 @@ void sim_expect_limit(struct sim_expect *expect, const struct sim_limit *limit);
  * tolerated, but for a wait of the story (`liveness`) that names invariants which do not hold, all of them
  * awaited or excepted. Added as `scenario-check`: an awaited violation that was not seen, at the place
  * "expect/not-seen"; a measure above its limit, at "expect/at-most-" and its name;
- * and more lost writes or files than there may be, at "expect/lost-" and the cause of the first. */
+ * and more lost writes or files than there may be, at "expect/lost-" and the cause of the first.
+ * By default no write may be lost or never visible (invariants.md, "Lost and invisible writes"). A limit that is
+ * untested or undecided leaves the run undecided. */
 void sim_expect_apply(const struct sim_expect *expect, struct sim_result *result, void *context,
                       enum rp_release (*release_of)(void *context, const char *node));
 

@@ -110,8 +110,7 @@ end
 
 local function explain_pass(result)
   local damage, parts, excuse = describe_damage(result), {}, nil
-  parts[1] = damage and ("%s, which does not fail the run by itself%s."):format(damage,
-    result.lost.count > 0 and " (--no-loss makes a loss fail it)" or "")
+  parts[1] = damage and damage .. ", which does not fail this run."
   local tolerance = result.judges_clients and "judges Arc's releases only by its limits"
     or "accepts the known defects of its release"
   for _, violation in ipairs(result.violations) do

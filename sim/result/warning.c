@@ -8,8 +8,7 @@
 #include "sim/base/builder.h"
 #include "sim/base/printable.h"
 
-/* Line breaks become spaces, so that a long string in a scenario reads as one sentence. */
-static char *copy_as_single_line(const char *text)
+char *sim_warning_copy(const char *text)
 {
     char line[SIM_WARNING_BYTES_MAX + sizeof "..."];
     size_t length = strlen(text);
@@ -48,7 +47,7 @@ static void move_to_front(struct sim_warnings *warnings, size_t index)
 
 void sim_warnings_add(struct sim_warnings *warnings, const char *text, bool is_first)
 {
-    char *line = copy_as_single_line(text);
+    char *line = sim_warning_copy(text);
     size_t index = find_warning_index(warnings, line);
     if (index < warnings->count) {
         free(line);
@@ -56,8 +55,7 @@ void sim_warnings_add(struct sim_warnings *warnings, const char *text, bool is_f
         warnings->texts[warnings->count++] = line;
     } else {
         if (warnings->count == SIM_WARNING_COUNT_MAX) {
-            warnings->texts[warnings->count++] =
-                copy_as_single_line("Further warnings were dropped.");
+            warnings->texts[warnings->count++] = sim_warning_copy("Further warnings were dropped.");
         }
         index = SIM_WARNING_COUNT_MAX - 1;
         if (!is_first || index < warnings->first_count) {
@@ -75,13 +73,13 @@ void sim_warnings_add(struct sim_warnings *warnings, const char *text, bool is_f
 void sim_warnings_add_named(struct sim_warnings *warnings, const char *before, const char *name,
                             const char *after, bool is_first)
 {
-    char *text = sim_format("%s%s%s", before, name, after), *line = copy_as_single_line(text);
+    char *text = sim_format("%s%s%s", before, name, after), *line = sim_warning_copy(text);
     sim_warnings_add(warnings, text, is_first);
     if (find_warning_index(warnings, line) < warnings->count) {
         const char *const parts[] = {before, name, after};
         json_t *list = json_array();
         for (size_t index = 0; index < sizeof parts / sizeof parts[0]; index += 1) {
-            char *part = copy_as_single_line(parts[index]);
+            char *part = sim_warning_copy(parts[index]);
             json_array_append_new(list, json_string(part));
             free(part);
         }
@@ -97,7 +95,7 @@ char *sim_warnings_add_leading(struct sim_warnings *warnings, const char *text)
     const size_t first_count = warnings->first_count;
     sim_warnings_add(warnings, text, true);
     warnings->first_count = first_count;
-    return copy_as_single_line(text);
+    return sim_warning_copy(text);
 }
 
 void sim_warnings_clear(struct sim_warnings *warnings)

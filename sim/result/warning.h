@@ -18,6 +18,9 @@ struct sim_warnings {
         *parts; /* owned; [before, name, after] by the text of each named warning, or NULL */
 };
 
+/* Returns the text as a warning stores it, which the caller frees. Line breaks become spaces, so that a long string in a
+ * scenario reads as one sentence. */
+char *sim_warning_copy(const char *text);
 /* Adds a copy of the text, truncated to SIM_WARNING_BYTES_MAX, unless it is a duplicate. If the list is full, a warning
  * with `is_first` replaces the last warning, and an extra entry says that warnings were dropped. */
 void sim_warnings_add(struct sim_warnings *warnings, const char *text, bool is_first);

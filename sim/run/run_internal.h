@@ -17,6 +17,8 @@ void sim_run_sum_up(struct sim_run *run); /* fills in the result's totals */
 
 /* Fills in the result's list of lost files (`lost`) when the run is over. */
 void sim_run_note_lost(struct sim_run *run);
+/* Returns true if the result counts the write as lost. */
+bool sim_run_is_lost(const struct sim_account_write *write, struct sim_account_loss *loss_out);
 
 /* Stop measuring staleness when the scenario is over, and record it in the result before the final restarts. */
 void sim_run_end_staleness(struct sim_run *run);
@@ -73,5 +75,7 @@ void sim_availability_close(struct sim_world *world);
 void sim_run_note_visible(struct sim_run *run);
 /* Stores `visible` in the result. Call it right after sim_run_note_visible. */
 void sim_run_note_waits(struct sim_run *run);
+/* Counts the writes that never became visible and are not lost. Call it at the end, when the losses are known. */
+void sim_run_count_invisible(struct sim_run *run);
 
 #endif

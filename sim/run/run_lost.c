@@ -85,7 +85,7 @@ static void add_lost_file(struct lost_file_list *losses, struct sim_world *world
 }
 
 /* An unregistered rewrite does not count, since the file that it was to replace still has all its rows. */
-static bool is_lost(const struct sim_account_write *write, struct sim_account_loss *loss_out)
+bool sim_run_is_lost(const struct sim_account_write *write, struct sim_account_loss *loss_out)
 {
     return (write->origin == NULL || write->origin->kind == SIM_ACCOUNT_FLUSH ||
             write->registered_ns != 0) &&
@@ -96,7 +96,7 @@ static bool is_lost(const struct sim_account_write *write, struct sim_account_lo
 static bool has_lost_rows(const struct sim_account_file *file, struct sim_account_loss *loss_out)
 {
     for (size_t row = 0; row < file->write_count; row += 1) {
-        if (is_lost(file->writes[row], loss_out) && loss_out->file == file) {
+        if (sim_run_is_lost(file->writes[row], loss_out) && loss_out->file == file) {
             return true;
         }
     }
@@ -115,7 +115,7 @@ static void collect_lost_files(struct lost_file_list *losses, struct sim_world *
     for (size_t index = 0; index < world->account.write_count; index += 1) {
         struct sim_account_loss loss;
         world->run->result.lost_write_count +=
-            is_lost(sim_dense_get(&world->account.writes, index), &loss);
+            sim_run_is_lost(sim_dense_get(&world->account.writes, index), &loss);
     }
 }
 

@@ -140,6 +140,31 @@ void sim_run_note_waits(struct sim_run *run)
     }
 }
 
+/* A plain write is the one that its file added to the account. */
+static bool is_lost(const struct sim_write *write)
+{
+    const struct sim_account_write *account =
+        write->is_plain ? write->places->rows->holders[0]->account->own : write->account;
+    return account != NULL && sim_run_is_lost(account, &(struct sim_account_loss){0});
+}
+
+void sim_run_count_invisible(struct sim_run *run)
+{
+    const struct sim_ledger *ledger = run->ledger;
+    if (run->result.waits.all.ends[SIM_LAG_MISSING] == 0) {
+        return;
+    }
+    for (size_t index = 0; index < ledger->writes.count; index += 1) {
+        const struct sim_write *write = ledger->writes.items[index];
+        struct sim_visible_sample sample;
+        if (!write->is_void && write->writer != NULL && !is_lost(write)) {
+            take_sample(ledger, write, &sample);
+            run->result.invisible_write_count += sample.end == SIM_LAG_MISSING;
+        }
+    }
+    RP_ASSERT(run->result.invisible_write_count <= run->result.waits.all.ends[SIM_LAG_MISSING]);
+}
+
 int sim_world_write_waits_csv(struct sim_world *world, FILE *file)
 {
     const struct sim_visible_source source = source_of(world->run->ledger);

@@ -199,6 +199,8 @@ static int declare(struct script *script, const struct script_options *options,
     free(declaration.head.source);
     outcome->expect = declaration.expect;
     outcome->expect.may_be_unseen = script->spec.purpose != SIM_PURPOSE_VERDICT;
+    outcome->expect.allows_lost |= options->has_no_default_limits;
+    outcome->expect.allows_never_visible |= options->has_no_default_limits;
     if (options->is_no_loss) {
         sim_expect_limit(&outcome->expect, &(struct sim_limit){SIM_MEASURE_LOST, 0, "0"});
     }
@@ -239,6 +241,21 @@ static void judge_faults(const struct script *script, struct sim_result *result)
     }
 }
 
+/* A fault without an effect has tested nothing. */
+static void judge_effects(const struct script *script, struct sim_result *result)
+{
+    /* An error has cut the scenario short, which explains any lack of effects. */
+    const json_t *excused = result->error != NULL ? json_true() : script->excused_effects;
+    const char *warning = sim_effects_warn(result->effects, excused, &result->warnings);
+    if (warning != NULL) {
+        sim_result_leave_undecided(result, warning);
+    }
+    if (result->is_vacuous && !sim_effects_is_excused(excused, "c:nemesis")) {
+        sim_result_leave_undecided(result, "c:nemesis had no effect: it caused no fault, or no "
+                                           "file was fetched. Give it more time or more files.");
+    }
+}
+
 static void judge(struct script_outcome *outcome)
 {
     struct sim_result *result = outcome->result;
@@ -263,9 +280,7 @@ static void judge(struct script_outcome *outcome)
         script_place_error(outcome->script, refusal);
         sim_world_story_error(outcome->world, outcome->script->error);
     }
-    /* An error has cut the scenario short, which explains any lack of effects. */
-    const json_t *excused = result->error != NULL ? json_true() : outcome->script->excused_effects;
-    sim_effects_warn(result->effects, excused, &result->warnings);
+    judge_effects(outcome->script, result);
     outcome->steps = outcome->script->steps;
     if (result->verdict == SIM_VERDICT_PASS || result->verdict == SIM_VERDICT_FAIL) {
         outcome->end = result->verdict == SIM_VERDICT_PASS ? SCRIPT_END_PASS : SCRIPT_END_FAIL;
@@ -423,6 +438,16 @@ int script_run_file(const struct script_options *options, struct script_outcome 
     }
     outcome_out->is_out_of_memory = outcome_out->script->is_out_of_memory;
     return 0;
+}
+
+const char *script_verdict_name(const struct script_outcome *outcome)
+{
+    switch (outcome->end) {
+    case SCRIPT_END_PASS:
+    case SCRIPT_END_FAIL: return sim_verdict_name(outcome->result);
+    case SCRIPT_END_INCONCLUSIVE: return "undecided";
+    default: return "error";
+    }
 }
 
 void script_outcome_clear(struct script_outcome *outcome)

@@ -37,6 +37,8 @@ struct script_options {
     /* A diagnosis sets these. No command line reproduces them. */
     rp_defect_set removed_defects; /* in addition to `cluster.without` */
     bool is_no_loss;               /* as if the file said expect = { lost = 0 } */
+    bool
+        has_no_default_limits; /* for `matrix`, which judges properties, and `check`, which has its own limits */
     const char *decisions_path; /* of --decisions, for the line that repeats the run; NULL: none */
     const char *driver;         /* the value of --live, or NULL; see sim/tools/live/run/run.h */
     bool is_compared;           /* --compare */
@@ -52,7 +54,7 @@ struct script_options {
     void (*world_ends)(void *watch_context, struct sim_world *world);
 };
 
-/* How a run ended; the first four values are the exit codes of the command line. */
+/* How a run ended. An undecided run counts as one that passed. */
 enum script_end {
     SCRIPT_END_PASS = 0,    /* all held, or what was expected was seen */
     SCRIPT_END_FAIL = 1,    /* a property failed */
@@ -86,6 +88,8 @@ struct script_outcome {
  * whatever is wrong with the scenario is told in the outcome. */
 RP_MUST_USE int script_run_file(const struct script_options *options,
                                 struct script_outcome *outcome_out);
+/* Returns the verdict as the command line names it (sim/cli/common/verdict.h). */
+const char *script_verdict_name(const struct script_outcome *outcome);
 void script_outcome_clear(struct script_outcome *outcome);
 /* Returns the arguments that reproduce a run (sim/base/arguments.h). The caller releases them. */
 struct json_t *script_arguments(const struct script_options *options);

@@ -6,8 +6,8 @@
 #   without scenarios: all of scenarios/. The program is REPLISIM_PROGRAM, or the first that is built
 #   of build/release, build/check and build/dev.
 # A run also fails if its summary contradicts itself (summary.awk).
-# A scenario also fails if each of several seeds warns that the same call had no effect. Regression scenarios are exempt,
-# since a fix often consists of avoiding the call that their fault would hit.
+# A run may be UNDECIDED, but not all runs of a scenario. It also fails if each of several seeds warns that the same call
+# had no effect.
 # One run in fifty has --check-hashes, chosen by the name of its file and its seed.
 # Exit codes: 0 every run passed, 1 some did not, 2 the command is wrong.
 set -eu
@@ -70,7 +70,8 @@ read_summary()
     for line in $said; do
         case $line in
         '  fingerprint '*) fingerprint=${line##* } ;;
-        '  warning '*' had no effect: '*)
+        '  warning '*' had no effect: '* | '  reason '*' had no effect: '*)
+            line=${line#  warning      } && line=${line#  reason       }
             case $idle_before in
             *"$newline$line$newline"*) ;;
             *) [ "$seed" -eq "$first" ] || continue ;;
@@ -86,6 +87,7 @@ failed=0
 for scenario in "$@"; do
     seed=$first
     idle=
+    undecided=0
     turn=$(printf %s "${scenario##*/}" | cksum)
     turn=$((${turn%% *} % 50))
     while [ "$seed" -le "$last" ]; do
@@ -93,6 +95,9 @@ for scenario in "$@"; do
         check=
         [ $((seed % 50)) -ne "$turn" ] || check=--check-hashes
         said=$("$program" run "$scenario" --seed "$seed" --verbose ${check:+"$check"} 2>&1) || code=$?
+        case $code$newline$said in
+        3*"${newline}UNDECIDED  "*) code=0 undecided=$((undecided + 1)) ;;
+        esac
         [ "$code" -ne 0 ] || awk -f "$root/tests/scenarios/summary.awk" <<END || code=1
 $said
 END
@@ -110,11 +115,14 @@ END
         fi
         seed=$((seed + 1))
     done
-    case $scenario in tests/regressions/*) continue ;; esac
     if [ "$first" -lt "$last" ] && [ -n "$idle" ]; then
         printf %s "$idle"
         failed=$((failed + 1))
         echo "FAILED: $scenario: a fault had no effect with any seed"
+    elif [ "$first" -lt "$last" ] && [ "$undecided" -gt $((last - first)) ]; then
+        printf '%s\n' "$said"
+        failed=$((failed + 1))
+        echo "FAILED: $scenario: each run is undecided"
     fi
 done
 echo "$passed runs passed, $failed failed"

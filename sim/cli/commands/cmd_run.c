@@ -9,6 +9,7 @@
 #include "sim/cli/commands/manifests_option.h"
 #include "sim/cli/commands/run_junit.h"
 #include "sim/cli/commands/trace_limits.h"
+#include "sim/cli/common/verdict.h"
 #include "sim/cli/views/diagnosis.h"
 #include "sim/cli/views/summary.h"
 #include "sim/engine/trace.h"
@@ -366,6 +367,13 @@ static void note_timeout(struct script_outcome *outcome)
     note_broken(outcome);
 }
 
+static void note_nondeterminism(struct script_outcome *outcome)
+{
+    snprintf(outcome->error, sizeof outcome->error,
+             "%s: --check-determinism: the two runs were not the same", given.script.path);
+    note_broken(outcome);
+}
+
 static void note_wrong_hashes(struct run *run)
 {
     const struct sim_hash_check *check = &run->hashes;
@@ -397,8 +405,10 @@ static int leave_interrupted(const struct run *run, struct atomic_file *trace)
     return CLI_EXIT_INTERRUPTED;
 }
 
-static int write_and_print(struct run *run, struct atomic_file *trace, int code)
+static int write_and_print(struct run *run, struct atomic_file *trace)
 {
+    const int code = cli_verdict_exit_code(script_verdict_name(&run->outcome),
+                                           run->outcome.end == SCRIPT_END_ERROR);
     bool is_written = true, has_page = false;
     /* The logs of real processes also explain why a run never began. */
     if (run->outcome.logs != NULL || run->outcome.is_run) {
@@ -429,21 +439,20 @@ static int run_and_tell(struct run *run, struct atomic_file *trace)
     if (run->hashes.differing_count > 0) {
         note_wrong_hashes(run);
     }
-    int code =
-        run->outcome.end == SCRIPT_END_INCONCLUSIVE ? CLI_EXIT_BROKEN : (int)run->outcome.end;
-    if (code != CLI_EXIT_BROKEN && run->outcome.is_run && given.is_determinism_checked) {
-        bool is_equal = check_determinism(run);
+    if (run->outcome.end < SCRIPT_END_BROKEN && run->outcome.is_run &&
+        given.is_determinism_checked) {
+        const bool is_equal = check_determinism(run);
         if (cli_watch_is_interrupted()) {
             return leave_interrupted(run, trace);
         }
         run->is_repeated = is_equal && !cli_watch_is_timed_out();
-        code = is_equal ? code : CLI_EXIT_BROKEN;
-        if (code == CLI_EXIT_PASS && !run->is_repeated) { /* The second run timed out. */
-            note_timeout(&run->outcome);
-            code = CLI_EXIT_BROKEN;
+        if (!is_equal) {
+            note_nondeterminism(&run->outcome);
+        } else if (run->outcome.end == SCRIPT_END_PASS && !run->is_repeated) {
+            note_timeout(&run->outcome); /* of the second run */
         }
     }
-    return write_and_print(run, trace, code);
+    return write_and_print(run, trace);
 }
 
 /* ---- Where it goes --------------------------------------------------------------------------- */
@@ -504,7 +513,8 @@ static int run_command(void)
         code = run_and_tell(&run, &trace);
         cli_watch_end();
         if (given.junit != NULL &&
-            !cli_run_junit_write(&junit, &given.script, &run.outcome, code) &&
+            !cli_run_junit_write(&junit, &given.script, &run.outcome,
+                                 code == CLI_EXIT_INTERRUPTED) &&
             code == CLI_EXIT_PASS) {
             code = CLI_EXIT_WRONG;
         }
@@ -538,7 +548,7 @@ static const struct cli_option option_rows[] = {
     CLI_WITHOUT_OPTION(.properties = &given.withouts),
     CLI_MEASURE_ONLY_OPTION(.flag = &given.script.is_measure_only),
     {"--no-loss", .flag = &given.script.is_no_loss,
-     .help = "fails if a file is lost: no disk has it, or no query will return it"},
+     .help = "fails if a write is lost, even if the scenario allows that"},
     {"--at-most", "WHAT=LIMIT", .limits = &given.sets,
      .help = "fails if WHAT exceeds LIMIT, as in stale.max=10s; repeatable, and the stricter limit "
              "wins. WHAT is " CLI_METRICS},
@@ -588,7 +598,8 @@ const struct cli_command cli_run_command = {
     .summary = "runs one scenario with one seed and checks every property",
     .usage = "FILE.lua|NAME [OPTION...]",
     .prose = "Runs one scenario, checks every property (`replisim list properties`), and prints "
-             "PASS or FAIL. A failure comes with its reason, and with the commands that reproduce, "
+             "a verdict. A lost or never visible write fails the run, unless a limit allows it. A "
+             "failure comes with its reason, and with the commands that reproduce, "
              "explain and shrink it. The same program, scenario, parameters and seed give the same "
              "run on every host.\n\n"
              "All commands find a scenario by its path or its name: first in ./scenarios, then "
@@ -600,13 +611,12 @@ const struct cli_command cli_run_command = {
                 "  replisim run model-k8s-rollout --manifests arc.yaml\n"
                 "  replisim run pod-rotation --live replisim --compare\n",
     .options = option_rows,
-    .common_options = "--seed --release --set --config --manifests --no-loss --at-most --out",
+    .common_options = "--seed --release --set --config --manifests --at-most --out",
     .epilogue = "exit codes:\n"
-                "  0  all properties held\n"
-                "  1  a property was violated, or a limit exceeded\n"
+                "  0  PASS, or MEASURED with --measure-only\n"
+                "  1  FAIL: a property was violated, or a limit exceeded\n"
                 "  2  invalid option or scenario\n"
-                "  3  replisim itself failed (crash, timeout, nondeterminism, wrong hash), or a "
-                "live run was inconclusive\n"
+                "  3  UNDECIDED: a limit or a fault was not tested; ERROR: replisim itself failed\n"
                 "  130  interrupted\n",
     .take_word = take_scenario,
     .complete = cli_complete_scenarios,

@@ -48,10 +48,9 @@ static json_t *summarize(const struct sweep_run *run)
 }
 
 bool cli_run_junit_write(struct atomic_file *file, const struct script_options *script,
-                         const struct script_outcome *outcome, int exit_code)
+                         const struct script_outcome *outcome, bool is_interrupted)
 {
-    const enum sweep_end end =
-        exit_code == CLI_EXIT_INTERRUPTED ? SWEEP_END_BROKEN : (enum sweep_end)exit_code;
+    const enum sweep_end end = is_interrupted ? SWEEP_END_BROKEN : sweep_end_of(outcome->end);
     char *line = format_result(script, outcome, end);
     json_t *result = sim_must(sweep_run_parse(line, strlen(line)));
     json_t *summary = summarize(&(struct sweep_run){
@@ -63,10 +62,12 @@ bool cli_run_junit_write(struct atomic_file *file, const struct script_options *
         .result = result,
         .line = line,
     });
-    const bool is_written =
-        summary != NULL &&
-        cli_view(file->file, "junit.sweep", json_incref(json_object_get(summary, "junit"))) &&
-        cli_file_commit(file);
+    json_t *document = json_object_get(summary, "junit");
+    json_object_set_new(document, "verdict",
+                        json_string(is_interrupted ? "interrupted" : script_verdict_name(outcome)));
+    const bool is_written = summary != NULL &&
+                            cli_view(file->file, "junit.sweep", json_incref(document)) &&
+                            cli_file_commit(file);
     json_decref(summary);
     json_decref(result);
     free(line);

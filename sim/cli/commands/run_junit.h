@@ -5,9 +5,8 @@
 #include "sim/cli/common/cli.h"
 #include "sim/script/script.h"
 
-/* Writes and commits the open file. The test case follows `exit_code`, which also covers checks outside the run, such
- * as that for determinism. Returns false after printing an error. */
+/* Writes and commits the open file. Returns false after printing an error. */
 bool cli_run_junit_write(struct atomic_file *file, const struct script_options *script,
-                         const struct script_outcome *outcome, int exit_code);
+                         const struct script_outcome *outcome, bool is_interrupted);
 
 #endif

@@ -23,6 +23,7 @@ local text = markup.escape_xml
 ---@field errors integer
 ---@field skipped integer
 ---@field seconds number
+---@field verdict string that of the command
 ---@field release string
 ---@field warnings string[]
 ---@field cases string[] <testcase> elements
@@ -36,6 +37,7 @@ local function print_suite(out, suite)
   out.raw('<?xml version="1.0" encoding="UTF-8"?>')
   out.raw("<testsuites%s%s>", suite.is_root_named and name or "", counts)
   out.raw('  <testsuite%s%s skipped="%d">\n    <properties>', name, counts, suite.skipped)
+  out.write(tag('      <property name="verdict" value="%s"/>\n', suite.verdict))
   out.write(tag('      <property name="release" value="%s"/>\n', suite.release))
   for _, warning in ipairs(suite.warnings) do
     out.write(tag('      <property name="warning" value="%s"/>\n', warning))
@@ -98,8 +100,10 @@ end
 
 local function system_out(case)
   local lines = ("%s%d runs, %d %s%s"):format(join_warnings(case, true, "warning %s\n"),
-    case.runs, case.passed, guarantees.has_measure_only(case.guarantees) and "measured" or "passed",
+    case.runs, case.passed - case.undecided_runs,
+    guarantees.has_measure_only(case.guarantees) and "measured" or "passed",
     case.unreached ~= 0 and (", %s not run"):format(case.unreached) or "")
+  if case.undecided_runs > 0 then lines = ("%s, %d undecided"):format(lines, case.undecided_runs) end
   if case.runs > 0 then
     lines = lines .. join_warnings(case, false, "\nwarning %s")
       .. "\nrelease " .. remarks.release(case.remarks) .. describe_outcome(case)
@@ -115,7 +119,8 @@ local PARTIAL = " This report covers only the runs that had finished."
 local PROBLEMS = {
   interrupted = "The sweep was interrupted." .. PARTIAL,
   broken = "The sweep stopped after an internal error." .. PARTIAL,
-  missing_shards = "A required shard is absent or was interrupted." .. PARTIAL,
+  missing_shards = "A shard is absent or was interrupted." .. PARTIAL,
+  missing_runs = "Some of the planned runs were not made." .. PARTIAL,
   no_runs = "No run finished.",
   under_floor = "The runs reached some checks, faults or states too rarely for --reach.",
 }
@@ -123,12 +128,13 @@ local PROBLEMS = {
 --- Prints a sweep, with one test case for each scenario. A sweep that fails as a whole gets a further test case with
 --- an error, so that CI cannot show it as passed.
 ---@param out terminal.Output
----@param sweep { name: string, remarks: remarks.Remarks, cases: table[], reasons: table[]?, problem: string? }
+---@param sweep { name: string, remarks: remarks.Remarks, cases: table[], reasons: table[]?, problem: string?,
+--- verdict: string }
 function junit.sweep(out, sweep)
   local suite = {
     name = sweep.name, is_root_named = true, failures = 0, errors = 0, skipped = 0, seconds = 0,
     release = remarks.release(sweep.remarks), warnings = remarks.warnings(sweep.remarks, true),
-    cases = {},
+    cases = {}, verdict = sweep.verdict,
   }
   for _, line in ipairs(remarks.warnings(sweep.remarks, false)) do
     table.insert(suite.warnings, line)
@@ -140,6 +146,9 @@ function junit.sweep(out, sweep)
     local element, total = "", nil
     if case.passed < case.runs then
       element, total = failure_or_error_element(case), case.errors > 0 and "errors" or "failures"
+    elseif case.undecided then
+      element, total = tag('      <error message="%s" type="undecided">reproduce: %s</error>\n',
+        case.undecided.reason, case.undecided["repeat"]), "errors"
     elseif case.runs == 0 then
       element = tag('      <skipped message="none of its %s runs finished"/>\n', case.unreached)
       total = "skipped"
@@ -162,6 +171,7 @@ end
 
 --- Prints a suite of `conform` or `fuzz`. A verdict other than a pass that no test case shows gets its own.
 local function print_peer_suite(out, suite, report)
+  suite.verdict = report.verdict
   if report.verdict ~= "pass" and suite.failures + suite.errors == 0 then
     local reason = report.reason or report.verdict
     suite.errors = 1
@@ -313,7 +323,7 @@ function junit.check(out, check)
   print_suite(out, {
     name = "replisim check", is_root_named = true, failures = counts.fail, errors = counts.error,
     skipped = counts.skipped, seconds = 0, release = check.release, cases = cases,
-    warnings = warnings,
+    warnings = warnings, verdict = check.verdict,
   })
 end
 

@@ -21,8 +21,6 @@ local CAUSES_SHOWN, SAMPLES_SHOWN, CUT_OFFS_SHOWN, UNRECOVERABLE_SHOWN = 5, 3, 1
 
 local PASS_LINES, FAIL_LINES = 16, 25
 
-local VERDICT_COLOURS = { pass = "green", measured = "bold", inconclusive = "yellow" }
-
 local function is_success(result)
   return result.verdict == "pass" or result.verdict == "measured"
 end
@@ -36,7 +34,7 @@ local function print_run_header(out, result)
   local reservation = outcome.reservation({ figures }, is_unjudged and "")
   out.item("essential")
   out.raw("%s  %s  seed %s%s%s",
-    out.paint(VERDICT_COLOURS[result.verdict] or "red", result.verdict:upper()),
+    verdict.word(out, result.verdict == "inconclusive" and "undecided" or result.verdict),
     out.paint("bold", result.scenario or ""), result.seed,
     is_success(result) and reservation or "",
     guarantees.has_measure_only(result.guarantees) and verdict.limits(result.limits) or "")
@@ -164,12 +162,6 @@ local function print_coverage(out, result)
     out.raw("  faults       %d at random%s%s", total, total > 0 and ": " or "",
       table.concat(kinds, ", "))
   end
-  out.item("high")
-  if result.vacuous then
-    out.raw("  %s    c:nemesis caused no fault, or no file was fetched, so this run",
-      out.paint("yellow", "no effect"))
-    out.raw("               proves little. Give it more time or more files.")
-  end
   out.item("verbose")
   if result.closing == "short" then
     out.raw("  final checks short: they ran once, without restarting the nodes")
@@ -293,8 +285,13 @@ function run.quiet(out, result)
     out.line("lost %d %s%s: %s: %s", lost.count, clients.lost_noun(lost.count, lost_writes(result)),
       lost.count == 1 and "" or ", the first", lost.files[1].path, lost.files[1].reason)
   end
-  if #result.remarks.warnings > 0 then verdict.remarks(out, { remarks = result.remarks }) end
-  if result.verdict == "fail" or lost.count > 0 then
+  local reason = result.verdict == "undecided" and result.reason or nil
+  if reason or #result.remarks.warnings > 0 then
+    local document = { remarks = result.remarks, reason = reason }
+    verdict.remarks(out, document)
+    verdict.late_warnings(out, document)
+  end
+  if not is_success(result) or lost.count > 0 then
     out.line("reproduce: replisim run %s", result.arguments.text)
   end
 end

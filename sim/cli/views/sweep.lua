@@ -4,6 +4,7 @@ local coverage = require "sim.cli.views.coverage"
 local each_step = require "sim.cli.views.each_step"
 local format = require "sim.base.lua.format"
 local guarantees = require "reports.run.guarantees"
+local list = require "sim.base.lua.list"
 local outcome = require "reports.run.outcome"
 local screen = require "sim.cli.views.screen"
 local sweep_table = require "sim.cli.views.sweep_table"
@@ -21,7 +22,6 @@ local SCREEN_LINES = 38 -- The command may add a line about a folder's name, and
 local EFFECT_LINES = 3 -- With --vary and --out, it also adds the effect.
 local MAIN_REASONS, TABLE_ROWS_SHOWN, NAMES_SHOWN = 3, 10, 6
 local GROUPS_SHOWN = 500 -- The summary page of a GitHub job holds 1 MiB.
-local EXIT_PASS, EXIT_FAIL, EXIT_WRONG = 0, 1, 2
 local ENDS = {
   pass = "passed", fail = "failed", error = "had an error in the scenario",
   broken = "ended with an internal error", crash = "crashed", timeout = "timed out",
@@ -38,37 +38,9 @@ local STOPS = {
 --- Returns how many rows of a list are printed.
 local function rows_shown(sweep) return sweep.is_verbose and 12 or 2 end
 
---- Returns the number of scenarios, or of their combinations with --vary, that were planned and have no run.
-local function count_unrun(sweep)
-  return #map(sweep.outcomes, function(each) return each.runs == 0 and each.is_partial end)
-end
-
---- Returns the verdict in its colour. An interrupted sweep without a failure has neither passed nor failed.
-local function coloured_verdict(out, sweep)
-  local code = sweep.exit_code
-  if sweep.stop == "interrupted" and sweep.ends.pass == sweep.runs then
-    return out.paint("yellow", "INTERRUPTED")
-  end
-  if sweep.missing_shards and sweep.ends.pass == sweep.runs then
-    return out.paint("red", "INCOMPLETE")
-  end
-  -- A sweep that only summarizes a database lacks runs if, for example, a shard was lost.
-  local lacks_runs = (sweep.each_step or sweep.ran == 0) and #sweep.not_reached > 0
-  if code == EXIT_PASS and (lacks_runs or count_unrun(sweep) > 0) then
-    return out.paint("yellow", "INCOMPLETE")
-  end
-  if code == EXIT_PASS and guarantees.has_measure_only(sweep.guarantees) then
-    return out.paint("bold", "MEASURED")
-  end
-  local word = code == EXIT_PASS and "PASS" or code == EXIT_WRONG and "ERROR" or "FAIL"
-  if sweep.runs == 0 and code == EXIT_PASS then word = "NOTHING TO RUN" end
-  if sweep.runs == 0 and #sweep.not_reached > 0 then word = "NO RESULT" end
-  return out.paint(code == EXIT_PASS and "green" or "red", word)
-end
-
 --- Returns the end of the first line, which says what was planned and did not run.
 local function describe_gaps(sweep)
-  local unrun, missing = count_unrun(sweep), 0
+  local unrun, missing = sweep.unrun_count, 0
   if unrun > 0 then
     return (": %d of %d %s not run"):format(unrun, #sweep.outcomes,
       sweep.varied and "combinations" or "scenarios")
@@ -78,12 +50,16 @@ local function describe_gaps(sweep)
     and (": only %d of %.0f runs were made"):format(sweep.runs, sweep.runs + missing) or ""
 end
 
+--- Returns what --no-verdict has let pass, as in "; 3 runs failed", or "".
+local function describe_unjudged(sweep)
+  local bad_runs = sweep.runs - sweep.ends.pass
+  if bad_runs > 0 then return ("; %s failed"):format(count(bad_runs, "run")) end
+  return sweep.undecided[1] and ("; %s undecided"):format(count(sweep.undecided_runs, "run")) or ""
+end
+
 local function print_sweep_header(out, sweep)
   local first, last = table.unpack(sweep.seeds)
   local seeds = first == last and "seed " .. first or ("seeds %s..%s"):format(first, last)
-  if sweep.is_seed_alone and not sweep.each_step and first ~= 0 and first ~= 1 then
-    seeds = ("%s only (for seeds 1 to %s: --seeds 1..%s)"):format(seeds, first, first)
-  end
   local subject = count(sweep.scenarios, "scenario")
   if sweep.varied then
     subject = ("%s with %d %s of %s"):format(sweep.only_name or subject, sweep.combinations,
@@ -91,12 +67,15 @@ local function print_sweep_header(out, sweep)
   end
   local reservation = outcome.reservation(map(sweep.outcome, function(row) return row.figures end),
     sweep.unjudged_runs > 0 and " in " .. count(sweep.unjudged_runs, "run"))
-  local shows_limits = guarantees.has_measure_only(sweep.guarantees)
-    and sweep.ends.pass + sweep.ends.fail == sweep.runs
-  out.raw("%s  %s, %s%s%s%s%s", coloured_verdict(out, sweep), terminal.escape(subject), seeds,
+  local is_success = sweep.verdict == "pass" or sweep.verdict == "measured"
+  local has_results = sweep.ends.pass + sweep.ends.fail == sweep.runs
+  out.raw("%s  %s", verdict.word(out, sweep.verdict), table.concat {
+    terminal.escape(subject), ", ", seeds,
     sweep.shard[2] > 1 and (", shard %d/%d"):format(table.unpack(sweep.shard)) or "",
-    describe_gaps(sweep), sweep.exit_code == EXIT_PASS and reservation or "",
-    shows_limits and verdict.limits(sweep.limits) or "")
+    describe_gaps(sweep), is_success and describe_unjudged(sweep) .. reservation or "",
+    sweep.overloaded[1] and "; overloaded" or "",
+    sweep.is_measure_only and has_results and verdict.limits(sweep.limits) or "",
+  })
 end
 
 local function print_runs(out, sweep)
@@ -104,11 +83,12 @@ local function print_runs(out, sweep)
     return out.raw("  runs         %s", #sweep.not_reached > 0
       and "none has finished: give the sweep more time" or "none: there are fewer runs than shards")
   end
-  local ends, passed = {}, sweep.ends.pass
-  for name, runs in pairs(sweep.ends) do
-    local is_measured = name == "pass" and guarantees.has_measure_only(sweep.guarantees)
+  local ends, passed = {}, sweep.ends.pass - sweep.undecided_runs
+  for name, runs in pairs(list.copy(sweep.ends, { pass = passed })) do
+    local is_measured = name == "pass" and sweep.is_measure_only
     if runs > 0 then ends[#ends + 1] = runs .. " " .. (is_measured and "measured" or ENDS[name]) end
   end
+  if sweep.undecided_runs > 0 then ends[#ends + 1] = sweep.undecided_runs .. " undecided" end
   out.raw("  runs         %s", table.concat(ends, ", "))
   if sweep.wrong_scenarios > 0 then
     out.raw("  errors       in %s%s",
@@ -285,6 +265,19 @@ local function print_reasons(out, sweep)
   if sweep.reasons[1] then out.raw("") end
 end
 
+--- Prints the scenarios of which each run is undecided.
+local function print_undecided(out, sweep)
+  for index, row in ipairs((head(sweep.undecided, GROUPS_SHOWN))) do
+    out.item(index == 1 and "essential" or "medium", "undecided scenario")
+    out.raw("\n  %s in each run of %s", out.paint("yellow", "undecided"),
+      terminal.escape(row.scenario))
+    out.line("  reason       %s", row.reason)
+    out.command("  reproduce: %s", row["repeat"])
+  end
+  out.item("essential")
+  if sweep.undecided[1] then out.raw("") end
+end
+
 local function print_groups(out, sweep)
   local groups, rest = head(sweep.groups, GROUPS_SHOWN)
   for _, group in ipairs(groups) do print_failure_group(out, group, sweep) end
@@ -301,6 +294,7 @@ local function print_summary(out, sweep)
     if not sweep.reasons[1] or sweep.is_verbose then out.raw("") end
   end
   if not sweep.is_verbose then print_reasons(out, sweep) end
+  print_undecided(out, sweep)
   print_totals(out, sweep)
   print_losses(out, sweep)
   if sweep.is_verbose then print_groups(out, sweep) end
@@ -315,7 +309,7 @@ end
 ---@param out terminal.Output
 ---@param sweep sweep.Summary
 function view.summary(out, sweep)
-  if sweep.exit_code == EXIT_FAIL and sweep.ends.fail == 0 then
+  if sweep.verdict == "fail" and sweep.ends.fail == 0 then
     sweep.reason = "The runs reached some checks, faults or states too rarely (--reach)."
   end
   if sweep.is_verbose then

@@ -18,6 +18,7 @@ local function describe(outcome)
   if outcome.runs == 0 then return "not run" end
   if outcome.errors > 0 then return ("ERROR %d/%d"):format(outcome.errors, outcome.runs) end
   if failed > 0 then return ("FAIL %d/%d"):format(failed, outcome.runs) end
+  if outcome.is_undecided then return "UNDECIDED" end
   local remarks = { outcome.is_measure_only and "measured" or "pass" }
   remarks[#remarks + 1] = outcome.lost_runs > 0 and "data lost"
     or worst(outcome.figures.never_visible) > 0 and "writes never visible"
@@ -29,7 +30,9 @@ local function describe(outcome)
   return table.concat(remarks, ", ")
 end
 
-local function is_bad(outcome) return outcome.passed < outcome.runs or outcome.lost_runs > 0 end
+local function is_bad(outcome)
+  return outcome.passed < outcome.runs or outcome.lost_runs > 0 or outcome.is_undecided
+end
 
 --- Returns a table with a row for each group of outcomes. All groups have the same length.
 local function build(corner, groups, row_key, column_key)

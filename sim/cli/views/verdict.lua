@@ -6,12 +6,21 @@ local verdict = {}
 
 local LEADING_WARNINGS = 2 -- Further ones give way to measurements on a full screen.
 
+local COLOURS = { pass = "green", measured = "bold", fail = "red", error = "red" }
+
+--- Returns the first word of an answer.
+---@param out terminal.Output
+---@param name string a verdict of sim/cli/common/verdict.c
+---@return string
+function verdict.word(out, name) return out.paint(COLOURS[name] or "yellow", name:upper()) end
+
 --- Prints either the notices of previews or the other warnings. Those that qualify the verdict come first.
 ---@param out terminal.Output
 ---@param collected remarks.Remarks
 ---@param kind "previews"|"others"
-local function print_warnings(out, collected, kind)
-  local kinds = {}
+---@param reason? string a warning with this text is not printed again
+local function print_warnings(out, collected, kind, reason)
+  local kinds = { [reason or ""] = "reason" }
   for _, preview in ipairs(collected.previews or {}) do kinds[preview.text] = "previews" end
   local texts = list.map(collected.warnings, function(warning)
     return (kinds[warning.text] or "others") == kind and remarks.warning(collected, warning)
@@ -72,7 +81,7 @@ end
 ---@param out terminal.Output
 ---@param document verdict.Document
 function verdict.late_warnings(out, document)
-  if document.reason then print_warnings(out, document.remarks, "others") end
+  if document.reason then print_warnings(out, document.remarks, "others", document.reason) end
 end
 
 ---@alias verdict.Arguments { command: string, text: string, options: string[][] } see sim/base/arguments.h

@@ -49,9 +49,16 @@ static int call_sometimes(lua_State *lua)
     return 0;
 }
 
+struct warning {
+    bool is_first, is_undecided;
+};
+
 static const struct script_option warn_options[] = {
-    {"first", SCRIPT_FLAG, .to = SCRIPT_WHOLE(bool), .by_default = "false",
+    {"first", SCRIPT_FLAG, .to = SCRIPT_MEMBER(struct warning, is_first), .by_default = "false",
      .summary = "shows it before other warnings"},
+    {"undecided", SCRIPT_FLAG, .to = SCRIPT_MEMBER(struct warning, is_undecided),
+     .by_default = "false",
+     .summary = "says that the run missed its subject; it is then UNDECIDED unless it fails"},
     {0},
 };
 
@@ -61,9 +68,13 @@ static int call_warn(lua_State *lua)
     if (text[0] == '\0') {
         return luaL_error(lua, "c:warn: the text is empty");
     }
-    bool is_first = false;
-    script_read_options(lua, &is_first);
-    sim_warnings_add(&sim_world_result(script_of(lua)->world)->warnings, text, is_first);
+    struct sim_result *result = sim_world_result(script_of(lua)->world);
+    struct warning warning = {0};
+    script_read_options(lua, &warning);
+    sim_warnings_add(&result->warnings, text, warning.is_first);
+    if (warning.is_undecided) {
+        sim_result_leave_undecided(result, text);
+    }
     return 0;
 }
 
@@ -153,7 +164,7 @@ const struct script_call script_check_calls[] = {
                 SCRIPT_PARAMETERS({"name", SCRIPT_TEXT}, {"condition", SCRIPT_ANY})),
     SCRIPT_CALL("c:warn", call_warn, LOOK, READS, "Adds a warning to the verdict.",
                 SCRIPT_PARAMETERS({"text", SCRIPT_TEXT}), .options = warn_options,
-                .details = "It changes neither the exit code nor the fingerprint. A run keeps at "
+                .details = "It does not change the fingerprint. A run keeps at "
                            "most 32 distinct texts of 1000 bytes."),
     SCRIPT_CALL("c:metric", call_metric, LOOK, READS, "Adds a sample to the result.",
                 SCRIPT_PARAMETERS({"name", SCRIPT_TEXT}, {"value", SCRIPT_NUMBER})),

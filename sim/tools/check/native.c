@@ -111,6 +111,7 @@ static struct job *add_job(struct batch *batch)
     static const enum sim_property GUARANTEES[SIM_GUARANTEE_COUNT] = {
         SIM_PROP_KEPT, SIM_PROP_READABLE, SIM_PROP_NOTHING_ELSE, SIM_PROP_AVAILABLE};
     (void)lua_getfield(lua, -4, "skips_guarantees");
+    job->task.script.has_no_default_limits = true;
     job->task.script.withouts = GUARANTEES;
     job->task.script.without_count = lua_toboolean(lua, -1) ? SIM_GUARANTEE_COUNT : 0;
     (void)lua_getfield(lua, -5, "is_lean");

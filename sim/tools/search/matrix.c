@@ -61,8 +61,11 @@ void matrix_add(struct matrix *matrix, const char *path, const struct script_abo
 static struct script_options row_script_options(const struct matrix *matrix,
                                                 const struct matrix_row *row)
 {
-    return (struct script_options){
-        .path = row->path, .sets = &row->set, .set_count = 1, .seed = matrix->seed};
+    return (struct script_options){.path = row->path,
+                                   .sets = &row->set,
+                                   .set_count = 1,
+                                   .seed = matrix->seed,
+                                   .has_no_default_limits = true};
 }
 
 /* Returns whether a violation fails the row. If the matrix forces one release (`has_release`), a violation by that

@@ -529,7 +529,9 @@ function judge.judge(context, operation, results)
     -- A verdict that no symptom explains is an error, since a baseline could otherwise hide it. Only stranded files
     -- can fail a run but not the check, whose limit for them is `unregistered`.
     local verdict = run and not is_exempt and add_symptoms(operation, run, seed, symptoms)
-    if run and (verdict == result.verdict or verdict == "pass" and run.stranded) then
+    local is_undecided = result.verdict == "undecided"
+    if run and (verdict == (is_undecided and "pass" or result.verdict)
+      or verdict == "pass" and run.stranded) then
       if verdict == "fail" then table.insert(outcome.failed_seeds, seed) end
       add_metrics(outcome, run)
       outcome.amounts[seed] = read_amounts(run)

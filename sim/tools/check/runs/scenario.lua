@@ -247,6 +247,9 @@ function scenario.write(context, operation, draft, file_count, is_sparse)
     local name = measure == "lost" and count > 0 and "lost_files" or measure
     limits[#limits + 1] = ("%s = %d"):format(name, count)
   end
+  -- Only the limits above judge the run, so that `replisim run` gives the verdict of the check.
+  if operation.file_limits.lost ~= 0 then limits[#limits + 1] = 'lost = "any"' end
+  limits[#limits + 1] = 'never_visible = "any"'
   local configs = config_statements(model, draft)
   local values = {
     NAME = operation.name, ABOUT = steps.quote(operation.about),

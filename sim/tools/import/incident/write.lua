@@ -59,7 +59,8 @@ local COMPARE_RESULT = [[
     print(compared - differing .. " of " .. compared .. " probes agree with Kubernetes")
     c:metric("probes that differ", differing)
     if 2 * differing > compared then
-      c:warn("This replay did not reproduce the incident: most probes disagree with Kubernetes.", { first = true })
+      c:warn("This replay did not reproduce the incident: most probes disagree with Kubernetes.",
+        { first = true, undecided = differing == compared })
     end
 ]]
 

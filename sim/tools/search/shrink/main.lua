@@ -12,7 +12,7 @@ local function find_obstacle(small, first)
   if first.ending == "pass" then
     return ("%s: passes with seed %s: there is no failure to %s%s"):format(small.path, small.seed,
       small.is_faults_only and "explain" or "shrink",
-      first.lost_count > 0 and ", but files are lost; --no-loss makes that a failure" or "")
+      first.lost_count > 0 and "; the scenario allows its loss, which --no-loss forbids" or "")
   end
   if first.ending ~= "fail" and (first.is_complete or not first.failure) then return first.error end
   if not first.failure then

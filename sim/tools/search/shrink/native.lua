@@ -40,7 +40,7 @@
 ---@field lost string
 ---@field no_leader? { voters: integer, text: string } why none could be elected after a timeout or in the final checks
 ---@field error string
----@field at_most string
+---@field limits table<string, string> the `expect.at_most` under which the run failed
 ---@field remarks remarks.Remarks
 
 ---@class shrink.Small the search's input, and later its result

@@ -11,7 +11,7 @@ function report.incomplete(message, signal)
   return {
     is_complete = false, has_target = false, error = message, time_s = 0.0, node = "", pod = "",
     detail = "", message = "", lost_count = 0, lost_s = 0.0, lost = "",
-    symptoms = {}, at_most = "", virtual_s = 0.0, record_count = 0, control_count = 0,
+    symptoms = {}, limits = {}, virtual_s = 0.0, record_count = 0, control_count = 0,
     subjects = { files = {}, nodes = {}, log_entries = {} },
     remarks = { runs = 0, releases = {}, warnings = {} },
     failure = signal and {
@@ -72,8 +72,7 @@ local function describe_failure(run, result, violation)
     check = violation.check, is_loss = violation.is_loss, limit = violation.limit,
     file = violation.is_loss and result.losses[1].path or "",
   }
-  local limit = result.limits[violation.limit]
-  if limit then run.at_most = ('["%s"] = "%s"'):format(violation.limit, limit) end
+  run.limits = result.limits
 end
 
 --- The violation names only the first lost file, but the target's file may be any of them.

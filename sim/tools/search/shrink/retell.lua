@@ -22,15 +22,17 @@ local AS_REPLACEMENT =
 local CHILD_DELAY_NS = 10 -- A coroutine starts this long after the call that started it.
 
 --- Returns the fields of the new scenario's `expect` table. That scenario must fail, so it drops the original's
---- `violates`, and adds the limit that the run exceeded.
+--- `violates`. Its limits are those of the run, which the command line may have added to.
 local function expect_fields(sections)
   local tree, fields = assert(lua_tree.parse("return " .. (sections.expect or "{}"))), {}
   for _, field in ipairs(tree.returned or {}) do
-    if field.name ~= "violates" and field.name ~= (sections.required or ""):match("^[%w_]+") then
+    if field.name ~= "violates" and field.name ~= "lost" and field.name ~= "at_most" then
       fields[#fields + 1] = lua_tree.source(tree, field):gsub(",$", "")
     end
   end
-  fields[#fields + 1] = sections.required
+  if (sections.limits or "") ~= "" then
+    fields[#fields + 1] = ("at_most = { %s }"):format(sections.limits)
+  end
   return table.concat(fields, ", ")
 end
 

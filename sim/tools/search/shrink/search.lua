@@ -180,16 +180,18 @@ function Search:find_sufficient_faults(violation_ns)
   return { text = tree.text, kept = kept }
 end
 
---- Gives the new scenario its own name and description, and the expectation that makes it fail.
+--- Gives the new scenario its own name and description, and the limits under which the run failed.
 local function set_name_about_and_expect(sections, failure, first)
   if #(sections.name or "") > 2 then sections.name = sections.name:sub(1, -2) .. '-small"' end
   sections.about = failure.is_crash and '"Crashes the program."'
     or ('"Violates %s at %s."'):format(failure.property, failure.place)
-  if failure.is_loss then
-    sections.required = "lost = 0"
-  elseif first.at_most ~= "" then
-    sections.required = ("at_most = { %s }"):format(first.at_most)
+  -- Any loss will do, so that the search can remove writes.
+  local limits, fields = list.copy(first.limits, failure.is_loss and { lost = "0" } or {}), {}
+  for name, value in pairs(limits) do
+    local key = name:find(".", 1, true) and ("[%q]"):format(name) or name
+    fields[#fields + 1] = ("%s = %s"):format(key, value:match("^%d+$") or ("%q"):format(value))
   end
+  sections.limits = table.concat(fields, ", ")
 end
 
 --- Returns whether only the script's source can show how the run ends without a fault. A recording lacks the script's

@@ -147,10 +147,28 @@ static json_t *violation_json(const struct sim_violation *violation, const struc
     return facts;
 }
 
+/* Returns the values of `expect.at_most` with which a scenario is judged as this run was. */
+static json_t *limits_json(const struct sim_expect *expect)
+{
+    json_t *limits = json_pack("{ss* ss*}", "lost", expect->allows_lost ? "any" : NULL,
+                               "never_visible", expect->allows_never_visible ? "any" : NULL);
+    for (enum sim_measure measure = 0; measure < SIM_MEASURE_COUNT; measure += 1) {
+        /* In a scenario these two would replace a default, which they do not on the command line. */
+        const bool is_omitted =
+            (measure == SIM_MEASURE_AVOIDABLE_LOSS && !expect->allows_lost) ||
+            (measure == SIM_MEASURE_UNREGISTERED && !expect->allows_never_visible);
+        if (expect->at_most[measure].text[0] != '\0' && !is_omitted) {
+            json_object_set_new(limits, sim_measure_name(measure),
+                                json_string_nocheck(expect->at_most[measure].text));
+        }
+    }
+    return limits;
+}
+
 static json_t *result_json(const struct script_outcome *outcome, const struct watched *watched)
 {
     const struct sim_result *result = outcome->result;
-    json_t *violations = json_array(), *losses = json_array(), *limits = json_object();
+    json_t *violations = json_array(), *losses = json_array();
     for (size_t row = 0; row < result->violation_count; row += 1) {
         if (!result->violations[row].is_tolerated) {
             json_t *violation = violation_json(&result->violations[row], watched);
@@ -166,17 +184,14 @@ static json_t *result_json(const struct script_outcome *outcome, const struct wa
                               "node", json_string_nocheck(lost->node), "pod",
                               json_string_nocheck(lost->pod), "time_s", lost->time_s));
     }
-    for (enum sim_measure measure = 0; measure < SIM_MEASURE_COUNT; measure += 1) {
-        json_object_set_new(limits, sim_measure_name(measure),
-                            json_string_nocheck(outcome->expect.at_most[measure].text));
-    }
     struct report_remarks remarks = {0};
     json_t *stored = sim_result_remarks(result);
     report_remarks_add(&remarks, "", stored);
     json_t *facts = json_pack(
-        "{so so so so sf sO? so so?}", "violations", violations, "losses", losses, "limits", limits,
-        "lost_count", sim_json_count(result->lost_count), "virtual_s", result->virtual_seconds,
-        "no_leader", result->no_leader, "remarks", report_remarks_document(&remarks), "config",
+        "{so so so so sf sO? so so?}", "violations", violations, "losses", losses, "limits",
+        limits_json(&outcome->expect), "lost_count", sim_json_count(result->lost_count),
+        "virtual_s", result->virtual_seconds, "no_leader", result->no_leader, "remarks",
+        report_remarks_document(&remarks), "config",
         result->config_json != NULL ? json_loads(result->config_json, 0, NULL) : NULL);
     json_object_set_new(facts, "has_warned_of_cause", json_boolean(result->has_warned_of_cause));
     json_object_set_new(facts, "samples",

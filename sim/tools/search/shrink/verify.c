@@ -115,6 +115,8 @@ char *shrink_run_other_program(const struct shrink_system *system, const char *t
     json_decref(given);
     json_t *result = take_result(output);
     const bool has_passed = strcmp(sim_json_get_text(result, "verdict"), "pass") == 0;
+    /* Without the bug, a fault may have no effect any more. The failure is gone all the same. */
+    const bool is_undecided = strcmp(sim_json_get_text(result, "verdict"), "undecided") == 0;
     json_decref(result);
     if (status < 0 || (WIFEXITED(status) && WEXITSTATUS(status) >= PROCESS_EXIT_SETUP_FAILED &&
                        WEXITSTATUS(status) <= PROCESS_EXIT_EXEC_FAILED)) {
@@ -123,7 +125,7 @@ char *shrink_run_other_program(const struct shrink_system *system, const char *t
     if (status == 0 && !has_passed) {
         return sim_copy_text("`run --json` prints no result with the verdict \"pass\"");
     }
-    return status == 0         ? NULL
-           : WIFEXITED(status) ? sim_format("it exits with code %d", WEXITSTATUS(status))
-                               : sim_format("it is ended by signal %d", WTERMSIG(status));
+    return status == 0 || is_undecided ? NULL
+           : WIFEXITED(status)         ? sim_format("it exits with code %d", WEXITSTATUS(status))
+                                       : sim_format("it is ended by signal %d", WTERMSIG(status));
 }

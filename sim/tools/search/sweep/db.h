@@ -92,9 +92,13 @@ SWEEP_MUST_USE int sweep_db_finish(struct sweep_db *db, double wall_s, double ru
 /* Records why this invocation ended: "complete", "budget", "fail-fast" or "interrupted". Errors: WRITE. */
 SWEEP_MUST_USE int sweep_db_set_stop(struct sweep_db *db, const char *stop,
                                      char note_out[SWEEP_NOTE_BYTES]);
-/* Counts the shards that are not in the database, or that were interrupted or killed. Errors: READ. */
-SWEEP_MUST_USE int sweep_db_count_missing_shards(struct sweep_db *db, uint64_t *count_out,
-                                                 char note_out[SWEEP_NOTE_BYTES]);
+struct sweep_shards {
+    uint64_t missing_count;  /* those that are not in the database, or were interrupted or killed */
+    bool has_reached_budget; /* some shard of the latest sweep was ended by its budget */
+};
+/* A sweep without shards counts as one. Errors: READ. */
+SWEEP_MUST_USE int sweep_db_count_shards(struct sweep_db *db, struct sweep_shards *shards_out,
+                                         char note_out[SWEEP_NOTE_BYTES]);
 
 /* `replisim merge`: joins shards into a new file, which appears whole or not at all; one that exists is
  * refused (OTHER). A run that two sources hold must be the same in both (end, fingerprint), and the

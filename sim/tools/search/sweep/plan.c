@@ -259,13 +259,17 @@ const char *sweep_read_number(const char *text, uint64_t *value_out)
 bool sweep_parse_seeds(const char *text, struct sweep_plan *plan, struct sim_builder *error_out)
 {
     const char *end = sweep_read_number(text, &plan->seed_first);
-    plan->seed_last = plan->seed_first;
-    if (end != NULL && strncmp(end, "..", 2) == 0) {
+    const bool is_range = end != NULL && strncmp(end, "..", 2) == 0;
+    if (is_range) {
         end = sweep_read_number(end + 2, &plan->seed_last);
+    } else {
+        plan->seed_last = plan->seed_first;
+        plan->seed_first = 1;
     }
-    if (end == NULL || *end != '\0') {
+    if (end == NULL || *end != '\0' || (!is_range && plan->seed_last == 0)) {
         return sim_fail(error_out,
-                        "--seeds %.80s: not A..B with whole numbers from 0 to 2^64-1, as in 1..100",
+                        "--seeds %.80s: expected a number of seeds such as 100, or a range such as "
+                        "0..9 of whole numbers up to 2^64-1",
                         text);
     }
     return plan->seed_first <= plan->seed_last ||

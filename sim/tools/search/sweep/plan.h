@@ -92,7 +92,7 @@ struct sweep_ranges
 sweep_plan_missing(const struct sweep_plan *plan, uint64_t done_count,
                    bool (*is_done)(void *context, const char *path, uint64_t seed), void *context);
 
-/* "A..B" or "A": 0 to 2^64-1, A not above B. */
+/* Parses "A..B", from 0 to 2^64-1 and with A not above B, or the count "N", which stands for 1..N. */
 bool sweep_parse_seeds(const char *text, struct sweep_plan *plan, struct sim_builder *error_out);
 /* "i/n", i from 0 to n-1. */
 bool sweep_parse_shard(const char *text, struct sweep_plan *plan, struct sim_builder *error_out);

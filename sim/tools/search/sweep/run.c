@@ -26,6 +26,11 @@ bool sweep_end_parse(const char *name, enum sweep_end *end_out)
     return false;
 }
 
+enum sweep_end sweep_end_of(enum script_end end)
+{
+    return end == SCRIPT_END_INCONCLUSIVE ? SWEEP_END_INCONCLUSIVE : (enum sweep_end)end;
+}
+
 int sweep_end_code(enum sweep_end end)
 {
     return end < SWEEP_END_BROKEN ? (int)end : SWEEP_END_BROKEN;

@@ -20,6 +20,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "sim/script/script.h"
 #include "sim/tools/search/sweep/sweep.h"
 
 /* How a run ended. The first four are those of enum script_end. */
@@ -40,6 +41,7 @@ enum sweep_end {
 /* The name is the column `end` of the table `run`. */
 const char *sweep_end_name(enum sweep_end end);
 bool sweep_end_parse(const char *name, enum sweep_end *end_out);
+enum sweep_end sweep_end_of(enum script_end end);
 /* Returns the exit code. */
 int sweep_end_code(enum sweep_end end);
 

@@ -166,8 +166,7 @@ static enum sweep_end end_of(const struct sweep_task *task, struct script_outcom
         (void)snprintf(outcome->error, sizeof outcome->error, "out of memory");
         return SWEEP_END_MEMORY;
     }
-    return outcome->end == SCRIPT_END_INCONCLUSIVE ? SWEEP_END_INCONCLUSIVE
-                                                   : (enum sweep_end)outcome->end;
+    return sweep_end_of(outcome->end);
 }
 
 /* The outcome is not cleared: the process ends, and all its memory with it. */

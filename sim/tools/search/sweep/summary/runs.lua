@@ -119,7 +119,7 @@ end
 function runs.keep_worst_reason(totals, run)
   local cause = violations.by_rank(run.violations)[1]
   local gravity = runs.GRAVITY[run.exit_code]
-  if gravity == 0 and not runs.loss(run) then return end
+  if gravity == 0 and (run.is_undecided or not runs.loss(run)) then return end
   local is_worse = gravity > (totals.gravity or -1)
   if gravity == totals.gravity and cause and totals.cause then
     is_worse = violations.by_rank({ totals.cause, cause })[1] == cause

@@ -28,6 +28,7 @@ function scenarios.new(planned)
     case = {
       scenario = name, path = planned.path, runs = 0, passed = 0, errors = 0, seconds = 0,
       lost_runs = 0, lost_files = 0, lost_writes = 0, failures = {}, losses = {}, guarantees = {},
+      undecided_runs = 0,
     },
   }
 end
@@ -96,6 +97,10 @@ function scenarios.add(scenario, run)
   for name, time in next, runs.times(run) do add_time(scenario.times, name, run, time) end
   scenario.overloads[#scenario.overloads + 1] = runs.overload(run)
   if loss then add_loss(scenario, run, loss) end
+  if run.is_undecided then
+    case.undecided_runs = case.undecided_runs + 1
+    scenario.first_undecided_run = scenario.first_undecided_run or run
+  end
   if run["end"] == "pass" then case.passed = case.passed + 1 else add_failure(case, run) end
 end
 
@@ -152,6 +157,16 @@ function scenarios.loss_row(scenario)
   }
 end
 
+--- Returns why the scenario is undecided, if each of its runs is. Otherwise it returns nil.
+---@param scenario summary.Scenario
+---@return table?
+function scenarios.undecided_row(scenario)
+  local run, case = scenario.first_undecided_run, scenario.case
+  if not run or case.undecided_runs < case.runs then return nil end
+  return { scenario = run.scenario, path = scenario.path, runs = case.runs,
+    reason = run.reason, ["repeat"] = run["repeat"] }
+end
+
 ---@class summary.Outcome
 ---@field name string
 ---@field base_name string
@@ -160,6 +175,7 @@ end
 ---@field runs integer
 ---@field passed integer
 ---@field is_measure_only boolean?
+---@field is_undecided boolean each run is
 ---@field errors integer runs without a verdict
 ---@field lost_runs integer
 ---@field figures outcome.Figures?
@@ -179,6 +195,7 @@ function scenarios.outcome(scenario, is_partial)
     errors = case.errors, lost_runs = case.lost_runs, figures = case.figures,
     tolerating_runs = scenario.tolerating_runs, is_partial = is_partial,
     is_unjudged = scenario.is_unjudged, is_measure_only = scenario.is_measure_only,
+    is_undecided = scenarios.undecided_row(scenario) ~= nil,
   }
 end
 

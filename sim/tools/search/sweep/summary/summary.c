@@ -110,6 +110,8 @@ static json_t *run_json(const struct sweep_run *run)
         {"virtual_s", json_real(json_number_value(json_object_get(result, "virtual_seconds")))},
         {"events", sim_json_count(sim_json_get_count(result, "events"))},
         {"bytes_replicated", sim_json_count(sim_json_get_count(result, "bytes_replicated"))},
+        {"is_undecided",
+         json_boolean(strcmp(sim_json_get_text(result, "verdict"), "undecided") == 0)},
         {"is_vacuous", json_boolean(json_is_true(json_object_get(result, "vacuous")))},
         {"is_leaderless", json_boolean(is_leaderless(result))},
         {"has_violations", json_boolean(json_array_size(json_object_get(result, "violations")))},

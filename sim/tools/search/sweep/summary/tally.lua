@@ -18,7 +18,6 @@ local tally = {}
 ---@field line table the last line of `sweep --json` (docs/reference/results.md), without what only the command knows
 ---@field document table the same with further members, for sim/cli/views/sweep.lua
 ---@field junit table the document for junit.sweep in sim/cli/views/junit.lua, without `problem`
----@field exit_code integer that of the worst run, or 3 if no run has finished
 
 local DELAY = {
   "scenario", "path", "runs", "p50", "p99", "max", "missing", "worst", "pooled_p50", "pooled_p99",
@@ -31,7 +30,8 @@ local LINE = {
   "virtual_seconds", "lag", "lost", "groups", "not_reached", "never_reached_states", "reach",
   "under_floor", "novelty", "each_step", "releases", "previews", "warnings", "reason",
   "visible", "refill", "no_reader", "no_writer", "incomplete", "unregistered", "overloaded",
-  "leaderless", "guarantees", "outcome",
+  "leaderless", "guarantees", "outcome", "undecided_runs", "undecided",
+  undecided = { "scenario", "path", "runs", "reason", "repeat" },
   outcome = { "scenario", "path", "runs", "figures" },
   guarantees = { "name", "status", "cause", "reason", "runs", "scenario", "seed", "repeat" },
   overloaded = { "scenario", "path", "runs", "all_runs", "limit", "limit_runs" },
@@ -83,14 +83,14 @@ function tally.new(plan)
   return {
     scenarios = all, combinations = combinations,
     started = {}, -- the scenarios that have runs, in the order of their paths, or of the values of --vary
-    groups = {}, reasons = {}, exit_code = 0, violating_runs = 0, tolerating_runs = 0,
+    groups = {}, reasons = {}, violating_runs = 0, tolerating_runs = 0,
     document = {
       summary = true, runs = 0, ends = plan.ends, seeds = plan.seeds, shard = plan.shard,
       varied = varied, combinations = #all // file_count,
       only_name = file_count == 1 and all[1].base_name or nil,
       scenarios = file_count, vacuous = 0, leaderless = 0, events = 0, bytes_replicated = 0,
       virtual_seconds = 0.0, each_step = plan.each_step, guarantees = {}, unjudged_runs = 0,
-      limits = {},
+      limits = {}, undecided_runs = 0,
     },
   }
 end
@@ -113,6 +113,7 @@ function tally.add(sum, index, run)
   run.base_name, run.scenario = run.scenario, scenario.varied and scenario.name or run.scenario
   document.runs, document.ends[ending] = document.runs + 1, document.ends[ending] + 1
   document.vacuous = document.vacuous + (run.is_vacuous and 1 or 0)
+  document.undecided_runs = document.undecided_runs + (run.is_undecided and 1 or 0)
   document.leaderless = document.leaderless + (run.is_leaderless and 1 or 0)
   document.is_per_node = document.is_per_node
     or type(run.visible) == "table" and outcome.is_old(outcome.read(run.outcome))
@@ -129,9 +130,6 @@ function tally.add(sum, index, run)
   end
   runs.keep_worst_reason(document, run)
   runs.keep_worst_limits(document.limits, run)
-  if runs.GRAVITY[run.exit_code] > runs.GRAVITY[sum.exit_code] then
-    sum.exit_code = run.exit_code
-  end
   if violates_property(run) then sum.violating_runs = sum.violating_runs + 1 end
   if ending ~= "pass" then
     groups.add(sum.groups, sum.reasons, scenario.path, run)
@@ -159,6 +157,7 @@ local function junit_document(sum, totals)
   for index, scenario in ipairs(sum.scenarios) do
     local case, total = scenario.case, totals.scenarios[index]
     case.remarks, case.unreached, case.reason = total.remarks, total.unreached, case.reason or ""
+    case.undecided = scenarios.undecided_row(scenario)
     if case.runs == 0 and case.unreached ~= 0 then cases[#cases + 1] = case end
   end
   return { name = "replisim", remarks = totals.remarks, cases = cases }
@@ -192,6 +191,7 @@ function tally.finish(sum, totals)
     "unregistered" } do
     document[name] = list.map(sum.started, function(scenario) return scenario.time_rows[name] end)
   end
+  document.undecided = list.map(sum.started, scenarios.undecided_row)
   document.overloaded = list.map(sum.started, scenarios.overload_row)
   document.lost = sum_losses(list.map(sum.started, scenarios.loss_row))
   document.groups = groups.sorted(sum.groups)
@@ -199,6 +199,9 @@ function tally.finish(sum, totals)
   document.outcomes = list.map(sum.scenarios, function(scenario, index)
     return scenarios.outcome(scenario, totals.scenarios[index].unreached ~= 0)
   end)
+  document.unrun_count =
+    #list.filter(document.outcomes, function(each) return each.runs == 0 and each.is_partial end)
+  document.is_measure_only = guarantees.has_measure_only(document.guarantees)
   document.not_reached = list.map(totals.missing, function(range)
     local scenario = sum.scenarios[range.index]
     return {
@@ -224,10 +227,7 @@ function tally.finish(sum, totals)
   for _, range in ipairs(line.not_reached) do -- A count beyond 2^63-1 is a string until here.
     if type(range.runs) == "string" then range.runs = math.maxinteger end
   end
-  return {
-    line = line, document = document, junit = junit_document(sum, totals),
-    exit_code = document.runs == 0 and totals.missing[1] and 3 or sum.exit_code,
-  }
+  return { line = line, document = document, junit = junit_document(sum, totals) }
 end
 
 return tally

@@ -1,0 +1,89 @@
+#include "sim/cli/commands/sweep_verdict.h"
+
+#include "sim/base/json_value.h"
+#include "sim/cli/common/verdict.h"
+
+static bool has_rows(const json_t *document, const char *key)
+{
+    return json_array_size(json_object_get(document, key)) > 0;
+}
+
+static uint64_t count_runs(const json_t *document, enum sweep_end end)
+{
+    return sim_json_get_count(json_object_get(document, "ends"), sweep_end_name(end));
+}
+
+/* Returns true if replisim or its host kept a run from reaching a result. */
+static bool has_broken_run(const json_t *document)
+{
+    return sim_json_get_count(document, "runs") >
+           count_runs(document, SWEEP_END_PASS) + count_runs(document, SWEEP_END_FAIL) +
+               count_runs(document, SWEEP_END_ERROR) + count_runs(document, SWEEP_END_INCONCLUSIVE);
+}
+
+/* A budget may end a sweep once each scenario has run. The claim of --each-step needs every run. */
+static bool lacks_runs(const json_t *document, const struct cli_sweep_ending *ending)
+{
+    const bool may_end_early = (ending->shards.has_reached_budget || ending->is_explored) &&
+                               !ending->is_each_step && ending->shards.missing_count == 0 &&
+                               sim_json_get_count(document, "unrun_count") == 0;
+    return has_rows(document, "not_reached") && !may_end_early;
+}
+
+static bool is_under_floor(const json_t *document, const struct cli_sweep_ending *ending)
+{
+    return ending->is_reach_demanded && has_rows(document, "under_floor") &&
+           !lacks_runs(document, ending);
+}
+
+static const char *choose_name(const json_t *document, const struct cli_sweep_ending *ending)
+{
+    if (ending->stop == SWEEP_STOP_INTERRUPTED || ending->stop == SWEEP_STOP_BROKEN) {
+        return ending->stop == SWEEP_STOP_BROKEN ? "error" : "interrupted";
+    }
+    if (ending->is_unjudged) {
+        return "measured";
+    }
+    if (has_broken_run(document)) {
+        return "error";
+    }
+    if (count_runs(document, SWEEP_END_FAIL) > 0 || is_under_floor(document, ending)) {
+        return "fail";
+    }
+    if (count_runs(document, SWEEP_END_ERROR) > 0) {
+        return "error";
+    }
+    if (lacks_runs(document, ending)) {
+        return "incomplete";
+    }
+    if (has_rows(document, "undecided") || count_runs(document, SWEEP_END_INCONCLUSIVE) > 0) {
+        return "undecided";
+    }
+    /* A shard can be planned without any run. */
+    const bool has_judged = sim_json_get_count(document, "runs") > 0 &&
+                            !json_is_true(json_object_get(document, "is_measure_only"));
+    return has_judged ? "pass" : "measured";
+}
+
+static const char *find_problem(const json_t *document, const struct cli_sweep_ending *ending)
+{
+    if (ending->stop == SWEEP_STOP_INTERRUPTED || ending->stop == SWEEP_STOP_BROKEN) {
+        return ending->stop == SWEEP_STOP_BROKEN ? "broken" : "interrupted";
+    }
+    if (lacks_runs(document, ending) && ending->stop != SWEEP_STOP_FAIL_FAST) {
+        return sim_json_get_count(document, "runs") == 0 ? "no_runs"
+               : ending->shards.missing_count > 0        ? "missing_shards"
+                                                         : "missing_runs";
+    }
+    return is_under_floor(document, ending) ? "under_floor" : NULL;
+}
+
+struct cli_sweep_verdict cli_sweep_judge(const json_t *document,
+                                         const struct cli_sweep_ending *ending)
+{
+    const char *name = choose_name(document, ending);
+    const bool is_input_wrong = ending->stop != SWEEP_STOP_BROKEN && !has_broken_run(document);
+    return (struct cli_sweep_verdict){
+        name, cli_verdict_exit_code(name, is_input_wrong), find_problem(document, ending),
+        has_rows(document, "not_reached") ? ending->shards.missing_count : 0};
+}

@@ -1,0 +1,28 @@
+/* Decides the verdict of `replisim sweep` (docs/reference/running.md, "Verdicts and exit codes"). */
+#ifndef REPLISIM_SIM_CLI_COMMANDS_SWEEP_VERDICT_H
+#define REPLISIM_SIM_CLI_COMMANDS_SWEEP_VERDICT_H
+
+#include "sim/tools/search/sweep/db.h"
+#include "sim/tools/search/sweep/runner.h"
+
+/* What the runs do not show: how the sweep ended, and what the command line asked for. */
+struct cli_sweep_ending {
+    enum sweep_stop stop;
+    struct sweep_shards shards;
+    bool is_unjudged; /* --no-verdict */
+    bool is_explored, is_each_step, is_reach_demanded;
+};
+
+struct cli_sweep_verdict {
+    const char *name; /* see sim/cli/common/verdict.h */
+    int exit_code;
+    /* A cause that no scenario's runs show, as a key of PROBLEMS in sim/cli/views/junit.lua; or NULL. */
+    const char *problem;
+    uint64_t missing_shard_count; /* 0 unless runs are missing */
+};
+
+/* `document` is that member of the result of sweep_summarize. */
+struct cli_sweep_verdict cli_sweep_judge(const json_t *document,
+                                         const struct cli_sweep_ending *ending);
+
+#endif
