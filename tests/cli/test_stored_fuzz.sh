@@ -97,6 +97,12 @@ done
 serve no-seek
 expect_accepted fuzz-server-4-1.json server-4-baseline.json
 
+serve whole-size,no-manifest
+expect_accepted fuzz-server-6-1.json server-6-baseline.json
+fuzz --seed 6 --cases 150 --baseline server-6-baseline.json --json
+holds out.txt server-6-baseline.json 'r["findings"] == []' \
+    'sorted(each["id"] for each in r["known"]) == ["server/unregistered/stored", "server/wrong-ack"]'
+
 # The steps that were found on replisim's own node make this server break the same rule.
 serve tells-mac
 fuzz --replay fuzz-server-3-51.json --json
