@@ -13,6 +13,9 @@ counts="
         FROM failure JOIN run ON run.id = failure.run WHERE end = 'fail'
         GROUP BY property HAVING count(DISTINCT run) >= 5;
     SELECT count(*) || ' runs failed; 12 reject the sweep.' FROM run WHERE end = 'fail' HAVING count(*) >= 12;"
+# A single run may miss its fault, but a scenario that always does tests nothing.
+undecided="
+    SELECT 'Each run of ' || scenario || ' is undecided.' FROM run GROUP BY path HAVING min(verdict IS 'undecided');"
 # The fault model excuses some losses, and a regression must not hide among them.
 excuses="
     SELECT sum(lost_files > 0) || ' runs lost files, which is over 2 %.' FROM run HAVING avg(coalesce(lost_files, 0) > 0) > 0.02;
@@ -25,8 +28,8 @@ rates="
     SELECT sum(vacuous) || ' runs were vacuous, which is at least 1 %.' FROM run HAVING sum(vacuous) * 100 >= count(*);"
 
 case $#:${1:-} in
-2:bundled) limits=$counts ;;
-2:ordinary) limits=$counts$excuses ;;
+2:bundled) limits=$counts$undecided ;;
+2:ordinary) limits=$counts$undecided$excuses ;;
 2:wide) limits=$rates ;;
 *) sed -n '4,7s/^# //p' "$0" >&2 && exit 2 ;;
 esac

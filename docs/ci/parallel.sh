@@ -57,4 +57,4 @@ fi
 [ "$failed" -eq 0 ] || { echo "parallel.sh: $failed of $shards shards could not run" >&2; exit 2; }
 
 "$program" merge "$out" "$folder"/shard-*.db >&2
-eval "\"\$program\" sweep$words --resume --budget 0 --require-shards --db \"\$out\""
+eval "\"\$program\" sweep$words --resume --budget 0 --db \"\$out\""

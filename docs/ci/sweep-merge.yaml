@@ -38,7 +38,7 @@ spec:
               cd "/results/$SWEEP" || exit 2
               rm -f all.db
               replisim merge all.db shard-*.db || exit
-              exec replisim sweep "$scenarios" --seeds "$SEEDS" --resume --budget 0 --require-shards \
+              exec replisim sweep "$scenarios" --seeds "$SEEDS" --resume --budget 0 \
                 --db all.db --junit junit.xml
           env:
             - {name: SWEEP, value: replisim-sweep}

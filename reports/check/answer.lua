@@ -102,10 +102,7 @@ end
 ---@param check table
 ---@return string
 function answer.verdict(check)
-  if needs_only_review(check) then return "review" end
-  if check.stopped_by and check.verdict == "error" then return "incomplete" end
-  local is_undecided = check.verdict == "pass" and (check.scenarios or {}).verdict == "undecided"
-  return is_undecided and "undecided" or check.verdict
+  return needs_only_review(check) and "review" or check.verdict
 end
 
 --- Returns the counts of all parts: "2 findings in your manifests, 1 in Arc 26.09.4, 3 items not judged".
@@ -162,6 +159,9 @@ function answer.reason(check)
     if not broken[1] and check.scenarios then return nil end -- The error follows.
     return ("The answer is incomplete, because these operations ended with an error: %s.")
       :format(table.concat(broken, ", "))
+  elseif check.verdict == "undecided" then
+    local open = filter(check.operations, function(each) return each.verdict == "undecided" end)[1]
+    return open and ("No run of %s decided all limits. %s"):format(open.name, open.reason)
   elseif check.verdict == "pass" then
     return parts.release.numbers[1]
       and "The findings in the release pass because of --fail-on manifests."
@@ -268,8 +268,10 @@ local function advise(check)
     return (check.is_piped and "Pipe your input into" or "Run") .. " this command to print the \z
       fixed manifests. It changes no cluster.", check.try_fixes
   end
-  if answer.verdict(check) == "undecided" then
-    return "Harm is possible but not proven. Reproduce the run above, or raise --scenario-seeds."
+  if check.verdict == "undecided" and (check.scenarios or {}).verdict == "undecided" then
+    return "Reproduce the run above. If it shows harm, raise --scenario-seeds to prove that."
+  elseif check.verdict == "undecided" then
+    return "Raise --seeds, or change the limit that was not decided."
   elseif check.verdict == "fail" and change.remedies(check) and not needs_only_review(check) then
     return "Weigh what the change improves against its findings. To merge it, " .. accept
   elseif fails.scenarios and not fails.manifests then

@@ -182,7 +182,8 @@ function check_page.write(check, output)
     page:rows(violations)
     page:put("</details>\n")
   end
-  output.write("index.html", page:document(output.template(), "replisim check: " .. check.verdict))
+  output.write("index.html", page:document(output.template(),
+    "replisim check: " .. answer.verdict(check)))
 end
 
 return check_page

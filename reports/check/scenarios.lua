@@ -8,6 +8,7 @@ local scenarios = {}
 
 scenarios.TITLE = "Your scenarios"
 local NAMES_MAX = 3
+local NOT_JUDGED = { error = true, incomplete = true }
 local NOT_COMPARED = {
   unchanged = "Not compared, because nothing that they simulate has changed. They have no errors.",
   cached = "Their runs are cached as the baseline of later checks.",
@@ -28,9 +29,8 @@ end
 function scenarios.count(check)
   local summary = check.scenarios
   local all = words.counted(#summary.each, "scenario")
-  if summary.verdict == "error" or NOT_COMPARED[summary.mode] then
-    return all .. (summary.verdict == "error" and " not judged" or " not compared")
-  end
+  if NOT_JUDGED[summary.verdict] then return all .. " not judged" end
+  if NOT_COMPARED[summary.mode] then return all .. " not compared" end
   local count = #scenarios.with_verdict(check, summary.verdict)
   local word = ({ pass = "passed", fail = summary.mode == "alone" and "failed" or "worse" })
     [summary.verdict] or summary.verdict
@@ -88,7 +88,7 @@ function scenarios.rows(check)
     return { { "error", { place .. failure.reason } },
       { "reproduce", { failure.reproduce }, is_command = true } }
   end
-  if not summary or summary.verdict == "error" then return {} end
+  if not summary or NOT_JUDGED[summary.verdict] then return {} end
   return { { "scenarios", { describe_result(summary) } },
     { "their load", { summary.mode ~= "unchanged" and describe_loads(summary.each) or nil } } }
 end

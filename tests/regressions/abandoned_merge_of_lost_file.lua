@@ -4,6 +4,7 @@ return {
   name = "abandoned-merge-of-lost-file",
   cluster = { writers = 1, readers = 2, compactors = 1 },
   closing = "short",
+  expect = { lost = 1 },
 
   run = function(c)
     local compactor = c:node("compactor-1")

@@ -5,7 +5,7 @@ return {
   about = "A barrier is not blamed for entries that were lost by a voter of Arc.",
   cluster = { writers = 3, readers = 0, leader = "writer-1", releases = { ["writer-2"] = "arc" } },
   closing = "short",
-  expect = { judge = "current" },
+  expect = { judge = "current", at_most = { never_visible = 10 } },
   run = function(c)
     local witness, forgetful, behind = c:node("writer-1"), c:node("writer-2"), c:node("writer-3")
     c:settle()

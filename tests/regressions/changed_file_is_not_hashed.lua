@@ -4,7 +4,7 @@ return {
   about = "arc-27.01 downloads a file whose content has changed, and does not read the old copy first.",
   cluster = { writers = 1, readers = 1, release = "arc-27.01", config = { replication_catchup_enabled = false } },
   closing = "short",
-  expect = { accept = { "arc-27.01" } },
+  expect = { accept = { "arc-27.01" }, may_have_no_effect = { "disk.read_error" } },
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")
     c:flush{ files = 1, bytes = "4KiB" }

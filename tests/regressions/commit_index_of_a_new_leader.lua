@@ -5,6 +5,7 @@ return {
   about = "A stale node does not become ready at the outdated commit index of a new leader.",
   cluster = { writers = 1, readers = 2, leader = "writer-1", config = { max_staleness = 5 } },
   closing = "short",
+  expect = { at_most = { never_visible = 1 }, may_have_no_effect = { "c:go" } },
   run = function(c)
     local writer, behind = c:node("writer-1"), c:node("reader-2")
     local old = c:flush{ bytes = 100 }[1]

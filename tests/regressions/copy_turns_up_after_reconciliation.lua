@@ -15,6 +15,7 @@ return {
     },
   },
   closing = "short",
+  expect = { lost = 1 },
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")
     local path = writer:flush{ bytes = 100 }[1]

@@ -4,6 +4,7 @@ return {
   about = "A node that learns from a flush note that a file is gone fetches it before it becomes ready.",
   cluster = { writers = 3, readers = 0, leader = "writer-1" },
   closing = "short",
+  expect = { lost = 1 },
   run = function(c)
     local writer = c:node("writer-2")
     local paths = writer:flush{ files = 2, bytes = 100 }

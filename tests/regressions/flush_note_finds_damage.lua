@@ -5,6 +5,7 @@ return {
   about = "A node drops its note of verified files when the check of another version finds a listed file damaged.",
   cluster = { writers = 3, readers = 0, leader = "writer-1" },
   closing = "short",
+  expect = { lost = 1 },
   run = function(c)
     local writer = c:node("writer-2")
     local path = writer:flush{ bytes = 100 }[1]

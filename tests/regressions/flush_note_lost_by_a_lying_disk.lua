@@ -5,6 +5,7 @@ return {
   about = "A flush whose note a disk has lost is reported by a warning, and does not count against the node.",
   cluster = { writers = 1, readers = 2, leader = "reader-1" },
   closing = "short",
+  expect = { lost = 2 },
   run = function(c)
     local writer = c:node("writer-1")
     local reused = writer:flush{ bytes = 100 }[1]

@@ -5,6 +5,7 @@ return {
   about = "After a disk error, the reading of flush notes resumes where it failed.",
   cluster = { writers = 2, readers = 1, leader = "writer-1" },
   closing = "short",
+  expect = { may_have_no_effect = { "disk.list_error" } },
   run = function(c)
     local writer = c:node("writer-2")
     local paths = writer:flush{ files = 8, bytes = 100 }

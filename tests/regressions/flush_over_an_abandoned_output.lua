@@ -5,6 +5,7 @@ return {
   about = "The output of an abandoned merge is not registered if the flush that was to replace it fails.",
   cluster = { writers = 1, readers = 0 },
   closing = "short",
+  expect = { may_have_no_effect = { "disk.slow" } },
   run = function(c)
     local writer = c:node("writer-1")
     local inputs = writer:flush{ files = 2, bytes = 100 }

@@ -4,6 +4,7 @@ return {
   about = "A flush that a forced log registers and deletes is not forgotten.",
   cluster = { writers = 1, readers = 2, leader = "writer-1" },
   closing = "short",
+  expect = { at_most = { never_visible = 1 } },
   run = function(c)
     local writer = c:node("writer-1")
     local path = c:flush{ bytes = 100 }[1]

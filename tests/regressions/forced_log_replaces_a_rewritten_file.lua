@@ -5,6 +5,7 @@ return {
   about = "A version that a forced log has replaced may be removed, although its rewrite was undone.",
   cluster = { writers = 3, readers = 2, leader = "writer-1" },
   closing = "short",
+  expect = { lost = 2 },
   run = function(c)
     local survivor, laggard = c:node("writer-1"), c:node("reader-1")
     local path = survivor:flush{ bytes = 100 }[1]

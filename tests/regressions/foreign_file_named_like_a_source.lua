@@ -4,6 +4,7 @@ return {
   about = "no-resurrection ignores a file that was put there after the deletion, even once the node has read it.",
   cluster = { writers = 1, readers = 1, config = { replication_retry_max_attempts = 1 } },
   closing = "short",
+  expect = { lost = 2 },
   run = function(c)
     local reader = c:node("reader-1")
     local source = c:flush{ files = 2, bytes = 1000 }[1]

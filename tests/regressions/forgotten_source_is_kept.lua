@@ -5,6 +5,7 @@ return {
   about = "A node keeps the sources of a lost merged file although the manifest has forgotten the merge.",
   cluster = { writers = 2, readers = 1, compactors = 1, leader = "writer-1", limits = { deletion_memory = 8 } },
   closing = "short",
+  expect = { lost = 2 },
   run = function(c)
     local reader = c:node("reader-1")
     local sources = c:flush{ files = 2, bytes = 1000 }

@@ -4,6 +4,7 @@ return {
   about = "The first forwarded command is not taken for the beginning of a leadership.",
   cluster = { writers = 2, readers = 2, leader = "writer-1", seeds = { "writer-2" } },
   closing = "short",
+  expect = { at_most = { never_visible = 1 } },
   run = function(c)
     local source = c:cluster{ name = "former", writers = 1, readers = 0 }:node("writer-1")
     local foreign = c:node("writer-2")

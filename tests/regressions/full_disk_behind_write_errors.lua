@@ -4,6 +4,7 @@ return {
   about = "A node may become unready to make room, even if no download has failed for lack of space.",
   cluster = { writers = 1, readers = 2, config = { replication_retry_max_attempts = 1 } },
   closing = "short",
+  expect = { may_have_no_effect = { "disk.free" } },
   run = function(c)
     local reader = c:node("reader-2")
     local path = c:flush{ bytes = 1000 }[1]

@@ -4,6 +4,7 @@ return {
   about = "A node may give up a file whose only holder is not a member of the cluster.",
   cluster = { writers = 2, readers = 1, config = { raft_election_timeout = 3000, raft_heartbeat_timeout = 3000 } },
   closing = "short",
+  expect = { lost = 1 },
   run = function(c)
     local original, reader = c:node("writer-1"), c:node("reader-1")
     local path = original:flush{ bytes = 100 }[1]

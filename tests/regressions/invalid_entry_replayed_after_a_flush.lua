@@ -5,7 +5,7 @@ return {
   about = "An entry from before a flush does not count as its registration.",
   cluster = { writers = 1, readers = 1, releases = { ["reader-1"] = "arc" } },
   closing = "short",
-  expect = { judge = "current" },
+  expect = { judge = "current", at_most = { never_visible = 1 } },
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")
     local path = "db/cpu/2026/01/01/00/a.parquet"

@@ -5,6 +5,7 @@ return {
   about = "A second crash does not hide a recovered flush from the next process.",
   cluster = { writers = 2, readers = 1, limits = { deletion_memory = 8 } },
   closing = "short",
+  expect = { may_have_no_effect = { "net:isolate" } },
   run = function(c)
     local writer = c:node("writer-2")
     c:flush{ files = 2, bytes = "4MiB" }

@@ -14,6 +14,7 @@ return {
   about = "A node reports the loss of its only copy once, whichever check notices the damage.",
   cluster = { writers = 1, readers = 0, config = { replication_catchup_enabled = false } },
   closing = "short",
+  expect = { lost = 4 },
 
   run = function(c)
     local writer = c:node("writer-1")

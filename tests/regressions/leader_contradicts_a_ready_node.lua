@@ -7,7 +7,7 @@ return {
     writers = 3, readers = 0, leader = "writer-1", releases = { ["writer-2"] = "arc", ["writer-3"] = "arc" },
   },
   closing = "short",
-  expect = { judge = "current" },
+  expect = { judge = "current", at_most = { never_visible = 1 } },
   run = function(c)
     local witness, forgetful, behind = c:node("writer-1"), c:node("writer-2"), c:node("writer-3")
     c:settle()

@@ -5,6 +5,7 @@ return {
   about = "A cluster with a lost file and unnoticed damage becomes quiescent.",
   cluster = { readers = 1, config = { max_staleness = "4s", replication_retry_max_attempts = 8 } },
   closing = "short",
+  expect = { lost = 1 },
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")
     local damaged = c:flush{}[1]

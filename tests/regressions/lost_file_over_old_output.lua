@@ -4,6 +4,7 @@ return {
   name = "lost-file-over-old-output",
   cluster = { writers = 1, readers = 2, compactors = 1 },
   closing = "short",
+  expect = { lost = 1 },
 
   run = function(c)
     local writer, reader, compactor = c:node("writer-1"), c:node("reader-1"), c:node("compactor-1")

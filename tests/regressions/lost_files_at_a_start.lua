@@ -7,6 +7,7 @@ return {
     config = { replication_queue_size = 1, replication_pull_workers = 1,
       replication_retry_max_attempts = 8, replication_fetch_timeout_ms = 2000 } },
   closing = "short",
+  expect = { lost = 50 },
   run = function(c)
     local origin = c:node("writer-1")
     origin:disk{ read_error = 1 }

@@ -7,6 +7,7 @@ return {
     config = { replication_queue_size = 3, replication_retry_max_attempts = 8 },
   },
   closing = "short",
+  expect = { lost = 7 },
   run = function(c)
     c:flush{ files = 2, bytes = 100 }
     c:settle()

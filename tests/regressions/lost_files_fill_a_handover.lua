@@ -5,6 +5,7 @@ return {
   about = "Files that no peer can fetch do not keep the others from being verified.",
   cluster = { writers = 1, readers = 1, limits = { handover_files = 2 } },
   closing = "short",
+  expect = { lost = 3 },
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")
     local paths = writer:flush{ files = 8, bytes = "1KiB" }

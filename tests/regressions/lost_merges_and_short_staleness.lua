@@ -5,6 +5,7 @@ return {
   cluster = { writers = 1, readers = 2, files = { count = 30, bytes = 100 },
     config = { max_staleness = 2, replication_pull_workers = 64 } },
   closing = "short",
+  expect = { lost = 30 },
   run = function(c)
     c:compact{ inputs = 2 }
     c:settle()

@@ -4,6 +4,7 @@ return {
   about = "A new reader gives up lost files without waiting for a rescan, even if its queue has dropped some of them.",
   cluster = { writers = 1, readers = 2, files = { count = 12, bytes = 100 } },
   closing = "short",
+  expect = { lost = 12 },
   run = function(c)
     c:compact{ inputs = 4 }
     c:settle()

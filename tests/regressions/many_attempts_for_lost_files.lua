@@ -4,6 +4,7 @@ return {
   about = "A cluster becomes quiescent although it retries a lost file for hours.",
   cluster = { readers = 1, config = { replication_retry_max_attempts = 300 } },
   closing = "short",
+  expect = { lost = 1 },
   run = function(c)
     c.net:refuse("writer-1")
     local path = c:flush{}[1]

@@ -6,6 +6,7 @@ return {
   cluster = { writers = 1, readers = 29, voters = 1,
     config = { replication_enabled = false, health_check_interval = 60 } },
   closing = "short",
+  expect = { at_most = { never_visible = 61 } },
   run = function(c)
     local leader = c:node("writer-1")
     for _, reader in ipairs(c:readers()) do reader:kill() end

@@ -5,6 +5,7 @@ return {
   about = "The final checks give a node time to remove the stand-ins of a file that has just arrived.",
   cluster = { writers = 1, readers = 2, config = { replication_retry_max_attempts = 1 } },
   closing = "short",
+  expect = { lost = 1 },
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")
     c:flush{ files = 2, bytes = 1000 }

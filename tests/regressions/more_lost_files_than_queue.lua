@@ -5,6 +5,7 @@ return {
   about = "A node becomes ready although more files are lost than its queue holds.",
   cluster = { readers = 2, config = { replication_queue_size = 4 } },
   closing = "short",
+  expect = { lost = 20 },
   run = function(c)
     local paths, reader = c:flush{ files = 20, bytes = 100 }, c:node("reader-1")
     c:settle()

@@ -4,6 +4,7 @@ return {
   about = "A new reader tries each source of a lost merged file once, and then becomes ready.",
   cluster = { writers = 1, readers = 2, files = { count = 24, bytes = 100 } },
   closing = "short",
+  expect = { lost = 24 },
   run = function(c)
     c:compact{ inputs = 12 }
     c:settle()

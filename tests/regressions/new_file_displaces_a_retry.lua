@@ -4,6 +4,7 @@ return {
   about = "A new reader gives up lost files without a rescan, even if one of them was dropped.",
   cluster = { writers = 1, readers = 2, files = { count = 6, bytes = 100 } },
   closing = "short",
+  expect = { lost = 7 },
   run = function(c)
     for _, node in ipairs(c:nodes()) do
       for _, file in ipairs(c:manifest()) do node:remove(file.path) end

@@ -6,6 +6,7 @@ return {
     ["reconciliation.grace_window_seconds"] = 60,
     ["reconciliation.manifest_only_dry_run"] = false } },
   closing = "short",
+  expect = { lost = 2 },
 
   run = function(c)
     local writer = c:node("writer-1")

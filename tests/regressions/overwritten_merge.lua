@@ -5,6 +5,7 @@ return {
   about = "Overwritten rows do not stand in for a later merged file.",
   cluster = { writers = 1, readers = 2, leader = "writer-1" },
   closing = "short",
+  expect = { lost = 1 },
   run = function(c)
     c:flush{ bytes = 100 }
     c:settle()

@@ -4,6 +4,7 @@ return {
   about = "A stopping node does not try to hand over a file that it knows to be damaged.",
   cluster = { writers = 1, readers = 1 },
   closing = "short",
+  expect = { lost = 1 },
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")
     local path = writer:flush{ bytes = "1KiB" }[1]

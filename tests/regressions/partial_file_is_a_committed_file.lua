@@ -4,7 +4,7 @@ return {
   name = "partial-file-is-a-committed-file",
   about = "The count of copies includes one that appeared as the partial file of another path.",
   cluster = { writers = 1, readers = 1, release = "arc" },
-  expect = { accept = { "arc" } },
+  expect = { accept = { "arc" }, at_most = { never_visible = 1 } },
   closing = "short",
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")

@@ -6,6 +6,7 @@ return {
   cluster = { writers = 1, readers = 2, leader = "writer-1", limits = { deletion_memory = 16 },
     config = { replication_retry_max_attempts = 1 } },
   closing = "short",
+  expect = { lost = 2 },
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")
     local function delete_files(count)

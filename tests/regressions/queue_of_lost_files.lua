@@ -7,6 +7,7 @@ return {
     config = { replication_queue_size = 2, replication_retry_max_attempts = 8,
       replication_fetch_timeout_ms = 2000 } },
   closing = "short",
+  expect = { at_most = { never_visible = 30 } },
   run = function(c)
     local origin, holder = c:node("writer-1"), c:node("writer-2")
     origin:disk{ read_error = 1 }

@@ -6,6 +6,7 @@ return {
   params = { load = 0.9, kib = 0, arrivals = "even" },
   cluster = { writers = 1, readers = 0, files = { count = 16, bytes = "2MiB" } },
   limit = "3h", closing = "short",
+  expect = { lost = 1 },
   run = function(c)
     local kib = c.params.kib > 0 and c.params.kib or c.rng:pick{ 512, 2048, 12288 }
     local writer, flushes, is_ready = c:node("writer-1"), {}, false

@@ -8,6 +8,7 @@ return {
   about = "A leader that records a voter's departure in the node table does not count on that voter again.",
   cluster = { writers = 3, readers = 1, voters = 3, leader = "writer-1", config = { health_check_interval = "1s" } },
   closing = "short",
+  expect = { may_have_no_effect = { "a:drop" } },
 
   run = function(c)
     local leader, second, voter, reader = c:node("writer-1"), c:node("writer-2"), c:node("writer-3"), c:node("reader-1")

@@ -4,6 +4,7 @@ return {
   about = "A node may become ready without a recovered file of which its peers have only other bytes.",
   cluster = { writers = 1, readers = 2 },
   closing = "short",
+  expect = { lost = 1 },
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")
     c.net:isolate("writer-1", { for_ = 1 })

@@ -10,6 +10,7 @@ return {
     ["reconciliation.clock_skew_allowance_seconds"] = 1,
   } },
   closing = "short",
+  expect = { lost = 1 },
   run = function(c)
     local origin, other = c:node("writer-1"), c:node("writer-2")
     local request = { path = "db/cpu/2026/01/01/00/request.parquet", request_id = 1, bytes = 100 }

@@ -7,6 +7,7 @@ return {
   about = "An old version that is pulled again during the replay of the log stays deleted.",
   cluster = { writers = 3, readers = 2, leader = "writer-1", limits = { deletion_memory = 8 } },
   closing = "short",
+  expect = { may_have_no_effect = { "c:go" } },
   run = function(c)
     local writer, laggard = c:node("writer-2"), c:node("reader-1")
     local others = { "writer-1", "writer-3", "reader-2" }

@@ -5,6 +5,7 @@ return {
   about = "A forgotten deletion that is replayed does not remove an unregistered flush.",
   cluster = { writers = 2, readers = 1, leader = "writer-1", limits = { deletion_memory = 8 } },
   closing = "short",
+  expect = { may_have_no_effect = { "net:isolate" } },
   run = function(c)
     local writer = c:node("writer-2")
     local old = c:flush{ bytes = 100 }[1]

@@ -6,6 +6,7 @@ return {
   about = "A node need not hash more bytes for reports of wrong checksums than it has sent.",
   cluster = { writers = 1, readers = 1 },
   closing = "short",
+  expect = { at_most = { never_visible = 1 } },
   run = function(c)
     local reader, size = c:node("reader-1"), 1024
     local paths = c:flush{ files = 2, bytes = size }

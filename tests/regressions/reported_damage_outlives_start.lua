@@ -5,6 +5,7 @@ return {
   about = "Damage that a peer reports to a starting node is not forgotten when the node is killed.",
   cluster = { writers = 1, readers = 2, config = { replication_pull_workers = 2 } },
   closing = "short",
+  expect = { lost = 1 },
   run = function(c)
     local reader, peer = c:node("reader-2"), c:node("reader-1")
     local path = c:flush{ files = 3, bytes = "1KiB" }[2]

@@ -5,6 +5,7 @@ return {
   about = "A merge output that waits again after a restore is not a copy of its sources.",
   cluster = { writers = 1, readers = 1, leader = "writer-1" },
   closing = "short",
+  expect = { lost = 1 },
   run = function(c)
     local nodes = { c:node("writer-1"), c:node("reader-1") }
     local paths = c:flush{ files = 2, bytes = 1000 }

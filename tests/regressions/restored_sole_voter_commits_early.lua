@@ -7,6 +7,7 @@ return {
     config = { replication_catchup_enabled = false } },
   network = { latency = "200us..2ms" },
   closing = "short",
+  expect = { lost = 12 },
   run = function(c)
     for _ = 1, 4 do
       local snapshots = {}

@@ -5,6 +5,7 @@ return {
   about = "The history of a forced cluster prevails over the rewrite of an undone file, as over the file itself.",
   cluster = { writers = 2, readers = 3, leader = "writer-1" },
   closing = "short",
+  expect = { lost = 1, may_have_no_effect = { "net:isolate" } },
   run = function(c)
     local writer, survivor = c:node("writer-2"), c:node("reader-1")
     local path = writer:flush{ bytes = 100 }[1]

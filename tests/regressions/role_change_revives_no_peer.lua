@@ -5,6 +5,7 @@ return {
   about = "A change of its role does not make a failed peer healthy.",
   cluster = { writers = 1, readers = 2, compactors = 2, config = { health_check_interval = 10 } },
   closing = "short",
+  expect = { lost = 1 },
   run = function(c)
     local writer = c:node("writer-1")
     local path = writer:flush{}[1]

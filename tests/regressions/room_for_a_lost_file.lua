@@ -4,6 +4,7 @@ return {
   name = "room-for-a-lost-file",
   cluster = { writers = 1, readers = 1, capacities = { ["reader-1"] = "150KiB" }, config = { max_staleness = 600 } },
   closing = "short",
+  expect = { lost = 1 },
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")
     local path = c:flush{ files = 1, bytes = "100KiB" }[1]

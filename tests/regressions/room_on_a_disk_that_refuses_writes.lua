@@ -4,6 +4,7 @@ return {
   about = "A node may become unready to make room while the fault `full` is active.",
   cluster = { writers = 1, readers = 1, config = { replication_retry_max_attempts = 1 } },
   closing = "short",
+  expect = { may_have_no_effect = { "disk.full" } },
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")
     local path = c:flush{ bytes = 2000 }[1]

@@ -5,6 +5,7 @@ return {
   about = "A registration counts although its index is below that of an undone registration of the same bytes.",
   cluster = { writers = 2, readers = 0, leader = "writer-1" },
   closing = "short",
+  expect = { lost = 20 },
   run = function(c)
     local nodes = { c:node("writer-1"), c:node("writer-2") }
     local paths = { "db/cpu/2026/04/11/16/early.parquet", "db/cpu/2026/04/11/16/late.parquet" }

@@ -6,6 +6,7 @@ return {
   cluster = { writers = 2, readers = 1, leader = "writer-1" },
   storage = { read = "16KiB/s" },
   closing = "short",
+  expect = { may_have_no_effect = { "n:memory" } },
   run = function(c)
     local writer, reader = c:node("writer-2"), c:node("reader-1")
     -- A process that starts after a memory fault shares no manifest entries with other simulated nodes.

@@ -5,6 +5,7 @@ return {
   about = "A stand-in that is found on the disk releases its own sources.",
   cluster = { writers = 1, readers = 2 },
   closing = "short",
+  expect = { lost = 1 },
   run = function(c)
     local reader = c:node("reader-1")
     local source = c:flush{ files = 2, bytes = 100 }[1]

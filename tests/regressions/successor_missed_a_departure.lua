@@ -8,6 +8,7 @@ return {
   about = "A new leader that missed a voter's departure does not count on that voter, although it still answers.",
   cluster = { writers = 3, readers = 1, voters = 3, leader = "writer-1" },
   closing = "short",
+  expect = { may_have_no_effect = { "a:drop" } },
 
   run = function(c)
     local leader, successor, voter = c:node("writer-1"), c:node("writer-2"), c:node("writer-3")

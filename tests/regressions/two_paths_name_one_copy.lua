@@ -4,7 +4,7 @@ return {
   name = "two-paths-name-one-copy",
   about = "The count of copies includes one that was stored under another path.",
   cluster = { writers = 2, readers = 0, release = "arc" },
-  expect = { accept = { "arc" } },
+  expect = { accept = { "arc" }, lost = 1 },
   closing = "short",
   run = function(c)
     local first, second = c:node("writer-1"), c:node("writer-2")

@@ -6,6 +6,7 @@ return {
   cluster = { writers = 3, readers = 1, leader = "writer-1",
     config = { replication_catchup_enabled = false } },
   closing = "short",
+  expect = { may_have_no_effect = { "a:drop" } },
   run = function(c)
     local first, second = c:node("writer-2"), c:node("writer-3")
     local path = "db/cpu/2026/01/01/00/found.parquet"

@@ -5,6 +5,7 @@ return {
   about = "A forced cluster recovers an undone file in spite of forgotten deletions, but not a damaged flush.",
   cluster = { writers = 2, readers = 1, leader = "writer-1", limits = { deletion_memory = 8 } },
   closing = "short",
+  expect = { lost = 1 },
   run = function(c)
     local writer, survivor, reader = c:node("writer-1"), c:node("writer-2"), c:node("reader-1")
     local expired = writer:flush{ files = 12, bytes = 100 }

@@ -4,6 +4,7 @@ return {
   name = "unstarted-successor",
   cluster = { writers = 1, readers = 3 },
   closing = "short",
+  expect = { lost = 1 },
   run = function(c)
     local set = c:statefulset{ name = "db", volumeClaimTemplates = {},
       nodes = { "reader-1", "reader-2", "reader-3", "writer-1" } }

@@ -5,6 +5,7 @@ return {
   about = "A confirmation that a restore has erased is not reported as a commit without a majority.",
   closing = "short",
   cluster = { writers = 3, readers = 0, leader = "writer-1" },
+  expect = { lost = 1 },
 
   run = function(c)
     local leader, restored = c:node("writer-1"), c:node("writer-2")

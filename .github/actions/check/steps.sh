@@ -153,6 +153,7 @@ fail_on_configs()
     local answer line="replisim-accept: $open_configs" verdict=FAIL
     answer=$(<"$result")
     [[ $code -ne 0 ]] || verdict='REVIEW, no harm was found, but an edit needs a review'
+    [[ $code -ne 3 ]] || verdict='REVIEW, an edit needs a review'
     if [[ $code -eq 1 && $answer == *$'\nreplisim-accept: '* ]]; then
         answer=${answer/$'\nreplisim-accept: '/$'\n'$line,}
     else
@@ -242,7 +243,9 @@ check()
     GITHUB_STEP_SUMMARY='' "$program/bin/replisim" check "${arguments[@]}" --out "$name" --junit "$name/junit.xml" --markdown \
         ${budget:+"--budget=$budget"} "${options[@]}" </dev/null 2>&1 >"$result" | tee "$errors" >&2 || code=$?
     # A check that has reached its verdict has touched each file of the cache that it needs.
-    [[ ! -e $cache/start || $code -gt 1 ]] || find "$cache" -type f ! -newer "$cache/start" -delete
+    if [ -e "$cache/start" ] && grep -Eqs '^  "verdict": "(pass|fail|undecided)"' "$name/check.json"; then
+        find "$cache" -type f ! -newer "$cache/start" -delete
+    fi
     [ -s "$result" ] || describe_error >"$result"
     [[ -z $open_configs || $code -eq 2 ]] || fail_on_configs
     [ ${#notes[@]} -eq 0 ] || printf '\n%s\n' "${notes[*]}" >>"$result"

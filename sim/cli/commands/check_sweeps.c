@@ -6,6 +6,7 @@
 
 #include "sim/base/json_value.h"
 #include "sim/base/process/temporary.h"
+#include "sim/cli/common/ownership.h"
 #include "sim/tools/search/known_defect.h"
 #include "sim/tools/search/sweep/cache.h"
 
@@ -39,21 +40,23 @@ static bool read_scenario(const char *path, json_t *files)
     return is_read;
 }
 
-/* The scenarios that a check writes into --out are not the user's. Returns false after printing an error. */
+/* Skips the scenarios that a check wrote into --out, and refuses any other there. Returns false after printing an error. */
 static bool find_scenarios(struct cli_check_sweeps *sweeps, const char *out)
 {
     struct path_list found = {0};
-    const bool is_found = cli_scenarios_find(&found, sweeps->folder);
-    for (size_t index = 0; index < found.count; index += 1) {
-        const char *path = found.items[index];
-        if (!cli_is_same_file(cli_keep(sim_format("%.*s.", (int)(path_name(path) - path), path)),
-                              out)) {
+    bool is_good = cli_scenarios_find(&found, sweeps->folder);
+    for (size_t index = 0; is_good && index < found.count; index += 1) {
+        const char *path = found.items[index], *name = path_name(path);
+        if (!cli_is_same_file(cli_keep(sim_format("%.*s.", (int)(name - path), path)), out)) {
             path_list_add(&sweeps->paths, path);
+        } else if (cli_folder_has_foreign(out, name)) {
+            is_good =
+                cli_refuse("--out %s: holds the scenario %s; choose another directory", out, path);
         }
     }
     path_list_clear(&found);
-    return is_found && ((sweeps->paths.count > 0 && !cli_is_same_file(sweeps->folder, out)) ||
-                        cli_refuse("--out %s: holds the scenarios; choose another directory", out));
+    return is_good && ((sweeps->paths.count > 0 && !cli_is_same_file(sweeps->folder, out)) ||
+                       cli_refuse("--out %s: holds the scenarios; choose another directory", out));
 }
 
 static bool open_cache_folder(struct cli_check_sweeps *sweeps, const char *out)

@@ -37,8 +37,23 @@ bool cli_is_same_file(const char *left, const char *right)
            first.st_dev == second.st_dev && first.st_ino == second.st_ino;
 }
 
-/* Adds all *.lua below a folder, except names that start with "_" or ".". A folder that cannot be read is an error
- * if `is_strict`, and is otherwise skipped. */
+/* Returns why an entry of a folder, which may be or hold a scenario, cannot be used. Returns NULL if it can. */
+static const char *find_obstacle(const char *path, int depth)
+{
+    struct stat about;
+    const bool is_scenario = cli_has_ending(path, ".lua");
+    if (stat(path, &about) != 0) {
+        const char *cause = errno == ENOENT ? "is a broken link" : strerror(errno);
+        return is_scenario || strchr(path_name(path), '.') == NULL ? cause : NULL;
+    }
+    if (S_ISDIR(about.st_mode)) {
+        return depth >= DEPTH_MAX ? "is nested too deeply; do its links form a loop?" : NULL;
+    }
+    return is_scenario && !S_ISREG(about.st_mode) ? "is not a regular file" : NULL;
+}
+
+/* Adds all *.lua below a folder, except names that start with "_" or ".". What cannot be read is an error if
+ * `is_strict`, and is otherwise skipped. */
 static bool walk(struct path_list *scenarios, const char *folder, int depth, bool is_strict)
 {
     struct path_list entries;
@@ -48,11 +63,17 @@ static bool walk(struct path_list *scenarios, const char *folder, int depth, boo
     }
     for (size_t i = 0; is_good && i < entries.count; i++) {
         const char *path = entries.items[i], *name = path_name(path);
-        const bool is_visible = name[0] != '.' && name[0] != '_';
-        if (is_visible && cli_has_ending(name, ".lua") && path_is_file(path)) {
-            path_list_add(scenarios, path);
-        } else if (is_visible && depth < DEPTH_MAX && path_is_folder(path)) {
+        if (name[0] == '.' || name[0] == '_') {
+            continue;
+        }
+        const char *obstacle = find_obstacle(path, depth);
+        if (obstacle != NULL && is_strict) {
+            is_good = false;
+            cli_error("%s: %s", path, obstacle);
+        } else if (obstacle == NULL && path_is_folder(path)) {
             is_good = walk(scenarios, path, depth + 1, is_strict);
+        } else if (obstacle == NULL && cli_has_ending(name, ".lua")) {
+            path_list_add(scenarios, path);
         }
     }
     path_list_clear(&entries);

@@ -23,9 +23,8 @@ FILE.db: the SQLite database of `sweep --db FILE`
 check.json: the result of `replisim check`, as `--json` prints it; `--out DIR` writes it
 ]] },
   { "Summaries", [[
-INTERRUPTED: SIGINT or SIGTERM stopped a sweep in which no run had failed; the exit code is 130
-warning: a caveat of the verdict, such as an assumption of the importer or the text of `c:warn`. It
-  does not change the exit code
+INTERRUPTED: SIGINT or SIGTERM stopped a sweep; the exit code is 130
+warning: a caveat of the verdict, such as an assumption of the importer or the text of `c:warn`
 mixed: a parameter of nemesis/everything.lua: the share of the seeds in which some or all nodes run
   an Arc release. The folder mixed/ has scenarios with several releases
 tiny, siege, busy, short_limits: parameters of nemesis/everything.lua: the shares of the seeds with
@@ -38,13 +37,16 @@ scenario, seed, params: what ran; `params` has the keys of `--config` as `config
 about: the scenario's `about`, or null
 release, releases, config: the cluster's release; all that ran; the keys that were set, without
   secrets
-verdict, error: `pass`, `fail`, `error`, `measured` (with `--measure-only`), or in a live run
-  `inconclusive`; the text of an error
+verdict, error: `pass`, `fail`, `undecided`, `error`, `measured` (with `--measure-only`), or in a
+  live run `inconclusive`; the text of an error
 limits: by the name of each limit, `met`, `exceeded`, `untested`, or `undecided` if the value is
   only a lower bound or a wait timed out
 at_most: by the name of each limit, its value in seconds, bytes or as a count
+default_limits: `{lost, never_visible}`: the writes that the default limits of 0 judge. The second
+  omits lost writes. A member is absent if a limit has replaced that default
 judges_clients: whether the scenario has `expect.judge = "clients"`
-reason: why the run failed, or why it passed although something went wrong; else null
+reason: why the run failed or is undecided, or why it passed although something went wrong;
+  else null
 outcome: what clients got, with each write counted once; null without a verdict. A metric that was
   not measured is absent, a time of null means never, and `lower_bounds` names those that
   may be higher
@@ -96,6 +98,7 @@ violations: `{property, rank, time_s, final_checks, node, pod, place, detail, to
   is equal for equal causes; `tolerated` ones do not fail the run. `detail` is for people; programs
   should read the following fields, which only some violations have
 violations.is_expected: true if `expect.violates` requires the violation
+violations.is_default: true if the run exceeded a default limit
 violations.known_in: the release of the node, if that release is known to violate the property
 violations.subjects: `{files, nodes, log_entries}`, lists of what the violation is about
 violations.message, violations.file, violations.line: the text of a failed `c:check` or `c:always`,
@@ -298,7 +301,7 @@ error_name: the name of `error`, such as `TIMEOUT`; the trace for Perfetto has i
 ]] },
   { "Database tables", [[
 run: one run, by `path` and `seed`. With --vary, `path` ends with the run's `--set` and `--config`.
-  `end` is `pass` (exit code 0, even if `verdict` is `measured`), `fail` (1), `error` (2), or (3)
+  `end` is `pass` (even if `verdict` is `measured` or `undecided`), `fail`, `error`,
   `broken` (an internal error), `crash`, `timeout`, `memory`, `sanitizer`, `lost` (no result) or
   `inconclusive`. `error_kind` is the first line of `error` without numbers
 violation, lag, counter, metric, stage, transfer, slow_copy, lag_part: as in result.json
@@ -370,7 +373,10 @@ scenarios.outcome: the `figures` of `sweep --json`; with `--window`, those of it
 scenarios.lower_bounds: the names of the metrics whose values are only lower bounds
 ]] },
   { "sweep --json", [[
-summary, runs, ends, exit_code, stop: true on the last line; totals; why the sweep ended
+summary, runs, ends, stop: true on the last line; totals; why the sweep ended
+verdict, exit_code: the first word of the summary, in lower case, and its exit code
+undecided_runs, undecided: how many runs of `ends.pass` are undecided; `{scenario, path, runs, reason,
+  repeat}` for each scenario of which all are
 manifests_digest: with `--manifests`, a digest of what is simulated of them, even with `--budget 0`
 outcome: `{scenario, path, runs, figures}`, the worst harm first. Each metric of a run's `outcome`
   is `{median, lower_bound, worst, worst_lower_bound, seed, runs, harmed_runs}`; null means never,
@@ -381,7 +387,7 @@ guarantees: `{name, status, cause, reason, runs}` for each guarantee and outcome
   seed, repeat}` of the first such run. `status` is `broken`, `tolerated`, `held`, `not-judged` (by
   `cause`) or `unmet`, whose runs also count as `not-judged`. The status `caveat` (by `cause`)
   counts some of the `held` runs again. Runs without a result are not counted
-missing_shards: how many shards are absent or were interrupted, if that fails --require-shards
+missing_shards: how many shards are absent or were interrupted, if runs are missing
 reason, releases, warnings: of the worst run; of all runs; up to 100 `{text, first, runs, scenario}`
 groups: one for each cause of failure: `{end, property, rank, place, message, runs, first,
   scenarios, path, scenario, seed, repeat, node, pod, detail, time_s, final_checks}`
@@ -401,9 +407,10 @@ reach, under_floor, novelty: the counts of `reach-floors`; those too low; states
 each_step: `{is_proven, steps, runs, violating_runs, tolerating_runs}`
 ]] },
   { "check --json", [[
-version, verdict, command, folder, seeds: 1; `pass`, `fail` or `error`; what ran; the output folder
+version, verdict, command, folder, seeds: 1; `pass`, `fail`, `undecided`, `incomplete` or `error`;
+  what ran; the output folder
 stopped_by, work: `signal`, `budget` or `fail_fast` if the answer is incomplete, whose verdict is
-  then `fail` or `error`; the `{runs, events}` of the whole check
+  then `fail`, `incomplete` or `error`; the `{runs, events}` of the whole check
 release, release_title, is_arc, counts, target: the release and the nodes by role; those of `--to`
 load: `{data_bytes, file_bytes, file_count, ingest_every_s, ingest_bytes, disk_bytes_per_s,
   network_bytes_per_s, disk_iops, cache_bytes, window_bytes, writes_per_s, measurements, defaults,

@@ -48,10 +48,10 @@ local OVERVIEW = INTRODUCTION .. [[
 `replisim --version` the version.
 
 exit codes:
-  0  success; all properties held
-  1  a property was violated
+  0  success: PASS, or MEASURED if no verdict was asked for
+  1  FAIL or REVIEW: a property was violated, a limit exceeded, or a write lost
   2  invalid option, value or input file
-  3  replisim itself failed: a crash, a timeout, or a run that is not reproducible
+  3  INCOMPLETE or UNDECIDED: not all was judged; or replisim itself failed
 ]]
 
 local MANUAL = [[

@@ -24,13 +24,22 @@ local text = markup.escape_xml
 ---@field skipped integer
 ---@field seconds number
 ---@field verdict string that of the command
+---@field reason string? explains the verdict
 ---@field release string
 ---@field warnings string[]
 ---@field cases string[] <testcase> elements
 
+--- Prints a suite. If its command does not succeed and no test case shows why, it gets one that does.
 ---@param out terminal.Output
 ---@param suite junit.Suite
 local function print_suite(out, suite)
+  local is_success = suite.verdict == "pass" or suite.verdict == "measured"
+  if not is_success and suite.failures + suite.errors == 0 then
+    local reason = suite.reason or suite.verdict
+    suite.errors = 1
+    table.insert(suite.cases, tag('<testcase name="complete" classname="replisim">\z
+      <error message="%s" type="%s">%s</error></testcase>', reason, suite.verdict, reason))
+  end
   local name = tag(' name="%s"', suite.name)
   local counts = tag(' tests="%d" failures="%d" errors="%d" time="%.3f"',
     #suite.cases, suite.failures, suite.errors, suite.seconds)
@@ -169,18 +178,6 @@ function junit.sweep(out, sweep)
   print_suite(out, suite)
 end
 
---- Prints a suite of `conform` or `fuzz`. A verdict other than a pass that no test case shows gets its own.
-local function print_peer_suite(out, suite, report)
-  suite.verdict = report.verdict
-  if report.verdict ~= "pass" and suite.failures + suite.errors == 0 then
-    local reason = report.reason or report.verdict
-    suite.errors = 1
-    table.insert(suite.cases, tag('<testcase name="complete" classname="replisim">\z
-      <error message="%s" type="%s">%s</error></testcase>', reason, report.verdict, reason))
-  end
-  print_suite(out, suite)
-end
-
 local CONFORM_OUTCOMES = {
   held = "", failed = '<failure type="conform" message="%s">%s</failure>',
   skipped = '<skipped message="%s"/>',
@@ -200,11 +197,11 @@ function junit.conform(out, report)
         item.section, item.seconds, item.name, item.claim)
       .. tag(CONFORM_OUTCOMES[item.verdict], item.note, item.note) .. "</testcase>"
   end)
-  print_peer_suite(out, {
+  print_suite(out, {
     name = "replisim conform, release " .. report.release, failures = report.failed, errors = 0,
     skipped = report.skipped, seconds = seconds, release = report.release, warnings = {},
-    cases = cases,
-  }, report)
+    cases = cases, verdict = report.verdict, reason = report.reason,
+  })
 end
 
 local FUZZ_ELEMENTS = { pass = "system-out", fail = "failure", stopped = "skipped" }
@@ -226,9 +223,9 @@ function junit.fuzz(out, report)
       part.name, part.seconds, element, markup.raw(message or ""),
       markup.raw(text(details .. table.concat(part.notes or {}, "\n"))), element)
   end)
-  print_peer_suite(out, { name = "replisim fuzz", failures = counts.failure, errors = counts.error,
+  print_suite(out, { name = "replisim fuzz", failures = counts.failure, errors = counts.error,
     skipped = counts.skipped, seconds = seconds, release = "current", warnings = {},
-    cases = cases }, report)
+    cases = cases, verdict = report.verdict, reason = report.reason })
 end
 
 --- Returns the content of an operation's test case. `findings` has the finding of each symptom by its id.
@@ -237,7 +234,7 @@ local function describe_operation(check, operation, findings)
   if operation.verdict == "one_way" then
     return tag("<system-out>one-way: %s</system-out>", assert(upgrade.one_way(check)))
   end
-  if operation.verdict == "error" then
+  if operation.verdict == "error" or operation.verdict == "undecided" then
     return tag('<error message="%s">%s&#10;%s</error>', operation.reason, operation.reason,
       operation.reproduce or "")
   end
@@ -282,6 +279,7 @@ local function describe_scenario(check, each)
   local details = table.concat({ cause.reason or message, cause.reproduce }, "\n")
   local content = ({
     fail = '<failure message="%s" type="scenario">%s</failure>',
+    undecided = '<error message="%s" type="undecided">%s</error>',
     error = '<error message="%s">%s</error>', skipped = '<skipped message="%s">%s</skipped>',
   })[verdict]
   return tag('<testcase name="%s" classname="replisim.check.scenarios">', each.name)
@@ -293,7 +291,7 @@ end
 ---@param out terminal.Output
 ---@param check table the result of report.document
 function junit.check(out, check)
-  local counts, findings = { fail = 0, error = 0, skipped = 0 }, {}
+  local counts, findings = { fail = 0, error = 0, undecided = 0, skipped = 0 }, {}
   for _, finding in ipairs(check.findings) do
     for _, id in ipairs(finding.symptoms) do findings[id] = finding end
   end
@@ -321,9 +319,9 @@ function junit.check(out, check)
     table.move(texts, 1, #texts, #warnings + 1, warnings)
   end
   print_suite(out, {
-    name = "replisim check", is_root_named = true, failures = counts.fail, errors = counts.error,
-    skipped = counts.skipped, seconds = 0, release = check.release, cases = cases,
-    warnings = warnings, verdict = check.verdict,
+    name = "replisim check", is_root_named = true, failures = counts.fail,
+    errors = counts.error + counts.undecided, skipped = counts.skipped, seconds = 0,
+    release = check.release, cases = cases, warnings = warnings, verdict = check.verdict,
   })
 end
 

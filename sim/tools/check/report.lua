@@ -26,7 +26,7 @@ local METRICS = "lost_files lost_buffers lost_bytes unregistered_files unregiste
   incomplete_s no_reader_s no_writer_s no_leader_s takes_s"
 
 ---@class preflight.Report
----@field verdict "pass"|"fail"|"error"
+---@field verdict preflight.Verdict
 ---@field context preflight.Context
 ---@field outcomes preflight.Outcome[]
 ---@field findings preflight.Finding[]

@@ -49,7 +49,7 @@ local SHORTENING = { "closing=short", "shortcuts=true" }
 
 ---@class preflight.Scenarios the member `scenarios` of the answer (docs/reference/results.md)
 ---@field mode "compared"|"alone"|"unchanged"|"cached"
----@field verdict "pass"|"undecided"|"fail"|"error"
+---@field verdict preflight.Verdict
 ---@field stopped_by? preflight.StopReason
 ---@field error? preflight.ScenarioError
 ---@field each table[] one for each scenario
@@ -254,7 +254,8 @@ function scenarios.judge(request, context, old)
       seeds = plan.seeds, runs = plan.runs, verdict = plan.error and "error" or "skipped" }
   end)
   if report then add_report(result, context, plans, report) end
-  if result.error or result.stopped_by then result.verdict = "error" end
+  if result.stopped_by then result.verdict = "incomplete" end
+  if result.error then result.verdict = "error" end
   return result
 end
 

@@ -27,7 +27,7 @@ class Swept:
 
 def causes_of(result: dict[str, Any]) -> list[str]:
     """Returns the violated properties in order, or else how the run ended."""
-    if result["verdict"] == "pass":
+    if result["verdict"] in ("pass", "undecided"):
         return []
     violated = [row["property"] for row in result["violations"] if not row["tolerated"]]
     error = result.get("error") or ""

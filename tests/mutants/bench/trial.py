@@ -80,6 +80,12 @@ def run_unit_test(program: Path, test: UnitTest) -> Ended:
                  *test.arguments], test.folder, test.variables)
 
 
+def has_failed(ended: Ended) -> bool:
+    """Returns whether a run of a scenario failed. One that is only undecided has noticed nothing."""
+    is_undecided = ended.out.startswith("{") and json.loads(ended.out)["verdict"] == "undecided"
+    return ended.code != 0 and not is_undecided
+
+
 def causes(ended: Ended) -> list[str]:
     """Why a scenario failed: the properties in the order of their violations, or else how the program ended."""
     if ended.code == -signal.SIGXCPU:
@@ -129,26 +135,26 @@ class Trial:
         else:
             planted, honest = self.plain, self.builds.plain
         ended = self._counted(run.stage, run_scenario(planted.program(), run))
-        return causes(ended) if ended.code != 0 and honest_run(honest.make(), run).code == 0 else []
+        return causes(ended) if has_failed(ended) and not has_failed(honest_run(honest.make(), run)) else []
 
     def notice_early(self, run: Run) -> list[str]:
         """Like `notice`, for a scenario that is expected to fail in the ordinary build. A defect can make a run many
         times slower after its first violation, so the run is cut short, and repeated only if that shows nothing."""
         honest = honest_run(self.builds.plain.make(), run)
-        if honest.code != 0:
+        if has_failed(honest):
             return []
         timeout = f"{int(1000 * (1 + 3 * honest.seconds))}ms"
         ended = self._counted(run.stage, run_scenario(self.plain.program(), run, ["--timeout", timeout]))
-        if ended.code == EXIT_BROKEN:
+        if ended.code == EXIT_BROKEN and has_failed(ended):
             return causes_before_timeout(ended) or self.notice(run)
-        return causes(ended) if ended.code != 0 else []
+        return causes(ended) if has_failed(ended) else []
 
     def _by_unit_test(self, test: UnitTest) -> list[str]:
         if not self.plain.has_defect(test.output):
             return []
         program = self.plain.made(test.output)
-        has_failed = self._counted("unit", run_unit_test(program, test)).code != 0
-        return ["(test)"] if has_failed and honest_test_passes(self.builds.plain.folder / test.output, test) else []
+        is_noticed = self._counted("unit", run_unit_test(program, test)).code != 0
+        return ["(test)"] if is_noticed and honest_test_passes(self.builds.plain.folder / test.output, test) else []
 
     def _counted(self, stage: str, ended: Ended) -> Ended:
         self.seconds += ended.seconds

@@ -495,13 +495,17 @@ local function is_graver(left, right)
   return left.id .. left.sentence < right.id .. right.sentence
 end
 
---- An operation does not pass if a run has locked a pod out, or if a trial has not reached its end.
-local function qualify_pass(outcome)
+--- An operation does not pass if a run has locked a pod out, if a trial has not reached its end, or if no run has decided
+--- all limits.
+local function qualify_pass(outcome, results)
+  local undecided = map(results, function(result) return result.verdict == "undecided" and result end)
   local function count(key) return #map(outcome.milestones, function(run) return run[key] end) end
   if count("locked_out_s") > 0 then
     outcome.verdict = "one_way"
   elseif outcome.operation.is_trial and count("still_open_s") < #outcome.seeds then
     outcome.verdict, outcome.reason = "skipped", "the rollout did not get far enough to tell"
+  elseif not outcome.operation.is_trial and #undecided == #results then
+    outcome.verdict, outcome.reason = "undecided", undecided[1].reason
   end
 end
 
@@ -553,7 +557,7 @@ function judge.judge(context, operation, results)
   local is_failed = #outcome.failed_seeds > 0 or #operation.symptoms > 0
   outcome.verdict = outcome.error_seed and "error" or is_failed and "fail"
     or #results == 0 and "skipped" or "pass"
-  if outcome.verdict == "pass" then qualify_pass(outcome) end
+  if outcome.verdict == "pass" then qualify_pass(outcome, results) end
   return outcome
 end
 

@@ -6,6 +6,9 @@ local verdict = {}
 
 verdict.STOPPED = "the check was stopped"
 
+---@alias preflight.Verdict "pass"|"undecided"|"incomplete"|"error"|"fail"
+local RANKS = { pass = 1, undecided = 2, incomplete = 3, error = 4, fail = 5 }
+
 --- Returns true if the symptom makes the exit code 1.
 ---@param context preflight.Context
 ---@param symptom preflight.Symptom
@@ -40,7 +43,7 @@ end
 --- baseline has them all, and otherwise "release".
 ---@param context preflight.Context
 ---@param outcome preflight.Outcome
----@return "pass"|"fail"|"error"|"skipped"|"one_way"|"accepted"|"release"
+---@return "pass"|"fail"|"error"|"skipped"|"undecided"|"one_way"|"accepted"|"release"
 function verdict.of_operation(context, outcome)
   if outcome.verdict ~= "fail" then return outcome.verdict end
   if verdict.is_open(context, outcome) then return "skipped" end
@@ -120,26 +123,25 @@ end
 --- Returns the verdict of a check. One that ran no operation passes only with --from.
 ---@param context preflight.Context
 ---@param outcomes preflight.Outcome[]
----@return "pass"|"fail"|"error"
+---@return preflight.Verdict
 function verdict.of_check(context, outcomes)
   local has = {}
   for _, outcome in ipairs(outcomes) do has[verdict.of_operation(context, outcome)] = true end
   if has.error then return "error" end
   if context.runner.is_cut_short then
-    return verdict.is_certain_failure(context, outcomes) and "fail" or "error"
+    return verdict.is_certain_failure(context, outcomes) and "fail" or "incomplete"
   end
   if has.fail or fails_strictly(context) then return "fail" end
+  if has.undecided then return "undecided" end
   return (has.pass or has.accepted or has.release or context.change) and "pass" or "error"
 end
 
---- Returns the verdict of a check together with its scenarios. A failure of either part outranks an error of the other.
----@param own "pass"|"fail"|"error"
+--- Returns the verdict of a check together with its scenarios: the one of higher rank.
+---@param own preflight.Verdict
 ---@param scenarios? preflight.Scenarios
----@return "pass"|"fail"|"error"
+---@return preflight.Verdict
 function verdict.with_scenarios(own, scenarios)
-  local other = scenarios and scenarios.verdict
-  if own == "fail" or other == "fail" then return "fail" end
-  return other == "error" and "error" or own
+  return scenarios and RANKS[scenarios.verdict] > RANKS[own] and scenarios.verdict or own
 end
 
 return verdict
