@@ -98,7 +98,7 @@ violations: `{property, rank, time_s, final_checks, node, pod, place, detail, to
   is equal for equal causes; `tolerated` ones do not fail the run. `detail` is for people; programs
   should read the following fields, which only some violations have
 violations.is_expected: true if `expect.violates` requires the violation
-violations.is_default: true if the run exceeded a default limit
+violations.is_default: true if a run that would otherwise pass exceeded a default limit
 violations.known_in: the release of the node, if that release is known to violate the property
 violations.subjects: `{files, nodes, log_entries}`, lists of what the violation is about
 violations.message, violations.file, violations.line: the text of a failed `c:check` or `c:always`,
