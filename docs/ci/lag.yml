@@ -43,6 +43,7 @@ jobs:
           tar -xzf replisim.tar.gz --strip-components=1
           echo "$PWD/bin" >>"$GITHUB_PATH"
       # The checkout is the merge of the pull request, so its first parent is the base branch.
+      # If the gate is UNDECIDED for lack of seeds, its comment says how many to put here.
       - name: sweep
         run: |
           # Without these checks, replisim would sweep its own scenarios, or its own implementation instead of Arc.
@@ -62,9 +63,10 @@ jobs:
         env: { GH_TOKEN: "${{ github.token }}", PULL: "${{ github.event.number }}" }
         run: |
           export MARKER='<!-- replisim-lag -->'
-          echo "$MARKER" >lag.md
-          replisim report new.db --against main.db --gate all --markdown >>lag.md || code=$?
-          [ "${code:-0}" -lt 2 ] || echo '**The pull request was not compared.** The log has the error.' >>lag.md
+          # The report begins with its verdict, also with exit code 3. After an error, it is empty.
+          replisim report new.db --against main.db --gate all --markdown >"$RUNNER_TEMP/report.md" || code=$?
+          [ -s "$RUNNER_TEMP/report.md" ] || echo '**The pull request was not compared.** The log has the error.' >"$RUNNER_TEMP/report.md"
+          { echo "$MARKER"; cat "$RUNNER_TEMP/report.md"; } >lag.md
           cat lag.md
           # Other workflows comment as the same user, so the marker identifies this one's comment.
           comment() {

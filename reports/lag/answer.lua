@@ -1,7 +1,6 @@
--- Chooses the verdict of a report, the sentence that answers its question, and the lines that qualify the answer
+-- Chooses the sentence that answers the question of a report, and the lines that qualify the answer
 -- (docs/reference/results.md, "Reports").
 local comparison_view = require "reports.lag.comparison_view"
-local guarantees = require "reports.run.guarantees"
 local list = require "sim.base.lua.list"
 local outcome = require "reports.run.outcome"
 local remarks = require "reports.run.remarks"
@@ -15,9 +14,11 @@ local answer = {}
 ---@field tone? "bad"|"warn"
 ---@field command string? reproduces a run that shows it
 ---@field is_worse boolean? it names a row of a comparison that is worse
+---@field kind? "failed"|"without_result"|"lost" the harm that it names
 
 ---@class lag.Answer: lag.Statement
----@field verdict string? absent if values are compared without a gate or a limit
+---@field verdict lag.Verdict
+---@field harms string[] what the first line must name before `text`
 ---@field notes lag.Statement[]
 
 local LIMITS_MAX, CAPACITIES_MAX, WARNINGS_MAX = 3, 4, 5
@@ -49,19 +50,22 @@ local function describe_met(report, limit, quote)
     .. (rest > 0 and (" and %d more"):format(rest) or "") or ""
 end
 
---- Describes the limits that were exceeded, by the greatest ratio first. Of varied values, the table has all but the
---- worst.
+--- Describes the limits that were exceeded, by the greatest ratio first, and then the default limits. Of varied values,
+--- the table has all but the worst.
 local function describe_exceeded(report, limits, quote)
   local exceeded = list.sort_by(list.filter(limits, function(limit) return limit.exceeded end),
-    function(limit) return -limit.worst / math.max(limit.at_most, 1e-9) end)
+    function(limit)
+      return limit.gate.is_default and 1 or 0, -limit.worst / math.max(limit.at_most, 1e-9)
+    end)
   if report.is_study then
     local by_limit = list.group(exceeded, function(limit) return limit.figure .. limit.at_most end)
     exceeded = list.map(by_limit, function(alike) return alike[1] end)
   end
   local shown, rest = list.head(exceeded, LIMITS_MAX)
   local statements = list.map(shown, function(limit)
-    return { tone = "bad", command = limit["repeat"], text = ("%s: over the limit of %s in %d of \z
-      %s%s, at worst %s%s"):format(words.metric(limit.figure), words.gate(limit.gate),
+    return { tone = "bad", command = limit["repeat"], text = ("%s: over the %slimit of %s in %d \z
+      of %s%s, at worst %s%s"):format(words.metric(limit.figure),
+      limit.gate.is_default and "default " or "", words.gate(limit.gate),
       limit.exceeded_runs, words.counted(limit.runs, "run"), place(report, limit.scenario, quote),
       words.value(limit.worst, limit.gate.unit, limit.lower_bound),
       describe_met(report, limit, quote)) }
@@ -71,13 +75,29 @@ local function describe_exceeded(report, limits, quote)
   return statements
 end
 
+--- Describes the first limit that is open. Without one, it describes the first scenario whose runs all tested nothing.
 local function describe_undecided(report, limits, quote)
-  local open = list.filter(limits, function(limit) return limit.undecided end)
-  return { open[1] and { tone = "warn", command = open[1]["repeat"],
-    text = ("the limit on %s%s is undecided%s, because %s"):format(words.metric(open[1].figure),
-      place(report, open[1].scenario, quote),
-      open[2] and (", like %d more"):format(#open - 1) or "",
-      UNDECIDED[open[1].undecided]) } }
+  local is_undecided = {}
+  for _, each in ipairs(report.scenarios) do is_undecided[each.name] = each.is_undecided end
+  local open = list.sort_by(list.filter(limits, function(limit) return limit.undecided end),
+    function(limit) return is_undecided[limit.scenario] and 0 or 1 end)
+  local first = open[1]
+  local statements = list.map({ first }, function(limit)
+    local share = limit.open_runs < limit.runs
+      and (" in %d of %d runs"):format(limit.open_runs, limit.runs) or ""
+    return { tone = "warn", command = limit["repeat"],
+      text = ("the limit on %s%s is undecided%s%s, because %s"):format(words.metric(limit.figure),
+        place(report, limit.scenario, quote), share,
+        open[2] and (", like %d more"):format(#open - 1) or "", UNDECIDED[limit.undecided]) }
+  end)
+  local idle = list.filter(report.scenarios,
+    function(scenario) return scenario.is_undecided and scenario.undecided end)[1]
+  if idle and not (first and is_undecided[first.scenario]) then
+    table.insert(statements, 1, { tone = "warn", command = idle.undecided["repeat"],
+      text = ("every run%s is undecided: %s"):format(place(report, idle.name, quote),
+        quote((idle.undecided.reason or ""):gsub("%.$", ""))) })
+  end
+  return statements
 end
 
 --- Describes the runs that failed, unless a limit is their worst failure, and those without a result.
@@ -86,7 +106,7 @@ local function describe_failures(report, has_exceeded, quote)
     local reason = failure.reason
       and words.shorten(failure.reason:gsub("%.$", ""), REASON_BYTES_MAX)
     return failure.kind ~= "lost" and not (has_exceeded and failure.is_limit) and { tone = "bad",
-      command = failure.command, text = failure.text
+      kind = failure.kind, command = failure.command, text = failure.text
         .. (reason and (failure.runs > 1 and "; in one of them: " or ": ") .. quote(reason) or "") }
   end)
 end
@@ -99,7 +119,8 @@ local function describe_loss(report, quote)
       function(scenario) return -outcome.worst(scenario.outcome[harm[1]]) end)[1]
     local figure = worst.outcome[harm[1]]
     if outcome.worst(figure) > 0 then
-      return { { tone = "bad", command = (worst.troubles.lost or worst.example)["repeat"],
+      return { { tone = "bad", kind = "lost",
+        command = (worst.troubles.lost or worst.example)["repeat"],
         text = ("writes %s in %d of %s%s, at worst %s"):format(harm[2], figure.harmed_runs,
           words.counted(figure.runs, "run"), place(report, worst.name, quote),
           words.count(figure.worst)) } }
@@ -107,7 +128,7 @@ local function describe_loss(report, quote)
   end
   local statements = list.map(words.failures(report.scenarios), function(failure)
     return failure.kind == "lost"
-      and { tone = "bad", text = failure.text, command = failure.command }
+      and { tone = "bad", kind = "lost", text = failure.text, command = failure.command }
   end)
   local totals = report.totals
   statements[#statements + 1] = totals.missing > 0 and { tone = "bad",
@@ -136,48 +157,26 @@ local function describe_delay(report, quote)
     place(report, scenario.name, quote)) }
 end
 
---- Traces and sweeps with --measure-only can fail, but never pass, because no property is checked in them. Lean runs
---- have all that a comparison reads, so they can pass only in one.
-local function judge(report, limits, is_compared)
-  local has = { unfinished = report.unfinished[1],
-    overload = varied_words.overload(report, tostring) }
-  for _, scenario in ipairs(report.scenarios) do
-    for key in pairs(scenario.troubles) do has[key] = true end
-    has.unchecked = has.unchecked or scenario.is_traced or scenario.is_lean and not is_compared
-      or guarantees.has_measure_only(scenario.guarantees)
-  end
-  for _, limit in ipairs(limits) do
-    has.failed, has.undecided = has.failed or limit.exceeded, has.undecided or limit.undecided
-  end
-  if is_compared and not limits[1] then return has.unfinished and "incomplete" end
-  if has.failed then return "fail" end
-  if has.without_result then return "error" end
-  if has.unfinished then return "incomplete" end
-  if has.undecided then return "undecided" end
-  if has.overload and not limits[1] then return "overloaded" end
-  return has.unchecked and "measured" or "pass"
-end
-
 --- Returns what holds for the runs themselves, the gravest first.
 local function describe_runs(report, limits, quote)
   local statements = describe_exceeded(report, limits, quote)
   local failures = describe_failures(report, statements[1] ~= nil, quote)
-  -- The limits of `report` decide its exit code. Those of a scenario rank like its other checks.
+  -- The limits of `report` are what was asked. Those of a scenario rank like its other checks.
   statements = report.exceeded[1] and list.extend(statements, failures)
     or list.extend(failures, statements)
   list.extend(statements, describe_undecided(report, limits, quote))
   return list.extend(statements, describe_loss(report, quote))
 end
 
---- The rows of a comparison omit runs without a result, and violations of most properties. Describes the first
---- scenario in which the share of such runs has more than doubled; a smaller rise is often chance.
+--- The rows of a comparison omit runs without a result, and properties that the baseline violates too. Describes the
+--- first scenario in which the share of such runs has more than doubled; a smaller rise is often chance.
 local function describe_more_failures(report, quote)
   for _, kind in ipairs(FAILURES) do
     for _, now in ipairs(report.scenarios) do
       local before = now.before or now
       local runs_before, runs = before.seeds + before.without_result, now.seeds + now.without_result
       if now[kind.count] * runs_before > 2 * before[kind.count] * runs then
-        return { tone = "bad", command = now.troubles[kind.key]["repeat"],
+        return { tone = "bad", kind = kind.key, command = now.troubles[kind.key]["repeat"],
           text = ("more runs%s %s: %d of %d, against %d of %d before"):format(
             place(report, now.name, quote), kind.verb, now[kind.count], runs, before[kind.count],
             runs_before) }
@@ -193,21 +192,33 @@ local function describe_comparison(report, quote)
   local more = describe_more_failures(report, quote)
   if report.comparison or report.comparisons[1] then
     local headline = comparison_view.headline(report, quote)
-    local is_worse = headline.is_worse or report.failing[1] or report.verdict == "undecided"
-    list.extend(statements, more and not is_worse and { more, headline } or { headline, more })
+    local is_first = headline.is_worse or not more or (report.comparison or {}).is_gated
+    list.extend(statements, is_first and { headline, more } or { more, headline })
     list.extend(statements, comparison_view.notes(report, quote))
   end
   list.extend(statements, report.comparison and {} or varied_words.notes(report, quote))
   list.extend(statements, report.comparisons[1] and {} or describe_loss(report, quote))
-  local exceeded = describe_exceeded(report, report.limits, quote)
-  local is_gate_first = report.failing[1] ~= nil
-  statements = is_gate_first and list.extend(statements, exceeded)
-    or list.extend(exceeded, statements)
-  list.extend(statements, describe_undecided(report, report.limits, quote))
+  local limited = describe_exceeded(report, report.limits, quote)
+  local undecided = describe_undecided(report, report.limits, quote)
+  if report.limits[1] then
+    list.extend(limited, describe_failures(report, limited[1] ~= nil, quote))
+  end
+  list.extend(report.verdict == "undecided" and limited or statements, undecided)
+  return report.failing[1] and list.extend(statements, limited) or list.extend(limited, statements)
+end
+
+--- Returns the harm that the first line must name although `first` does not. Every verdict names overload. MEASURED
+--- also names failed runs and loss, and so does a sweep that compares values.
+local function list_harms(report, first, is_compared, quote)
+  local is_study_of_sweep = is_compared and report.judges_runs and not report.limits[1]
+  local names_harm = report.verdict == "measured" or is_study_of_sweep
   local failures = list.filter(words.failures(report.scenarios),
-    function(failure) return failure.kind ~= "lost" and not (report.verdict or more) end)
-  return list.extend(statements, list.map(failures,
-    function(failure) return { tone = "bad", text = failure.text, command = failure.command } end))
+    function(failure) return failure.kind ~= "lost" end)
+  local harms = list.filter(list.extend(failures, describe_loss(report, quote)), function(harm)
+    return names_harm and harm.kind and harm.kind ~= first.kind
+  end)
+  local texts = list.map(harms, function(harm) return harm.text end)
+  return list.extend(texts, { varied_words.overload(report, quote) and "overloaded" })
 end
 
 local function identify_limit(limit)
@@ -231,24 +242,28 @@ function answer.of(report, quote)
   limits = list.map(list.group(limits, identify_limit), function(alike) return alike[1] end)
   local statements = is_compared and describe_comparison(report, quote)
     or describe_runs(report, limits, quote)
+  local unfinished = words.unfinished(report, quote)
+  local is_incomplete = report.verdict == "incomplete" and unfinished
+  if is_incomplete then table.insert(statements, 1, { text = unfinished }) end
   local made = list.copy(table.remove(statements, 1) or describe_delay(report, quote))
-  if are_met(limits) then
+  if are_met(limits) and not is_incomplete then
     made.text = made.text .. (limits[2] and "; all limits are met"
       or ("; the limit on %s is met"):format(words.metric(limits[1].figure)))
-  elseif are_met(report.limits) then
+  elseif are_met(report.limits) and not is_incomplete then
     table.insert(statements, 1, { text = "all limits that were given to report are met" })
   end
-  made.verdict, made.notes = report.verdict or judge(report, limits, is_compared), statements
+  made.verdict, made.harms = report.verdict, list_harms(report, made, is_compared, quote)
+  local is_named = {}
+  for _, text in ipairs(made.harms) do is_named[text] = true end
   for _, statement in ipairs(statements) do made.command = made.command or statement.command end
-  if made.verdict == "measured only" then made.verdict = "measured" end
-  if made.verdict == "pass" and made.tone == "bad" then made.text = "but " .. made.text end
+  made.notes = list.filter(statements, function(statement) return not is_named[statement.text] end)
   local function note(tone, text)
-    statements[#statements + 1] = text and { tone = tone, text = text }
+    made.notes[#made.notes + 1] = text and { tone = tone, text = text }
   end
   note("bad", varied_words.overload(report, quote))
-  note("warn", words.unfinished(report, quote))
+  note("warn", not is_incomplete and unfinished or nil)
   note("warn", words.counted_otherwise(report))
-  note("warn", not is_compared and words.lean(report.scenarios) or nil)
+  note("warn", words.lean(report.scenarios))
   for _, text in ipairs((list.head(remarks.warnings(report.remarks, true), WARNINGS_MAX))) do
     note("warn", "warning: " .. quote(text))
   end

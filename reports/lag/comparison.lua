@@ -18,10 +18,12 @@ local comparison = {}
 ---@field verdict "worse"|"cannot tell"|"better"|"same"|"not compared"
 ---@field is_suspect boolean? a rise is not proven but deserves a look, or the figure is no longer measured
 ---@field closed boolean the row fails its gate
+---@field is_undecided boolean? the row keeps its gate from passing
 ---@field [string] any
 
 local LOWER_QUANTILES = { max = "p99", p99 = "p90", p90 = "p50" }
 local GATE_SEEDS_MAX = 120
+local LOSS_GATES = list.set_of("lost lost_files never_visible missing visible.missing")
 
 local function count_runs(runs, applies) return #list.filter(runs, applies) end
 
@@ -70,6 +72,14 @@ local function is_legacy(figure, sides)
     and not (figure.read(sides.old[1]) and figure.read(sides.new[1]))
 end
 
+--- Returns whether a sample of lost or never visible writes has any but those that a crash excuses.
+local function has_loss(sample)
+  for index, value in ipairs(sample.values) do
+    if value > (sample.runs[index].excused_loss or 0) then return true end
+  end
+  return false
+end
+
 local function new_test(figure, part, sides)
   local test = { figure = figure, part = part, is_unpaired = sides.is_unpaired,
     is_legacy = is_legacy(figure, sides) }
@@ -84,6 +94,11 @@ local function new_test(figure, part, sides)
   test.is_counted_otherwise = sides.is_counted_otherwise and figure.name:find("^visible%.") ~= nil
   test.may_be_understated = sides.is_partial or test.is_counted_otherwise
   test.has_harm = math.max(test.old.greatest, test.new.greatest) > 0
+  test.is_new_loss = figure.is_loss and test.old.values[1] ~= nil
+    and has_loss(test.new) and not has_loss(test.old)
+  if test.is_new_loss and sides.gates_new_loss then
+    test.figure = list.copy(figure, { family = figure.family or "named" })
+  end
   rule.test(test)
   return test
 end
@@ -102,12 +117,17 @@ local function test_match(match, used, sides)
   local tests, is_named = {}, {}
   for _, figure in ipairs(used) do is_named[figure.name] = is_named[figure.name] or figure.gate end
   local is_gated = list.filter(used, function(figure) return figure.family end)[1] ~= nil
+  local loss_gates = list.filter(used, function(figure)
+    return LOSS_GATES[figure.name] and figure.gate and not figure.gate.is_implied
+  end)
+  sides.gates_new_loss = is_gated and not loss_gates[1]
   local function add(figure)
     if figure.needs_full_run and sides.is_measure_only then
       return figure.family and native.refuse(("--gate: %s ran with --measure-only, which does not \z
         measure %s; run the sweep without that option"):format(match.new.scenario, figure.label))
     end
-    local parts = list.map(figure.parts or { "" },
+    local found = figure.list_parts and figure.list_parts(sides.old, sides.new) or {}
+    local parts = list.map(found[1] and found or figure.parts or { "" },
       function(part) return new_test(figure, part, sides) end)
     local is_judged = figure.family ~= nil or not is_gated
     sides.has_row[figure.name] = is_judged and parts[1].pairs > 0
@@ -178,9 +198,14 @@ local function new_row(test, sides)
     row.example =
       { seed = run.seed, before = test.old.values[example], now = test.new.values[example] }
   end
-  if test.pairs == 0 and sides.old[1] and sides.new[1] and (is_named or not test.new.values[1]) then
-    row.is_suspect, row["repeat"] = true, sides.new[1]["repeat"]
+  local needs_both_sides = is_named or row.part or not test.new.values[1]
+  local is_unknown = test.pairs == 0 and #sides.old * #sides.new > 0 and needs_both_sides
+  local is_allowed = is_named and not test.is_suspect
+  local is_open_loss = test.is_new_loss and not (test.is_exceeded or is_allowed)
+  if is_unknown or is_open_loss then
+    row.is_suspect, row["repeat"] = true, row["repeat"] or sides.new[1]["repeat"]
   end
+  row.is_undecided = row.is_gated and (is_unknown or is_open_loss or test.is_weak)
   row.tested_before, row.before = describe_sample(test, test.old)
   row.tested_now, row.now = describe_sample(test, test.new)
   return row
@@ -189,7 +214,9 @@ end
 local function gravity(row, is_gated)
   local is_open = row.is_suspect and (row.is_gated or not is_gated)
   local ranks = { worse = is_gated and 3 or 1, better = 4 }
-  return row.closed and 1 or is_open and 2 or ranks[row.verdict] or 5
+  if row.closed then return 1 end
+  if is_open then return row.is_undecided and 1.5 or 2 end
+  return ranks[row.verdict] or 5
 end
 
 --- Returns whether further seeds could decide the gate on a row.

@@ -1,5 +1,4 @@
--- The verdict, the answer and the cells of a comparison (comparison.lua), which all formats share.
-local guarantees = require "reports.run.guarantees"
+-- The answer and the cells of a comparison (comparison.lua), which all formats share.
 local list = require "sim.base.lua.list"
 local words = require "reports.lag.words"
 
@@ -43,24 +42,6 @@ end
 
 local function count_early(report)
   return #list.filter(report.comparisons, function(each) return each.ended_early > 0 end)
-end
-
---- Returns the verdict of the gates, or nil if there are none.
----@param report lag.Report|table also before document.load
----@return "fail"|"undecided"|"measured only"|"pass"|nil
-function view.verdict(report)
-  if not is_gated(report) then return nil end
-  if report.has_failed then return "fail" end
-  local rows = deciding_rows(report)
-  local open_count = count_with(rows, "is_suspect") + count_with(rows, "is_weak")
-    + count_with(report.limits, "undecided") + count_early(report)
-  if open_count > 0 or report.comparison.is_empty or report.unfinished[1] then
-    return "undecided"
-  end
-  for _, scenario in ipairs(report.scenarios) do
-    if guarantees.has_measure_only(scenario.guarantees) then return "measured only" end
-  end
-  return "pass"
 end
 
 ---- Cells
@@ -154,7 +135,7 @@ local function size_of(row)
 end
 
 --- Returns the changed rows of all scenarios, in one list for each kind. The greatest change of a kind is first, but a
---- greater loss of writes precedes the others, and lag follows them.
+--- greater loss of writes, or a row that leaves the gate undecided, precedes the others, and lag follows them.
 local function list_changes(report)
   local changes, rank = {}, {}
   for index, kind in ipairs(KINDS) do rank[kind] = index end
@@ -167,7 +148,9 @@ local function list_changes(report)
   list.sort_by(changes, function(change)
     local metric = change.row.figure
     local is_loss = change.kind == "worse" and LOSSES[metric]
-    return rank[change.kind], is_loss and 0 or metric == "lag.p99" and 2 or 1, -size_of(change.row)
+    local is_open = change.kind == "unproven" and change.row.is_undecided and not change.row.is_weak
+    local place = metric == "lag.p99" and 2 or 1
+    return rank[change.kind], (is_loss or is_open) and 0 or place, -size_of(change.row)
   end)
   return list.group(changes, function(change) return change.kind end)
 end

@@ -4,6 +4,7 @@
 -- math.huge, and an unknown number is nil, or false in an array. An estimate is { value, low, high }.
 local list = require "sim.base.lua.list"
 local outcome = require "reports.run.outcome"
+local verdict = require "reports.lag.verdict"
 local violations = require "reports.run.violations"
 
 local document = {}
@@ -151,9 +152,10 @@ function document.of_scenario(report, scenario)
     comparisons = list.map(report.comparison and own(report.comparisons) or {},
       function(each) return list.copy(each, { index = 1 }) end),
     problems = own(report.problems), studies = {}, failing = {}, accepted = {}, newly_failing = {},
-    not_compared = {}, is_study = false, is_side_by_side = false, by = false, verdict = false })
+    not_compared = {}, more_seeds = {}, is_study = false, is_side_by_side = false, by = false })
   part.comparison = part.comparisons[1]
     and { is_gated = report.comparison.is_gated, wall_before_s = 0 }
+  part.verdict = part.problems[1] and "fail" or verdict.of(part)
   return part
 end
 

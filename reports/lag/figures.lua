@@ -4,6 +4,7 @@ local histogram = require "reports.lag.histogram"
 local list = require "sim.base.lua.list"
 local measurement = require "reports.lag.measurement"
 local outcome = require "reports.run.outcome"
+local settings = require "reports.lag.settings"
 
 local figures = {}
 
@@ -18,6 +19,7 @@ local figures = {}
 ---@field amount number
 ---@field share number? replaces the three members above in "all", and in a percentage that only a row takes
 ---@field is_implied boolean? the user has not typed it
+---@field is_default boolean? see default_limits.lua
 ---@field position integer? among the gates
 
 ---@class lag.Figure
@@ -30,6 +32,8 @@ local figures = {}
 ---@field is_of_visible boolean? `legacy` also replaces `read` if the runs define `visible` differently
 ---@field legacy_label string? replaces `label` then
 ---@field parts string[]? each that occurs has its own row, so that a gain in one cannot hide a loss in another
+---@field list_parts (fun(old: lag.Run[], new: lag.Run[]): string[])? replaces `parts` if it returns any
+---@field is_loss boolean? a gate cannot pass while only the new runs have it
 ---@field is_delay boolean? it can be "never"
 ---@field needs_full_run boolean? --measure-only omits it
 ---@field is_optional boolean? the row is omitted if all values are 0
@@ -93,6 +97,27 @@ local function is_broken(run, name)
   return item and ({ held = 0, broken = 1 })[item.status]
 end
 
+local function is_violated(run, property)
+  if list.filter(run.properties or {}, function(name) return name == property end)[1] then
+    return 1
+  end
+  return settings.checks(run.group, property) and 0 or nil
+end
+
+--- Returns the properties that some new run violates, and no old one. Arc violates others with every configuration.
+local function list_new_violations(old, new)
+  local is_known, found = {}, {}
+  for _, run in ipairs(old) do
+    for _, property in ipairs(run.properties or {}) do is_known[property] = true end
+  end
+  for _, run in ipairs(new) do
+    for _, property in ipairs(run.properties or {}) do
+      found[#found + 1], is_known[property] = not is_known[property] and property or nil, true
+    end
+  end
+  return found
+end
+
 --- With `expect.judge = "clients"`, a limit is not counted if the comparison judges a row of its metric.
 local function failed_checks(run, part, has_row)
   if not run.own_failures then return nil end
@@ -103,9 +128,9 @@ end
 
 --- These members complete the definitions in sim/base/figure.h for some rows.
 local PECULIARITIES = {
-  lost = { legacy = lost_files, legacy_label = "lost files" },
-  never_visible =
-    { legacy = missing_samples, legacy_label = "per node never visible", is_of_visible = true },
+  lost = { legacy = lost_files, legacy_label = "lost files", is_loss = true },
+  never_visible = { legacy = missing_samples, legacy_label = "per node never visible",
+    is_of_visible = true, is_loss = true },
   late = { legacy = late_samples, legacy_label = "per node not in time", is_of_visible = true },
   ["visible.p99"] = { is_internal = true }, -- `all` gates the tail by `late` and the longest wait.
   ["visible.max"] = -- The waits that never ended have a row of their own.
@@ -146,6 +171,9 @@ local compared = list.sort_by(
 local ALL = list.extend(list.map(compared, from_definition), {
   { name = "guarantees", label = "broken guarantees", unit = "failures", least = {},
     parts = { "kept", "readable", "nothing-else", "available" }, read = is_broken,
+    needs_full_run = true },
+  { name = "properties", label = "newly violated properties", unit = "failures", least = {},
+    parts = { "" }, list_parts = list_new_violations, read = is_violated, is_optional = true,
     needs_full_run = true },
   { name = "checks", label = "failed checks", unit = "failures", least = {},
     parts = { "checks", "waits", "limits" }, read = failed_checks },

@@ -52,6 +52,7 @@ function gate.apply(made, matches, accepts, omits_mistakes)
       local is_open = row.closed or row.is_gated and row.is_suspect
       if is_open and accept(each.scenario, name, row.closed) then
         row.is_accepted, row.closed, row.is_suspect, row.seeds_needed = true, false, false, nil
+        row.is_undecided = row.is_weak
       end
     end
   end

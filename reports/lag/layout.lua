@@ -164,10 +164,11 @@ function layout.of(report, quote)
   local worst = list.sort_by(list.extend({}, shown),
     function(scenario) return outcome.harm(scenario.outcome) end)[1]
   return list.copy(made, {
+    text = table.concat(list.extend(made.harms, { made.text }), "; "),
     context = new_context(report, shown, quote), chart = chart,
     table = metric_table.of(report, shown), time = new_time(report, shown, chart.delay, quote),
     warnings = list.map(remarks.warnings(report.remarks, false), quote),
-    commands = list_commands(report, made, worst),
+    commands = list.extend(list_commands(report, made, worst), report.more_seeds),
     accept = report.failing[1] and table.concat(list.head(report.failing, IDS_MAX), ","),
     sections = sections.of(report, shown, chart, quote),
   })

@@ -53,7 +53,7 @@ end
 
 --- In the GitHub action, the comment has the answer of `check` too, so the evidence is folded there.
 local function render(report, made, template, pictures)
-  local verdict = made.verdict and made.verdict:upper() .. ": " or ""
+  local verdict = made.verdict:upper() .. ": "
   local comment = { template:format(verdict .. made.text), size = #made.text }
   local evidence = list.map(made.context, function(line) return line.label .. ": " .. line.text end)
   evidence = list.extend({ table.concat(evidence, "  \n") }, pictures)

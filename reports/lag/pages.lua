@@ -56,8 +56,7 @@ end
 
 local function render(view, output)
   local made, page = view.layout, html.page()
-  page:put('<div class="report">\n<h1>%s%s</h1>\n',
-    made.verdict and html.fragment("%s ", html.verdict(made.verdict)) or "", made.text)
+  page:put('<div class="report">\n<h1>%s %s</h1>\n', html.verdict(made.verdict), made.text)
   for _, note in ipairs(made.notes) do page:paragraph(note.tone, note.text) end
   for _, line in ipairs(made.context) do page:paragraph("soft", line.label .. ": " .. line.text) end
   put_plot(page, view, view.first, output)

@@ -1,6 +1,7 @@
 -- Reads the runs of result databases (docs/reference/results.md) and sorts them into groups. Seconds are virtual, and
 -- math.huge means "never". Any value may be unknown, since older results do not record everything. Strings are
 -- printable lines.
+local completeness = require "reports.lag.completeness"
 local details = require "reports.lag.details"
 local list = require "sim.base.lua.list"
 local native = require "reports.lag.native"
@@ -39,7 +40,7 @@ local read = {}
 ---@field is_swept table<string, true> the keys of --vary
 ---@field digests table the digests of --manifests in the order of reading, and the position of each
 ---@field runs lag.Run[] in the order of reading
----@field unfinished string[] the paths of the databases whose sweep has not finished
+---@field unfinished string[] the paths of the databases whose sweep lacks runs or shards
 ---@field is_traced boolean Some runs come from traces, and have names instead of seeds.
 ---@field [string] any
 
@@ -72,8 +73,8 @@ local GROUPS = [[
 
 -- The first lost file comes from the result JSON, because views in the database are not allowed to call functions.
 local RUNS = [[
-  SELECT id, sweep, path, seed, end, fingerprint, repeat, wall_seconds, bytes_replicated, lag_count,
-    lag_unbounded, lag_p50, lag_p90, lag_p99, lag_max, $lost_files,
+  SELECT id, sweep, path, seed, end, verdict, fingerprint, repeat, wall_seconds, bytes_replicated,
+    lag_count, lag_unbounded, lag_p50, lag_p90, lag_p99, lag_max, $lost_files,
     CASE WHEN $lost_files > 0 THEN (SELECT json_extract(result, '$.lost.files[0].path') || ': '
       || json_extract(result, '$.lost.files[0].reason') FROM document
       WHERE document.run = run.id) END
@@ -193,8 +194,9 @@ local function read_runs(results, source, groups, window)
   for id in native.rows("i", native.has_column("wait_part", "run") and WITH_WAITS or NO_RUNS) do
     has_waits[id] = true -- Equal events do not make two runs equal if they define `visible` differently.
   end
-  for id, sweep, path, seed, ending, fingerprint, command, wall_s, bytes, copies, missing, p50, p90,
-    p99, max, lost, loss in native.rows("iituttsnnnnnnnnns", with_optional_columns(RUNS, "run")) do
+  for id, sweep, path, seed, ending, verdict, fingerprint, command, wall_s, bytes, copies, missing,
+    p50, p90, p99, max, lost, loss in
+    native.rows("iitutttsnnnnnnnnns", with_optional_columns(RUNS, "run")) do
     local group = groups[sweep .. " " .. path] -- A damaged database may lack the run's sweep.
     if group and ending ~= "pass" and ending ~= "fail" then
       count_run_without_result(group, seed, command)
@@ -203,7 +205,7 @@ local function read_runs(results, source, groups, window)
         group = group, source = source, seed = seed, fingerprint = fingerprint,
         is_failed = ending == "fail", ["repeat"] = printable(command), loss = printable(loss),
         values = { lost = lost, lost_files = lost }, ceilings = {}, copies = 0,
-        wall_s = wall_s or 0, has_waits = has_waits[id],
+        wall_s = wall_s or 0, has_waits = has_waits[id], is_undecided = verdict == "undecided",
       }
       if not window then
         run.copies, run.values.bytes, run.values.missing = details.whole(copies), bytes, missing
@@ -244,11 +246,7 @@ local function read_database(results, path, request, depth)
     results.is_traced, first.is_traced = true, true
     read_trace_notes(first.notes)
   end
-  -- A copy that lacks its -wal file may have no sweep at all.
-  local latest = "SELECT (SELECT complete FROM sweep ORDER BY id DESC LIMIT 1)"
-  for complete in native.rows("i", latest) do
-    if complete == 0 then table.insert(results.unfinished, printable(path)) end
-  end
+  completeness.read(results.sweeps, printable(path) --[[@as string]])
 end
 
 --- Returns the distinct names that fit into an error message, or nil if there are none.
@@ -266,7 +264,8 @@ local function check_by(results, by)
   for _, group in ipairs(results.groups) do
     if group.value then return end
     for _, setting in ipairs(group.settings) do
-      names[#names + 1] = setting.kind ~= "file" and setting.name or nil
+      local is_key = setting.kind ~= "file" and setting.kind ~= "unchecked"
+      names[#names + 1] = is_key and setting.name or nil
     end
   end
   local valid = name_list(names)
@@ -325,9 +324,10 @@ end
 ---@return lag.Results
 function read.results(paths, request, depth)
   local results = { groups = {}, by_key = {}, runs = {}, windows = {}, varied = {}, is_swept = {},
-    digests = {}, unfinished = {}, is_traced = false }
+    digests = {}, sweeps = {}, is_traced = false }
   request.definitions = request.definitions or {}
   for _, path in ipairs(paths) do read_database(results, path, request, depth) end
+  results.unfinished = completeness.list_unfinished(results.sweeps)
   if #results.runs == 0 and not (request.against[1] and results.groups[1]) then
     native.refuse(paths[1] .. ": no run has finished with a result yet")
   end

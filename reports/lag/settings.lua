@@ -5,8 +5,8 @@ local settings = {}
 
 ---@class lag.Setting
 --- An origin is the release, the program, the kind of nodes, or skipped checkers. Fields, mistakes and the digest
---- come from --manifests.
----@field kind "param"|"config"|"field"|"mistake"|"digest"|"origin"|"file"
+--- come from --manifests. An unchecked setting names a property that the runs skipped.
+---@field kind "param"|"config"|"field"|"mistake"|"digest"|"origin"|"file"|"unchecked"
 ---@field name string the path, for the scenario file
 ---@field value string a digest of the text, for the scenario file
 
@@ -32,6 +32,10 @@ local SQL = ([[
     FROM document WHERE run = ?1
   UNION ALL SELECT 'origin', 'checkers', 'lean' FROM document
     WHERE run = ?1 AND json_extract(result, '$.lean')
+  UNION ALL SELECT 'unchecked', value, '' FROM document, json_each(result, '$.without')
+    WHERE run = ?1
+  UNION ALL SELECT 'unchecked', value, '' FROM document, json_each(result, '$.not_judged')
+    WHERE run = ?1
   UNION ALL SELECT 'origin', 'replisim', nullif(program, '')
     FROM sweep JOIN run ON run.sweep = sweep.id WHERE run.id = ?1
 ]]):gsub("$TEXT", "CASE type WHEN 'true' THEN 'true' WHEN 'false' THEN 'false' ELSE value END")
@@ -82,6 +86,15 @@ function settings.has_new_mistake(group)
     if own.kind == "mistake" and not find(group.baseline, "mistake", own.name) then return true end
   end
   return false
+end
+
+--- Returns false if the group's runs may have skipped the checker of a property.
+---@param group lag.Group
+---@param property string
+---@return boolean
+function settings.checks(group, property)
+  return not (group.is_traced or find(group, "origin", "checkers")
+    or find(group, "unchecked", property))
 end
 
 --- Returns true if both groups ran the same text of a scenario and its modules.

@@ -50,8 +50,8 @@ end
 function terminal.render(source)
   local report = document.load(source)
   local made, screen = layout.of(report, tostring), new_screen(report.colours)
-  local verdict = made.verdict and made.verdict:upper() or ""
-  local first = wrap(made.verdict and verdict .. "  " .. made.text or made.text)
+  local verdict = made.verdict:upper()
+  local first = wrap(verdict .. "  " .. made.text)
   screen.raw(screen.paint(TONES[made.verdict], verdict) .. first:sub(#verdict + 1))
   for _, note in ipairs(made.notes) do screen.text("  " .. note.text, note.tone) end
   for _, line in ipairs(made.context) do screen.text(("%-10s %s"):format(line.label, line.text)) end
@@ -76,6 +76,7 @@ end
 function terminal.answer(source)
   local report = document.load(source)
   if not (report.comparisons[1] or report.studies[1]) then return "" end
+  report.verdict = "measured" -- The sweep has printed its verdict, and the reason for that.
   return wrap("effect: " .. answer.of(report, tostring).text) .. "\n"
 end
 

@@ -30,7 +30,7 @@ struct script_options {
     /* Checkers that are switched off; for tests of checkers, and for `check`. */
     const enum sim_property *withouts;
     size_t without_count;
-    /* Skips the observers that neither a verdict of `check` nor a row of a gate reads: coverage, and all checkers but
+    /* Skips the observers that no verdict of an operation of `check` reads: coverage, and all checkers but
      * that of last-copy. The events of the run stay the same. It is ignored if the scenario needs the checkers. */
     bool is_lean;
     bool is_measure_only, is_for_plots; /* see enum sim_purpose */

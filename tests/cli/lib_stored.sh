@@ -24,7 +24,8 @@ sys.exit(f"{len(missing)} rows, such as {missing[0]}" if missing else 0)' "$stor
 }
 
 # has_members JSON KEY...: out.txt has each member of the stored report, except its notes and warnings, which are prose.
-# Objects may have gained members. With keys, it compares only the capacities, and these members of each scenario.
+# A report without a verdict is MEASURED now. Objects may have gained members.
+# With keys, it compares only the capacities, and these members of each scenario.
 has_members()
 {
     python3 -c 'import json, sys
@@ -38,6 +39,8 @@ def compare(old, new, path):
     elif old != new:
         sys.exit(f"{path} is {new}, not {old}")
 old, keys = json.load(open(sys.argv[1])), sys.argv[2:]
+if old.get("verdict", "") is None:
+    old["verdict"] = "measured"
 if keys:
     old = {"scenarios": [{key: row[key] for key in keys} for row in old["scenarios"]],
            "studies": [{"capacities": study["capacities"]} for study in old["studies"]]}

@@ -118,12 +118,12 @@ says '^rate +1/s +1.6/s +3/s$' "a column for each value"
 [ "$(grep -A 3 '^rate  ' out.txt | cut -d ' ' -f 1 | xargs)" = 'rate backlog capacity bottleneck' ] ||
     fail "the first rows: $(cat out.txt)"
 says '^capacity( +2.3[89] MiB/s){3}$' "the capacity"
-says '^The cluster sustains rate=1.6/s, but rate=3/s overloads it' "the highest rate"
+says '^MEASURED  The cluster sustains rate=1.6/s, but rate=3/s overloads it' "the highest rate"
 says 'at about 1(19|20) files/min' "the estimate"
 says '^hardware: Simulated with files of 1.19 MiB, .*links 20 Mbit/s' "the basis of the estimate"
 says '^backlog +steady +steady +grows$' "the backlog"
 says '^recovery .* s +never$' "no recovery under overload"
-grep -q '<h1>The cluster sustains rate=1.6/s, but rate=3/s overloads it' rates/index.html || fail "the title: $(grep '<h1>' rates/index.html)"
+grep -q '</span> The cluster sustains rate=1.6/s, but rate=3/s overloads it' rates/index.html || fail "the title: $(grep '<h1>' rates/index.html)"
 ! grep -q 'class="verdict pass"' rates/index.html || fail "the page says PASS"
 run report rates.db --json
 # The reader loses 128 files. The link carries two a second, of which the load takes one, or 1.6.
@@ -147,9 +147,9 @@ says 'To confirm that, try values around rate=1[0-9][0-9]/s' "no overload"
 says 'rate=50/s is not judged' "a short load"
 run sweep load.lua --set case=link --seeds 1 --db plain.db -q
 run report plain.db --out plain
-says '^OVERLOADED  visible p50 is ' "a report without --vary"
+says '^MEASURED  overloaded; visible p50 is ' "a report without --vary"
 says '^  the backlog grows in 1 of 1 run; the bottleneck is the link from writer-1' "a report without --vary"
-grep -q 'class="verdict [a-z]*">overloaded' plain/index.html || fail "the verdict: $(grep '<h1>' plain/index.html)"
+grep -q 'class="verdict [a-z]*">measured</span> overloaded' plain/index.html || fail "the verdict: $(grep '<h1>' plain/index.html)"
 
 far="--set zones=2 --set readers=1 --set zone_latency=50ms --set file_size=64KiB --set rate=8/s --set duration=25s"
 # shellcheck disable=SC2086
@@ -164,7 +164,7 @@ says '^backlog +grows +steady$' "overload in every run"
 says 'the backlog grows in 2 of 2 runs with replication_pull_workers=1' "overload in every run"
 run sweep load.lua --set case=link --seeds 1..2 --vary link=50Mbit/s,100Mbit/s --db close.db -q
 run report close.db
-says '^From link=50Mbit/s to 100Mbit/s, unproven: visible p50 from [0-9]+ ms to [0-9]+ ms' "two seeds"
+says '^MEASURED  From link=50Mbit/s to 100Mbit/s, unproven: visible p50 from [0-9]+ ms to [0-9]+ ms' "two seeds"
 says 'too few seeds; try [0-9]+' "two seeds"
 omits 'is the same with' "two seeds"
 # shellcheck disable=SC2086

@@ -143,7 +143,7 @@ result '[each["seeds"] for each in r["scenarios"]["each"]] == [60, 30]' 'r["scen
 write once/once "$(echo "$rare" | sed 's/c.seed % 10 ~= 0/c.seed ~= 1/')"
 gate three.yaml once --scenario-seeds 100
 fits_screen 0 20
-has out.txt 'UNDECIDED  1 scenario undecided' '120 seeds' 'reproduce: replisim run once/once.lua --seed 1 '
+has out.txt 'PASS  1 scenario passed' '120 seeds; unproven: failed checks'
 
 gate noted.yaml slow --budget 0.001s
 expect 3 '' "$title"

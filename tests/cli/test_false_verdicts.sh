@@ -65,6 +65,6 @@ has out.txt 'held up by   slow calls to the disk of reader-1'
 title="one leading cause"
 run sweep model-rollout --release arc-26.09 --seeds 1 --db r.db --junit r.xml --json
 has r.xml 'type="scenario-check">seed 1: scenario-check' 'also last-copy'
-run report r.db --markdown
+run report r.db --at-most no_leader=1h --markdown
 has out.txt '**FAIL: visible max: over the limit' 'violated: scenario-check'
 finish

@@ -70,12 +70,12 @@ for file in out.txt page/report.md page/index.html; do
     has "$file" 'worse: refused writes from 0 to ' '; also no writer' 'not visible in time'
 done
 sweep new --set fault=refuse --set every=15
-gate 0 '^UNDECIDED  unproven: refused writes from 0 to 0[.][0-9]+; try 1[0-9][0-9] seeds'
-grep -Eq '^reproduce: replisim run a.lua --seed (15|30) ' out.txt || fail "UNDECIDED names no run: $(cat out.txt)"
+gate 0 '^PASS  unproven: refused writes from 0 to 0[.][0-9]+; try 1[0-9][0-9] seeds'
+grep -Eq '^reproduce: replisim run a.lua --seed (15|30) ' out.txt || fail "an unproven rise names no run: $(cat out.txt)"
 sweep often --set fault=refuse --set every=4
 sweep seldom --set fault=refuse --set every=28
 run report often.db --against seldom.db --gate all
-head -n 1 out.txt | grep -q '^UNDECIDED  unproven: refused' || fail "more frequent harm: $(cat out.txt)"
+head -n 1 out.txt | grep -q '^PASS  unproven: refused' || fail "more frequent harm: $(cat out.txt)"
 cp a.lua renamed.lua
 rm new.db
 run sweep renamed.lua --seeds 1..30 --config replication_enabled=false --db new.db
@@ -128,7 +128,7 @@ sqlite3 new.db 'UPDATE outcome SET attacks = 2, attacks_accepted = 2, behind_s =
 gate 1 '^FAIL  worse: broken guarantees .kept. from 0 to 1; also ready but behind, accepted attacks$'
 has out.txt '  better: broken guarantees (available) from 1 to 0'
 cp plain.db new.db
-gate 0 '^UNDECIDED  not compared: ready but behind; also accepted attacks'
+gate 3 '^UNDECIDED  not compared: ready but behind; also accepted attacks'
 
 # ---- A baseline without an outcome is compared in what it has
 cp plain.db old.db
@@ -145,7 +145,7 @@ gate 1 '^FAIL  newly failing: a'
 sweep new b.lua
 gate 1 '^FAIL  newly failing: b.*1 scenario added'
 cp new.db old.db
-gate 0 '^UNDECIDED  equal numbers, but unproven; 1 scenario ended early on both sides$' --verbose
+gate 3 '^UNDECIDED  equal numbers, but unproven; 1 scenario ended early on both sides$' --verbose
 sed -n '/^-- b$/,/^$/p' out.txt >b.txt
 has b.txt unproven
 lacks b.txt same
@@ -160,7 +160,7 @@ cp new.db old.db
 cp plain.db new.db
 gate 2 'ended without a result'
 sweep old --set fault=error
-gate 0 '^UNDECIDED  nothing was compared; 1 scenario added$'
+gate 3 '^UNDECIDED  nothing was compared; 1 scenario added$'
 sed 's/"a"/"c"/; s/c:sleep(5)/c:nap()/' a.lua >c.lua
 sweep old c.lua
 sed 's/"a"/"c"/' a.lua >c.lua
@@ -184,11 +184,25 @@ gate 2 'nothing was compared'
 sweep old --release arc-26.09
 sweep new --release arc-26.09 --set fault=error --set every=3
 run report new.db --against old.db
-head -n 1 out.txt | grep -q '^more runs have no result: 10 of 30, against 0 of 30 before' || fail "errors: $(cat out.txt)"
+head -n 1 out.txt | grep -q '^MEASURED  more runs have no result: 10 of 30, against 0 of 30 before' || fail "errors: $(cat out.txt)"
 sed 's/if fault == "error".*/if fault == "stop" then c:node("writer-1"):stop() c:node("writer-1"):start() end/' a.lua >stop.lua
 for side in old:none new:stop; do
     rm "${side%:*}.db"
     run sweep stop.lua --release arc-26.09 --set "fault=${side#*:}" --seeds 1..10 --no-verdict --db "${side%:*}.db"
 done
-gate 0 '^PASS  but more runs fail: 10 of 10, against 0 of 10 before' --accept a/no_writer
+
+# ---- A property that the baseline never violates is a row
+gate 1 '^FAIL  worse: newly violated properties .last-copy. from 0 to 1' --accept a/no_writer
+has out.txt 'accept: --accept a/properties.last-copy,a/properties.mac-binds-all'
+gate 0 '^PASS  .*accepted: a/properties' --accept a/no_writer,a/properties.last-copy,a/properties.mac-binds-all
+has out.txt '  more runs fail: 10 of 10, against 0 of 10 before'
+sqlite3 new.db "UPDATE violation SET tolerated = 1; UPDATE run SET end = 'pass'"
+gate 1 '^FAIL  worse: newly violated properties' --accept a/no_writer
+cp new.db old.db
+gate 0 '^PASS  no change$'
+sqlite3 old.db "DELETE FROM violation WHERE property = 'last-copy'"
+sqlite3 new.db "DELETE FROM violation WHERE property = 'last-copy' AND run > 2"
+gate 0 '^PASS  unproven: newly violated properties .last-copy. from 0 to 0.2'
+sqlite3 old.db "UPDATE document SET result = json_set(result, '\$.without', json_array('last-copy'))"
+gate 3 '^UNDECIDED  not compared: newly violated properties .last-copy.'
 finish

@@ -10,8 +10,7 @@ has() { grep -Eq -- "$2" "$1" || fail "$1 lacks $2"; }
 # shellcheck disable=SC2046 # a list of words
 run $(sed -n 's/^\$ replisim \(sweep model-rollout .*--vary.*\)/\1/p' "$sources/README.md")
 has out.txt '^effect: .*=300 to 30, better: slowest visible write from 118 s'
-has lag/index.html '^<h1>From [a-z_]*=300 to 30, better: slowest visible write from 118 s to [0-9.]+ s'
-has lag/index.html '^<p class="bad">40 of 40 runs failed'
+has lag/index.html '^<h1>.*</span> 40 of 40 runs failed; writes never became visible .*; From [a-z_]*=300 to 30, better: slowest visible write from 118 s to [0-9.]+ s'
 has lag/report.md '^!\[.*\]\(over-time.svg\)'
 has lag/percentiles.svg '>99\.9<'
 has lag/over-time.svg '>stop arc-writer-0'

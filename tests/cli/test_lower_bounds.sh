@@ -48,13 +48,13 @@ END
 outage() { "$program" run cut.lua --set kind=rescan --set tail="$1" --json | jq -c '.service.incomplete | [(.seconds | round), .lower_bound]'; }
 [ "$(outage 20s)" = "$(outage 310s)" ] || fail "a followed outage is $(outage 20s), and not $(outage 310s)"
 run report rescan-incomplete.db --at-most incomplete=10m --at-most stale.max=10m
-expect 0 '' "limits above the whole outage"
+expect 1 '' "runs that exceeded their own limit"
 grep -q '^  all limits that were given to report are met' out.txt || fail "limits above the whole outage: $(cat out.txt)"
 run report disk-lag.p99.db
 grep -Eq '^lag p99 +at least .* at least ' out.txt || fail "the median run of a limit: $(cat out.txt)"
 
 run_without_plots report disk-incomplete.db --against disk-incomplete.db --gate incomplete=5% --at-most incomplete=10m --out page
-expect 0 '' "two lower bounds"
+expect 3 '' "two lower bounds"
 grep -Eq '^incomplete answers +at least .* at least .* same$' out.txt || fail "two lower bounds: $(cat out.txt)"
 grep -q 'verdict open">undecided' page/index.html || fail "the page of an undecided limit"
 
@@ -64,7 +64,7 @@ sqlite3 old.db 'DROP TABLE measured; DROP TABLE lower_bound; DROP TABLE course; 
 run report old.db --at-most incomplete=10m
 grep -q 'the limit on incomplete answers is undecided' out.txt || fail "an open outage of an older sweep: $(cat out.txt)"
 run report rescan-incomplete.db --against old.db --gate visible.p50=5% --out page
-expect 0 '' "a baseline that counted otherwise"
+expect 3 '' "a baseline that counted otherwise"
 grep -q 'Only one side is known to count' out.txt || fail "a baseline that counted otherwise: $(cat out.txt)"
 if grep -q '<svg' page/index.html; then
     grep -m 1 '<svg' page/index.html | grep -q 'by percentile' || fail "the first chart lacks the curve of the baseline"

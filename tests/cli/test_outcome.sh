@@ -62,11 +62,11 @@ answers()
     run report answer.db
     head -n 1 out.txt | grep -Eq "$pattern" || fail "the answer for $*: $(cat out.txt err.txt)"
 }
-answers '^PASS  visible p50 is [0-9.]+ ms and p99 is 2 min [0-9]+ s in the median run$' --set case=cut_off
-answers '^PASS  but writes never became visible in 2 of 2 runs, at worst 3$' --set case=plain --config replication_enabled=false
-answers '^PASS  but writes were lost in 2 of 2 runs, at worst 4$' --set case=lost_merge
-answers '^FAIL  2 of 2 runs failed; in one of them: ' --set case=stuck
-answers '^FAIL  visible max: over the limit of 1 s' --set case=plain --config replication_enabled=false --at-most visible.max=1s
+answers '^MEASURED  visible p50 is [0-9.]+ ms and p99 is 2 min [0-9]+ s in the median run$' --set case=cut_off
+answers '^MEASURED  writes never became visible in 2 of 2 runs, at worst 3; ' --set case=plain --config replication_enabled=false
+answers '^MEASURED  writes were lost in 2 of 2 runs, at worst 4; ' --set case=lost_merge
+answers '^MEASURED  .*2 of 2 runs failed; in one of them: ' --set case=stuck
+answers '^MEASURED  2 of 2 runs failed; .*; visible max: over the limit' --set case=plain --config replication_enabled=false --at-most visible.max=1s
 
 title="a sweep that fails"
 GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=job.md run_without_plots sweep outcome.lua --set case=cut_off --seeds 1..3 \

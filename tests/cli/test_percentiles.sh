@@ -68,32 +68,33 @@ sweep one.lua two.lua --seeds 1..7 --set scale=3 --db slow.db
 sweep two.lua --seeds 1..7 --db two.db
 # keep SOURCE TARGET CONDITION: copies a database, with the runs that meet the condition.
 keep() { cp "$1" "$2" && sqlite3 "$2" "DELETE FROM run WHERE NOT ($3)"; }
-# gate CODE WARNING CONDITION OPTION...: compares those runs of slow.db. An empty WARNING means that there is none.
+# gate CODE CONDITION OPTION...: compares those runs of slow.db.
 gate()
 {
-    wanted=$1 warning=$2
-    keep slow.db new.db "$3"
+    wanted=$1
+    keep slow.db new.db "$2"
     title="$*"
-    shift 3
+    shift 2
     run report new.db --against old.db --against two.db "$@"
-    expect "$wanted" "$warning" "$title"
-    [ -n "$warning" ] || lacks err.txt warning
+    expect "$wanted" '' "$title"
+    [ "$wanted" -ne 3 ] || has out.txt UNDECIDED 'too few seeds'
 }
 one="scenario = 'one'"
-gate 1 '' "$one AND seed <= 6" --gate lag.p99=5%
-gate 0 'too few seeds for the gate on lag.p99 of one to fail reliably; try 30 seeds' "$one AND seed <= 5" --gate lag.p99=5%
+gate 1 "$one AND seed <= 6" --gate lag.p99=5%
+gate 3 "$one AND seed <= 5" --gate lag.p99=5%
 has out.txt 'too few seeds; try 30 seeds'
-gate 0 'too few seeds for the gate' "$one AND seed <= 6" --gate lag.p99=5% --gate lag.p50=5%
-gate 1 '' "$one" --gate lag.p99=5% --gate lag.p50=5%
+gate 3 "$one AND seed <= 6" --gate lag.p99=5% --gate lag.p50=5%
+gate 1 "$one" --gate lag.p99=5% --gate lag.p50=5%
 # Once one test is significant, Holm's method asks less of the other.
-gate 1 '' "$one OR seed <= 6" --gate lag.p99=5%
-gate 1 'gate on lag.p99 of two to fail' "$one OR seed <= 3" --gate lag.p99=5%
-grep -q '^FAIL .*worse in two' out.txt && fail "the gate of the warning failed: $(cat out.txt)"
-gate 0 '' "$one" --gate lost=0
-gate 0 'too few seeds for the gate' "$one AND seed <= 6" --gate lag.p99=5% --unpaired
-gate 1 '' "$one" --gate lag.p99=5% --unpaired
+gate 1 "$one OR seed <= 6" --gate lag.p99=5%
+gate 1 "$one OR seed <= 3" --gate lag.p99=5%
+grep -q '^FAIL .*worse in two' out.txt && fail "a gate with three seeds failed: $(cat out.txt)"
+gate 0 "$one" --gate lost=0
+gate 3 "$one AND seed <= 6" --gate lag.p99=5% --unpaired
+gate 1 "$one" --gate lag.p99=5% --unpaired
 # Equal runs are the same, but their gate is still too weak.
 keep old.db few.db 'seed <= 2'
 run report few.db --against few.db --gate lag.p99=5%
-expect 0 'too few seeds for the gate' "equal runs"
+expect 3 '' "equal runs"
+has out.txt 'too few seeds'
 finish

@@ -186,6 +186,14 @@ PULL=7 "$shell" -e script.sh >out.txt 2>err.txt || fail "a pull request that cha
 grep -q 'PATCH repos/o/r/issues/comments/12 ' gh.txt || fail "the comment was not updated: $(cat gh.txt)"
 grep -q '^\*\*PASS: ' lag.md || fail "the comment: $(cat lag.md)"
 GH_CODE=4 PULL=7 "$shell" -e script.sh >out.txt 2>err.txt || fail "a comment that cannot be written fails the gate"
+# An undecided gate fails the job, and its comment is not taken for an error.
+sqlite3 main.db 'UPDATE outcome SET lost = 0'
+sqlite3 new.db 'UPDATE outcome SET lost = (run = 1)'
+code=0
+PULL=7 "$shell" -e script.sh >out.txt 2>err.txt || code=$?
+[ "$code" -eq 3 ] || fail "an undecided gate: exit code $code: $(cat err.txt)"
+grep -q '^\*\*UNDECIDED: ' lag.md || fail "an undecided gate: $(cat lag.md)"
+! grep -q 'was not compared' lag.md || fail "an undecided gate is called an error: $(cat lag.md)"
 printf '[cluster]\nreplication_enabled = false\n' >repository/arc.toml
 sweep_pull_request || fail "the sweeps without replication: $(cat out.txt)"
 rm gh.txt

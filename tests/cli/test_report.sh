@@ -88,7 +88,8 @@ says '^PASS  no change$' "against itself"
 says '^mean of 12 seeds +before +after ' "the two kinds of quantiles"
 run sweep one.lua --seeds 1..2 --db few.db
 run report few.db --against few.db --gate lag.p99=5%
-expect 0 'too few seeds for the gate on lag.p99 of one to fail reliably; try 30 seeds' "too few seeds for a gate"
+expect 3 '' "too few seeds for a gate"
+says '^UNDECIDED  .*too few seeds; try 30 seeds' "too few seeds for a gate"
 run report b.db --against a.db --gate lag.p99=5%
 expect 2 'no seed in common.*--unpaired' "other seeds"
 run report b.db --against a.db --unpaired --gate lag.p99=5%
@@ -118,7 +119,7 @@ run report missing.db --against a.db --gate lag.p50=50%
 expect 1 '' "a missing copy"
 says '^missing copies +0 in all +1 in all .* worse in 1 of 12 seeds$' "a missing copy"
 run report missing.db
-says '^PASS  but 1 of 2,400 copies are missing$' "a missing copy"
+says '^MEASURED  1 of 2,400 copies are missing$' "a missing copy"
 run report missing.db --at-most lag.max=1h
 says '^lag max .* never +3 ' "a missing copy is infinitely late"
 run report missing.db --out missing
@@ -221,7 +222,7 @@ sqlite3 behind.db 'UPDATE outcome SET behind_s = 3'
 run report behind.db --against a.db
 says '^ready but behind +0 s +3 s +worse' "the answer beside a comparison"
 run report behind.db --against a.db --markdown
-says '^..worse: ready but behind' "the answer beside a comparison in Markdown"
+says '^..MEASURED: worse: ready but behind' "the answer beside a comparison in Markdown"
 run report ready.db behind.db --markdown
 says "$answer" "the answer over all scenarios in Markdown"
 
@@ -234,7 +235,7 @@ for form in '' --markdown; do
     grep -qF half.db out.txt || fail "an unfinished sweep $form: $(head -n 2 out.txt)"
 done
 run report a.db --against half.db
-says '^INCOMPLETE  no change$' "an unfinished sweep behind --against"
+says '^MEASURED  no change$' "an unfinished sweep behind --against"
 says '^  a sweep has not finished: .* half.db$' "an unfinished sweep behind --against"
 
 # ---- Absolute limits, which need no baseline ----
@@ -258,11 +259,9 @@ sqlite3 trouble.db "UPDATE run SET lost_files = 3 * (seed = 4) + (seed = 2); UPD
 UPDATE run SET end = 'crash' WHERE seed = 6"
 run report trouble.db --out trouble --verbose
 expect 0 '' "trouble"
-sed -n '1,3p; /^== Failures/,+6p' out.txt >head.txt
+sed -n '1p; /^== Failures/,+6p' out.txt >head.txt
 cat >wanted.txt <<'END'
-FAIL  1 of 12 runs failed
-  1 of 12 runs ended without a result
-  4 files were lost in 2 of 12 runs
+MEASURED  1 of 12 runs ended without a result; 4 files were lost in 2 of 12 runs; 1 of 12 runs failed
 == Failures and losses
 4 files were lost in 2 of 12 runs.
 reproduce: replisim run one.lua --seed 4
@@ -347,7 +346,7 @@ lag_p99, lag_max, repeat FROM run, n WHERE run.id = 1"
 cp many.db slower.db
 sqlite3 slower.db 'UPDATE run SET lag_p50 = 2 * lag_p50 WHERE seed = 1'
 run report slower.db --against many.db --gate lag.p50=5% --gate lag.p99=5% --markdown
-expect 0 '' "Markdown"
+expect 3 '' "Markdown"
 size=$(wc -m <out.txt)
 if [ "$size" -le 25000 ] || [ "$size" -gt 65536 ]; then
     fail "Markdown: $size characters"
@@ -380,7 +379,7 @@ expect 0 '' "a database of the first release"
 says '^4 runs +median run' "a database of the first release"
 run run one.lua --seed 1 --out single
 run report single --against a.db --gate lag.max=0%
-expect 0 '' "a folder against a database"
+expect 3 '' "a folder against a database"
 says 'lag.max .* same' "a folder against a database"
 run report single/result.json
 expect 0 '' "the result file of a folder"

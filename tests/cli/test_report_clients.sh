@@ -122,7 +122,7 @@ says '^  refill  .* max 2[0-9.]* s; 3 copies$' "a refill"
 says 'the slowest refill took 2[0-9.]* s' "a refill" refill/index.html
 ! grep -qi 'no file had to' out.txt refill/index.html || fail "a refill is denied"
 run report refill
-says '^PASS  .*slowest refill.* 2[0-9.]* s$' "the report of a refill"
+says '^MEASURED  .*slowest refill.* 2[0-9.]* s$' "the report of a refill"
 ! grep -Eqi 'no file had to|or replicated' out.txt || fail "a refill is denied by its report"
 
 lost='[1-3] acknowledged writes? (was|were) lost from a buffer'
@@ -134,7 +134,7 @@ run sweep --verbose crash.lua --seeds 1 --db crash.db --junit junit.xml
 says "^  lost 1 buffer .*; $lost" "the sweep of a crash"
 says "^$lost" "JUnit of a crash" junit.xml
 run report crash.db --verbose
-says '^  writes were lost in 1 of 1 run, at worst [1-3]$' "the report of a crash"
+says '^MEASURED  writes were lost in 1 of 1 run, at worst [1-3]; 1 of 1 run failed' "the report of a crash"
 says "^1 buffer was lost in 1 of 1 run \($lost" "the report of a crash"
 
 cat >buffer.lua <<'END'
@@ -219,7 +219,7 @@ reported wrong.db incomplete 'incomplete answers +at least 1[0-9]' 1s
 cp wrong.db better.db
 sqlite3 better.db 'UPDATE service SET seconds = 0; DELETE FROM lower_bound'
 run report wrong.db --against better.db --gate incomplete=1s
-expect 0 '' "a gate on incomplete"
+expect 3 '' "a gate on incomplete"
 says '^incomplete answers +0 s +at least 14[0-9.]* s' "a gate on incomplete"
 sqlite3 better.db 'DROP TABLE service; DROP TABLE outcome'
 run report better.db

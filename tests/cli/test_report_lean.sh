@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs without most checkers can pass a gate, but a report on them alone does not pass.
+# Runs without most checkers do not pass, and as a baseline they do not show that a violation is new.
 # usage: test_report_lean.sh PROGRAM SOURCES BUILD
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -19,16 +19,23 @@ with sqlite3.connect(sys.argv[1]) as database:
     database.execute("UPDATE document SET result = json_set(result, ?, json(?))", ("$.lean", "true"))' $side.db
 done
 
-run report full.db
+run report full.db --at-most lost=0
 has out.txt PASS
-run report new.db
+run report new.db --at-most lost=0
 expect 0 '' 'a report on lean runs'
 has out.txt MEASURED
 says 'most properties were not checked'
 for old in old full; do
     run report new.db --against $old.db --gate all
     expect 0 '' "a gate against $old.db"
-    has out.txt PASS
-    lacks out.txt MEASURED
+    has out.txt MEASURED
+    says 'most properties were not checked'
 done
+run report full.db --against old.db --gate all
+expect 0 '' 'a gate against lean runs'
+has out.txt PASS
+sqlite3 full.db "INSERT INTO violation SELECT id, 99, 'no-leaks', 'a/b', '', 0, '', 1, '' FROM run"
+run report full.db --against old.db --gate all
+expect 3 '' 'a violation that the baseline has not checked'
+has out.txt 'UNDECIDED  not compared: newly violated properties (no-leaks)'
 finish

@@ -13,14 +13,17 @@ set -eu
 . "$2/tests/cli/lib_text.sh"
 
 # expect_limit FILE FIGURE BELOW ABOVE OPTION...: the stored figure exceeds the limit BELOW, and meets the limit ABOVE.
+# With the latter, only failed runs fail the report.
 expect_limit()
 {
     limited=$1 figure=$2 below=$3 above=$4
     shift 4
-    run report "$limited" --at-most "$figure=$below" "$@"
+    run report "$limited" --at-most "$figure=$below" "$@" --json
     expect 1 '' "$limited: $figure=$below"
-    run report "$limited" --at-most "$figure=$above" "$@"
-    expect 0 '' "$limited: $figure=$above"
+    holds out.txt "$limited: $figure=$below" 'r["limits"][0]["exceeded"]'
+    run report "$limited" --at-most "$figure=$above" "$@" --json
+    holds out.txt "$limited: $figure=$above" 'not r["limits"][0]["exceeded"] and not r["limits"][0]["undecided"]'
+    expect "$(jq '[.scenarios[].troubles.failed | values] | length | [., 1] | min' out.txt)" '' "$limited: $figure=$above"
 }
 
 # expect_baseline NEW BASELINE FIGURES: all 12 seeds are compared in these figures, which are a Python set.

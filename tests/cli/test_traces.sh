@@ -119,7 +119,7 @@ run report real/night-1 --out alone
 grep -q 'The slowest copies' alone/index.html || fail "the page of one run has no slow copies"
 grep -q '<h1>.* in the only run' alone/index.html || fail "one run is called many"
 run report real --against sim.db --gate lag.p99=5%
-expect 0 '' "real against simulated"
+expect 3 '' "real against simulated"
 says '^changed +nodes: simulated -> real$' "real against simulated"
 run report real --at-most lag.max=1ms
 expect 1 '' "a limit"

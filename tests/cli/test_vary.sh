@@ -140,7 +140,7 @@ has out.txt '"varied":{"rate":"20/min","replication_pull_workers":"8"}'
 run report grid.db --by rate
 grep -Eq '^rate, replication_pull_workers +600/min, 8 +600/min, 1 +20/min, 8 +20/min, 1$' out.txt ||
     fail "--by a varied key: $(cat out.txt)"
-grep -q '^From rate=600/min to 20/min, ' out.txt || fail "a load that is too short is not compared: $(cat out.txt)"
+grep -q '^MEASURED  From rate=600/min to 20/min, ' out.txt || fail "a load that is too short is not compared: $(cat out.txt)"
 has out.txt 'no value is judged for overload'
 
 # A value counts once, whether --set or --vary gave it. Values of several lists are sorted.

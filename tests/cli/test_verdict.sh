@@ -137,8 +137,8 @@ fails()
     expect 1 '' "the sweep of $name"
     line out.txt 2 "^  reason +$reason" "the sweep of $name"
     has "$name.xml" "<failure message=\"$reason" "JUnit of $name"
-    run report "$name.db" --verbose
-    line out.txt 1 '^FAIL  (1 of 1 run failed: |.*: over the limit of )' "the report of $name"
+    run report "$name.db" --at-most bytes=1TiB --verbose
+    line out.txt 1 '^FAIL  (1 of 1 run failed: |.*: over the (default )?limit of )' "the report of $name"
     tr -s ' \n' ' ' <out.txt >joined.txt
     has joined.txt "1 of 1 run failed: $reason" "the report of $name"
 }
@@ -204,10 +204,10 @@ has out.txt '^ +3 violations; at story/check$' "a repeated check"
 run sweep --verbose ranks.lua --seeds 1
 in_order out.txt sweep
 has out.txt 'for example in the final checks:' sweep
-run_without_plots report ranks.db --out ranks-pages
+run_without_plots report ranks.db --at-most bytes=1TiB --out ranks-pages
 has ranks-pages/index.html '<h1><span class="verdict fail">' "the page of failed runs"
 has ranks-pages/index.html '<dt>settings</dt><dd>replication_pull_workers=3<' "the page of failed runs"
-has pages/index.html '<h1><span class="verdict pass">' "the page of runs that passed"
+has pages/index.html '<h1><span class="verdict open">measured<' "the page of a report without limits"
 run_without_plots report warned.db --at-most lag.max=1us --out exceeded
 has exceeded/index.html '<h1><span class="verdict fail">' "the page of an exceeded limit"
 run_without_plots report upgrade.jsonl --out traced
@@ -220,8 +220,9 @@ scenario stale "$stall" "$one_voter"
 fails stale 'A limit was exceeded: stale.max is [78][.0-9]* s on reader-1 \(at most 5s allowed\)' --at-most stale.max=5s
 has stale/result.json '"repeat":"replisim run stale.lua --seed 1 --at-most stale.max=5s"' "the command with a limit"
 # A run and its report agree on every measure.
+run sweep stale.lua --seeds 1 --db unlimited.db
 for limit in lag.p50=5s lag.p90=1m lag.p99=5s lag.max=1m stale.max=1m behind=1ms bytes=1 bytes=1GiB missing=0 lost=0; do
-    run report stale.db --at-most $limit
+    run report unlimited.db --at-most $limit
     reported=$code
     run run stale.lua --at-most $limit
     expect $reported '' "--at-most $limit"

@@ -45,7 +45,7 @@ local function results(count, first_seed, draws, lag_s)
     runs = {}, by_seed = {} }
   local normal = normal_draws(draws)
   for seed = first_seed, first_seed + count - 1 do
-    group.by_seed[seed] = { seed = seed, wall_s = 0, copies = 1, ceilings = {} }
+    group.by_seed[seed] = { group = group, seed = seed, wall_s = 0, copies = 1, ceilings = {} }
     set_lags(group.by_seed[seed], lag_s or math.exp(normal()))
     table.insert(group.runs, group.by_seed[seed])
   end

@@ -4,6 +4,7 @@ local comparison = require "reports.lag.comparison"
 local figures = require "reports.lag.figures"
 local gate = require "reports.lag.gate"
 local list = require "sim.base.lua.list"
+local verdicts = require "reports.lag.verdict"
 local view = require "reports.lag.comparison_view"
 
 local parse_gate, draws = ...
@@ -25,9 +26,9 @@ local ROWS = {
 
 --- Returns a group of runs. `columns` has the values of each key of the outcome, or of each metric, by seed.
 local function new_group(name, columns, bounds)
-  local group = { name = name, scenario = name, runs = {}, by_seed = {} }
+  local group = { name = name, scenario = name, runs = {}, by_seed = {}, settings = {} }
   for seed = 1, #select(2, next(columns)) do
-    local run = { seed = seed, values = {}, ceilings = {}, ["repeat"] = "seed " .. seed,
+    local run = { group = group, seed = seed, values = {}, ceilings = {}, ["repeat"] = "seed " .. seed,
       outcome = { timed = { median = 100 } } }
     for key, values in pairs(columns) do
       local is_bound = bounds and bounds[seed]
@@ -50,8 +51,7 @@ local function report(pairs_of_groups, gates)
   local made = { unfinished = {}, comparison = { is_gated = true }, limits = {}, scenarios = {},
     comparisons = comparison.tables(comparison.judge(matches, used), true) }
   gate.apply(made, {}, {})
-  made.has_failed = made.failing[1]
-  return view.verdict(made), made.comparisons, view.headline(made, tostring).text
+  return verdicts.of(made), made.comparisons, view.headline(made, tostring).text
 end
 
 local function column(count, value_of)
@@ -121,6 +121,7 @@ function tests.a_smaller_allowance_never_passes_more()
 end
 
 local function rank(row)
+  if row.is_undecided and row.is_suspect then return 3.5 end
   return row.closed and 4 or row.verdict == "worse" and 3 or row.is_suspect and 2
     or row.verdict == "better" and 0 or 1
 end
@@ -171,6 +172,37 @@ function tests.a_sweep_is_the_same_as_itself()
   end)
 end
 
+--- Whatever is gated, only a gate that names a loss can allow one that the baseline lacks.
+function tests.a_new_loss_never_passes()
+  local count = 0
+  for_generated_sweeps(12, function(case)
+    if case.row.name ~= "lost" or math.max(table.unpack(case.new)) == 0 then return end
+    local none = column(#case.new, function() return 0 end)
+    for _, gates in ipairs { { "all" }, { "no_writer=1000%" }, { "all", "lost=0" } } do
+      assert(case.judge(none, case.new, gates) ~= "pass", case.round .. ": " .. gates[#gates])
+    end
+    local _, allowed = case.judge(none, case.new, { "lost=1000000" })
+    assert(not (allowed.closed or allowed.is_undecided), case.round)
+    count = count + 1
+  end)
+  assert_often(count, 80, "lose writes")
+end
+
+function tests.only_few_seeds_or_a_new_loss_are_undecided()
+  local count = 0
+  for_generated_sweeps(13, function(case)
+    local verdict, row = case.judge(case.old, case.new, { "all" })
+    local is_new_loss = case.row.name == "lost" and math.max(table.unpack(case.old)) == 0
+      and math.max(table.unpack(case.new)) > 0
+    local is_open = #case.old <= 5 or is_new_loss
+    if verdict ~= "fail" and #case.old ~= 8 then -- Eight seeds suffice only for few rows.
+      assert((verdict == "undecided") == is_open, case.round .. ": " .. verdict)
+    end
+    count = count + (verdict == "pass" and row.is_suspect and 1 or 0)
+  end)
+  assert_often(count, 20, "pass with an unproven rise")
+end
+
 ---- Examples
 
 function tests.rare_harm_and_never_are_not_overlooked()
@@ -181,13 +213,14 @@ function tests.rare_harm_and_never_are_not_overlooked()
   for index, case in ipairs {
     { "lost", only(0, 0, 0), only(1, 5, 1), "fail" },
     { "lost", only(0, 0, 0), only(1, 4, 1), "undecided" },
-    { "lost", only(30, 30, 9), only(1, 7, 9), "undecided" },
+    { "lost", only(0, 0, 0), only(1, 1, 1), "undecided" },
+    { "lost", only(30, 30, 9), only(1, 7, 9), "unproven" },
     { "lost", only(30, 30, 1), only(1, 5, 20), "fail" },
-    { "lost", only(30, 30, 1), only(1, 4, 20), "undecided" },
-    { "p90_s", only(1, 30, 5), only(1, 4, never, 5), "undecided" },
-    { "p90_s", only(1, 30, 5), only(1, 1, never, 5), "undecided" },
+    { "lost", only(30, 30, 1), only(1, 4, 20), "unproven" },
+    { "p90_s", only(1, 30, 5), only(1, 4, never, 5), "unproven" },
+    { "p90_s", only(1, 30, 5), only(1, 1, never, 5), "unproven" },
     { "p90_s", only(2, 3, 50, 5), only(1, 1, never, 5), "pass" },
-    { "p90_s", only(4, 9, 50, 5), only(1, 2, never, 5), "undecided" },
+    { "p90_s", only(4, 9, 50, 5), only(1, 2, never, 5), "unproven" },
     { "lost", only(1, 4, 2), only(5, 9, 2), "pass" },
     { "lost", only(1, 30, 40), only(1, 30, 41), "fail" },
     { "no_reader_s", only(1, 15, 10), only(8, 22, 300), "fail" },
@@ -198,8 +231,11 @@ function tests.rare_harm_and_never_are_not_overlooked()
     { "p90_s", only(1, 3, never, 5), only(4, 7, never, 5), "pass" },
   } do
     local key, old, new, expected = table.unpack(case)
-    local verdict, tables =
+    local verdict, tables, headline =
       report({ { new_group("a", { [key] = old }), new_group("a", { [key] = new }) } }, { "all" })
+    if verdict == "pass" and tables[1].needs_seeds and headline:find("^unproven") then
+      verdict = "unproven"
+    end
     assert(verdict == expected, ("case %d: %s"):format(index, verdict))
     assert(verdict == "pass" or tables[1]["repeat"], ("case %d has no command"):format(index))
   end
@@ -261,7 +297,7 @@ end
 
 function tests.noise_passes()
   local counts, text = count_verdicts(5, function() return {} end)
-  assert(counts.fail <= 10 and counts.pass >= 170, text)
+  assert(counts.fail <= 10 and counts.undecided == 0, text)
 end
 
 function tests.a_longer_time_fails_beside_noise()

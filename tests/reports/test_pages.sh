@@ -88,13 +88,13 @@ has live/index.html '<p class="soft">real nodes: '
 run sweep steady.lua --seeds 1..8 --label a --db a.db
 run sweep steady.lua --seeds 1..8 --label b --set link=1MiB/s --db b.db
 run report a.db b.db --out sides
-has sides/index.html '<h1>From the default configuration to link=1MiB/s, better: visible'
+has sides/index.html 'measured</span> From the default configuration to link=1MiB/s, better: visible'
 head -n 1 out.txt | grep -q 'link=1MiB/s, better: visible' || fail "no verdict first: $(cat out.txt)"
 run report a.db b.db --by label --markdown
 head -n 1 out.txt | grep -q 'From .label=a. to .label=b.*, better' || fail "no verdict first: $(cat out.txt)"
-has both/index.html '<h1>unproven: [^<]* from [^<]* to [^<]*; try [0-9]+ seeds'
+has both/index.html 'measured</span> 1 of 1 run failed; .*unproven: [^<]* from [^<]* to [^<]*; try [0-9]+ seeds'
 run report varied.db --against varied.db --markdown
-head -n 1 out.txt | grep -q '^..no change' || fail "no verdict first: $(cat out.txt)"
+head -n 1 out.txt | grep -q '^..MEASURED: no change' || fail "no verdict first: $(cat out.txt)"
 
 # The colours of alarms are reserved for problems.
 orange='stroke="#ee7410"'

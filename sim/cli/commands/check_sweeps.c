@@ -229,9 +229,9 @@ static void restore_cached_runs(const struct cli_check_sweeps *sweeps, struct sw
                                 const struct sweep_drive_spec *spec, const char *params_json)
 {
     char note[SWEEP_NOTE_BYTES];
-    const char *inputs = cli_keep(sim_format("%s %s %016" PRIx64 " %s%s", cli_version(),
-                                             spec->sources->digest, sweeps->shared_digest,
-                                             params_json, spec->script.is_lean ? " lean" : ""));
+    const char *inputs =
+        cli_keep(sim_format("%s %s %016" PRIx64 " %s", cli_version(), spec->sources->digest,
+                            sweeps->shared_digest, params_json));
     int status = sweep_cache_open(sweeps->cache_folder, inputs, &sweeping->cache, note);
     if (status == SWEEP_OK) {
         status = sweep_cache_restore(sweeping->cache, spec, note);
@@ -287,7 +287,6 @@ static struct script_options make_options(const struct cli_check_sweeps *sweeps,
         .sets = sets,
         .set_count = count,
         .manifests = json_object_get(sweeps->supplies, sim_json_get_text(sweep, "manifests")),
-        .is_lean = json_is_true(json_object_get(sweep, "is_lean")),
     };
 }
 

@@ -8,16 +8,18 @@
 #include "sim/base/lua/host.h"
 #include "sim/base/process/temporary.h"
 #include "sim/cli/commands/commands.h"
+#include "sim/cli/common/verdict.h"
 #include "sim/tools/search/rerun.h"
 #include "sim/tools/search/sweep/load/load.h"
 
 #define GATES_MAX 32
 
 static struct {
-    struct cli_words paths, against, accepts;
+    struct cli_words arguments, paths, against, accepts;
     json_t *gates, *limits;        /* arrays, or NULL if the option was not given */
     const char *window, *by, *out; /* may be NULL */
     const char *form;              /* NULL for the terminal */
+    const char *sweep_verdict;     /* NULL unless a sweep writes its pages */
     double fresh_s;
     bool is_unpaired, is_verbose;
 } given = {.fresh_s = 1};
@@ -73,6 +75,15 @@ static bool parse_output_format_option(const char *option)
     const bool is_only = given.form == NULL || strcmp(given.form, form) == 0;
     given.form = form;
     return is_only || cli_refuse("give only one of --markdown, --csv, --openmetrics and --json");
+}
+
+/* Keeps the arguments, since an undecided gate prints them in its next command. */
+static bool parse_arguments(const struct cli_command *command, int argc, char **argv)
+{
+    for (int i = 1; i < argc; i++) {
+        *SIM_APPEND(given.arguments) = argv[i];
+    }
+    return cli_parse(command, argc, argv);
 }
 
 static bool check_options(void)
@@ -147,13 +158,14 @@ static json_t *request_to_json(const char *form)
 {
     const bool has_window = given.window != NULL && given.window[0] != '\0';
     return json_pack(
-        "{so so so so so so? so? sf sb ss sb sb}", "paths", paths_to_json(&given.paths), "accepts",
-        paths_to_json(&given.accepts), "against", paths_to_json(&given.against), "gates",
+        "{so so so so so so? so? sf sb ss sb sb so ss?}", "paths", paths_to_json(&given.paths),
+        "accepts", paths_to_json(&given.accepts), "against", paths_to_json(&given.against), "gates",
         given.gates != NULL ? json_incref(given.gates) : json_array(), "limits",
         given.limits != NULL ? json_incref(given.limits) : json_array(), "window",
         json_string_nocheck(has_window ? given.window : NULL), "by", json_string_nocheck(given.by),
         "fresh_s", given.fresh_s, "is_unpaired", given.is_unpaired, "form", form, "has_pages",
-        given.out != NULL, "is_verbose", given.is_verbose);
+        given.out != NULL, "is_verbose", given.is_verbose, "arguments",
+        paths_to_json(&given.arguments), "sweep_verdict", given.sweep_verdict);
 }
 
 /* Returns false after printing an error. */
@@ -225,11 +237,6 @@ static int write_report(const json_t *outcome, const char *form)
 {
     json_t *document = json_object_get(outcome, "document");
     const json_t *shown = json_object_get(outcome, "json");
-    const char *weak_gates = cli_keep(sim_lua_text(
-        "reports.lag.words", "weak_gates", json_incref(json_object_get(document, "comparisons"))));
-    if (weak_gates[0] != '\0') {
-        cli_refuse("warning: %s", weak_gates);
-    }
     if (shown != NULL) {
         (void)json_dumpf(shown, stdout, JSON_COMPACT | JSON_REAL_PRECISION(12));
         (void)putchar('\n');
@@ -242,7 +249,7 @@ static int write_report(const json_t *outcome, const char *form)
     if (given.out != NULL && given.form == NULL) {
         printf("report: %s/index.html\n", given.out);
     }
-    return json_is_false(json_object_get(outcome, "has_failed")) ? CLI_EXIT_PASS : CLI_EXIT_FAIL;
+    return cli_verdict_exit_code(sim_json_get_text(document, "verdict"), false);
 }
 
 int cli_report_make(json_t *request, json_t **outcome_out, struct sim_builder *error_out)
@@ -268,11 +275,13 @@ static int make_report(const char *form, json_t **outcome_out)
     return CLI_EXIT_PASS;
 }
 
-int cli_report_write_pages(const char *database, const char *folder, bool is_quiet)
+int cli_report_write_pages(const char *database, const char *folder, const char *verdict,
+                           bool is_quiet)
 {
     json_t *outcome = NULL;
     *SIM_APPEND(given.paths) = database;
     given.out = folder;
+    given.sweep_verdict = verdict;
     int code = make_report("terminal", &outcome);
     if (code == CLI_EXIT_PASS && !is_quiet) {
         (void)fputs(cli_keep(sim_lua_text("reports.lag.terminal", "answer",
@@ -316,7 +325,8 @@ static const struct cli_option option_rows[] = {
      .help = "accepts a row that fails its gate, as in rollout/no_writer; repeatable, or separated "
              "by commas. A failed gate prints the names"},
     {"--at-most", "WHAT=LIMIT", .take = parse_at_most_option, .complete = cli_complete_limits,
-     .help = "fails if WHAT exceeds LIMIT in any run, as in lag.p99=10s; repeatable"},
+     .help = "fails if WHAT exceeds LIMIT in any run, as in lag.p99=10s; repeatable. It also fails "
+             "on failed runs, and on lost or never visible writes that no limit allows"},
     {"--unpaired", .flag = &given.is_unpaired,
      .help = "allows the two sides to have different seeds"},
     {.prose =
@@ -331,8 +341,8 @@ static const struct cli_option option_rows[] = {
          "never became visible; `--gate missing=N` allows N more of each.\n\n"
          "The report also lists what else differs: program, release, configuration or parameters. "
          "Traces have no seeds, so a folder of traces is compared unpaired with the scenario of "
-         "its name. A limit is undecided, and does not fail, if a wait or an outage had not ended "
-         "when measuring stopped.\n\n"
+         "its name. A limit is undecided if it has no samples, or if a wait or an outage had not "
+         "ended when measuring stopped.\n\n"
          "results:\n"},
     {CLI_OUT_FOLDER, .folder = &given.out,
      .help = "writes DIR/index.html with plots and tables, and DIR/report.md with its pictures; "
@@ -375,10 +385,11 @@ const struct cli_command cli_report_command = {
     .options = option_rows,
     .common_options = "--against --gate --accept --at-most --by --out --markdown",
     .epilogue = "exit codes:\n"
-                "  0  success\n"
-                "  1  a gate failed, or a limit was exceeded\n"
+                "  0  PASS; or MEASURED, as always without a gate or a limit\n"
+                "  1  FAIL: a gate failed, a limit was exceeded, or with a limit a run failed\n"
                 "  2  invalid option or file, or a gate or limit lacks the result of a run\n"
-                "  3  the report could not be written\n",
+                "  3  INCOMPLETE or UNDECIDED, or the report could not be written\n",
+    .parse = parse_arguments,
     .words = &given.paths,
     .complete = cli_complete_files,
     .run = report_command,

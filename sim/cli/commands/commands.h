@@ -14,7 +14,8 @@ const struct cli_command *cli_command_find(const char *name);
 int cli_run_without_page(int argc, char **argv);
 
 /* Writes the pages of `replisim report DATABASE --out FOLDER`, without printing the report. Returns the exit code. */
-int cli_report_write_pages(const char *database, const char *folder, bool is_quiet);
+int cli_report_write_pages(const char *database, const char *folder, const char *verdict,
+                           bool is_quiet);
 /* Works like many_report_make (reports/lag/report.h), on the files that `report` reads. */
 int cli_report_make(json_t *request, json_t **outcome_out, struct sim_builder *error_out);
 /* Appends a value of --gate to the array `gates`, which may be NULL at first. Returns false after printing an error. */

@@ -88,9 +88,11 @@ bool cli_sweep_folder_open(const char *folder, const char **db_path,
     return true;
 }
 
-bool cli_sweep_folder_finish(const char *folder, const char *db_path, bool is_quiet)
+bool cli_sweep_folder_finish(const char *folder, const char *db_path, const char *verdict,
+                             bool is_quiet)
 {
-    const bool is_written = cli_report_write_pages(db_path, folder, is_quiet) == CLI_EXIT_PASS;
+    const bool is_written =
+        cli_report_write_pages(db_path, folder, verdict, is_quiet) == CLI_EXIT_PASS;
     if (is_written && !is_quiet) {
         cli_line(stdout, "report: %s", path_in(folder, "index.html"));
     }

@@ -12,7 +12,9 @@ bool cli_sweep_folder_check(const char *folder, bool has_own_db);
 bool cli_sweep_folder_open(const char *folder, const char **db_path,
                            const struct sweep_identity *identity, enum sweep_db_mode mode,
                            struct sweep_db **db_out);
-/* Writes the pages from the closed database, and prints their path unless `is_quiet`. */
-bool cli_sweep_folder_finish(const char *folder, const char *db_path, bool is_quiet);
+/* Writes the pages from the closed database, and prints their path unless `is_quiet`. They begin with `verdict`, which is
+ * that of the sweep. */
+bool cli_sweep_folder_finish(const char *folder, const char *db_path, const char *verdict,
+                             bool is_quiet);
 
 #endif

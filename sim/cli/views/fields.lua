@@ -335,15 +335,17 @@ worst: `{seed, repeat}` of the run with the slowest copy
 troubles: `{runs, files, seed, repeat}` for `lost`, `failed` and `without_result`
 comparisons: `{scenario, old, seeds, ended_early, rows}` for each table of a comparison. A row is
   `{figure, part, unit, before, now, verdict, closed, probability, seeds_needed, repeat}`; `closed`
-  fails its gate. `before` and `now` are means, and `part` names a guarantee or a kind of check.
+  fails its gate. `before` and `now` are means, and `part` names a guarantee, a property or a
+  kind of check.
   `ended_early` counts the runs that a failed wait ended, on the side with fewer of them
 tested_before, tested_now, allowance: of a row: `{value, never_count}` as in its table, and by how
   much the value may rise. With the unit `share`, these are counts
 newly_failing, not_compared: the scenarios that fail `--gate all` because a seed newly fails on
   `current` or the manifests have a new mistake; because they run on only one side's manifests
-verdict, failing, accepted: of the gates: `pass`, `undecided`, `measured only`, `fail` or null; the
-  names for `--accept` of what fails them; those that `--accept` has accepted
-unfinished: the inputs, including those of `--against`, whose sweep has not finished
+verdict, failing, accepted: `pass`, `measured`, `fail`, `incomplete` or `undecided`; the names for
+  `--accept` of what fails the gates; those that `--accept` has accepted
+unfinished: the inputs, including those of `--against`, whose sweep lacks runs or shards
+more_seeds: `{label, text}` for each command that repeats an undecided gate with more seeds
 changes: for each gate on a metric, or else for p50 and p99 of each delay: `{scenario, figure,
   before, now, change, change_is, pairs, verdict, closed, probability, seeds_needed}`. The verdict
   is that of the row. `before`, `now` and `change` are medians of runs; `change_is` is `factor` or
@@ -367,7 +369,7 @@ choices: along any other `key`: the `value` with the lowest `figure`, and the `v
   `others` are `{value, outcome, factor, seeds_needed}`.
   `excluded` values had failed runs or lost files, and `overloaded` ones a growing backlog
 limits: `{scenario, figure, at_most, worst, seed, repeat, exceeded, undecided, lower_bound}` for
-  each `--at-most`
+  each `--at-most`, and for each default limit that is exceeded
 undecided: why a limit or change is: `lower bound`, `never arrived`, `absent` or `counted otherwise`
 scenarios.outcome: the `figures` of `sweep --json`; with `--window`, those of its writes
 scenarios.lower_bounds: the names of the metrics whose values are only lower bounds

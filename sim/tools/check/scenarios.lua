@@ -9,6 +9,7 @@ local list = require "sim.base.lua.list"
 local metric_table = require "reports.lag.metric_table"
 local native = require "sim.tools.check.model.native"
 local scenario_load = require "sim.tools.check.model.scenario_load"
+local verdict = require "reports.lag.verdict"
 
 local scenarios = {}
 
@@ -31,7 +32,6 @@ local SHORTENING = { "closing=short", "shortcuts=true" }
 ---@field side "old"|"new" names the database
 ---@field manifests "model"|"target"
 ---@field sets string[]
----@field is_lean boolean see sim/script/script.h
 ---@field seeds integer the last seed; the first is 1
 ---@field earlier_runs integer of the whole check, for the progress
 
@@ -57,11 +57,6 @@ local SHORTENING = { "closing=short", "shortcuts=true" }
 
 -- ---- The runs -----------------------------------------------------------------------------------
 
---- Arc violates properties in most runs, and no row of a comparison reads those violations.
-local function is_all_arc(model)
-  return not list.filter(model.workloads, function(each) return each.release == "current" end)[1]
-end
-
 local function plan_scenario(request, file, sides)
   local plan = { name = file.name, path = file.path, runs = 0, sweeps = {} }
   for _, side in ipairs(sides) do
@@ -70,7 +65,7 @@ local function plan_scenario(request, file, sides)
     plan.load = load.text
     plan.reduction = load.reduction or plan.reduction and plan.reduction .. " (before the change)"
     table.insert(plan.sweeps, { name = file.name, path = file.path, side = side.name, sets = sets,
-      manifests = side.manifests, is_lean = side.is_gated and is_all_arc(side.context.model) })
+      manifests = side.manifests })
   end
   return plan
 end
@@ -84,7 +79,7 @@ end
 
 --- Returns the mode of the answer, and a plan for each scenario.
 local function make_plans(request, context, old)
-  local new = { name = "new", context = context, is_gated = old ~= nil or request.fills_cache,
+  local new = { name = "new", context = context,
     manifests = request.digests.target and "target" or "model" }
   local function plan_all(...)
     local sides = { ... }
@@ -92,7 +87,7 @@ local function make_plans(request, context, old)
   end
   if request.fills_cache then return "cached", plan_all(new) end
   if not old then return "alone", plan_all(new) end
-  local plans = plan_all({ name = "old", context = old, manifests = "model", is_gated = true }, new)
+  local plans = plan_all({ name = "old", context = old, manifests = "model" }, new)
   if has_difference(request, plans) then return "compared", plans end
   return "unchanged", plan_all(new)
 end
@@ -122,7 +117,11 @@ local function make_report(result, request, accepts)
   local made = native.report { is_compared = is_compared,
     gates = is_compared and request.gates or {}, accepts = accepts }
   result.error = made.refusal and { reason = made.refusal, is_in_input = true }
-  return made.document and document.load(made.document)
+  if not made.document then return nil end
+  local report = document.load(made.document)
+  report.unfinished = {} -- The first round is complete, so the budget may end a later one.
+  report.verdict = verdict.of(report)
+  return report
 end
 
 --- Returns the part of a report that is about one scenario.
@@ -135,7 +134,7 @@ end
 --- Doubles the seeds of the scenarios that are not decided, until there are none. Returns the last report.
 local function add_seeds(result, request, context, plans, accepts)
   local report = make_report(result, request, accepts)
-  while report and not (result.stopped_by or context.is_fail_fast and report.has_failed) do
+  while report and not (result.stopped_by or context.is_fail_fast and report.verdict == "fail") do
     local has_more = false
     for _, plan in ipairs(plans) do
       local compared = select_scenario(report, plan).comparisons[1]
@@ -181,18 +180,16 @@ local function find_cause(each, row, plan, context)
   each.defects = found.defects
   if each.defects then return end
   local target = limit and ("--at-most %s --property %s"):format(limit, row.figure)
-    or "--property " .. (row.figure == "guarantees" and row.part or "scenario-check")
+    or "--property " .. (row.figure ~= "checks" and row.part or "scenario-check")
   each.explain = ("replisim explain %s %s"):format(found.arguments, target)
 end
 
 local function judge_compared(each, part, plan, context)
   local findings, compared = comparison_view.findings(part), part.comparisons[1] or { rows = {} }
   local worse = list.filter(compared.rows, function(row) return row.closed end)[1]
-  local has_failed = part.problems[1] or worse
   if worse then find_cause(each, worse, plan, context) end
   each.gains = comparison_view.gains(compared)
-  each.verdict =
-    comparison_view.verdict(list.copy(part, { has_failed = has_failed ~= nil, unfinished = {} }))
+  each.verdict = part.verdict
   each.seeds, each.reproduce = compared.seeds, (findings[1] or {}).command
   each.text = findings[1]
     and table.concat(list.map(findings, function(finding) return finding.text end), "; ")
@@ -201,7 +198,7 @@ end
 
 local function judge_alone(each, part, result, context)
   local statement, id = answer.of(part, tostring), gate.id(part.scenarios[1].name, "failed")
-  each.verdict, each.text = "pass", statement.text:gsub("^but ", "")
+  each.verdict, each.text = "pass", statement.text
   if part.scenarios[1].failed_runs == 0 then return end
   table.insert(context.accepted[id] and result.accepted or result.failing, id)
   each.verdict, each.reproduce = context.accepted[id] and "pass" or "fail", statement.command
@@ -223,7 +220,7 @@ local function add_report(result, context, plans, report)
     return
   end
   local statement = answer.of(report, tostring)
-  result.verdict, result.text = report.verdict, statement.text:gsub("^but ", "")
+  result.verdict, result.text = report.verdict, statement.text
   result.shared_loss = (comparison_view.shared_loss(report, tostring) or {}).text
 end
 

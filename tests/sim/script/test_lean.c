@@ -1,4 +1,4 @@
-/* A lean run has the same value as a full one in everything that a gate reads (reports/lag/figures.lua). */
+/* A lean run has the same value as a full one in everything but the properties that it skips. */
 #include "sim/base/json_value.h"
 #include "sim/script/script.h"
 #include "tests/lib/test.h"

@@ -282,8 +282,8 @@ static int load_folder(const char *folder, struct sweep_db **db_out,
                             .line = text};
     int status = SWEEP_ERR_READ;
     const char *verdict = report_text(result, "verdict", "");
-    if (path != NULL &&
-        sweep_end_parse(strcmp(verdict, "measured") == 0 ? "pass" : verdict, &run.end)) {
+    const bool has_passed = strcmp(verdict, "measured") == 0 || strcmp(verdict, "undecided") == 0;
+    if (path != NULL && sweep_end_parse(has_passed ? "pass" : verdict, &run.end)) {
         status = store_run_in_temporary_db(&run, json_object_get(arguments, "options"), db_out,
                                            note_out);
     } else {
