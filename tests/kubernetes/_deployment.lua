@@ -79,7 +79,7 @@ return function(t, rule)
     t.same(set:status().availableReplicas .. " " .. set:status().updatedReplicas, "3 1")
     set:undo()
     t.same(told(set, "Created Terminating"), "0 Created 4, 50 Terminating 1, 50 Created 5, 100 Terminating 4")
-  end)
+  end, t.without_effect("set:undo"))
 
   rule("scaling makes no revision, and an undo keeps the replicas", PAGE .. "#rolling-back-a-deployment", function(c)
     local set = c:deployment(t.timed())
@@ -177,7 +177,7 @@ return function(t, rule)
     local set = c:deployment(t.timed{ progressDeadlineSeconds = 60 })
     c:at(61, function() error("it still waits") end)
     set:rollout{ crash_after = 1 }
-  end, { expect = { violates = "liveness" } })
+  end, { expect = { violates = "liveness", may_have_no_effect = { "c:at" } } })
 
   rule("a scale-down takes pending pods first", SCALING, function(c)
     local set = c:deployment(t.timed{ machines = { "a", "b", "c" }, podAntiAffinity = true })

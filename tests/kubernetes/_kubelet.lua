@@ -174,6 +174,8 @@ return function(t, rule)
     local set, node = cut_off(c, { readinessProbe = false }, 30)
     set:wait()
     t.same(t.times(set, "Ready") .. " " .. tostring(node:ready()), "2 false")
+    c:sleep(5)
+    t.same(set:status().readyReplicas .. " " .. tostring(node:ready()), "1 false")
   end, PAIR)
 
   rule("a readiness probe follows the node's rule, and restarts nothing", PROBES .. "#readiness-probe", function(c)

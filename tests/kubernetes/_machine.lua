@@ -174,7 +174,7 @@ return function(t, rule)
     machine:destroy()
     t.same(node:pod().machine .. " " .. tostring(node:has(path)), "machine-4 false")
     set:wait()
-  end)
+  end, t.without_effect("m:destroy"))
 
   -- The 50 s default is documented at https://kubernetes.io/docs/reference/node/node-status/#condition.
   rule("a silent machine is noticed after 50 s, and its pods are given up 300 s later", TAINTS .. "#taint-based-evictions", function(c)
@@ -194,7 +194,7 @@ return function(t, rule)
     c:sleep(50)
     set:scale(4)
     t.same(set:pod(3):pod().machine, "a")
-  end)
+  end, t.without_effect("m:power_off"))
 
   rule("pods stay on a machine that is back within tolerationSeconds", TAINTS .. "#taint-based-evictions", function(c)
     local set = c:statefulset(t.timed{ tolerationSeconds = 20, terminationGracePeriodSeconds = 30 })

@@ -70,7 +70,7 @@ return function(t, rule)
     set:rollout()
     c:sleep(60)
     t.same(#set:events(), 0)
-  end)
+  end, t.without_effect("set:rollout"))
 
   -- The docs say that a maxUnavailable percentage is rounded up. The controller's source rounds down, to at least 1.
   rule("a percentage that comes to less than one pod allows one", PAGE .. "#maximum-unavailable-pods", function(c)
@@ -123,7 +123,7 @@ return function(t, rule)
     set:undo{ wait = false }
     c:sleep(100)
     t.same(t.told(set, "Terminating"), "0 Terminating web-2")
-  end)
+  end, t.without_effect("set:undo"))
 
   -- Pod 2 is broken, and Parallel recreates the deleted pod at once.
   for _, case in ipairs{
@@ -156,7 +156,7 @@ return function(t, rule)
       set:pod(0):delete_pod()
       c:sleep(20)
       t.same(t.times(set, "Ready"), case[3])
-    end)
+    end, t.without_effect("set:rollout"))
   end
 
   rule("a new minReadySeconds holds for pods that are ready already", PAGE .. "#minimum-ready-seconds", function(c)

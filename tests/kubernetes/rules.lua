@@ -30,6 +30,11 @@ function t.times(set, reason)
   return (t.told(set, reason):gsub(" %a+ [^,]+,?", ""))
 end
 
+-- The sections of a rule in which this call is meant to have no effect.
+function t.without_effect(call)
+  return { expect = { may_have_no_effect = { call } } }
+end
+
 function t.same(seen, wanted)
   if seen ~= wanted then error(("\n  seen:   %s\n  wanted: %s"):format(tostring(seen), tostring(wanted)), 2) end
 end

@@ -5,11 +5,13 @@ set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
 
-# simulate NAME CLUSTER: runs the body of a `run` function, which is on standard input.
+# simulate NAME CLUSTER [OPTION...]: runs the body of a `run` function, which is on standard input.
 simulate()
 {
     printf 'return { name = "%s", cluster = { %s }, run = function(c)\n%s\nend }\n' "$1" "$2" "$(cat)" >"$1.lua"
-    run run "$1.lua" --seed 1 --verbose
+    file=$1.lua
+    shift 2
+    run run "$file" --seed 1 --verbose "$@"
 }
 
 passes()
@@ -38,7 +40,7 @@ for _, n in ipairs(c:readers()) do n:start() end
 c:settle("1m")
 LUA
 
-passes replaced-original 'writers = 2, readers = 2' <<'LUA'
+passes replaced-original 'writers = 2, readers = 2' --at-most lost=1 <<'LUA'
 local original, copy = c:node("writer-2"), c:node("reader-1")
 copy:stop()
 copy:restore_volume(original:snapshot_volume(), { from = original })

@@ -30,7 +30,7 @@ replisim_add_test(sim.consensus_attack SOURCES ports/consensus/test_consensus_at
 replisim_add_test(sim.consensus_ideal SOURCES ports/consensus/test_consensus_ideal.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.event_queue SOURCES engine/test_event_queue.c LINK replisim_sim LABELS unit)
 target_compile_options(test_sim_event_queue PRIVATE -O2) # Its naive model takes most of the time.
-replisim_add_test(sim.expect SOURCES result/test_expect.c LINK replisim_sim LABELS unit)
+replisim_add_test(sim.expect SOURCES result/test_expect.c LINK replisim_script LABELS unit)
 replisim_add_test(sim.api SOURCES script/test_api.c LINK replisim_script LABELS unit)
 replisim_add_test(sim.drill SOURCES script/test_drill.c LINK replisim_script LABELS unit)
 replisim_add_test(sim.fault_record SOURCES engine/test_fault_record.c LINK replisim_sim LABELS unit)

@@ -95,9 +95,10 @@ done
 # The importer refuses an unknown role, and takes the newest release for a version that has no model.
 sed -e 's/arc:26\.09\.4/arc:99.01.1/' -e '/ARC_CLUSTER_ROLE/s/reader/raeder/' \
     "$sources/tests/data/check/arc-no-query-gate.yaml" >arc.yaml
-# The names differ in length, which moves line breaks, so the words are compared.
-"$original" import-k8s arc.yaml 2>&1 | sed "s/$version/VERSION/g" | tr -s ' ' '\n' >parent.txt
-"$program" import-k8s arc.yaml 2>&1 | sed 's/90\.01\.1/VERSION/g' | tr -s ' ' '\n' >heir.txt
+# The names differ in length, which moves line breaks, so the words are compared. The checksum covers the names.
+checksum='s/(checksum [0-9a-f]*)//'
+"$original" import-k8s arc.yaml 2>&1 | sed "s/$version/VERSION/g; $checksum" | tr -s ' ' '\n' >parent.txt
+"$program" import-k8s arc.yaml 2>&1 | sed "s/90\.01\.1/VERSION/g; $checksum" | tr -s ' ' '\n' >heir.txt
 grep -qx '"heir",' heir.txt || fail "the newest release is not chosen: $(head -n 5 heir.txt)"
 agree "the importer"
 

@@ -5,6 +5,8 @@
 #include <stdlib.h>
 
 #include "sim/result/result.h"
+#include "sim/script/sandbox/constants.h"
+#include "sim/script/script.h"
 #include "tests/lib/test.h"
 
 /* ---- Helpers ----------------------------------------------------------------------------------- */
@@ -49,6 +51,8 @@ static void free_violations(struct sim_result *result)
     free(result->violations);
     json_decref(result->limits);
     json_decref(result->at_most);
+    json_decref(result->default_limits);
+    free(result->undecided);
 }
 
 /* ---- Table -------------------------------------------------------------------------------------- */
@@ -215,7 +219,8 @@ static const struct {
     enum sim_verdict verdict;
     const char *said; /* NULL: nothing */
 } loss_rows[] = {
-    {false, 0, 3, SIM_VERDICT_PASS, NULL},
+    {false, 0, 0, SIM_VERDICT_PASS, NULL},
+    {false, 0, 3, SIM_VERDICT_FAIL, "(3 writes lost, none allowed)"},
     {true, 0, 0, SIM_VERDICT_PASS, NULL},
     {true, 0, 1, SIM_VERDICT_FAIL, "(1 write lost, none allowed)"},
     {true, 2, 2, SIM_VERDICT_PASS, NULL},
@@ -365,4 +370,116 @@ TEST(guarantee_is_tolerated_only_with_a_tolerated_cause, .end = ROWS(causes))
     ck_assert(result.violations[0].is_tolerated == causes[_i].is_tolerated);
     ck_assert((result.verdict == SIM_VERDICT_PASS) == causes[_i].is_tolerated);
     free_violations(&result);
+}
+
+/* ---- Default limits ----------------------------------------------------------------------------- */
+
+#define SET_MAX 4
+/* A write is lost after it was visible, or before. Another one is stranded: never visible, but not lost. */
+#define LOST           "loses=visible"
+#define LOST_INVISIBLE "loses=invisible"
+#define STRANDED       "strands=true"
+
+#define OPTION(limit)            (SCRIPT_SET_LIMIT limit)
+#define SCENARIO(measure, limit) ("measure=" measure), ("limit=" limit)
+
+struct default_row {
+    const char *sets[SET_MAX];
+    const char *verdict;
+    const char *exceeded; /* the default limits that fail the run */
+};
+
+static const struct default_row default_rows[] = {
+    {{NULL}, "pass", ""},
+    {{LOST}, "fail", "lost "},
+    {{LOST_INVISIBLE}, "fail", "lost "},
+    {{STRANDED}, "fail", "never_visible "},
+    {{LOST, STRANDED}, "fail", "lost never_visible "},
+
+    /* An allowed loss may also be invisible, but it hides no other invisible write. */
+    {{LOST, OPTION("lost=1")}, "pass", ""},
+    {{LOST_INVISIBLE, OPTION("lost=1")}, "pass", ""},
+    {{LOST_INVISIBLE, OPTION("lost_files=1")}, "pass", ""},
+    {{LOST_INVISIBLE, SCENARIO("lost", "1")}, "pass", ""},
+    {{LOST_INVISIBLE, SCENARIO("lost_files", "1")}, "pass", ""},
+    {{LOST_INVISIBLE, SCENARIO("lost", "any")}, "pass", ""},
+    {{STRANDED, OPTION("lost=1")}, "fail", "never_visible "},
+    {{LOST, STRANDED, OPTION("lost=1")}, "fail", "never_visible "},
+    {{LOST_INVISIBLE, STRANDED, OPTION("lost=1")}, "fail", "never_visible "},
+    {{LOST, STRANDED, SCENARIO("lost", "any")}, "fail", "never_visible "},
+
+    /* A limit on never_visible counts lost writes too, but does not allow their loss. */
+    {{STRANDED, OPTION("never_visible=1")}, "pass", ""},
+    {{STRANDED, SCENARIO("never_visible", "1")}, "pass", ""},
+    {{STRANDED, SCENARIO("never_visible", "any")}, "pass", ""},
+    {{LOST_INVISIBLE, OPTION("never_visible=1")}, "fail", "lost "},
+    {{LOST, SCENARIO("never_visible", "any")}, "fail", "lost "},
+    {{LOST, STRANDED, OPTION("lost=1"), OPTION("never_visible=1")}, "pass", ""},
+    {{LOST_INVISIBLE, STRANDED, OPTION("lost=1"), OPTION("never_visible=1")}, "fail", ""},
+
+    /* These two replace a default only in a scenario. */
+    {{LOST, SCENARIO("avoidable_loss", "1")}, "pass", ""},
+    {{LOST, OPTION("avoidable_loss=1")}, "fail", "lost "},
+    {{STRANDED, SCENARIO("avoidable_loss", "1")}, "fail", "never_visible "},
+    {{STRANDED, SCENARIO("unregistered", "1")}, "pass", ""},
+    {{STRANDED, OPTION("unregistered=1")}, "fail", "never_visible "},
+    {{LOST, SCENARIO("unregistered", "1")}, "fail", "lost "},
+
+    /* Other limits replace nothing, and the command line can forbid what the scenario allows. */
+    {{LOST, OPTION("no_writer=1h")}, "fail", "lost "},
+    {{STRANDED, SCENARIO("no_writer", "1h")}, "fail", "never_visible "},
+    {{LOST, SCENARIO("lost", "any"), OPTION("lost=0")}, "fail", ""},
+
+    /* A failure outranks an untested limit. */
+    {{OPTION("attacks=0")}, "undecided", ""},
+    {{LOST, OPTION("attacks=0")}, "fail", "lost "},
+};
+
+static void check_default_row(const struct default_row *row, bool is_measure_only)
+{
+    struct script_options options = {
+        .path = REPLISIM_SOURCE_DIR "/tests/sim/stories/default_limits.lua",
+        .sets = row->sets,
+        .seed = 1,
+        .is_measure_only = is_measure_only,
+    };
+    while (options.set_count < SET_MAX && row->sets[options.set_count] != NULL) {
+        options.set_count += 1;
+    }
+    struct script_outcome outcome;
+    ck_assert_int_eq(script_run_file(&options, &outcome), 0);
+    ck_assert_msg(outcome.end <= SCRIPT_END_FAIL, "%s", outcome.error);
+    char exceeded[64] = "";
+    for (size_t index = 0; index < outcome.result->violation_count; index += 1) {
+        const struct sim_violation *violation = &outcome.result->violations[index];
+        const size_t length = strlen(exceeded);
+        if (violation->is_default) {
+            (void)snprintf(exceeded + length, sizeof exceeded - length, "%s ",
+                           sim_is_loss(violation->place) ? "lost" : sim_limit_at(violation->place));
+        }
+    }
+    ck_assert_str_eq(script_verdict_name(&outcome), row->verdict);
+    ck_assert_str_eq(exceeded, row->exceeded);
+    script_outcome_clear(&outcome);
+}
+
+/* invariants.md, "Lost and invisible writes". */
+TEST(limit_replaces_only_its_own_default, .end = ROWS(default_rows))
+{
+    check_default_row(&default_rows[_i], false);
+}
+
+static const struct default_row measured_rows[] = {
+    {{LOST, STRANDED}, "measured", ""},
+    {{LOST, STRANDED, SCENARIO("lost", "any")}, "measured", ""},
+    {{OPTION("no_writer=1h")}, "measured", ""},
+    {{LOST, OPTION("no_writer=1h")}, "fail", "lost "},
+    {{STRANDED, SCENARIO("no_writer", "1h")}, "fail", "never_visible "},
+    {{LOST, OPTION("lost=1")}, "measured", ""},
+    {{LOST, STRANDED, OPTION("lost=1")}, "fail", "never_visible "},
+};
+
+TEST(measuring_applies_the_defaults_only_with_a_limit, .end = ROWS(measured_rows))
+{
+    check_default_row(&measured_rows[_i], true);
 }

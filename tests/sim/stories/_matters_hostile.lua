@@ -163,7 +163,7 @@ local function add_attacker_rows(row)
     c:attacker{ member = "reader-1" }:send("writer-1", { type = "ForwardApply", node_id = with and "writer-1" or nil,
       command = { type = "DeleteFile", path = path } })
     return #c:manifest()
-  end, one)
+  end, { cluster = one.cluster, at_most = { lost = 1 } })
   row("a:send bound_hmac", "auth", "manifest", function(c, with)
     return c:attacker{ member = "reader-1" }:send("writer-1", { type = "FetchFile", path = "db/none.parquet",
       bound_hmac = with and "" or nil }).code

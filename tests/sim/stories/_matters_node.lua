@@ -410,6 +410,7 @@ local function disks(row)
   row("n:disk torn", true, false, function(c, with)
     local reader = c:node("reader-1")
     local path = flush_and_settle(c)[1]
+    c:sleep("1ms") -- The reader returns the write before it is killed.
     if with then reader:disk{ torn = 1 } end
     reader:kill{ host = true }
     return reader:sha256(path) ~= nil and not reader:has(path)
@@ -421,7 +422,7 @@ local function disks(row)
     c:flush{ bytes = "300KiB" }
     c:sleep("30s")
     return math.min(1, reader:stats().resumed)
-  end, { cluster = { readers = 1, release = "arc" } })
+  end, { cluster = { readers = 1, release = "arc" }, at_most = { never_visible = 1 } })
 end
 
 return function(row)

@@ -186,7 +186,10 @@ return {
   name = "disk",
   about = "Each storage fault changes what it should, and ends when told.",
   params = { story = "full" },
-  expect = { accept = { "arc" } },
+  expect = function(params)
+    -- Arc gives up the pull that it cannot resume.
+    return { accept = { "arc" }, at_most = params.story == "no_append" and { never_visible = 1 } or nil }
+  end,
   cluster = { writers = 1, readers = 1, config = { ["reconciliation.enabled"] = true } },
   run = function(c) stories[c.params.story](c) end,
 }

@@ -160,7 +160,10 @@ return {
       releases = params.old ~= "none" and { [params.old] = "arc-26.09" } or nil }
   end,
   closing = "short",
-  expect = { properties = "report" },
+  expect = function(params)
+    -- `no_failover` kills the primary while a write is in its buffer.
+    return { properties = "report", lost = params.case == "no_failover" and 1 or nil }
+  end,
   run = function(c)
     local clients = c:clients{ rate = 1 }
     clients:stop()

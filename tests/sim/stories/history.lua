@@ -281,6 +281,7 @@ end
 function stories.unsynced(c)
   local reader = c:node("reader-1")
   local path = flush_and_settle(c)[1]
+  c:sleep("1ms") -- The reader returns the write before it is killed.
   local while_up = reader:snapshot_volume()
   reader:kill{ host = false }
   local while_down = reader:snapshot_volume()
@@ -311,6 +312,12 @@ function stories.mistake(c, which)
   mistakes[which]()
 end
 
+-- The number of writes that these cases discard.
+local LOST_COUNTS = {
+  unknown_file = 1, unknown_rewrite = 1, unknown_odd_file = 1, unknown_version_deleted = 1, last_copy_restored = 1,
+  all_restored = 1, restored_and_lost = 3,
+}
+
 return {
   name = "history",
   about = "Forced and restored clusters.",
@@ -319,5 +326,6 @@ return {
     return { writers = 2, readers = 1, compactors = 1, voters = params.voters, consensus = params.consensus }
   end,
   closing = "short",
+  expect = function(params) return { lost = LOST_COUNTS[params.story] } end,
   run = function(c) stories[c.params.story](c, c.params.with) end,
 }

@@ -77,7 +77,12 @@ return {
   about = "Skipped heartbeats do not change the reaction to a fault.",
   params = { fault = "crash", condition = "healthy" },
   cluster = { writers = 3, readers = 1, voters = 3 },
-  closing = "short", expect = { accept = { "arc.." } },
+  closing = "short",
+  expect = function(params)
+    -- The follower that is down is the only reader.
+    local at_most = params.condition == "follower_down" and { never_visible = 3 } or nil
+    return { accept = { "arc.." }, at_most = at_most }
+  end,
   run = function(c)
     local leader = assert(c:leader())
     CONDITIONS[c.params.condition](c, leader)

@@ -164,5 +164,6 @@ return {
   params = { story = "volume", voters = 1 },
   cluster = function(params) return { writers = 1, readers = 2, voters = params.voters } end,
   closing = "short",
+  expect = function(params) return { lost = params.story == "settles" and 1 or nil } end,
   run = function(c) stories[c.params.story](c) end,
 }

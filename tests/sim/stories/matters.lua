@@ -3,7 +3,7 @@
 local rows, names = {}, {}
 
 -- Adds a row. `fn(c, with)` returns the observed result. `more` may have `cluster` and other sections, and `violates`:
--- the property that must be violated when `with` is true, whatever `fn` returns.
+-- the property that must be violated when `with` is true, whatever `fn` returns. `at_most` has the limits for that run.
 local function row(name, yes, no, fn, more)
   assert(rows[name] == nil, name .. " is there twice")
   assert(tostring(yes) ~= tostring(no) or (more and (more.violates or more.elsewhere)), name .. " shows nothing")
@@ -32,7 +32,9 @@ return {
   closing = "short",
   expect = function(params)
     local of = rows[params.row]
-    return params.with and of and of.more.violates and { violates = of.more.violates } or { accept = { "arc" } }
+    local more = params.with and of and of.more or {}
+    if more.violates then return { violates = more.violates } end
+    return { accept = { "arc" }, at_most = more.at_most }
   end,
   run = function(c)
     if c.params.row == "" then

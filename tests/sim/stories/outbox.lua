@@ -198,12 +198,19 @@ function cases.listed_file_counts_as_registered(c, writer)
   expect_registered(c, 2)
 end
 
+-- These cases remove a file, or leave files unregistered.
+local LIMITS = {
+  missing_file_is_dropped = { lost = 1 },
+  vanished_file_is_deleted = { lost = 1 },
+  upgrade_ignores_older_files = { never_visible = 2 },
+}
+
 return {
   name = "outbox",
   about = "A writer of arc-27.01 registers exactly the files in its journal that are still on its disk.",
   params = { case = "stop_keeps_journal" },
   cluster = { writers = 3, readers = 1, release = NEW },
   closing = "short",
-  expect = { accept = { OLD, NEW } },
+  expect = function(params) return { accept = { OLD, NEW }, at_most = LIMITS[params.case] } end,
   run = function(c) cases[c.params.case](c, c:node("writer-2")) end,
 }

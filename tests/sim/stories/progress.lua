@@ -123,6 +123,7 @@ cases.lost_file_reconciled = {
   cluster = { writers = 1, readers = 2, config = { max_staleness = 2, ["reconciliation.enabled"] = true,
     ["reconciliation.manifest_only_dry_run"] = false, ["reconciliation.grace_window_seconds"] = 1,
     ["reconciliation.clock_skew_allowance_seconds"] = 1 } },
+  expect = { lost = 1 },
   run = function(c)
     local writer = c:node("writer-1")
     c.net:refuse("writer-1")
@@ -150,5 +151,6 @@ return {
   cluster = section "cluster",
   network = section "network",
   storage = section "storage",
+  expect = section "expect",
   run = function(c) cases[c.params.case].run(c) end,
 }

@@ -16,6 +16,7 @@ local stories = {}
 
 -- A majority of the voters come back with empty disks, all at once.
 function stories.majority_lost(c)
+  c:sleep("1ms") -- The readers return the last write before they are killed.
   for _, n in ipairs(c:readers()) do n:replace{ volume = "lost", identity = c.params.identity, grace = 0 } end
   c:sleep("1m")
 end
@@ -76,6 +77,7 @@ return {
   cluster = function(params)
     return { writers = 1, readers = 2, voters = 3, consensus = params.consensus }
   end,
+  expect = function(params) return { lost = params.story == "last_copy_lost" and 1 or nil } end,
   run = function(c)
     c:flush{ files = 3 }
     c:settle("1m")

@@ -110,6 +110,14 @@ function stories.overflow(c)
 end
 local small = { replication_queue_size = 4, replication_pull_workers = 1 }
 
+-- What the defect of a case costs. Two names for one file overwrite each other, and an overflow drops pulls.
+local LIMITS = {
+  two_names = { lost = 1, never_visible = 2 },
+  two_names_turned = { lost = 1, never_visible = 2 },
+  two_odd_names = { lost = 1 },
+  overflow = { never_visible = "any" },
+}
+
 return {
   name = "shown",
   about = "a defect is shown by a story that waits for it to go away",
@@ -118,7 +126,7 @@ return {
     return { writers = 2, readers = 2, release = p.release, config = p.story == "overflow" and small or {} }
   end,
   expect = function(p)
-    if p.violates ~= "" then return { violates = p.violates } end
+    if p.violates ~= "" then return { violates = p.violates, at_most = LIMITS[p.story] } end
   end,
   run = function(c) stories[c.params.story](c) end,
 }

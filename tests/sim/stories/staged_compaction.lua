@@ -186,7 +186,9 @@ return {
   closing = "short",
   expect = function(params)
     if params.case == "staged_copy_has_the_rows" then return { violates = "rows-stay" } end
-    return MISS_ROWS[params.case] and { accept = { "arc-27.01" } } or {}
+    -- Readers that do not replicate must not write to their disks.
+    local excused = params.case == "without_replication" and { "disk.free" } or nil
+    return { accept = MISS_ROWS[params.case] and { "arc-27.01" } or nil, may_have_no_effect = excused }
   end,
   run = function(c)
     c:flush{ files = 3, bytes = "100KiB" }

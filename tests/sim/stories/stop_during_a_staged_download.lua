@@ -5,7 +5,8 @@ return {
   cluster = { writers = 2, readers = 0, compactors = 1, release = "arc-27.01", leader = "writer-1",
     config = { shutdown_timeout = 1 } },
   closing = "short",
-  expect = { accept = { "arc-27.01" } },
+  -- The writer stays down with the file that it could not register.
+  expect = { accept = { "arc-27.01" }, at_most = { never_visible = 1 } },
   run = function(c)
     local writer = c:node("writer-2")
     c:flush{ files = 2, bytes = "1MiB" }

@@ -5,7 +5,7 @@ return {
   about = "Rows that are lost because graceful stops cost the majority violate last-copy.",
   cluster = { writers = 1, readers = 1 },
   closing = "short",
-  expect = { violates = "last-copy" },
+  expect = { violates = "last-copy", lost = 2 },
   run = function(c)
     c:flush{ files = 2, bytes = "1KiB" }
     c:settle("1m")

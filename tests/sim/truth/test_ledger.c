@@ -224,7 +224,7 @@ static const struct {
     {{"story=writer_cut_off", LIMIT("visible.max=20s")}, " s on reader-", NULL},
     {{"story=writer_cut_off", LIMIT("visible.max=21s"), LIMIT("visible.p50=16s")}, NULL, NULL},
     {{"story=lost", LIMIT("visible.p50=1h")}, INVISIBLE, NULL},
-    {{"story=writer_down", LIMIT("visible.max=1s")}, NULL, "visible.max was not tested"},
+    {{"story=writer_down", LIMIT("visible.max=1s")}, NULL, "visible.max is untested"},
     /* A limit does not pass because writes have no sample. */
     {{"story=unanswered", "clients=true", "after=30", LIMIT("visible.p50=1h")},
      UNACKNOWLEDGED,

@@ -55,7 +55,7 @@ static const struct {
     {{"story=power_off", LIMIT("incomplete=0")}, NULL},
     {{"story=power_off", LIMIT("incomplete=0"), "after=15"}, "miss 1 file for 25 s"},
     {{"story=power_cycle", LIMIT("incomplete=0")}, "miss 1 file for 8 s"},
-    {{"story=destroy", LIMIT("incomplete=0")}, NULL},
+    {{"story=destroy", LIMIT("incomplete=0"), LIMIT("lost=1")}, NULL},
     {{"story=refill", LIMIT("no_reader=0")}, NULL},
     {{"story=refill", LIMIT("no_reader=0"), "readers=1", "gate=true"}, "no reader answers"},
     {{"story=pause_all", LIMIT("no_reader=1s")}, "no reader answers queries for 2 s"},
@@ -67,7 +67,7 @@ static const struct {
     {{"story=writer_cut_off", LIMIT("unregistered=1"), "release=arc-26.09", "writers=3"},
      "db-writer-0 acknowledges 2 files that the cluster never registers"},
     {{"story=destroy", LIMIT("lost=0")}, "1 write lost"},
-    {{"story=destroy", LIMIT("avoidable_loss=0")}, NULL},
+    {{"story=destroy", LIMIT("avoidable_loss=0"), LIMIT("lost=1")}, NULL},
     {{"story=destroy", LIMIT("avoidable_loss=0"), "after=15"}, "1 file is lost with db-writer-0"},
     {{"story=merge", "release=arc-26.09", "properties=fail"}, "queries"},
 };
@@ -95,7 +95,8 @@ TEST(limit_without_a_controller_is_reported_as_untested)
     const char *const sets[SET_MAX] = {"story=no_controller", LIMIT("incomplete=0")};
     run((struct script_options){.seed = 1}, sets, &outcome);
     ck_assert_ptr_null(outcome.result->service);
-    ck_assert_ptr_nonnull(strstr(outcome.result->warnings.texts[0], "incomplete was not tested"));
+    ck_assert_ptr_nonnull(strstr(outcome.result->warnings.texts[0], "incomplete is untested"));
+    ck_assert_str_eq(script_verdict_name(&outcome), "undecided");
     script_outcome_clear(&outcome);
 }
 

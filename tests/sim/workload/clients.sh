@@ -5,15 +5,16 @@ set -eu
 . "$2/tests/cli/lib.sh"
 
 # sees NUMBER LOSS CASE RELEASE [KEY=VALUE]...: the case sees NUMBER, and loses one write by the cause LOSS, or "none".
-# A key is a parameter of the scenario, or else a configuration key.
+# A key is a limit, a parameter of the scenario, or else a configuration key.
 sees()
 {
     label=$* seen=$1 loss="\"$2\":1" options="--set case=$3 --set release=$4"
-    [ "$2" != none ] || loss=
+    if [ "$2" = none ]; then loss=; else options="$options --at-most lost=1"; fi
     shift 4
     for setting in "$@"; do
         case $setting in
-        how=* | after=* | wal=* | fault=*) options="$options --set $setting" ;;
+        lost=* | never_visible=*) options="$options --at-most $setting" ;;
+        how=* | after=* | wal=* | fault=* | excused=*) options="$options --set $setting" ;;
         *) options="$options --config $setting" ;;
         esac
     done
@@ -36,38 +37,40 @@ sees 3 none files arc-26.09
 sees 6 none files arc-26.09 ingest.max_buffer_age_ms=1400
 sees 15 none files arc-26.09 ingest.max_buffer_size=2000
 sees 2 none measurements arc-26.09
-sees 0 none standby arc-26.09
+sees 0 none standby arc-26.09 never_visible=3
 sees 3 none standby current flush_leader_timeout=5
 sees 3 none service arc-26.09 how=single
 sees 0 none service arc-26.09 how=all
 sees 0 none service arc-26.09 how=readers
 
-# ends CODE LIMIT CASE HOW: with this limit, the case ends with CODE.
+# ends CODE LIMIT CASE HOW [NEVER_VISIBLE]: with these limits, the case ends with CODE.
 ends()
 {
     run run "$sources/tests/sim/stories/clients.lua" --at-most "$2" --set release=arc-26.09 \
-        --set "case=$3" --set "how=$4" --quiet
+        --set "case=$3" --set "how=$4" --at-most "never_visible=${5:-0}" --json
     expect "$1" '' "$*"
+    [ "$1" -eq 0 ] || grep -Fq "\"${2%=*}\":\"exceeded\"" out.txt || fail "$*: the limit is not exceeded"
 }
 ends 1 no_writer=10s service single
 ends 0 no_writer=0 service all
-ends 1 incomplete=5s queries all
-ends 0 incomplete=0 queries readers
+# The isolated writer never registers the ten writes that it takes.
+ends 1 incomplete=5s queries all 10
+ends 0 incomplete=0 queries readers 10
 
 # Graceful stops
 sees 3 none last_flush arc-26.09 how=stay
 sees 1 none last_flush arc-26.09 how=leave
 sees 0 none stop arc-26.09 $slow
 sees 0 none stop 26.09.3 $slow
-sees 1 none stop 26.09.2 $slow
-sees 1 none stop 26.06.3 $slow
-sees 1 none rollout arc-26.09 $slow how=26.09.2
+sees 1 none stop 26.09.2 $slow never_visible=1
+sees 1 none stop 26.06.3 $slow never_visible=1
+sees 1 none rollout arc-26.09 $slow how=26.09.2 never_visible=1
 sees 0 none rollout 26.09.2 $slow how=arc-26.09
 sees 0 shutdown stop arc-26.09 $slow shutdown_timeout=10
 sees 0 none stop arc-26.09 $slow shutdown_timeout=11
 sees 0 none stop arc-26.09 $slow shutdown_timeout=0
 sees 0 none stop arc-26.09 $slow shutdown_timeout=10 wal=writer
-sees 1 none stop 26.06.3 $slow shutdown_timeout=10
+sees 1 none stop 26.06.3 $slow shutdown_timeout=10 never_visible=1
 sees 4 none stop_time arc-26.09 shutdown_timeout=4
 sees 10 none stop_time 26.06.3 shutdown_timeout=4
 sees 6 none stop_time arc-27.01
@@ -109,11 +112,11 @@ sees 0 wal-unsynced append arc-26.09 wal=writer fault=lose_unsynced how=process
 sees 0 wal-stalled append arc-26.09 wal=writer fault=stuck after=1 how=process
 warned 'log was on a slow or stuck disk'
 sees 0 none append arc-26.09 wal=writer fault=slow after=1 how=process
-sees 1 none append arc-27.01 wal=writer fault=full wal.ack_mode=queued
+sees 1 none append arc-27.01 wal=writer fault=full wal.ack_mode=queued excused=disk.full
 sees 1 none append arc-27.01 wal=writer fault=write_error
 sees 1 none append arc-27.01 wal=writer fault=sync_error
 sees 0 wal-failed append arc-27.01 wal=writer fault=write_error after=7 wal.ack_mode=queued
-sees 0 wal-unsynced append arc-27.01 wal=writer fault=lie_about_sync after=1 how=power
+sees 0 wal-unsynced append arc-27.01 wal=writer fault=lie_about_sync after=1 how=power excused=disk.lie_about_sync
 sees 1 none append current wal=writer fault=full after=7
 sees 0 none logged arc-27.01 wal=writer fault=full
 warned 'soon flushed its rows again'
@@ -126,8 +129,9 @@ sees 0 none failed_flush 27.01.1 wal=writer after=7
 sees 0 none failed_flush 26.09.4 wal=writer after=7 how=process
 sees 0 wal-unsynced failed_flush 26.09.4 wal=writer after=7 how=power wal.sync_mode=async
 sees 0 wal-purged failed_flush 26.09.1 wal=writer after=0 $slow
-for version in 26.09.2 26.09.4 27.01.1; do sees 0 none failed_flush $version wal=writer after=0 $slow; done
-sees 2 wal-discarded logged 26.06.3 wal=writer fault=full
+for version in 26.09.2 26.09.4; do sees 0 none failed_flush $version wal=writer after=0 $slow never_visible=3; done
+sees 0 none failed_flush 27.01.1 wal=writer after=0 $slow
+sees 2 wal-discarded logged 26.06.3 wal=writer fault=full never_visible=3
 sees 2 none logged arc-26.09 wal=writer fault=full how=process
 warned 'could not create its write-ahead log'
 sees 2 wal-discarded logged arc-26.09 wal=writer fault=free how=process
@@ -141,7 +145,7 @@ sees 0 none stream_to_full_disk arc-26.09 wal=all
 
 # Starts, probes and readers
 sees 0 none early_replay arc-26.09 wal=writer after=1
-sees 1 none early_replay arc-26.09 wal=writer after=20
+sees 1 none early_replay arc-26.09 wal=writer after=20 never_visible=1
 sees 3 none http arc-26.09
 sees 0 none http arc-26.09 auth.enabled=false
 sees 0 none http 26.05.1
@@ -152,12 +156,12 @@ sees 0 none stream arc-26.09 wal=writer
 sees 0 none stream arc-26.09 wal=reader
 
 # Later consequences
-sees 1 none gate arc-26.09 query_gate_on_catchup=true how=lost
+sees 1 none gate arc-26.09 query_gate_on_catchup=true how=lost lost=1
 sees 0 none gate arc-26.09 query_gate_on_catchup=true how=keep
 reconciles="$slow reconciliation.enabled=true reconciliation.manifest_only_dry_run=false
     reconciliation.grace_window_seconds=5 reconciliation.clock_skew_allowance_seconds=1"
 # shellcheck disable=SC2086 # The settings are split on purpose.
-for row in '1 none reconcile 26.09.2' '0 none reconcile 26.09.4'; do sees $row $reconciles; done
+for row in '1 none reconcile 26.09.2 lost=1' '0 none reconcile 26.09.4'; do sees $row $reconciles; done
 
 # refused PATTERN CALL: the call is an error of the scenario.
 refused()

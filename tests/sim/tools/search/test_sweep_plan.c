@@ -204,7 +204,10 @@ static const struct text_row {
     uint64_t first, last;
 } seeds_rows[] = {
     {"1..100", true, 1, 100},
-    {"7", true, 7, 7},
+    {"7", true, 1, 7},
+    {"1", true, 1, 1},
+    {"0", false, 0, 0},
+    {"0..0", true, 0, 0},
     {"0..18446744073709551615", true, 0, UINT64_MAX},
     {"5..5", true, 5, 5},
     {"5..4", false, 0, 0},

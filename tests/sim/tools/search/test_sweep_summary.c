@@ -372,6 +372,7 @@ TEST(odd_results_are_no_loss, .end = 5)
 static char *write_valid(json_t *junit)
 {
     char path[] = "junit.XXXXXX", command[1024];
+    json_object_set_new(junit, "verdict", json_string("fail")); /* The command adds this. */
     char *text = render_view("junit.sweep", junit);
     const size_t size_bytes = strlen(text);
     int handle = mkstemp(path);
@@ -400,6 +401,7 @@ TEST(junit_tells_each_scenario)
     char *text = write_valid(summarize("junit", 1, 5));
     static const char *const parts[] = {
         "<testsuites name=\"replisim\" tests=\"5\" failures=\"1\" errors=\"1\" time=\"0.875\">",
+        "<property name=\"verdict\" value=\"fail\"/>",
         "<testcase name=\"a\" classname=\"scenarios.a\" time=\"0.250\">\n"
         "      <system-out>2 runs, 2 passed, 3 not run\nrelease not recorded</system-out>",
         "<failure message=\"lacks a file (b, seed 1); 2 of 3 runs failed\" "
