@@ -19,7 +19,7 @@ figures()
 {
     "$program" report "$1" --csv | sed 1d | cut -d , -f 2-6 |
         grep -Ev ',run\.(dead_endpoint|no_leader|refused|never_visible|late|wrong_rows|restarts|guarantees),' |
-        grep -Ev ',(run\.)?(lost|visible|no_reader|no_writer|load|recovery)[^,]*,'
+        grep -Ev ',(run\.)?(lost|failed_runs|visible|no_reader|no_writer|load|recovery)[^,]*,'
 }
 
 # story NAME SCENARIO [OPTION...]: runs the scenario into the folder NAME and trace.jsonl, and checks that a report of

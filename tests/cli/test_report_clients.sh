@@ -165,11 +165,11 @@ run run --verbose buffer.lua --without kept --no-loss
 says '^  reason  *20 acknowledged writes were lost: writer-1 ' "--no-loss"
 says 'the write buffer of db/cpu/ is lost: .*\([0-9]+ writes lost, none allowed\)' "--no-loss"
 # The writes are flushed after 15 s, and the file is lost a second later.
-run run --verbose buffer.lua --without kept --at-most avoidable_loss=0 --set after=16s --set volume=lost --config ingest.max_buffer_size=15000
+run run --verbose buffer.lua --without kept --at-most avoidable_loss=0 --at-most lost=1000 --set after=16s --set volume=lost --config ingest.max_buffer_size=15000
 expect 1 '' "a new file with writes that are older than the tolerance"
-run run --verbose buffer.lua --without kept --at-most avoidable_loss=0 --set after=9s
+run run --verbose buffer.lua --without kept --at-most avoidable_loss=0 --at-most lost=1000 --set after=9s
 expect 0 '' "a buffer that is younger than the tolerance"
-run run --verbose buffer.lua --without kept --at-most avoidable_loss=0 --set after=5s --set full=true --config ingest.max_buffer_size=2000
+run run --verbose buffer.lua --without kept --at-most avoidable_loss=0 --at-most lost=1000 --set after=5s --set full=true --config ingest.max_buffer_size=2000
 expect 1 '' "a buffer that does not fit on the disk"
 
 cat >wrong.lua <<'END'
