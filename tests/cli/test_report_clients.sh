@@ -231,7 +231,7 @@ return {
   name = "unregistered",
   cluster = { writers = 2, readers = 1, release = "arc-26.09" },
   closing = "short",
-  expect = { properties = "report" },
+  expect = { properties = "report", at_most = { never_visible = "any" } },
   run = function(c)
     c:clients{ rate = "1/h" }:stop()
     c.net:isolate("writer-2", { for_ = "60s" })
@@ -373,7 +373,7 @@ done
 run report new.db --against sweep-3.db
 expect 0 '' "an older baseline without gates"
 ! grep -q 'visible\.p' out.txt || fail "visible is compared with nothing: $(cat out.txt)"
-run sweep trouble.lua --seeds 5 --db more.db -q
+run sweep trouble.lua --seeds 5..5 --db more.db -q
 run merge merged.db sweep-3.db more.db --force
 run sweep trouble.lua --seeds 1..5 --db sweep.db --resume --force -q
 for mixed in merged.db sweep.db; do
