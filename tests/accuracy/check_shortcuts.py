@@ -54,7 +54,9 @@ class Shortcut(NamedTuple):
 
 def read_json(command: list[str]) -> Any:
     process = subprocess.run(command, capture_output=True, text=True, check=False)
-    if process.returncode not in (0, 1):
+    # An undecided run has complete measurements.
+    is_undecided = process.stdout.startswith("{") and json.loads(process.stdout)["verdict"] == "undecided"
+    if process.returncode not in (0, 1) and not is_undecided:
         raise accuracy.Failure(f"exit code {process.returncode} from {' '.join(command)}\n{process.stderr}")
     return json.loads(process.stdout)
 

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 sys.dont_write_bytecode = True
-from cost import Cost, measure, print_metric, print_seconds
+from cost import Cost, measure, measure_check, print_metric, print_seconds
 
 SOURCES = Path(__file__).resolve().parents[2]
 SAMPLES = SOURCES / "tests/data/check"
@@ -47,10 +47,10 @@ class Bench:
 
     def check(self, arguments: list[str], gib: float) -> Cost:
         only = ["--only", self.options.only] if self.options.only and "--only" not in arguments else []
-        return measure([self.program, "check", *arguments, *only,
-                        "--data", f"{round(gib * self.options.scale * 1024)}MiB",
-                        "--file-size", "20MiB", "--seeds", self.options.seeds, "--jobs", self.options.jobs,
-                        "--timeout", "1h", "--no-fixes", "--json", "--out", str(self.scratch / "out")], (0, 1))
+        return measure_check([self.program, "check", *arguments, *only,
+                              "--data", f"{round(gib * self.options.scale * 1024)}MiB",
+                              "--file-size", "20MiB", "--seeds", self.options.seeds, "--jobs", self.options.jobs,
+                              "--timeout", "1h", "--no-fixes", "--json", "--out", str(self.scratch / "out")])
 
     def cpu(self) -> None:
         for index, manifest in enumerate(self.manifests):

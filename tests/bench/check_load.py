@@ -8,7 +8,7 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 from check import SAMPLES
-from cost import Cost, measure, print_metric
+from cost import Cost, measure_check, print_metric
 
 AGE = "ingest.max_buffer_age_ms"
 
@@ -22,7 +22,7 @@ def write_sample(scratch: Path, name: str) -> str:
 
 
 def check(program: str, scratch: Path, arguments: list[str]) -> Cost:
-    return measure([program, "check", *arguments, "--json", "--timeout", "1h", "--out", str(scratch / "out")], (0, 1))
+    return measure_check([program, "check", *arguments, "--json", "--timeout", "1h", "--out", str(scratch / "out")])
 
 
 def measure_cost(options: argparse.Namespace, scratch: Path) -> None:

@@ -1,5 +1,6 @@
 """Measures commands, and prints metrics for judge.py."""
 
+import json
 import os
 import subprocess
 import sys
@@ -25,6 +26,14 @@ def measure(command: list[str], exit_codes: tuple[int, ...] = (0,)) -> Cost:
     if os.waitstatus_to_exitcode(status) not in exit_codes:
         sys.exit(f"FAILED: {' '.join(command)}")
     return Cost(usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024, output)
+
+
+def measure_check(command: list[str]) -> Cost:
+    """Runs `check --json`, which may reach any verdict, but must make all its runs."""
+    cost = measure(command, (0, 1, 3))
+    if not cost.output or json.loads(cost.output)["verdict"] in ("error", "incomplete"):
+        sys.exit(f"FAILED: {' '.join(command)}")
+    return cost
 
 
 def print_metric(name: str, value: float) -> None:

@@ -56,6 +56,7 @@ return {
   cluster = { writers = 1, readers = 4, consensus = "ideal" },
   closing = "short",
   limit = "2h",
+  expect = { may_have_no_effect = true }, -- All operations and faults are drawn at random.
   run = function(c)
     local sets = { c:statefulset(fields(c.rng, "statefulset")), c:deployment(fields(c.rng, "deployment")) }
     c:always("only scheduled pods run", function()

@@ -41,12 +41,19 @@ generate()
     "$@" "$generator" --seed "$seed" -q $shares
 }
 
-# exit_code PROGRAM SCENARIO: prints the exit code of a run with $seed.
-exit_code()
+# code_of COMMAND...: prints the exit code of a run, but 0 if it is undecided. Such a run has noticed no bug.
+code_of()
 {
     code=0
-    "$1" run "$2" --seed "$seed" -q >/dev/null 2>&1 || code=$?
+    "$@" --json >"$scratch/result.json" 2>/dev/null || code=$?
+    if grep -q '"verdict":"undecided"' "$scratch/result.json"; then code=0; fi
     echo "$code"
+}
+
+# exit_code PROGRAM SCENARIO: prints that code for a run with $seed.
+exit_code()
+{
+    code_of "$1" run "$2" --seed "$seed"
 }
 
 passes()
@@ -71,9 +78,8 @@ print_metrics()
 find_seed()
 {
     for seed in $(seq "$1" "$2"); do
-        failure_code=0
-        generate "$planted" run >/dev/null 2>&1 || failure_code=$?
-        if [ "$failure_code" -ne 0 ] && generate "$sound" run >/dev/null 2>&1; then return 0; fi
+        failure_code=$(code_of generate "$planted" run)
+        if [ "$failure_code" -ne 0 ] && [ "$(code_of generate "$sound" run)" -eq 0 ]; then return 0; fi
     done
     return 1
 }

@@ -7,7 +7,7 @@
 #   Without scenarios: scenarios/nemesis/storm.lua, and hurricane.lua with each tenth seed.
 #   SOAK_JOBS runs at a time (2); SOAK_SETS as options for each ("--set release=arc"). The program is
 #   REPLISIM_PROGRAM, or the first that is built of build/release, build/check and build/dev.
-# Exit codes: 0 every run passed, 1 some did not, 2 the command is wrong.
+# Exit codes: 0 no run failed and some passed, 1 otherwise, 2 the command is wrong.
 set -eu
 
 root=$(cd "$(dirname "$0")/../.." && pwd)
@@ -86,7 +86,7 @@ for scenario in "$@"; do
     # shellcheck disable=SC2086 # a list of words
     "$SOAK_PROGRAM" run "$scenario" --seed "$seed" --json --timeout 900 ${SOAK_SETS:-} \
         >"$SOAK_FOLDER/said.$seed" 2>"$SOAK_FOLDER/cried.$seed" || code=$?
-    if [ "$code" -le 1 ]; then
+    if [ "$code" -le 1 ] || grep -q '"verdict":"undecided"' "$SOAK_FOLDER/said.$seed"; then
         awk -v scenario="$scenario" -v seed="$seed" -f "$SOAK_FOLDER/line.awk" "$SOAK_FOLDER/said.$seed" \
             >>"$SOAK_FOLDER/line.$seed"
     else
@@ -110,7 +110,8 @@ awk -F '|' -v took=$((ended - began)) -v sets="${SOAK_SETS:+ $SOAK_SETS}" '
     wall += $4
     longest = $4 > longest ? $4 : longest
     vacuous += $5 == "true"
-    failed += $1 != "pass"
+    undecided += $1 == "undecided"
+    failed += $1 != "pass" && $1 != "undecided"
     # A run is counted once for each of its causes.
     split("", seen)
     count = split($6, causes, ";")
@@ -133,8 +134,8 @@ awk -F '|' -v took=$((ended - began)) -v sets="${SOAK_SETS:+ $SOAK_SETS}" '
     }
 }
 END {
-    printf "%d runs, %d failed, %d vacuous; %.2f s a run (longest %.1f s), %d s in all\n", runs, failed, vacuous, \
-        runs == 0 ? 0 : wall / runs, longest, took
+    printf "%d runs, %d failed, %d undecided, %d vacuous; %.2f s a run (longest %.1f s), %d s in all\n", runs, failed, \
+        undecided, vacuous, runs == 0 ? 0 : wall / runs, longest, took
     for (i = 1; i <= cause_count; i++)
         printf "%6d  %s\n        reproduce: %s\n", hits[order[i]], order[i], repeat[order[i]]
     for (kind in fired) {
@@ -146,5 +147,5 @@ END {
         print line | "LC_ALL=C sort -k 2"
     }
     close("LC_ALL=C sort -k 2")
-    exit failed > 0
+    exit failed > 0 || undecided == runs
 }' "$folder/all.txt"

@@ -68,7 +68,7 @@ def run_check(program: str, objects: list[Object], folder: Path) -> Check:
 
 def compare_refusals(refusal: str | None, check: Check) -> list[str]:
     """A refused case must fail by its manifests alone, since a simulation could fail for another reason."""
-    if check.code not in (0, 1, 2):
+    if check.code not in (0, 1, 2) and check.report.get("verdict") != "undecided":
         return [f"check exits with {check.code}: {check.error}"]
     if refusal and any(each["name"].startswith("unknown-field/") for each in check.report.get("not_judged", [])):
         return []

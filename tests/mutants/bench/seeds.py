@@ -72,7 +72,7 @@ class Scenario:
             kept = json.loads(self._cache.read_text()) if self._cache.exists() else {}
             known: dict[str, list[str]] = kept.get(self.key(), {})
             if str(seed) not in known:
-                known[str(seed)] = sweep(self._build.make(), self.file, str(seed), 600).causes
+                known[str(seed)] = sweep(self._build.make(), self.file, f"{seed}..{seed}", 600).causes
                 write_whole(self._cache, json.dumps({self.key(): known}))
             return known[str(seed)]
 
