@@ -23,7 +23,7 @@ set_tests_properties(cli.arc_mock cli.calibrate cli.conform cli.conform_listen c
     cli.stored_forgotten cli.stored_fuzz cli.stored_killed cli.stored_nodes cli.stuck cli.traces
     PROPERTIES LABELS heavy)
 set_tests_properties(cli.bundled cli.live_verdicts cli.fuzz_command cli.fuzz_leaks cli.fuzz_verdicts cli.fuzz_waits
-    cli.fuzz_pass cli.peer_mistakes cli.peer_verdicts PROPERTIES LABELS heavy)
+    cli.fuzz_pass cli.peer_mistakes cli.exit_codes cli.peer_verdicts PROPERTIES LABELS heavy)
 # This test waits for two minutes, so it starts first.
 set_tests_properties(cli.live_scenarios PROPERTIES LABELS slow COST 1000)
 # These tests feed the program files and arguments, so every submission runs them under the sanitizers.

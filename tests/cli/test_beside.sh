@@ -8,7 +8,8 @@ set -eu
 story()
 {
     printf '%s\n' 'return { name = "beside", about = "Work beside the story.", closing = "short",' \
-        '  cluster = { writers = 1, readers = 2 },' '  run = function(c)' "$@" '  end }' >beside.lua
+        '  cluster = { writers = 1, readers = 2 }, expect = { may_have_no_effect = { "a:capture" } },' \
+        '  run = function(c)' "$@" '  end }' >beside.lua
     run run beside.lua --json
     [ "$(grep -c '^hint' err.txt)" -le 1 ] || fail "several hints: $(cat err.txt)"
     ! grep -q hint out.txt || fail "a hint in a result"

@@ -21,16 +21,18 @@ try()
     awk -f "$sources/tests/scenarios/summary.awk" out.txt || fail "$title"
 }
 
-try crash 0 --out page
+try crash 1
+try crash 0 --at-most lost=3 --out page
 for file in out.txt page/index.html; do
     has "$file" 'loss excused: kept' '3 lost'
 done
 holds page/result.json "$title" 'r["guarantees"][0] == {"name": "kept", "status": "held", "caveat": "excused-loss",
     "lost": {"count": 3, "bytes": 48 << 20, "writes": 0, "on_claims": 0, "by_fault": True, "by_timeout": False}}'
-try timeout 0 --json
+try timeout 0 --at-most lost=3 --json
 holds out.txt "$title" 'r["guarantees"][0]["lost"]["by_timeout"]'
 
-try left_down 0 --no-loss
+try left_down 1
+try left_down 0 --at-most never_visible=3
 has out.txt 'partly judged: kept, readable' '0 lost, 3 never visible'
 try scaled_in 1 --no-loss
 has out.txt 'loss excused: kept' '3 lost' '3 files are stranded' 'its claim has the file'

@@ -46,7 +46,7 @@ done
 sed 's/end }$/c:sleep("20s") c:node(c.params.who):flush{} c:sleep("20s") end }/;s/"differs"/"flushes"/' differs.lua >flushes.lua
 for who in writer-1 writer-2; do
     sed -i 's/writers = 1/writers = 2/' flushes.lua
-    run run --verbose flushes.lua --set "who=$who"
+    run run --verbose flushes.lua --set "who=$who" --at-most lost=1 --at-most never_visible=1
     expect 0 '' "$who flushes while it is cut off"
     says "$who had a different shared_secret from .*$count" "$who, which flushed"
 done

@@ -36,7 +36,7 @@ expect 0 '' 'merge with an orphaned log'
 has_seeds merged.db 1,2 'merge with an orphaned log'
 
 cp killed.db-wal swept.db-wal
-run sweep s.lua --seeds 3 --db swept.db
+run sweep s.lua --seeds 3..3 --db swept.db
 has_seeds swept.db 3 'sweep with an orphaned log'
 
 mkdir blocked.db-wal
@@ -51,7 +51,7 @@ cp shard.db both/results.db
 copy_killed both/previous.db
 copy_killed killed/results.db
 for folder in orphan both killed; do
-    run_without_plots sweep s.lua --seeds 3 --out $folder
+    run_without_plots sweep s.lua --seeds 3..3 --out $folder
     expect 0 '' "--out $folder"
     has_seeds $folder/results.db 3 "--out $folder"
 done
@@ -64,7 +64,7 @@ mkdir held
 copy_killed held/results.db
 cp shard.db held/previous.db
 sqlite3 held/results.db 'SELECT count(*) FROM run' \
-    ".shell '$program' sweep s.lua --seeds 3 --out held 2>err.txt || true" >/dev/null
+    ".shell '$program' sweep s.lua --seeds 3..3 --out held 2>err.txt || true" >/dev/null
 grep -q 'results.db: another program has it open' err.txt || fail "an open database: $(cat err.txt)"
 has_seeds held/results.db 101,102 'an open database'
 has_seeds held/previous.db 1,2 'an open database'
@@ -74,7 +74,7 @@ has_seeds held/previous.db 1,2 'an open database'
 until [ -s removed/results.db-wal ]; do sleep 0.05; done
 kill -STOP $!
 rm -r removed
-run_without_plots sweep s.lua --seeds 3 --out removed
+run_without_plots sweep s.lua --seeds 3..3 --out removed
 kill -CONT $!
 code=0
 wait $! || code=$?

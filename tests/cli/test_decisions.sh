@@ -27,7 +27,8 @@ expect 0 '' "its decisions again"
 grep -q -- '--decisions drawn.json"' out.txt || fail "repeat line without --decisions"
 printf '[]\n' >none.json
 run run trouble.lua --json --decisions none.json
-expect 0 '' "no decision at all"
+expect 3 '' "no decision at all"
+grep -q '"verdict":"undecided"' out.txt || fail "a run without any fault is not undecided: $(cat out.txt)"
 grep -q '"decisions":\[\]' out.txt || fail "decisions were drawn: $(cat out.txt)"
 
 # refuse TEXT PATTERN NAME: such a file is told with its place, and nothing runs.
@@ -56,6 +57,7 @@ run run trouble.lua --decisions gone.json
 expect 2 'gone.json' "no file"
 printf '[{"at_ns":5e9,"kind":"kill","variant":"pod","nodes":["nobody"],"for_ns":1000000}]' >odd.json
 run run trouble.lua --decisions odd.json
-expect 0 '' "a node that is not there"
+expect 3 '' "a node that is not there"
+grep -q 'reason  *c:nemesis had no effect' out.txt || fail "a decision that was skipped: $(cat out.txt)"
 
 finish

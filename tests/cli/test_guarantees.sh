@@ -14,7 +14,8 @@ unset GITHUB_ACTIONS
 cat >case.lua <<'END'
 return { name = "case", closing = "short", shortcuts = true, params = { kind = "held" },
   cluster = { writers = 1, readers = 2, release = "arc" },
-  expect = function(params) return { accept = params.kind == "tolerated" and { "arc" } or nil } end,
+  expect = function(params) return { accept = params.kind == "tolerated" and { "arc" } or nil,
+    may_have_no_effect = { "disk.lie_about_sync" } } end,
   run = function(c)
     local writer = c:node("writer-1")
     if c.params.kind == "held" then return end
@@ -39,7 +40,7 @@ has out.txt '  broken       kept, readable'
 lacks out.txt nothing-else available
 run run case.lua --set kind=broken --verbose
 has out.txt '  guarantees   broken: kept, readable' ' held: nothing-else' 'held in the end: available' '  reason '
-run run case.lua --set kind=outside --without query-complete --out page --verbose
+run run case.lua --set kind=outside --without query-complete --at-most never_visible=1 --out page --verbose
 expect 0 '' "outside the fault model"
 for file in out.txt page/index.html; do
     has "$file" 'not judged: all four, because a disk ignored syncs' 'the run left the fault model at ' \

@@ -20,7 +20,11 @@ replay()
     expect 0 "^  replisim run $name.lua$" "import of $name"
     cp err.txt "$name.txt"
     run run "$name.lua" --set after=5s --trace trace.jsonl
-    expect 0 'probes agree with Kubernetes' "run of $name"
+    # Only in the replay of crash_loop does no probe agree, which leaves it undecided.
+    case $name in
+    crash_loop) expect 3 '] 0 of 3 probes agree with Kubernetes' "run of $name" ;;
+    *) expect 0 'probes agree with Kubernetes' "run of $name" ;;
+    esac
     zero=$(sed -n 's/^-- Time 0 is .*T\(..\):\(..\):\(..\)Z.*/\1 \2 \3/p' "$name.lua")
     grep -E '"mark":"(phase|stop|kill|volume-lost|isolate|partition)|"life-begins"' trace.jsonl |
         awk -F '[":,}]+' -v zero="$zero" '

@@ -30,7 +30,7 @@ says 'A limit was exceeded' 'incomplete=0s'
 title="the same with a limit that cannot be tested"
 run run model-k8s-lost-volume --manifests arc.yaml --at-most attacks=0
 expect 1 '' "$title"
-says 'was broken' 'attacks was not tested'
+says 'was broken' 'attacks is untested'
 
 title="a rollout that times out"
 run run model-k8s-rollout --manifests arc.yaml --set timeout=1s
@@ -67,7 +67,7 @@ for command in run 'sweep --seeds 1..2'; do
     run "$@" --set pause=11s
     first_line 1 '; limits exceeded: no_reader; met: bytes'
     run "$@" --at-most wrong_rows=0s
-    first_line 0 '; limits untested: wrong_rows; met: bytes, no_reader'
+    first_line 3 '; limits untested: wrong_rows; met: bytes, no_reader'
     run "$@" --set size=900KiB --set timeout=1ms
     first_line 1 '; limits undecided: bytes, no_reader'
 done

@@ -63,9 +63,9 @@ run sweep scenarios --seeds 1..20 --resume --budget 0 --db part.db
 expect 1 '' 'the verdict of two shards'
 grep -q '^  not run' out.txt || fail "two of three shards: $(cat out.txt)"
 run sweep scenarios --seeds 1..20 --resume --budget 0 --require-shards --db part.db --json --junit part.xml
-expect 3 '' 'two shards, of which three are required'
+expect 1 '' 'a failure outranks a missing shard'
 grep -q '"missing_shards":1[,}]' out.txt || fail "two of three shards: $(cat out.txt)"
-grep -q '<error .* type="missing_shards">A required shard' part.xml || fail "JUnit hides the missing shard: $(cat part.xml)"
+grep -q '<error .* type="missing_shards">A shard is absent' part.xml || fail "JUnit hides the missing shard: $(cat part.xml)"
 run merge whole-again.db part.db shard-1.db
 expect 0 '' 'the third shard joined later'
 [ "$(sqlite3 whole-again.db 'SELECT shards, complete FROM sweep ORDER BY id DESC LIMIT 1')" = '1|1' ] ||

@@ -8,11 +8,11 @@ set -eu
 has() { grep -Eq -- "$2" "$1" || fail "$3: nothing in $1 matches $2: $(head -c 3000 "$1")"; }
 lacks() { ! grep -Eq -- "$2" "$1" || fail "$3: $1 matches $2"; }
 
-# scenario BODY [CLUSTER]: writes s.lua. The body begins in line 3, when all nodes have `path`.
+# scenario BODY [CLUSTER [EXPECTATIONS]]: writes s.lua. The body begins in line 3, when all nodes have `path`.
 scenario()
 {
     cat >s.lua <<LUA
-return { name = "s", closing = "short", cluster = { ${2:-writers = 3, readers = 1} }, run = function(c)
+return { name = "s", closing = "short", cluster = { ${2:-writers = 3, readers = 1} }, expect = { ${3:-} }, run = function(c)
   local writer, reader, path = c:node("writer-1"), c:node("reader-1"), c:flush{ files = 2 }[1] c:settle()
   $1
 end }
@@ -26,7 +26,8 @@ prevented()
   local is_ok, message = pcall(function() return $2 end)
   c:check(not is_ok and message:find('$3'), message)
   local result, reason = $2
-  c:check(reason:find('$3') and (result == nil or next(result) == nil), reason)" "${4:-}"
+  c:check(reason:find('$3') and (result == nil or next(result) == nil), reason)" "${4:-}" \
+        'at_most = { lost = "any", never_visible = "any" }, may_have_no_effect = true'
     run run s.lua
     expect 0 '' "$2"
     has out.txt "^  warning +s.lua:6: [cn]:[a-z_]+ had no effect: .*$3" "$2"
@@ -42,6 +43,9 @@ mistake()
 
 emptied='reader:stop{ volume = "lost" } c:sleep(1)'
 prevented "$emptied" 'reader:corrupt(path)' 'no such file on its disk'
+sed -i 's/, may_have_no_effect = true//' s.lua
+run run s.lua
+expect 3 '' "a fault that was prevented leaves the run undecided"
 prevented "$emptied" 'reader:remove(path)' 'no such file on its disk'
 prevented "$emptied c:nemesis{ every = '1h' }" 'reader:start{ force_new_cluster = true }' 'no log'
 prevented "$emptied" 'c:snapshot(reader)' 'the node is down'

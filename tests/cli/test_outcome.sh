@@ -24,11 +24,11 @@ try cut_off
 for file in out.txt page/index.html; do
     has "$file" '20 acknowledged, 0 refused, 0 lost, 0 never visible' 'p90 2 min' '5 not within 10 s'
 done
-lacks out.txt ', but' kept attacks 'held up'
+lacks out.txt 'seed 1;' kept attacks 'held up'
 try refused
 holds page/result.json "$title" 'r["outcome"]["refused"] == 1 < r["writes"]["refused"]'
-try lost_merge
-has out.txt 'seed 1, but writes were lost' '4 lost, 0 never visible'
+try lost_merge --at-most lost=4
+has out.txt 'seed 1; writes were lost' '4 lost, 0 never visible'
 try set_up
 holds page/result.json "$title" 'r["outcome"]["late"] == 0' 'r["outcome"]["timed"] == r["outcome"]["acknowledged"] - 5'
 try attacks
@@ -38,18 +38,18 @@ has out.txt 'max at least'
 grep -q '^  held up by .*link.*reader-2' out.txt || fail "the link is not named: $(cat out.txt)"
 try slow_for_a_while
 has out.txt 'held up by   slow calls to the disk of reader-1'
-try no_majority
+try no_majority --at-most never_visible=100
 lacks out.txt overloaded advice
 run run outcome.lua --set case=stuck --no-loss --verbose
 has out.txt '1 file with 4 writes was lost' 'A failed wait ended the scenario'
-try plain --config replication_enabled=false
+try plain --config replication_enabled=false --at-most never_visible=3
 for file in out.txt page/index.html; do
-    has "$file" ', but writes never became visible, and no guarantee was judged' '3 never visible' 'p50 never'
+    has "$file" '; writes never became visible, and no guarantee was judged' '3 never visible' 'p50 never'
 done
 
 title="a sweep that passes"
-run sweep outcome.lua --seeds 1..3 --vary replication_enabled=true,false
-has out.txt 'but writes never became visible' 'pass, writes never visible'
+run sweep outcome.lua --seeds 1..3 --vary replication_enabled=true,false --at-most never_visible=3
+has out.txt '; writes never became visible' 'pass, writes never visible'
 grep '^  outcome  *of' out.txt | head -n 1 | grep -q '=false' || fail "the worst harm is not first: $(cat out.txt)"
 
 # answers PATTERN OPTION...: the first line of the report of a sweep matches.

@@ -111,7 +111,10 @@ return { name = "harm", closing = "short", cluster = { writers = 1, readers = 2,
   end }
 END
 run run harm.lua
-expect 0 '' 'harm without limits'
+expect 1 '' 'harm without limits'
+sed -i 's/accept = { "arc-26.09" }/&, at_most = { lost = "any", never_visible = "any" }/' harm.lua
+run run harm.lua
+expect 0 '' 'harm that the scenario allows'
 head -n 1 out.txt | grep -q 'attacks were accepted' || fail "the verdict does not name the attack: $(cat out.txt)"
 run sweep harm.lua --seeds 1..1 --db harm.db
 head -n 1 out.txt | grep -q 'attacks were accepted' || fail "the sweep does not name the attack: $(cat out.txt)"
@@ -132,7 +135,7 @@ while read -r name count; do
         expect 1 '' "$command below $name=$count"
     done
 done <counts.txt
-sed 's/expect = {/& at_most = { refused = 5 },/' harm.lua >limited.lua
+sed 's/at_most = {/& refused = 5,/' harm.lua >limited.lua
 run run limited.lua
 expect 1 '' 'expect.at_most'
 has out.txt 'refused is '
@@ -142,7 +145,7 @@ for limit in restarts=1 unready=0; do
     expect 1 '' "$limit"
 done
 run run s.lua --at-most attacks=0 --at-most wrong_rows=0s
-has out.txt 'The limit on attacks was not tested'
+has out.txt 'The limit on attacks is untested'
 run report new.db --at-most attacks=0
 has out.txt 'UNDECIDED  the limit on accepted attacks is undecided'
 

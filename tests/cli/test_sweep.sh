@@ -95,7 +95,7 @@ JOB_COMPLETION_INDEX=1 REPLISIM_SHARDS=3 "$program" sweep good --seeds 1..3 --js
 sed -n 3,4p parts.txt | cmp -s - out.txt && fail "nothing ran"
 runs out.txt | tr '\n' , | grep -q "^$(sed -n 3,4p parts.txt | tr '\n' ,)" || fail "shard of a job: $(runs out.txt)"
 
-run sweep good --seeds 18446744073709551615 --json --weight b=0
+run sweep good --seeds 18446744073709551615..18446744073709551615 --json --weight b=0
 expect 0 '' "the last seed there is"
 grep -q '^{"scenario":"a","seed":18446744073709551615,' out.txt || fail "that seed: $(head -c 200 out.txt)"
 run sweep good ./good/a.lua --seeds 1..1 -q
@@ -344,7 +344,7 @@ expect 2 '^broken\.lua:3: ' "only wrong files, judged later"
 # ---- What is said of it -------------------------------------------------------------------------------
 
 run sweep good --seeds 2
-grep -q '^PASS  2 scenarios, seed 2 only (for seeds 1 to 2: --seeds 1\.\.2)$' out.txt || fail "one seed: $(cat out.txt)"
+grep -q '^PASS  2 scenarios, seeds 1\.\.2$' out.txt || fail "a count of seeds: $(cat out.txt)"
 run sweep good --seeds 2..2
 grep -q '^PASS  2 scenarios, seed 2$' out.txt || fail "a range of one seed: $(cat out.txt)"
 grep -q 'states\|reach' out.txt && fail "counts of states without --reach: $(cat out.txt)"

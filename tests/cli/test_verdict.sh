@@ -153,9 +153,9 @@ lose='c:node("reader-1"):stop{} c:flush{ path = "db/x.parquet" } c:sleep(1)
 one_voter='cluster = { writers = 1, readers = 1, voters = 1 },'
 scenario lossy "$lose" "$one_voter"
 fails lossy '1 file was lost.*\. The file is lost because writer-1' --no-loss
-run run --verbose lossy.lua --out passed
+run run --verbose lossy.lua --at-most lost=1 --out passed
 expect 0 '' "a loss alone"
-line out.txt 2 'reason +1 file was lost.*, which does not fail the run by itself' "a loss alone"
+line out.txt 2 'reason +1 file was lost.*, which does not fail this run' "a loss alone"
 run report lossy.db --out lossy-pages
 cat out.txt passed/index.html lossy-pages/*.html >all.txt
 lacks all.txt 'No copy is missing|none missing|had to be|Every property held|No node reported' "lost files"
@@ -232,7 +232,7 @@ run run limited.lua --at-most lag.max=1m
 expect 1 '' "the stricter of two limits"
 scenario idle ''
 run run idle.lua --at-most lag.p99=1s
-has out.txt 'warning +The limits on replication were not tested' "a limit without copies"
+has out.txt 'reason +The limit on lag.p99 is untested: no copy' "a limit without copies"
 run run stale.lua --at-most stale=5s
 expect 2 'run: --at-most stale=5s: .*one of lag.p50' "an unknown measure"
 run sweep stale.lua --at-most missing=1s

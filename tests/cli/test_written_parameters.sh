@@ -29,7 +29,8 @@ effect()
     shift 2
     echo "${setting%%=*}" >>tested.txt
     run run "$scenario" --set "$setting" "$@" --json
-    if [ "$code" -gt 1 ]; then
+    # No probe of the incident agrees, so its runs are undecided.
+    if [ "$code" -gt 1 ] && ! grep -q '"verdict":"undecided"' out.txt; then
         fail "$scenario --set $setting: exit code $code: $(cat err.txt)"
     else
         holds out.txt "$scenario --set $setting" "$condition"
@@ -104,9 +105,11 @@ expect_all_tested
 
 # ---- The files that a released version wrote ----
 extract_scenarios "$stored/check/operations.json"
-for scenario in "$stored/import/rollout.lua" "$stored/import/incident.lua"; do
-    effect every=10m "r['verdict'] == 'pass' and 20 <= $writes <= 22"
-done
+scenario=$stored/import/rollout.lua
+effect every=10m "r['verdict'] == 'pass' and 20 <= $writes <= 22"
+scenario=$stored/import/incident.lua
+effect every=2m "r['verdict'] == 'pass' and $writes == 22"
+effect every=10m "r['verdict'] == 'undecided' and $writes == 20" # Its load never begins.
 scenario=node-drain.lua
 effect patience=2m "135 < $seconds < 200 and $writes <= 2" --set every=10m
 

@@ -4,7 +4,6 @@ local coverage = require "sim.cli.views.coverage"
 local each_step = require "sim.cli.views.each_step"
 local format = require "sim.base.lua.format"
 local guarantees = require "reports.run.guarantees"
-local list = require "sim.base.lua.list"
 local outcome = require "reports.run.outcome"
 local screen = require "sim.cli.views.screen"
 local sweep_table = require "sim.cli.views.sweep_table"
@@ -84,7 +83,8 @@ local function print_runs(out, sweep)
       and "none has finished: give the sweep more time" or "none: there are fewer runs than shards")
   end
   local ends, passed = {}, sweep.ends.pass - sweep.undecided_runs
-  for name, runs in pairs(list.copy(sweep.ends, { pass = passed })) do
+  for name, all_runs in pairs(sweep.ends) do
+    local runs = name == "pass" and passed or all_runs
     local is_measured = name == "pass" and sweep.is_measure_only
     if runs > 0 then ends[#ends + 1] = runs .. " " .. (is_measured and "measured" or ENDS[name]) end
   end

@@ -148,19 +148,20 @@ static json_t *violation_json(const struct sim_violation *violation, const struc
 }
 
 /* Returns the values of `expect.at_most` with which a scenario is judged as this run was. */
-static json_t *limits_json(const struct sim_expect *expect)
+static json_t *limits_json(const struct sim_expect *expect, const struct sim_result *result)
 {
     json_t *limits = json_pack("{ss* ss*}", "lost", expect->allows_lost ? "any" : NULL,
                                "never_visible", expect->allows_never_visible ? "any" : NULL);
     for (enum sim_measure measure = 0; measure < SIM_MEASURE_COUNT; measure += 1) {
-        /* In a scenario these two would replace a default, which they do not on the command line. */
-        const bool is_omitted =
-            (measure == SIM_MEASURE_AVOIDABLE_LOSS && !expect->allows_lost) ||
-            (measure == SIM_MEASURE_UNREGISTERED && !expect->allows_never_visible);
-        if (expect->at_most[measure].text[0] != '\0' && !is_omitted) {
+        if (expect->at_most[measure].text[0] != '\0') {
             json_object_set_new(limits, sim_measure_name(measure),
                                 json_string_nocheck(expect->at_most[measure].text));
         }
+    }
+    /* In a scenario, the command line's limit on `unregistered` would replace the default that failed this run. */
+    const size_t count = result->violation_count;
+    if (count > 0 && result->violations[count - 1].is_default && !expect->allows_never_visible) {
+        (void)json_object_del(limits, sim_measure_name(SIM_MEASURE_UNREGISTERED));
     }
     return limits;
 }
@@ -189,7 +190,7 @@ static json_t *result_json(const struct script_outcome *outcome, const struct wa
     report_remarks_add(&remarks, "", stored);
     json_t *facts = json_pack(
         "{so so so so sf sO? so so?}", "violations", violations, "losses", losses, "limits",
-        limits_json(&outcome->expect), "lost_count", sim_json_count(result->lost_count),
+        limits_json(&outcome->expect, result), "lost_count", sim_json_count(result->lost_count),
         "virtual_s", result->virtual_seconds, "no_leader", result->no_leader, "remarks",
         report_remarks_document(&remarks), "config",
         result->config_json != NULL ? json_loads(result->config_json, 0, NULL) : NULL);
