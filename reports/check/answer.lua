@@ -161,7 +161,8 @@ function answer.reason(check)
       :format(table.concat(broken, ", "))
   elseif check.verdict == "undecided" then
     local open = filter(check.operations, function(each) return each.verdict == "undecided" end)[1]
-    return open and ("No run of %s decided all limits. %s"):format(open.name, open.reason)
+    return open and ("In %s, %s: it has no samples, or only a lower bound.")
+      :format(open.name, open.reason)
   elseif check.verdict == "pass" then
     return parts.release.numbers[1]
       and "The findings in the release pass because of --fail-on manifests."
@@ -271,7 +272,7 @@ local function advise(check)
   if check.verdict == "undecided" and (check.scenarios or {}).verdict == "undecided" then
     return "Reproduce the run above. If it shows harm, raise --scenario-seeds to prove that."
   elseif check.verdict == "undecided" then
-    return "Raise --seeds, or change the limit that was not decided."
+    return "Raise --seeds, or remove the limit that was not decided."
   elseif check.verdict == "fail" and change.remedies(check) and not needs_only_review(check) then
     return "Weigh what the change improves against its findings. To merge it, " .. accept
   elseif fails.scenarios and not fails.manifests then

@@ -72,14 +72,6 @@ local function is_legacy(figure, sides)
     and not (figure.read(sides.old[1]) and figure.read(sides.new[1]))
 end
 
---- Returns whether a sample of lost or never visible writes has any but those that a crash excuses.
-local function has_loss(sample)
-  for index, value in ipairs(sample.values) do
-    if value > (sample.runs[index].excused_loss or 0) then return true end
-  end
-  return false
-end
-
 local function new_test(figure, part, sides)
   local test = { figure = figure, part = part, is_unpaired = sides.is_unpaired,
     is_legacy = is_legacy(figure, sides) }
@@ -95,7 +87,7 @@ local function new_test(figure, part, sides)
   test.may_be_understated = sides.is_partial or test.is_counted_otherwise
   test.has_harm = math.max(test.old.greatest, test.new.greatest) > 0
   test.is_new_loss = figure.is_loss and test.old.values[1] ~= nil
-    and has_loss(test.new) and not has_loss(test.old)
+    and test.new.greatest > 0 and test.old.greatest == 0
   if test.is_new_loss and sides.gates_new_loss then
     test.figure = list.copy(figure, { family = figure.family or "named" })
   end

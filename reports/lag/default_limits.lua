@@ -18,7 +18,6 @@ local STORED = [[
     json_extract(result, '$.default_limits.never_visible'),
     'lost' IN stated OR 'lost_files' IN stated OR 'avoidable_loss' IN declared,
     'never_visible' IN stated OR 'unregistered' IN declared,
-    'avoidable_loss' IN declared AND json_extract(result, '$.service.avoidable_loss.count') = 0,
     (SELECT min(json_extract(value, '$.is_default') IS NOT NULL)
       FROM json_each(result, '$.violations')
       WHERE NOT json_extract(value, '$.tolerated') AND json_extract(value, '$.is_expected') IS NULL)
@@ -33,23 +32,21 @@ local function count_harm(run)
 end
 
 local function read_run(id, run, lost, invisible, request)
-  for is_old, stored_lost, stored_invisible, allows_lost, allows_invisible, is_excused,
-    fails_only_defaults in native.rows("inniiii", STORED, tostring(id)) do
+  for is_old, stored_lost, stored_invisible, allows_lost, allows_invisible, fails_only_defaults
+    in native.rows("inniii", STORED, tostring(id)) do
     run.default_limits = { lost = stored_lost, never_visible = stored_invisible }
     if is_old == 1 then -- These do not say which of the lost writes had been visible.
       run.default_limits = { lost = allows_lost == 0 and lost or nil,
         never_visible = allows_invisible == 0 and math.max(invisible - lost, 0) or nil }
     end
-    run.excused_loss = is_excused == 1 and lost or 0
     if fails_only_defaults == 1 and (request.limits[1] or request.against[1]) then
       run.is_failed = false
     end
   end
 end
 
---- Sets two members of the runs that lost writes or left them invisible. `default_limits` is that of result.json.
---- `excused_loss` counts the lost writes if the scenario limits `avoidable_loss`, and the run has none. If the request
---- judges loss by a limit or a comparison, a run that exceeded only default limits no longer counts as failed.
+--- Sets `default_limits`, as in result.json, in the runs that lost writes or left them invisible. If the request judges
+--- loss by a limit or a comparison, a run that exceeded only default limits no longer counts as failed.
 ---@param runs table<integer, lag.Run> by id, with the outcomes of the whole runs
 ---@param request lag.Request
 function default_limits.read(runs, request)

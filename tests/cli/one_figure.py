@@ -42,7 +42,7 @@ def replisim(*arguments: str) -> subprocess.CompletedProcess[str]:
     """Runs the program with a gnuplot that only keeps its scripts."""
     done = subprocess.run([program, *arguments], capture_output=True, text=True, check=False,
                           env={**os.environ, "PATH": f"{os.getcwd()}:{os.environ['PATH']}"})
-    assert done.returncode in (0, 1), (arguments, done.stderr)
+    assert done.returncode in (0, 1) or '"undecided"' in done.stdout, (arguments, done.stderr)
     return done
 
 
@@ -96,7 +96,7 @@ def exceeded_in(answer: dict[str, list[dict[str, str]]]) -> set[str]:
 
 
 def check_limits(command: list[str], figures: Figures) -> None:
-    """Limits just below the figures must all fail, and limits just above them must all pass."""
+    """Limits just below the figures must all fail, and none just above them. Those may stay undecided."""
     assert {"visible.p50", "visible.p99", "visible.max", "lost", "never_visible"} <= set(figures), (command, figures)
     harmed.update(name for name, value in figures.items() if value > 0)
     for is_above in (False, True):
@@ -104,7 +104,7 @@ def check_limits(command: list[str], figures: Figures) -> None:
         done = replisim(*command, "--json", *(f"--at-most={name}={limit}" for name, limit in limits.items()))
         expected = set() if is_above else set(limits)
         exceeded = exceeded_in(json.loads(done.stdout))
-        if exceeded != expected or done.returncode != bool(expected):
+        if exceeded != expected or (done.returncode == 1) != bool(expected):
             wrong = {name: (figures[name], limits[name]) for name in exceeded ^ expected}
             problems.append(f"{' '.join(command)}: exit code {done.returncode}; figures and limits: {wrong}")
 

@@ -52,7 +52,7 @@ check()
     cp out.txt check.json
     if [ -f "out/$operation.lua" ] && ! grep -Eq '"name": "start"|"kind": "refused"' check.json; then
         run run "out/$operation.lua" --seed 1
-        expect "$wanted" "" "the scenario of $title"
+        expect "${scenario_code:-$wanted}" "" "the scenario of $title"
     fi
     if [ -f "out/$operation.lua" ]; then
         lines=$(sed '/^    sets\[.*{$/,/^    }$/d' "out/$operation.lua" | wc -l)
@@ -169,8 +169,13 @@ check 0 upgrade sound.yaml --to edited.yaml
 
 check 1 upgrade arc.yaml --to two.yaml
 has check.json '"upgrade/incomplete/cache"'
+# The time without a reader never ends. A limit of the check covers only the operation, but a stated one is undecided.
+scenario_code=3
 check 0 upgrade two.yaml --to arc.yaml
 has check.json '"upgrade/no_reader/cache"'
+check 3 upgrade two.yaml --to arc.yaml --at-most no_reader=1h
+has check.json '"verdict": "undecided"' 'no run has decided the limit on no_reader'
+scenario_code=
 
 edit arc.yaml 's/name: store/name: other/'
 check 2 upgrade arc.yaml --to edited.yaml

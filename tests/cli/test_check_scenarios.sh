@@ -168,10 +168,13 @@ set -- check noted.yaml --from arc.yaml --scenarios once --data 20MiB --out
 for time in first second; do
     run "$@" once/out
     expect 0 '' "--out among the scenarios, the $time time"
-    echo 'error("read")' >once/out/stray.lua
 done
+echo 'error("read")' >once/out/stray.lua
+run "$@" once/out
+expect 2 'holds the scenario once/out/stray.lua' "a scenario of the user's in --out"
+rm once/out/stray.lua
 run "$@" once
-expect 2 'holds the scenarios' "--out as the folder of the scenarios"
+expect 2 'holds the scenario' "--out as the folder of the scenarios"
 gate grace.yaml models
 expect 2 'is not a directory' "$title"
 for options in '--gate lost=1' '--cache-dir cache' '--scenario-seeds 3' --full-scenarios \

@@ -47,7 +47,7 @@ FILE.jsonl one event
 NODE.log real node
 distribution plots
 INTERRUPTED 130
-warning exit code
+warning a caveat of the verdict
 mixed share of the seeds
 WORDS
 

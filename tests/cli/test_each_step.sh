@@ -105,12 +105,13 @@ says '^No fault was tried' "a failure without a fault"
 run run tiny.lua --set fault_at=partition:reader-1:download-published:1:50s --verbose
 says '^  ran +50(\.[0-9]+)? s of virtual time' "a fault that outlasts the scenario"
 scenario names '' 'c:fault_at("file-stored", { node = "writer-1", kind = "kill", for_ = 1 }) c:flush{}
-    c:nemesis{ faults = { "crash" }, every = 1, until_ = 3 }'
+    c:nemesis{ faults = { "crash" }, every = 1, until_ = 3 } c:sleep(10) c:flush{} c:settle()'
 run run names.lua
 expect 0 '' "kill and crash name the same fault"
 scenario unused '' 'c:fault_at("stop-begin", { node = "reader-1", kind = "crash" })'
 run run unused.lua
-says "warning +unused.lua:[0-9]+: c:fault_at had no effect: reader-1 .* 'stop-begin'" "an unused fault"
+expect 3 '' "an unused fault"
+says "reason +unused.lua:[0-9]+: c:fault_at had no effect: reader-1 .* 'stop-begin'" "an unused fault"
 scenario misspelt '' 'c:fault_at("ready", { node = "reader1", kind = "crash" })'
 run run misspelt.lua
 expect 2 "misspelt.lua:[0-9]*: c:fault_at: the run had no node 'reader1'" "a misspelt node"

@@ -13,7 +13,7 @@ while read -r path; do
     set -- "$path" --release arc-26.09 --set shortcuts=true
     run sweep "$@" --seeds 1..1 --no-verdict --db sweep.db --junit junit.xml
     rm -f sweep.db
-    grep -q '^FAIL ' out.txt || continue
+    grep -q '^  runs  *1 failed' out.txt || continue
     folder=$(mktemp -d runs/XXXXXX)
     mv out.txt junit.xml "$folder"
     run_without_plots run "$@" --quiet --out "$folder/run"

@@ -57,7 +57,7 @@ kill -KILL "$killed"
 code=0
 wait "$stalled" || code=$?
 [ "$code" -eq 3 ] || fail "an inconclusive run ends with $code"
-has stalled.txt '^INCONCLUSIVE'
+has stalled.txt '^UNDECIDED'
 has stalled.txt 'the machine was overloaded'
 has stalled.txt 'planted'
 

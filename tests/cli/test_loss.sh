@@ -21,8 +21,9 @@ return { name = "$2", about = "A volume is lost.", closing = "short", expect = $
   end }
 LUA
 }
-scenario lost.lua lost nil 0
-scenario kept.lua kept '{ lost = 0 }' nil
+scenario default.lua default nil 0
+scenario lost.lua lost '{ at_most = { lost = "any" } }' 0
+scenario kept.lua kept '{ lost = 0, at_most = { never_visible = 1 } }' nil
 scenario none.lua none '{ lost = 0 }' 0
 scenario one.lua one '{ lost = 1 }' 0
 why='writer-1 was killed and lost its volume .* after the commit; it was never replicated'
@@ -39,7 +40,7 @@ lacks()
 
 # ---- A run ----
 run run --verbose lost.lua --out out
-expect 0 '' "a loss by itself fails no run"
+expect 0 '' "a loss that the scenario allows"
 has out.txt 'lost +1 file \(64.0 KiB\) is on no disk any more' summary
 has out.txt "$why" summary
 has out.txt 'explain: replisim explain lost.lua --seed 1 --no-loss' summary
@@ -101,6 +102,9 @@ for cause in reader=down grace=5s; do
 done
 
 # ---- A loss fails the run ----
+run run default.lua
+expect 1 '' "a loss without a limit"
+has out.txt 'explain: replisim explain default.lua --seed 1$' "a loss without a limit"
 run run --verbose lost.lua --no-loss
 expect 1 '' "--no-loss"
 has out.txt 'violated scenario-check \(data lost\)' "--no-loss"
@@ -121,6 +125,7 @@ expect 0 '' "nothing to fail by"
 cat >cut.lua <<'LUA'
 return { name = "cut", about = "A writer without a leader loses its volume.", closing = "short",
   cluster = { writers = 2, readers = 1, leader = "writer-2" },
+  expect = { lost = 2, may_have_no_effect = { "net:isolate" } },
   run = function(c)
     local w = c:node("writer-1")
     c.net:isolate(w)
@@ -132,7 +137,7 @@ return { name = "cut", about = "A writer without a leader loses its volume.", cl
   end }
 LUA
 run run --verbose cut.lua
-expect 0 '' "unregistered files fail no run by themselves"
+expect 0 '' "unregistered files within the limit"
 has out.txt 'lost +2 files \(128 KiB\) are on no disk any more' "unregistered files"
 has out.txt 'writer-1 was killed and lost its volume before the file was registered' "unregistered files"
 has out.txt 'explain: replisim explain cut.lua --seed 1 --no-loss' "unregistered files"
@@ -162,7 +167,7 @@ done
 
 # ---- The cause of a loss ----
 run explain lost.lua -q
-expect 2 '--no-loss makes that a failure' "explain of a run that passes"
+expect 2 'allows its loss, which --no-loss forbids' "explain of a run that passes"
 run explain lost.lua --no-loss -q --out cause
 expect 0 '' explain
 has out.txt 'necessary faults \(1 of 3\)' explain
@@ -222,7 +227,7 @@ run explain both.lua --no-loss -q
 has out.txt '^scenario-check at expect/lost-volume' "a loss that was asked for"
 run shrink lost.lua --no-loss -q --out small.lua
 expect 0 '' shrink
-has small.lua 'expect = \{ lost = 0 \}' "the small one says itself what it expects"
+has small.lua 'expect = \{ at_most = \{ lost = 0 \} \}' "the small one says itself what it expects"
 lacks small.lua 'pause' "the small one"
 run run --verbose small.lua
 expect 1 '' "the small one"

@@ -157,13 +157,10 @@ code=0
 PATH=$PWD/bin:$PATH sh -e more.sh >out.txt 2>err.txt || code=$?
 expect 2 'have two results' 'more seeds of an edited scenario'
 
-# A crash may destroy the newest writes of a scenario that limits only avoidable loss.
+# A new loss is open also if the limits of the scenario allow it.
 sed -i 's/c:flush{/c:clients{ rate = "1\/min" } &/' crash.lua
 sweep crash-none crash.lua --seeds 1..12
 sweep crash-rare crash.lua --seeds 1..12 --set every=7
-verdict 0 PASS crash-rare.db --against crash-none.db --gate all
-has out.txt 'PASS  unproven: ' 'lost writes'
-sqlite3 crash-rare.db "UPDATE document SET result = json_set(result, '\$.service.avoidable_loss.count', 1)"
 verdict 3 UNDECIDED crash-rare.db --against crash-none.db --gate all
 
 # ---- The page of a sweep has the sweep's verdict

@@ -38,7 +38,7 @@ refused "no path" 'no scenario given'
 refused "an unknown option" 'unknown option --seed; did you mean --seeds' good --seed 1
 refused "an absent path" '^gone: ' gone
 refused "an empty folder" '^empty: contains no scenario' empty
-refused "no seeds" '--seeds x: not A\.\.B' good --seeds x
+refused "no seeds" '--seeds x: expected a number of seeds' good --seeds x
 refused "seeds that go down" '--seeds 5\.\.1: the first seed is greater than the last; did you mean 1\.\.5' good --seeds 5..1
 refused "a negative budget" '--budget -5: not a duration' good --budget -5
 refused "the shard behind the last" '--shard 2/2: shards are counted from 0' good --shard 2/2
@@ -291,7 +291,7 @@ expect 1 '' "a resumed sweep"
 summary out.txt | cmp -s - whole.txt || fail "the resumed sweep says something else: $(summary out.txt)"
 
 run sweep good/a.lua long.lua --seeds 1..50 --budget 2 --jobs 1 --json --junit j.xml
-expect 0 '' "a budget"
+expect 3 '' "a budget that ends before each scenario has run"
 tail -n 1 out.txt | grep -q '"not_reached":\[{"scenario":"a",.*{"scenario":"long","path":"long.lua","seeds":\[1,50\],"runs":50}\]' ||
     fail "what the budget did not reach: $(tail -n 1 out.txt)"
 tail -n 1 out.txt | grep -q '"stop":"budget"' || fail "why: $(tail -n 1 out.txt)"
@@ -307,7 +307,7 @@ no_result()
     run sweep "$@" --junit j.xml
     expect 3 '' "$name"
     grep -q '<error .* type="no_runs">No run finished' j.xml || fail "$name: JUnit hides that nothing ran: $(cat j.xml)"
-    grep -q '^NO RESULT  ' out.txt && grep -q '^  runs  *none has finished' out.txt &&
+    grep -q '^INCOMPLETE  ' out.txt && grep -q '^  runs  *none has finished' out.txt &&
         grep -q '^  not run: the time budget ran out$' out.txt || fail "$name: $(cat out.txt)"
 }
 no_result "a budget shorter than a run" long.lua --seeds 1..3 --budget 0.3 --jobs 1
@@ -326,11 +326,11 @@ expect 0 '' "a verdict on what is there"
 run sweep good --seeds 1..3 --shard 0/2 --db first-half.db
 run merge half.db first-half.db
 run sweep good --seeds 1..3 --db half.db --resume --budget 0
-expect 0 '' "a lost shard"
+expect 3 '' "a lost shard"
 grep -q '^INCOMPLETE  ' out.txt || fail "a lost shard: $(cat out.txt)"
 run sweep good --seeds 1..2 --shard 7/8
 expect 0 '' "more shards than runs"
-grep -q '^NOTHING TO RUN  ' out.txt || fail "an empty shard: $(cat out.txt)"
+grep -q '^MEASURED  ' out.txt || fail "an empty shard: $(cat out.txt)"
 run sweep bad --seeds 1..2 --db judged.db --no-verdict -q
 expect 0 '' "failures that are judged later"
 run sweep bad --seeds 1..2 --db judged.db --resume --budget 0 -q

@@ -231,6 +231,7 @@ local function print_totals(out, sweep)
   local names_scenario = sweep.scenarios * sweep.combinations > 1
   -- On a screen, the failures have their own reasons.
   local document = { remarks = sweep.remarks, has_printed_previews = true,
+    undecided = sweep.undecided,
     reason = (sweep.is_verbose or not sweep.reasons[1]) and sweep.reason or nil }
   if not sweep.is_quiet or document.reason or #sweep.warnings > 0 then
     verdict.remarks(out, document, function()

@@ -16,11 +16,14 @@ function verdict.word(out, name) return out.paint(COLOURS[name] or "yellow", nam
 
 --- Prints either the notices of previews or the other warnings. Those that qualify the verdict come first.
 ---@param out terminal.Output
----@param collected remarks.Remarks
+---@param document verdict.Document
 ---@param kind "previews"|"others"
----@param reason? string a warning with this text is not printed again
-local function print_warnings(out, collected, kind, reason)
-  local kinds = { [reason or ""] = "reason" }
+local function print_warnings(out, document, kind)
+  local collected, kinds = document.remarks, {}
+  -- A warning that is printed as a reason is not repeated.
+  for _, each in ipairs(document.undecided or { document }) do
+    kinds[each.reason or ""] = "reason"
+  end
   for _, preview in ipairs(collected.previews or {}) do kinds[preview.text] = "previews" end
   local texts = list.map(collected.warnings, function(warning)
     return (kinds[warning.text] or "others") == kind and remarks.warning(collected, warning)
@@ -32,13 +35,15 @@ local function print_warnings(out, collected, kind, reason)
   end
 end
 
---- A document may also have `has_printed_previews`.
+--- A document may also have `has_printed_previews`, and the `undecided` scenarios of a sweep.
 ---@alias verdict.Document { remarks: remarks.Remarks, reason: string?, [string]: any }
 
 --- Prints the notice of each release that is only a preview.
 ---@param out terminal.Output
 ---@param collected remarks.Remarks
-function verdict.previews(out, collected) print_warnings(out, collected, "previews") end
+function verdict.previews(out, collected)
+  print_warnings(out, { remarks = collected }, "previews")
+end
 
 ---@param out terminal.Output
 ---@param rows html.Row[]
@@ -66,7 +71,7 @@ function verdict.remarks(out, document, print_outcome)
   out.item("essential")
   if document.reason then out.line("  reason       %s", document.reason) end
   if not document.has_printed_previews then verdict.previews(out, document.remarks) end
-  if not document.reason then print_warnings(out, document.remarks, "others") end
+  if not document.reason then print_warnings(out, document, "others") end
   out.item("essential")
   if print_outcome then print_outcome() end
   if document.remarks.runs > 0 then
@@ -81,7 +86,7 @@ end
 ---@param out terminal.Output
 ---@param document verdict.Document
 function verdict.late_warnings(out, document)
-  if document.reason then print_warnings(out, document.remarks, "others", document.reason) end
+  if document.reason then print_warnings(out, document, "others") end
 end
 
 ---@alias verdict.Arguments { command: string, text: string, options: string[][] } see sim/base/arguments.h

@@ -198,10 +198,16 @@ end
 
 local function judge_alone(each, part, result, context)
   local statement, id = answer.of(part, tostring), gate.id(part.scenarios[1].name, "failed")
+  local scenario = part.scenarios[1]
   each.verdict, each.text = "pass", statement.text
-  if part.scenarios[1].failed_runs == 0 then return end
-  table.insert(context.accepted[id] and result.accepted or result.failing, id)
-  each.verdict, each.reproduce = context.accepted[id] and "pass" or "fail", statement.command
+  if scenario.failed_runs > 0 then
+    table.insert(context.accepted[id] and result.accepted or result.failing, id)
+    each.verdict, each.reproduce = context.accepted[id] and "pass" or "fail", statement.command
+  elseif scenario.is_undecided then
+    each.verdict, each.reproduce = "undecided", scenario.undecided["repeat"]
+    each.text = scenario.undecided.reason:gsub("%.$", "")
+    result.verdict = "undecided"
+  end
 end
 
 local function add_report(result, context, plans, report)
@@ -216,7 +222,7 @@ local function add_report(result, context, plans, report)
     end
   end
   if result.mode == "alone" then
-    result.verdict = result.failing[1] and "fail" or "pass"
+    result.verdict = result.failing[1] and "fail" or result.verdict
     return
   end
   local statement = answer.of(report, tostring)

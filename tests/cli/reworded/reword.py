@@ -23,6 +23,7 @@ from typing import Iterator, Optional
 EXCEPTIONS = [
     ("", "^(data lost|wrong results|protocol hygiene)$"),  # the values of `rank`
     ("reports/run/legacy.c", ""),  # the messages of older versions
+    ("sim/cli/common/ownership.c", "checksum"),  # the mark in the first line of an imported scenario
     ("sim/cluster/", "^the secret of the simulated cluster$"),  # the default value of shared_secret
     ("sim/tools/import/incident/read.lua",  # the texts of Kubernetes events
      r"\(\[|restart|probe$|^pulling image|^resource:|Ready$|Starting$"),

@@ -1,12 +1,13 @@
 -- Judges the runs of an operation by what users notice.
 local format = require "sim.base.lua.format"
 local harm = require "reports.check.harm"
+local list = require "sim.base.lua.list"
 local loss = require "sim.tools.check.model.loss"
-local map = require("sim.base.lua.list").map
 local patch = require "sim.tools.check.model.patch"
 local service_limit = require "sim.result.service_limit"
 local words = require "reports.lag.words"
 
+local map = list.map
 local judge = {}
 
 ---@alias preflight.SymptomKind
@@ -495,17 +496,26 @@ local function is_graver(left, right)
   return left.id .. left.sentence < right.id .. right.sentence
 end
 
---- An operation does not pass if a run has locked a pod out, if a trial has not reached its end, or if no run has decided
---- all limits.
-local function qualify_pass(outcome, results)
-  local undecided = map(results, function(result) return result.verdict == "undecided" and result end)
+--- Returns the name of a limit of --at-most that no run has decided, or nil.
+local function find_open_limit(context, results)
+  for name in pairs(context.limits) do
+    local deciding = list.filter(results, function(result)
+      return result.limits[name] ~= "undecided" and result.limits[name] ~= "untested"
+    end)
+    if not deciding[1] then return name end
+  end
+end
+
+--- An operation does not pass if a run has locked a pod out, if a trial has not reached its end, or if a limit is open.
+local function qualify_pass(context, outcome, results)
+  local open_limit = not outcome.operation.is_trial and find_open_limit(context, results)
   local function count(key) return #map(outcome.milestones, function(run) return run[key] end) end
   if count("locked_out_s") > 0 then
     outcome.verdict = "one_way"
   elseif outcome.operation.is_trial and count("still_open_s") < #outcome.seeds then
     outcome.verdict, outcome.reason = "skipped", "the rollout did not get far enough to tell"
-  elseif not outcome.operation.is_trial and #undecided == #results then
-    outcome.verdict, outcome.reason = "undecided", undecided[1].reason
+  elseif open_limit then
+    outcome.verdict, outcome.reason = "undecided", "no run has decided the limit on " .. open_limit
   end
 end
 
@@ -557,7 +567,7 @@ function judge.judge(context, operation, results)
   local is_failed = #outcome.failed_seeds > 0 or #operation.symptoms > 0
   outcome.verdict = outcome.error_seed and "error" or is_failed and "fail"
     or #results == 0 and "skipped" or "pass"
-  if outcome.verdict == "pass" then qualify_pass(outcome, results) end
+  if outcome.verdict == "pass" then qualify_pass(context, outcome, results) end
   return outcome
 end
 
