@@ -22,7 +22,7 @@ return { name = "$2", about = "A volume is lost.", closing = "short", expect = $
 LUA
 }
 scenario default.lua default nil 0
-scenario lost.lua lost '{ at_most = { lost = "any" } }' 0
+scenario lost.lua lost '{ at_most = { lost = "any", never_visible = "any" } }' 0
 scenario kept.lua kept '{ lost = 0, at_most = { never_visible = 1 } }' nil
 scenario none.lua none '{ lost = 0 }' 0
 scenario one.lua one '{ lost = 1 }' 0
@@ -227,7 +227,7 @@ run explain both.lua --no-loss -q
 has out.txt '^scenario-check at expect/lost-volume' "a loss that was asked for"
 run shrink lost.lua --no-loss -q --out small.lua
 expect 0 '' shrink
-has small.lua 'expect = \{ at_most = \{ lost = 0 \} \}' "the small one says itself what it expects"
+has small.lua 'expect = \{ at_most = \{ lost = 0, never_visible = "any" \} \}' "the small one says itself what it expects"
 lacks small.lua 'pause' "the small one"
 run run --verbose small.lua
 expect 1 '' "the small one"

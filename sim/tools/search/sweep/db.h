@@ -96,7 +96,7 @@ struct sweep_shards {
     uint64_t missing_count;  /* those that are not in the database, or were interrupted or killed */
     bool has_reached_budget; /* some shard of the latest sweep was ended by its budget */
 };
-/* A sweep without shards counts as one. Errors: READ. */
+/* Only a merged database can have missing shards. Errors: READ. */
 SWEEP_MUST_USE int sweep_db_count_shards(struct sweep_db *db, struct sweep_shards *shards_out,
                                          char note_out[SWEEP_NOTE_BYTES]);
 
