@@ -179,6 +179,10 @@ refused()
     record "$name" 2 "$@"
 }
 
+printf '[cluster.config]\nshared_secret = "%s-parameter"\n' $s >parameters.toml
+refused set-file run scenarios/s.lua --set parameters.toml
+refused set run scenarios/s.lua --set "cluster.config.shared_secret=$s-set"
+refused vary sweep scenarios --vary "cluster.config.second_shared_secret=$s-one,$s-two"
 printf '[cluster]\nshared_secret = %s-unquoted\n' $s >unquoted.toml
 printf '[cluster]\nshared_secrte = "%s-misspelled"\n' $s >misspelled.toml
 printf '[storage]\nbackend = "s3://id:%s-backend@bucket"\n' $s >backend.toml

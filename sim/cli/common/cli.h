@@ -93,6 +93,9 @@ struct script_options cli_script_options(const struct cli_sets *sets, const char
                                          uint64_t seed);
 /* Applies the settings of a real process to `config`, and reads its secrets. Returns false after printing an error. */
 bool cli_settings_apply(const struct live_settings *settings, struct rp_config *config);
+/* Returns true if a key, such as cluster.config.shared_secret, names a secret. Results would record its value. */
+bool cli_is_secret_key(struct rp_view key);
+#define CLI_SECRET_REFUSAL "a secret can be set only in the scenario"
 /* Returns true for KEY=VALUE. No key has a slash, so "./a=b.toml" is a file. */
 bool cli_is_pair(const char *value);
 

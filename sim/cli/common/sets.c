@@ -76,6 +76,12 @@ static bool read_file(const char *option, const char *path, const char *example,
 
 /* ---- --set --------------------------------------------------------------------------------------- */
 
+bool cli_is_secret_key(struct rp_view key)
+{
+    const char *text = cli_keep(sim_copy_view(key)), *dot = strrchr(text, '.');
+    return rp_config_is_secret(rp_view_text(dot != NULL ? dot + 1 : text));
+}
+
 /* Adds one entry of a TOML file as if it were given as --set KEY=VALUE. */
 static int add_toml_parameter(void *context, const struct rp_toml_entry *entry, char note_out[160])
 {
@@ -83,6 +89,10 @@ static int add_toml_parameter(void *context, const struct rp_toml_entry *entry, 
     struct rp_arc_setting arc;
     if (rp_arc_read_toml_entry(entry, &arc) && arc.key != NULL && strcmp(arc.key, "seeds") != 0) {
         (void)snprintf(note_out, 160, "%s is a key of arc.toml; use --config", arc.key);
+        return RP_ERR_TYPE;
+    }
+    if (cli_is_secret_key(entry->key)) {
+        (void)snprintf(note_out, 160, CLI_SECRET_REFUSAL);
         return RP_ERR_TYPE;
     }
     const char *text = cli_keep(
@@ -103,6 +113,10 @@ bool cli_take_set(const char *value, struct cli_sets *sets)
 {
     struct sim_text text;
     if (cli_is_pair(value)) {
+        const size_t key_bytes = strcspn(value, "=");
+        if (cli_is_secret_key(rp_view_make(value, key_bytes))) {
+            return cli_refuse("--set %.*s: " CLI_SECRET_REFUSAL, (int)key_bytes, value);
+        }
         append_setting(sets, (struct cli_set){.text = value, .is_typed = true});
         return true;
     }

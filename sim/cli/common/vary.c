@@ -62,13 +62,13 @@ static const char *find_prefix(const char *key, json_t *parameters)
 {
     const bool is_of_cluster = has_prefix(key, "cluster.");
     const struct rp_view name = rp_view_text(is_of_cluster ? key + strlen("cluster.") : key);
+    if (cli_is_secret_key(rp_view_text(key))) {
+        cli_refuse("--vary %s: " CLI_SECRET_REFUSAL, key);
+        return NULL;
+    }
     /* The section `cluster` has its own key `seeds`, which replaces that of the configuration. */
     if (json_object_get(parameters, key) != NULL || strcmp(key, "cluster.seeds") == 0) {
         return "";
-    }
-    if (rp_config_is_secret(name)) {
-        cli_refuse("--vary %s: a secret can be set only in the scenario", key);
-        return NULL;
     }
     if (rp_config_key_find(name) != NULL) {
         return SCRIPT_SET_CONFIG;
