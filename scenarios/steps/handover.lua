@@ -1,5 +1,6 @@
 -- A hand-over that is small enough for `sweep --each-step`. A writer stops right after a flush, so it must register its
--- files and serve them to its peers before its volume is lost.
+-- files and serve them to its peers before its volume is lost. A crash meanwhile can destroy both files, so the sweep
+-- needs `--at-most lost=2`.
 return {
   name = "steps-handover",
   about = "A writer on a scratch volume is replaced right after a flush. It hands over its files, and the new pod becomes ready.",

@@ -81,10 +81,13 @@ foreach(patch IN LISTS patches)
     endforeach()
 endforeach()
 
+# A crash during the hand-over can destroy the only copies of its two files.
+set(handover_limits --at-most lost=2)
 foreach(name rotation merge handover)
     add_test(NAME scenarios.steps.${name}.each_step
         COMMAND ${passes_and_prints} "No single fault at any of [0-9]+ steps violates a property"
-            $<TARGET_FILE:replisim> sweep ${CMAKE_SOURCE_DIR}/scenarios/steps/${name}.lua --each-step --jobs 1)
+            $<TARGET_FILE:replisim> sweep ${CMAKE_SOURCE_DIR}/scenarios/steps/${name}.lua --each-step --jobs 1
+            ${${name}_limits})
     set_tests_properties(scenarios.steps.${name}.each_step PROPERTIES LABELS long)
 endforeach()
 
