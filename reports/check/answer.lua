@@ -251,6 +251,13 @@ local function advise_after_pass(check)
   return "Check each change in CI (docs/reference/check.md)."
 end
 
+local function advise_if_undecided(check)
+  local open = check.scenarios and scenarios.with_verdict(check, "undecided")[1]
+  if not open then return "Raise --seeds, or remove the limit that was not decided." end
+  return "Reproduce the run above. Correct the scenario if it tested nothing, or else add seeds:",
+    ("--scenario-seeds %d"):format(2 * open.seeds)
+end
+
 --- Returns a sentence that says what to do next, and perhaps its command.
 local function advise(check)
   local fails = failing_parts(check)
@@ -269,10 +276,8 @@ local function advise(check)
     return (check.is_piped and "Pipe your input into" or "Run") .. " this command to print the \z
       fixed manifests. It changes no cluster.", check.try_fixes
   end
-  if check.verdict == "undecided" and (check.scenarios or {}).verdict == "undecided" then
-    return "Reproduce the run above. If it shows harm, raise --scenario-seeds to prove that."
-  elseif check.verdict == "undecided" then
-    return "Raise --seeds, or remove the limit that was not decided."
+  if check.verdict == "undecided" then
+    return advise_if_undecided(check)
   elseif check.verdict == "fail" and change.remedies(check) and not needs_only_review(check) then
     return "Weigh what the change improves against its findings. To merge it, " .. accept
   elseif fails.scenarios and not fails.manifests then

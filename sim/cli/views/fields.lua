@@ -377,8 +377,8 @@ scenarios.lower_bounds: the names of the metrics whose values are only lower bou
   { "sweep --json", [[
 summary, runs, ends, stop: true on the last line; totals; why the sweep ended
 verdict, exit_code: the first word of the summary, in lower case, and its exit code
-undecided_runs, undecided: how many runs of `ends.pass` are undecided; `{scenario, path, runs, reason,
-  repeat}` for each scenario of which all are
+undecided_runs, undecided: how many runs of `ends.pass` are undecided; `{scenario, path, runs,
+  reason, repeat}` for each scenario of which all are
 manifests_digest: with `--manifests`, a digest of what is simulated of them, even with `--budget 0`
 outcome: `{scenario, path, runs, figures}`, the worst harm first. Each metric of a run's `outcome`
   is `{median, lower_bound, worst, worst_lower_bound, seed, runs, harmed_runs}`; null means never,

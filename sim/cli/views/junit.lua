@@ -112,7 +112,9 @@ local function system_out(case)
     case.runs, case.passed - case.undecided_runs,
     guarantees.has_measure_only(case.guarantees) and "measured" or "passed",
     case.unreached ~= 0 and (", %s not run"):format(case.unreached) or "")
-  if case.undecided_runs > 0 then lines = ("%s, %d undecided"):format(lines, case.undecided_runs) end
+  if case.undecided_runs > 0 then
+    lines = ("%s, %d undecided"):format(lines, case.undecided_runs)
+  end
   if case.runs > 0 then
     lines = lines .. join_warnings(case, false, "\nwarning %s")
       .. "\nrelease " .. remarks.release(case.remarks) .. describe_outcome(case)
