@@ -154,6 +154,11 @@ void kube_delete_pod(struct kube_pod *pod, const char *why)
         pod->is_deleted = true;
         pod->grace_ns = pod->revision->template.grace_ns;
         kube_record_event(pod, "Terminating", why);
+        /* A Deployment that rolls back may only have pods to remove. */
+        const struct sim_controller *controller = pod->controller;
+        if (controller->spec.kind == SIM_DEPLOYMENT && pod->revision != controller->update) {
+            sim_effect_add(controller->update->effect);
+        }
     }
 }
 

@@ -97,7 +97,12 @@ static void apply_machine_isolation(struct kube_pod *pod)
         pod->cut_off = NULL;
     }
     if (is_isolated && pod->cut_off == NULL) {
+        /* Any call can start a pod on this Node, so the running one is not charged with the isolation. */
+        struct sim_reach *reach = sim_world_reach(pod->kube->world);
+        struct sim_effects *effects = reach->effects;
+        reach->effects = NULL;
         sim_net_isolate(net, pod->node->site, 0);
+        reach->effects = effects;
         pod->cut_off = pod->node;
     }
 }

@@ -51,7 +51,7 @@ static const struct kind {
     {"replace", "pod", "replaced", "", false},
     {"delete_pod", "pod", "deleted", "", false},
     {"evict", "pod", "evicted", "", false},
-    {"rollout", "pod", "updated", "no pod got the new revision", false},
+    {"rollout", "pod", "rolled", "no pod got the new revision", false},
     {"machine", "pod", "disrupted", "the machine had no pod", false},
     {"capture", "message", "captured", "the attacker saw no matching message", false},
     {"tamper", "message", "altered", "the attacker saw no matching message", false},

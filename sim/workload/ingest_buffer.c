@@ -368,8 +368,8 @@ static bool offer_to_wal(struct sim_ingest *ingest, struct entry *entry)
     struct process *process = &ingest->process;
     struct sim_store *store = ingest->pod->store;
     if (process->rules->reserves_wal_space &&
-        sim_store_room_bytes(store) <
-            sim_ingest_reserved_bytes(ingest->pod) + entry->write.size_bytes) {
+        !sim_store_admits_write(store,
+                                sim_ingest_reserved_bytes(ingest->pod) + entry->write.size_bytes)) {
         sim_world_warn(
             ingest->pod->world,
             "A writer refused writes to keep 512 MiB, or a fifth of a small volume, free for its "

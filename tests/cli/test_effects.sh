@@ -124,4 +124,10 @@ run merge both.db one.db two.db
 expect 0 '' "merge"
 is_quiet "merged shards"
 
+# A rollout that starts a pod on a disconnected Node is not the call that isolates it.
+scenario 'local set = c:deployment{ name = "r", role = "reader", machines = { "a" } }
+  c:machine("a"):disconnect{ peers = false, for_ = "10s" } set:rollout{}'
+run run s.lua
+expect 0 '' "a rollout on a disconnected Node"
+
 finish

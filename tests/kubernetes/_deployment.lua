@@ -79,7 +79,7 @@ return function(t, rule)
     t.same(set:status().availableReplicas .. " " .. set:status().updatedReplicas, "3 1")
     set:undo()
     t.same(told(set, "Created Terminating"), "0 Created 4, 50 Terminating 1, 50 Created 5, 100 Terminating 4")
-  end, t.without_effect("set:undo"))
+  end)
 
   rule("scaling makes no revision, and an undo keeps the replicas", PAGE .. "#rolling-back-a-deployment", function(c)
     local set = c:deployment(t.timed())

@@ -184,6 +184,12 @@ local function find_cause(each, row, plan, context)
   each.explain = ("replisim explain %s %s"):format(found.arguments, target)
 end
 
+--- Says why each run of a scenario is undecided.
+local function describe_undecided(each, scenario)
+  each.verdict, each.reproduce = "undecided", scenario.undecided["repeat"]
+  each.text = scenario.undecided.reason:gsub("%.$", "")
+end
+
 local function judge_compared(each, part, plan, context)
   local findings, compared = comparison_view.findings(part), part.comparisons[1] or { rows = {} }
   local worse = list.filter(compared.rows, function(row) return row.closed end)[1]
@@ -194,6 +200,9 @@ local function judge_compared(each, part, plan, context)
   each.text = findings[1]
     and table.concat(list.map(findings, function(finding) return finding.text end), "; ")
     or comparison_view.headline(part, tostring).text
+  if part.verdict == "undecided" and part.scenarios[1].is_undecided then
+    describe_undecided(each, part.scenarios[1])
+  end
 end
 
 local function judge_alone(each, part, result, context)
@@ -204,8 +213,7 @@ local function judge_alone(each, part, result, context)
     table.insert(context.accepted[id] and result.accepted or result.failing, id)
     each.verdict, each.reproduce = context.accepted[id] and "pass" or "fail", statement.command
   elseif scenario.is_undecided then
-    each.verdict, each.reproduce = "undecided", scenario.undecided["repeat"]
-    each.text = scenario.undecided.reason:gsub("%.$", "")
+    describe_undecided(each, scenario)
     result.verdict = "undecided"
   end
 end

@@ -319,7 +319,7 @@ end
 
 return {
   name = "clients",
-  params = { case = "files", how = "stay", after = 0, wal = "none", fault = "full", excused = "" },
+  params = { case = "files", how = "stay", after = 0, wal = "none", fault = "full" },
   cluster = function(params)
     local configs = {}
     for _, id in ipairs { "writer-1", "writer-2", "writer-3", "reader-1" } do
@@ -334,10 +334,6 @@ return {
   closing = "short",
   shortcuts = true,
   limit = "2h",
-  expect = function(params)
-    -- `excused` names a disk fault that hits only the write-ahead log, whose model counts no effect.
-    return { properties = "report", judge = "current",
-      may_have_no_effect = params.excused ~= "" and { params.excused } or nil }
-  end,
+  expect = { properties = "report", judge = "current" },
   run = function(c) print("seen " .. math.floor(cases[c.params.case](c))) end,
 }

@@ -14,7 +14,7 @@ sees()
     for setting in "$@"; do
         case $setting in
         lost=* | never_visible=*) options="$options --at-most $setting" ;;
-        how=* | after=* | wal=* | fault=* | excused=*) options="$options --set $setting" ;;
+        how=* | after=* | wal=* | fault=*) options="$options --set $setting" ;;
         *) options="$options --config $setting" ;;
         esac
     done
@@ -112,11 +112,11 @@ sees 0 wal-unsynced append arc-26.09 wal=writer fault=lose_unsynced how=process
 sees 0 wal-stalled append arc-26.09 wal=writer fault=stuck after=1 how=process
 warned 'log was on a slow or stuck disk'
 sees 0 none append arc-26.09 wal=writer fault=slow after=1 how=process
-sees 1 none append arc-27.01 wal=writer fault=full wal.ack_mode=queued excused=disk.full
+sees 1 none append arc-27.01 wal=writer fault=full wal.ack_mode=queued
 sees 1 none append arc-27.01 wal=writer fault=write_error
 sees 1 none append arc-27.01 wal=writer fault=sync_error
 sees 0 wal-failed append arc-27.01 wal=writer fault=write_error after=7 wal.ack_mode=queued
-sees 0 wal-unsynced append arc-27.01 wal=writer fault=lie_about_sync after=1 how=power excused=disk.lie_about_sync
+sees 0 wal-unsynced append arc-27.01 wal=writer fault=lie_about_sync after=1 how=power
 sees 1 none append current wal=writer fault=full after=7
 sees 0 none logged arc-27.01 wal=writer fault=full
 warned 'soon flushed its rows again'
