@@ -159,6 +159,8 @@ function answer.reason(check)
     if not broken[1] and check.scenarios then return nil end -- The error follows.
     return ("The answer is incomplete, because these operations ended with an error: %s.")
       :format(table.concat(broken, ", "))
+  elseif check.verdict == "incomplete" then
+    return "An operation of --only does not apply to these manifests."
   elseif check.verdict == "undecided" then
     local open = filter(check.operations, function(each) return each.verdict == "undecided" end)[1]
     return open and ("In %s, %s: it has no samples, or only a lower bound.")
@@ -268,6 +270,7 @@ local function advise(check)
   elseif check.stopped_by then
     return "For the whole answer, allow more time, or check a part with --only or --no-fixes."
   end
+  if check.verdict == "incomplete" then return "Remove the skipped operation from --only." end
   if check.verdict == "error" then return "Reproduce the error with the command above." end
   if (check.upgrade or {}).release_change == "locked_out" and fails.manifests then
     return "Do not apply these manifests to this cluster."

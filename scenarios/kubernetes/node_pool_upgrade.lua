@@ -25,7 +25,7 @@ return {
   params = { pending = "2m", every = "5s" },
   cluster = { writers = 3, readers = 0 },
   closing = "short",
-  expect = { lost = 0 },
+  expect = { lost = 0, may_have_no_effect = { "m:drain" } }, -- The budget blocks one drain.
   breaks = { phase3 = "registers-all", phase2 = "registers-all" },
 
   run = function(c)

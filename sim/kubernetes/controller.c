@@ -2,6 +2,7 @@
 #include <stdio.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/json_value.h"
 #include "sim/kubernetes/kubernetes_internal.h"
 
 struct sim_controller_spec sim_controller_defaults(enum sim_controller_kind kind)
@@ -144,6 +145,12 @@ struct kube_pod *kube_create_pod(struct sim_controller *controller, size_t ordin
     sim_pod_set_config(node, template->config != NULL ? template->config : member->config);
     struct kube_pod *pod = add_pod(controller, ordinal, revision, node);
     sim_effect_add(revision->effect);
+    /* The pod also gets the changes of revisions that were superseded before they reached any. */
+    for (const struct kube_revision *base = revision->base; base != NULL; base = base->base) {
+        if (sim_json_get_count(base->effect, "count") == 0) {
+            sim_effect_add(base->effect);
+        }
+    }
     kube_record_event(pod, "Created", "");
     return pod;
 }
@@ -194,6 +201,7 @@ static struct kube_revision *add_revision(struct sim_controller *controller,
 {
     struct kube_revision *revision = sim_world_hold(controller->kube->world, sizeof *revision);
     struct kube_revision **link = &controller->revisions;
+    revision->base = controller->update;
     revision->template = *template;
     revision->template.config = sim_world_hold_config(controller->kube->world, template->config);
     while (*link != NULL) {

@@ -102,6 +102,9 @@ void kube_drain_sync(struct sim_machine *machine)
     }
     for (struct kube_pod *pod = NULL; (pod = next_pod_on_machine(machine, pod)) != NULL;) {
         if (may_evict(pod)) {
+            if (!pod->is_deleted) {
+                sim_effect_add(machine->drain_effect);
+            }
             kube_delete_pod(pod, "its Node is being drained");
         }
     }
@@ -118,6 +121,9 @@ void sim_machine_cordon(struct sim_machine *machine, bool is_cordoned)
 
 void sim_machine_drain(struct sim_machine *machine, rp_time_ns timeout_ns)
 {
+    machine->drain_effect =
+        sim_effects_expect(sim_world_reach(machine->kube->world), "machine", rp_view_text(""));
+    sim_effect_explain(machine->drain_effect, "no pod was evicted", false);
     machine->is_cordoned = machine->is_draining = true;
     machine->evict_at_ns = kube_now(machine->kube);
     machine->drain_until_ns = timeout_ns == 0 ? RP_TIME_NEVER : machine->evict_at_ns + timeout_ns;

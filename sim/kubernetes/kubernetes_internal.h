@@ -39,6 +39,7 @@ struct sim_machine {
     rp_time_ns pressure_until_ns;
     bool is_draining;
     rp_time_ns drain_until_ns, evict_at_ns;
+    json_t *drain_effect; /* borrowed; the record of the last drain, or NULL */
     uint32_t pod_count;
     uint32_t colocated_count; /* set by kube_count_pods_per_machine */
 };
@@ -49,7 +50,8 @@ struct kube_revision {
     struct sim_pod_template template;
     uint32_t desired_count; /* Deployment: the pods that this revision should have */
     uint32_t total_max;     /* Deployment: replicas + maxSurge when desired_count was last set */
-    json_t *effect;         /* borrowed; the record of the call that last rolled it out, or NULL */
+    const struct kube_revision *base; /* the revision that it was made from, or NULL */
+    json_t *effect; /* borrowed; the record of the call that last rolled it out, or NULL */
 };
 
 /* The state that outlives pods: one ordinal of a StatefulSet, or a whole Deployment. */

@@ -33,7 +33,7 @@ shows '^pod-rotation' --complete run pod
 shows '^files=' --complete run pod-rotation --set ''
 for command in explain shrink; do
     run "$command" pod-rotation --set files=2
-    expect 2 "pod_rotation.lua: passes with seed 1" "$command by name"
+    expect 2 "pod_rotation.lua: does not fail with seed 1" "$command by name"
 done
 for folder in scenarios scenarios/clock scenarios/clock/ clock; do
     shows tolerated_all_day list scenarios "$folder"

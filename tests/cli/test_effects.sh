@@ -124,6 +124,22 @@ run merge both.db one.db two.db
 expect 0 '' "merge"
 is_quiet "merged shards"
 
+# ---- Rollouts and drains ----
+# ends CODE BODY
+ends()
+{
+    scenario "local set = c:statefulset{ name = 'r', role = 'reader', machines = { 'a', 'b' }, volumeClaimTemplates = {} } $2"
+    run run s.lua
+    expect "$1" '' "$2: $(head -n 2 out.txt)"
+}
+ends 3 'set:rollout{ updateStrategy = { type = "OnDelete" } }'
+has 'replisim describe may_have_no_effect' "a rollout without an effect"
+ends 3 'c:rotate{ nodes = c:nodes{ role = "compactor" } }'
+ends 0 'set:patch{ config = { replication_pull_workers = 8 } } set:rollout{}'
+ends 0 'c:machine(r):drain{ timeout = "2m" } set:wait()'
+ends 3 'set:patch{ podDisruptionBudget = { maxUnavailable = 0 } } c:machine(r):drain{ timeout = "20s" }'
+has 'm:drain had no effect: no pod was evicted' "a drain that a budget blocks"
+
 # A rollout that starts a pod on a disconnected Node is not the call that isolates it.
 scenario 'local set = c:deployment{ name = "r", role = "reader", machines = { "a" } }
   c:machine("a"):disconnect{ peers = false, for_ = "10s" } set:rollout{}'

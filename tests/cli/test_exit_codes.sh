@@ -124,6 +124,14 @@ refuses 'expected a number of seeds' sweep s.lua --seeds 0
 mkdir linked && cp s.lua linked && ln -s gone.lua linked/t.lua
 refuses 'linked/t.lua: is a broken link' sweep linked
 
+run sweep s.lua --seeds 2 --db forced.db
+answers PASS 0 sweep s.lua --seeds 3 --db forced.db --resume --force
+answers UNDECIDED 3 sweep s.lua --seeds 4 --db forced.db --resume --force --at-most visible.max=1h
+says 'have not judged 3 stored runs'
+tar -xzf "$sources/tests/data/stored/lossy.tar.gz" --strip-components 1 lossy/lossy.db lossy/lossy.lua
+answers UNDECIDED 3 sweep lossy.lua --seeds 1..2 --db lossy.db --resume --force
+rm lossy.db
+
 # half NAME OPTION...: NAME.db gets one of two shards.
 half()
 {
@@ -187,6 +195,7 @@ sed 's/Seconds: 45/Seconds: 50/' arc.yaml >grace.yaml
 checks UNDECIDED 3 grace.yaml --from arc.yaml --scenarios unaimed --scenario-seeds 6
 says 'n:hostile had no effect'
 checks INCOMPLETE 3 arc.yaml --budget 1ms
+answers INCOMPLETE 3 check arc.yaml --from grace.yaml --only pod-crash,zone-loss --data 20MiB --seeds 1 --no-fixes
 checks ERROR 2 arc.yaml --scenarios wrong --scenario-seeds 1
 mkdir failing/nightly && mv failing/own.lua failing/nightly && cp unaimed/own.lua failing
 refuses 'holds the scenario failing/nightly/own.lua' check arc.yaml --scenarios failing --out failing/nightly

@@ -158,7 +158,7 @@ grep -q '^next: replisim explain deleted.lua --seed 1 --out cause$' out.txt || f
 run explain deleted.lua --property serve-manifest-only --out file
 expect 2 'file' "a page where a file is"
 run explain deleted.lua --property serve-manifest-only --set release=current --out none -q
-expect 2 'passes with seed 1' "a run that holds"
+expect 2 'does not fail with seed 1' "a run that holds"
 [ ! -e none ] || fail "a folder for a run that holds"
 
 finish

@@ -75,7 +75,7 @@ expect 2 'also given with --release' "--vary and --release"
 # ---- --without ----
 for command in explain shrink; do
     run "$command" small.lua --set right=false --without scenario-check
-    expect 2 'passes with seed 1' "$command without the only violated property"
+    expect 2 'does not fail with seed 1' "$command without the only violated property"
 done
 run shrink follower-origin --release phase2 --set shortcuts=true --without registers-all --tries 2 --out other.lua --json
 expect 0 '' "shrink without the first violated property"

@@ -169,7 +169,7 @@ grep -A1 'c.net:refuse("writer-1")' out.txt | grep -q 'without it: the run passe
 grep -q '^the rule: kept' out.txt || fail "no rule"
 grep -q '^reproduce: replisim run planted.lua --seed 1 --set release=arc --set files=2' out.txt || fail "no repeat line"
 run explain planted.lua -q
-expect 2 'passes with seed 1' "nothing to explain"
+expect 2 'does not fail with seed 1' "nothing to explain"
 
 # Both say the same of a fault that the restarts of the final checks make needless.
 cat >closing.lua <<'LUA'
@@ -373,7 +373,7 @@ run run reached.lua
 expect 1 '' "a longer run ends with a verdict, and not with an error"
 
 run shrink planted.lua --out none.lua
-expect 2 'passes with seed 1' "a run that holds"
+expect 2 'does not fail with seed 1' "a run that holds"
 [ ! -e none.lua ] || fail "a file for a run that holds"
 cat >unseen.lua <<'LUA'
 return { name = "unseen", expect = { violates = "converges" }, run = function(c) end }

@@ -64,7 +64,7 @@ return function(t, rule)
     local set, machine = crowded(c, { name = "empty" })
     t.same(machine:drain{ timeout = 30 }, nil)
     t.same(#set:events(), 0)
-  end)
+  end, t.without_effect("m:drain"))
 
   rule("percentages of a budget are rounded up", BUDGET .. "#rounding-logic-when-specifying-percentages", function(c)
     local set = crowded(c, { minAvailable = "34%" })
@@ -78,7 +78,7 @@ return function(t, rule)
     local is_done, why = machine:drain{ timeout = 62 }
     t.same(("%s %g %s"):format(is_done, c:now(), why), "nil 62 pod web-0 cannot be evicted within its disruption budget")
     t.same(#set:events(), 0)
-  end)
+  end, t.without_effect("m:drain"))
 
   rule("a list of one budget is that budget", DISRUPTIONS .. "#pod-disruption-budgets", function(c)
     local set, machine = crowded(c, { { minAvailable = 2 } })
@@ -94,7 +94,7 @@ return function(t, rule)
     t.same(#set:events() + set:status().disruptionsAllowed, 0)
     set:pod(1):delete_pod()
     t.same(c:machine("b"):drain(), true)
-  end)
+  end, t.without_effect("m:drain"))
 
   -- The Kubernetes docs would allow this eviction, but the API server's source always requires one healthy pod.
   for _, budget in ipairs{ { maxUnavailable = 3 }, { minAvailable = 0 } } do
@@ -105,7 +105,7 @@ return function(t, rule)
       t.same(machine:drain{ timeout = 30 }, nil)
       set:patch{ podDisruptionBudget = false }
       t.same(machine:drain{ timeout = 30 }, true)
-    end)
+    end, t.without_effect("m:drain"))
   end
 
   rule("a rollout is not limited by the budget", DISRUPTIONS .. "#pod-disruption-budgets", function(c)
@@ -150,7 +150,7 @@ return function(t, rule)
       set:pod(2):kill{ host = false }
       machine:drain{ timeout = 4 }
       t.same(t.told(set, "Terminating"), wanted)
-    end)
+    end, t.without_effect("m:drain"))
   end
 
   rule("with anti-affinity a pod waits for a machine of its own", AFFINITY .. "#inter-pod-affinity-and-anti-affinity", function(c)

@@ -24,8 +24,8 @@ static bool has_broken_run(const json_t *document)
 /* A budget may end a sweep once each scenario has run. The claim of --each-step needs every run. */
 static bool lacks_runs(const json_t *document, const struct cli_sweep_ending *ending)
 {
-    const bool may_end_early = (ending->shards.has_reached_budget || ending->is_explored) &&
-                               !ending->is_each_step && ending->shards.missing_count == 0 &&
+    const bool may_end_early = (ending->history.has_reached_budget || ending->is_explored) &&
+                               !ending->is_each_step && ending->history.missing_shard_count == 0 &&
                                sim_json_get_count(document, "unrun_count") == 0;
     return has_rows(document, "not_reached") && !may_end_early;
 }
@@ -56,7 +56,8 @@ static const char *choose_name(const json_t *document, const struct cli_sweep_en
     if (lacks_runs(document, ending)) {
         return "incomplete";
     }
-    if (has_rows(document, "undecided") || count_runs(document, SWEEP_END_INCONCLUSIVE) > 0) {
+    if (has_rows(document, "undecided") || count_runs(document, SWEEP_END_INCONCLUSIVE) > 0 ||
+        ending->history.unjudged_count > 0) {
         return "undecided";
     }
     /* A shard can be planned without any run. */
@@ -72,7 +73,7 @@ static const char *find_problem(const json_t *document, const struct cli_sweep_e
     }
     if (lacks_runs(document, ending) && ending->stop != SWEEP_STOP_FAIL_FAST) {
         return sim_json_get_count(document, "runs") == 0 ? "no_runs"
-               : ending->shards.missing_count > 0        ? "missing_shards"
+               : ending->history.missing_shard_count > 0 ? "missing_shards"
                                                          : "missing_runs";
     }
     return is_under_floor(document, ending) ? "under_floor" : NULL;
@@ -85,5 +86,5 @@ struct cli_sweep_verdict cli_sweep_judge(const json_t *document,
     const bool is_input_wrong = ending->stop != SWEEP_STOP_BROKEN && !has_broken_run(document);
     return (struct cli_sweep_verdict){
         name, cli_verdict_exit_code(name, is_input_wrong), find_problem(document, ending),
-        has_rows(document, "not_reached") ? ending->shards.missing_count : 0};
+        has_rows(document, "not_reached") ? ending->history.missing_shard_count : 0};
 }

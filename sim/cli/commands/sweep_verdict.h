@@ -8,7 +8,7 @@
 /* What the runs do not show: how the sweep ended, and what the command line asked for. */
 struct cli_sweep_ending {
     enum sweep_stop stop;
-    struct sweep_shards shards;
+    struct sweep_history history;
     bool is_unjudged; /* --no-verdict */
     bool is_explored, is_each_step, is_reach_demanded;
 };

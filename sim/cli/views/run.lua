@@ -221,6 +221,12 @@ local function print_state_command(out, result)
     format.exact_seconds(gravest.time_s))
 end
 
+--- Returns whether the run is undecided because a call had no effect.
+local function is_without_effect(result)
+  return result.verdict == "undecided"
+    and map(result.effects, function(record) return record.warning == result.reason end)[1]
+end
+
 local function print_summary(out, result)
   print_run_header(out, result)
   lag.load(out, result)
@@ -250,6 +256,9 @@ local function print_summary(out, result)
   out.raw("  version: %s", result.program)
   out.item("essential")
   out.command("  reproduce: replisim run %s", result.arguments.text)
+  if is_without_effect(result) then
+    out.command("  if that is meant: replisim describe may_have_no_effect")
+  end
   if result.verdict ~= "fail" then return end
   out.item("verbose")
   print_state_command(out, result)

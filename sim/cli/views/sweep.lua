@@ -313,6 +313,11 @@ function view.summary(out, sweep)
   if sweep.verdict == "fail" and sweep.ends.fail == 0 then
     sweep.reason = "The runs reached some checks, faults or states too rarely (--reach)."
   end
+  if sweep.verdict == "undecided" and sweep.forced_runs > 0 then
+    sweep.reason = ("The present limits have not judged %s. Sweep again without --resume, or \z
+      judge the database with `replisim report --at-most`."):format(count(sweep.forced_runs,
+      "stored run"))
+  end
   if sweep.is_verbose then
     print_summary(out, sweep)
   else

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "protocol/base/quantity.h"
+#include "sim/script/scheduler/script_effects.h"
 #include "sim/truth/recover.h"
 #include "sim/truth/service.h"
 #include "sim/workload/rotate.h"
@@ -306,6 +307,9 @@ static int call_rotate(lua_State *lua)
     }
     for (size_t index = 0; index < spec.pod_count && spec.each.is_new_identity; index += 1) {
         script_note_replacement(lua, spec.pods[index]);
+    }
+    if (spec.pod_count == 0) {
+        sim_effect_explain(script_expect_effect(lua, "rollout", NULL), "`nodes` is empty", false);
     }
     struct sim_rotation *rotation = sim_rotation_new(script_world(lua), &spec, &script->draw_rng);
     const struct script_goal goal = {"rotate", rotation_holds, .context = rotation};

@@ -101,7 +101,6 @@ static int call_drain(lua_State *lua)
     if (options.is_awaited) {
         script_check_sleep(lua);
     }
-    count_disrupted_pods(lua, machine);
     sim_machine_drain(machine, options.timeout_ns);
     const struct script_goal goal = {"drain", is_drain_over, .context = machine};
     return options.is_awaited ? script_await(lua, goal, RP_TIME_NEVER, 0, push_drain_result) : 0;

@@ -10,7 +10,7 @@ local EXIT_WRONG, EXIT_BROKEN = 2, 3
 --- Returns why the first run leaves nothing to shrink, or nil.
 local function find_obstacle(small, first)
   if first.ending == "pass" then
-    return ("%s: passes with seed %s: there is no failure to %s%s"):format(small.path, small.seed,
+    return ("%s: does not fail with seed %s, so there is nothing to %s%s"):format(small.path, small.seed,
       small.is_faults_only and "explain" or "shrink",
       first.lost_count > 0 and "; the scenario allows its loss, which --no-loss forbids" or "")
   end

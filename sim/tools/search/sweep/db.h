@@ -92,12 +92,16 @@ SWEEP_MUST_USE int sweep_db_finish(struct sweep_db *db, double wall_s, double ru
 /* Records why this invocation ended: "complete", "budget", "fail-fast" or "interrupted". Errors: WRITE. */
 SWEEP_MUST_USE int sweep_db_set_stop(struct sweep_db *db, const char *stop,
                                      char note_out[SWEEP_NOTE_BYTES]);
-struct sweep_shards {
-    uint64_t missing_count;  /* those that are not in the database, or were interrupted or killed */
-    bool has_reached_budget; /* some shard of the latest sweep was ended by its budget */
+/* How the runs in a database came about, as far as that affects the verdict of its latest sweep. */
+struct sweep_history {
+    uint64_t missing_shard_count; /* of a merged database: absent, interrupted or killed */
+    bool has_reached_budget;      /* the budget ended some shard of this sweep */
+    /* Runs that passed under fewer limits, and that --force has kept. They lack a limit of the command line, or an
+     * older version let them pass with lost or invisible writes. */
+    uint64_t unjudged_count;
 };
-/* Only a merged database can have missing shards. Errors: READ. */
-SWEEP_MUST_USE int sweep_db_count_shards(struct sweep_db *db, struct sweep_shards *shards_out,
+/* Errors: READ. */
+SWEEP_MUST_USE int sweep_db_read_history(struct sweep_db *db, struct sweep_history *history_out,
                                          char note_out[SWEEP_NOTE_BYTES]);
 
 /* `replisim merge`: joins shards into a new file, which appears whole or not at all; one that exists is

@@ -186,27 +186,6 @@ static bool mark_unfinished(struct sweep_db *db)
                          "UPDATE sweep SET complete = 0 WHERE id = (SELECT max(id) FROM sweep)");
 }
 
-int sweep_db_count_shards(struct sweep_db *db, struct sweep_shards *shards_out,
-                          char note_out[SWEEP_NOTE_BYTES])
-{
-    sqlite3_int64 missing_count = 0, stopped_count = 0;
-    /* The database of a single shard does not answer for the others. */
-    const bool is_read =
-        sweep_db_ask(db,
-                     "SELECT max(shards) - count(DISTINCT shard)"
-                     " FILTER (WHERE stop <> 'interrupted') FROM sweep"
-                     " WHERE shards = (SELECT max(shards) FROM sweep)"
-                     " AND shards > (SELECT shards FROM sweep ORDER BY id DESC LIMIT 1)",
-                     &missing_count) &&
-        sweep_db_ask(db,
-                     "SELECT count(*) FROM sweep WHERE stop = 'budget'"
-                     " AND (scenarios, seed_first, seed_last) = (SELECT scenarios, seed_first,"
-                     " seed_last FROM sweep ORDER BY id DESC LIMIT 1)",
-                     &stopped_count);
-    *shards_out = (struct sweep_shards){(uint64_t)missing_count, stopped_count > 0};
-    return sweep_db_outcome(db, is_read, note_out);
-}
-
 /* ---- The new file ------------------------------------------------------------------------------ */
 
 static int fail(const char *path, int error, char note_out[SWEEP_NOTE_BYTES], const char *what)
