@@ -74,6 +74,6 @@ return { name = "endless", run = function(c) while true do c:sleep("1h") end end
 END
 for index in $(seq 30); do sed "s/first/s$index/" many/a.lua >"many/s$index.lua"; done
 run sweep many --seeds 1..3 --jobs 1 --budget 3s
-fits 0 40
+fits 3 40
 head -n 1 out.txt | grep -q '^INCOMPLETE .*31 of 32 scenarios not run' || fail "$title: $(cat out.txt)"
 finish
