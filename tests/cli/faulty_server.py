@@ -172,6 +172,8 @@ def serve(link: socket.socket) -> None:
     time.sleep(0.2 if has("very-slow") else 0.01 * has("slow"))
     if has("crash") and offset < 0:
         print("negative offset", flush=True)
+        # An exit alone can close this link first, and the client's next connection would then succeed now and then.
+        listener.shutdown(socket.SHUT_RDWR)
         os._exit(7)
     if code:
         send(link, {"status": "error", "code": code, "error": text, "size_bytes": 0, "sha256": ""})
@@ -198,7 +200,10 @@ def serve_and_close(link: socket.socket) -> None:
 listener = socket.create_server(("127.0.0.1", int(sys.argv[2]) if len(sys.argv) > 2 else 0), backlog=128)
 print("port", listener.getsockname()[1], flush=True)
 while True:
-    accepted = listener.accept()[0]
+    try:
+        accepted = listener.accept()[0]
+    except OSError:  # The mistake "crash" has shut the listener down.
+        os._exit(7)
     with accepting:
         accepting.notify_all()
     accepted.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)

@@ -56,8 +56,8 @@ run node --data bad --listen 127.0.0.1:0 --faults missing.lua
 expect 2 "missing.lua: cannot read" "a drill that is missing"
 [ ! -e bad ] || fail "a node with a wrong drill has begun"
 
-# The same file also runs as a scenario.
-sed 's/"another"/"reader-2"/; s/"reader"/"reader-1"/' drill.lua >scenario.lua
+# The same file also runs as a scenario, which needs a write for its faults to have an effect.
+sed 's/"another"/"reader-2"/; s/"reader"/"reader-1"/; s/c:sleep/c:flush{} &/' drill.lua >scenario.lua
 run run scenario.lua
 expect 0 '' "the drill as a scenario"
 kill -TERM "$writer_pid" "$reader_pid" "$pid"

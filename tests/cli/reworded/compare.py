@@ -96,6 +96,7 @@ READERS = [run("reads-c", 0, '"verdict":"pass"'), run("reads-lua", 0, '"verdict"
 
 
 def shape(text: str) -> str:
+    text = re.sub(r"[(]checksum \w+[)]", "", text)  # It covers the comments of an imported scenario.
     return re.sub("[A-Za-z]", "x", text).replace(";", ",")
 
 

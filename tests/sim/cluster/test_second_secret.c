@@ -21,16 +21,15 @@ static void run_two_secret_scenario(const char *release, const char *story, bool
     /* A reader of Arc that is cut off goes on answering queries, without the new file. */
     const char *limits = strcmp(release, "arc") == 0 ? "never_visible = 1" : "";
     char text[2048];
-    (void)snprintf(
-        text, sizeof text,
-        "return { name = 'x', about = 'x', closing = 'short',\n"
-        "expect = { accept = { 'arc' }, at_most = { %s } },\n"
-        "cluster = { writers = 2, readers = 2, release = '%s',\n"
-        "  config = { shared_secret = 'a', second_shared_secret = 'b' } },\n"
-        "run = function(c) local n = c:node('reader-2')\n"
-        "local function sign(own, second) n:restart{ config = { shared_secret = own,\n"
-        "  second_shared_secret = second } } end\n%s\nend }",
-        limits, release, story);
+    (void)snprintf(text, sizeof text,
+                   "return { name = 'x', about = 'x', closing = 'short',\n"
+                   "expect = { accept = { 'arc' }, at_most = { %s } },\n"
+                   "cluster = { writers = 2, readers = 2, release = '%s',\n"
+                   "  config = { shared_secret = 'a', second_shared_secret = 'b' } },\n"
+                   "run = function(c) local n = c:node('reader-2')\n"
+                   "local function sign(own, second) n:restart{ config = { shared_secret = own,\n"
+                   "  second_shared_secret = second } } end\n%s\nend }",
+                   limits, release, story);
     const struct script_options options = {.path = "x.lua",
                                            .text = text,
                                            .seed = 1,

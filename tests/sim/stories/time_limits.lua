@@ -49,6 +49,7 @@ return {
     return { writers = 2, readers = 1, limits = { [params.only] = params.lowered and 3 or nil },
       config = { replication_retry_max_attempts = 1, health_check_interval = 1 } }
   end,
+  expect = { at_most = { never_visible = 1 } }, -- The only holder of a file can stay down.
   run = function(c)
     c:check(EFFECTS[c.params.only](c, c:node("reader-1")), "the lowered limit takes effect")
   end,
