@@ -79,7 +79,7 @@ CASES = [
     run("endless", 1, "story/limit"),
     run("slow", 1, "expect/at-most", "--at-most lag.max=1s"),
     run("loss", 1, "expect/lost", "--no-loss"),
-    run("defect", 0, '"tolerated":true', "--set release=arc --set accept=true"),
+    run("defect", 0, '"tolerated":true', "--set release=arc --set accept=true --at-most never_visible=1"),
     run("mistake", 2, "endings.lua"),
     Case("run-nemesis", "run nemesis.lua --seed 3 --json", 1, '"applied":true'),
     Case("sweep", "sweep endings.lua --seeds 1..18 -j 1 --json --db sweep.db", 1, '"runs":18'),

@@ -132,9 +132,10 @@ function verdict.of_check(context, outcomes)
     return verdict.is_certain_failure(context, outcomes) and "fail" or "incomplete"
   end
   if has.fail or fails_strictly(context) then return "fail" end
-  -- An operation without a draft does not apply to the manifests.
-  for _, outcome in ipairs(context.only and outcomes or {}) do
-    if not outcome.operation.draft then return "incomplete" end
+  local is_named = list.set_of(table.concat(context.only or {}, " "))
+  for _, outcome in ipairs(outcomes) do
+    -- An operation without a draft does not apply to the manifests.
+    if is_named[outcome.name] and not outcome.operation.draft then return "incomplete" end
   end
   if has.undecided then return "undecided" end
   return (has.pass or has.accepted or has.release or context.change) and "pass" or "error"
