@@ -5,7 +5,7 @@
 #include "sim/tools/search/sweep/db.h"
 #include "sim/tools/search/sweep/runner.h"
 
-/* What the runs do not show: how the sweep ended, and what the command line asked for. */
+/* The verdict also depends on how the sweep ended, and on what the command line asked for. */
 struct cli_sweep_ending {
     enum sweep_stop stop;
     struct sweep_history history;
