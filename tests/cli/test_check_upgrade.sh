@@ -129,7 +129,8 @@ has text.txt 'a roll-back to Arc 26.09.4 once' 'a partition or OnDelete holds ba
 check 2 old.yaml --only rollback
 has err.txt '--only rollback needs the new manifests'
 # shellcheck disable=SC2086 # a list of options
-check 0 old.yaml --to old.yaml --only rollback $lenient
+check 3 old.yaml --to old.yaml --only rollback $lenient
+has text.txt INCOMPLETE
 holds 'upgrade["release_change"] == "none" and op["rollback"]["verdict"] == "skipped"'
 
 check 1 older.yaml --to old.yaml --only upgrade --no-fixes

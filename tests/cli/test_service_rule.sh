@@ -163,7 +163,8 @@ holds out.txt "$title" '{"incomplete_s", "wrong_rows_s"} <= set(r["outcome"]["lo
 
 title='a new limit for stored runs'
 run sweep harm.lua --seeds 1..2 --db harm.db --resume --force --at-most refused=99
-expect 0 'stored runs keep their verdicts' "$title"
+expect 3 'stored runs keep their verdicts' "$title"
+has out.txt UNDECIDED
 sqlite3 harm.db 'UPDATE outcome SET dead_endpoint_s = NULL WHERE run = 1'
 run report harm.db
 has out.txt '(measured in 1 of 2 runs)'
