@@ -10,9 +10,10 @@ local EXIT_WRONG, EXIT_BROKEN = 2, 3
 --- Returns why the first run leaves nothing to shrink, or nil.
 local function find_obstacle(small, first)
   if first.ending == "pass" then
-    return ("%s: does not fail with seed %s, so there is nothing to %s%s"):format(small.path, small.seed,
-      small.is_faults_only and "explain" or "shrink",
-      first.lost_count > 0 and "; the scenario allows its loss, which --no-loss forbids" or "")
+    local hint = "; the scenario allows its loss, which --no-loss forbids"
+    return ("%s: does not fail with seed %s, so there is nothing to %s%s"):format(
+      small.path, small.seed, small.is_faults_only and "explain" or "shrink",
+      first.lost_count > 0 and hint or "")
   end
   if first.ending ~= "fail" and (first.is_complete or not first.failure) then return first.error end
   if not first.failure then
