@@ -110,7 +110,7 @@ function stories.overflow(c)
 end
 local small = { replication_queue_size = 4, replication_pull_workers = 1 }
 
--- What the defect of a case costs. Two names for one file overwrite each other, and an overflow drops pulls.
+-- These limits allow each case's harm: two names for one file overwrite each other, and an overflow drops pulls.
 local LIMITS = {
   two_names = { lost = 1, never_visible = 2 },
   two_names_turned = { lost = 1, never_visible = 2 },
