@@ -4,7 +4,7 @@
  * registrations in the order of their age, so other writers' deletions could make it repeat one, and bring back deleted
  * rows. Only an origin's own registrations displace its receipts, and an absent writer makes none.
  *
- * Older versions keep no receipts, so manifests can differ in them. Applying a command must never depend on one. */
+ * A snapshot may lack receipts, so manifests can differ in them. Applying a command must never depend on one. */
 #ifndef REPLISIM_PROTOCOL_MANIFEST_MANIFEST_RECEIPTS_H
 #define REPLISIM_PROTOCOL_MANIFEST_MANIFEST_RECEIPTS_H
 

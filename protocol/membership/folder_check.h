@@ -9,8 +9,7 @@
  *                          |
  *                          +--final verdicts for `patience_ns`--> refused
  *
- * Claim and cluster id travel in the `version` text of joins and node records. All earlier versions sign and store that
- * text without reading it, so the id survives their leadership and their snapshots. */
+ * Claim and cluster id travel in the `version` text of joins and node records. */
 #ifndef REPLISIM_PROTOCOL_MEMBERSHIP_FOLDER_CHECK_H
 #define REPLISIM_PROTOCOL_MEMBERSHIP_FOLDER_CHECK_H
 
@@ -62,13 +61,6 @@ struct rp_folder_check {
     /* The passes that must still end without a report of another process with this raft id. */
     uint32_t duplicate_rounds_due;
     bool has_met_original; /* a reporting peer, or this node, has the folder's recorded address */
-    /* A node whose folder has no cluster id ignores redirects on its first pass over the seed addresses, then tries
-     * again. */
-    enum {
-        RP_FOLDER_REDIRECT_NONE,
-        RP_FOLDER_REDIRECT_SKIPPED,
-        RP_FOLDER_REDIRECT_FOLLOWED
-    } redirects;
     uint32_t rounds_due;   /* passes over the seed addresses left before the folder is accepted */
     rp_time_ns refusal_ns; /* when a peer's rejection takes effect; 0 if none came */
     rp_time_ns verdict_ns; /* when the latest rejection came */

@@ -80,11 +80,6 @@ void rp_members_answered(struct rp_members *members, uint64_t raft_id, uint64_t 
     struct rp_contact *contact = rp_contacts_find(&members->contacts, raft_id);
     if (contact != NULL && term == members->raft->current_term) {
         contact->answered_ns = members_now(members);
-        /* Older versions ignore polls. After this delay, the answer was not already waiting when the poll was sent. */
-        if (contact->polled_ns != RP_TIME_NEVER &&
-            contact->answered_ns - contact->polled_ns >= members->election_timeout_ns / 3) {
-            contact->alive_ns = contact->polled_ns;
-        }
     }
 }
 

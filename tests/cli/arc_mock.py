@@ -81,8 +81,6 @@ class Cluster:
         return JOIN_RESPONSE, self.sign(answer, fields)
 
     def join(self, node: int, request: Message) -> Answer:
-        if self.options.release == "old-replisim" and request.get("raft_id", 0) < 0:
-            return None
         if request["cluster_name"] != CLUSTER:
             mismatch = f"cluster name mismatch: expected {CLUSTER}, got {request['cluster_name']}"
             return self.join_response(request, "authentication failed" if self.is_26_09 else mismatch)
@@ -176,8 +174,7 @@ class Cluster:
 
 def main() -> None:
     parser = argparse.ArgumentParser()
-    parser.add_argument("--release", choices=["arc", "arc-26.09", "old-replisim"], default="arc",
-                        help="old-replisim: reads raft_id, and does not know probes")
+    parser.add_argument("--release", choices=["arc", "arc-26.09"], default="arc")
     parser.add_argument("--voters", type=int, default=1)
     parser.add_argument("--down", type=int, default=0, help="this many of the last voters refuse connections")
     parser.add_argument("--late", type=float, default=0, help="seconds until the nodes listen")

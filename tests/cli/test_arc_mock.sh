@@ -70,8 +70,8 @@ try_node open --seeds "$leader"
 mock tls --tls arc.crt arc.key
 # shellcheck disable=SC2086 # several options
 try_node tls --seeds "$leader" $tls
-# A lost answer looks like the reaction of an older replisim node.
-mock drops --drop 2 3 4 6
+# A probe without an answer proves nothing, and is repeated.
+mock drops --drop 1 2
 try_node drops --seeds "$leader"
 for case in $cases; do
     stop "${case#*:}"
@@ -85,9 +85,6 @@ for cluster in alone three late newer open tls drops; do
 done
 
 # ---- replisim node: other seeds are still joined ----
-mock old --release old-replisim --voters 3
-start joins-old --role reader --seeds "$last"
-await old.events '^join joins-old'
 start writer --role writer
 writer=$peers writer_pid=$pid
 mock first

@@ -45,8 +45,7 @@ struct rp_registrar_counters node_registrar_counters(const struct rp_node *node)
 
 /* ---- Files that an earlier process flushed and did not get registered ---- */
 
-/* Every data folder has this file (node_recovery.c). Older versions keep their clean index under the same name. They
- * read a marker as index 0, which is always safe. */
+/* Every data folder has this file (node_recovery.c). In a folder of 0.1.0 it may hold a log index instead. */
 #define NODE_MARKER_NAME "recovery:clean"
 
 /* Starts to register the files in the journal, if this node has an outbox. */

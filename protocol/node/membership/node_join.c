@@ -303,12 +303,6 @@ static struct rp_view address_at(struct rp_node *node, size_t index)
 static void ask_next_seed(struct rp_node *node)
 {
     struct rp_view seed = address_at(node, node->membership->next_seed);
-    if (seed.length_bytes == 0 &&
-        node->membership->folder.redirects == RP_FOLDER_REDIRECT_SKIPPED) {
-        node->membership->folder.redirects = RP_FOLDER_REDIRECT_FOLLOWED;
-        node->membership->next_seed = 0;
-        seed = address_at(node, 0);
-    }
     if (seed.length_bytes == 0) {
         node->membership->next_seed = 0;
         rp_folder_check_round_ended(&node->membership->folder);
@@ -368,20 +362,6 @@ static bool is_asked_already(const struct rp_node *node, const struct rp_leader_
             rp_view_equal(info->leader_id, rp_buffer_view(&node->membership->asked_id)));
 }
 
-/* behaviour.md 17.3: a leader of an earlier version admits any folder, so one without a cluster id asks all seeds for a
- * verdict first. A copy whose original answers asks no leader, which may not have heard the original yet. */
-static bool skips_redirect(struct rp_node *node)
-{
-    struct rp_folder_check *folder = &node->membership->folder;
-    if (rp_folder_check_id(folder) != 0 || !node_folder_is_on_hold(node)) {
-        return folder->has_met_original;
-    }
-    if (folder->redirects == RP_FOLDER_REDIRECT_NONE) {
-        folder->redirects = RP_FOLDER_REDIRECT_SKIPPED;
-    }
-    return folder->redirects == RP_FOLDER_REDIRECT_SKIPPED || folder->refusal_ns != 0;
-}
-
 /* A leader takes a join to mean that a stopping voter has restarted, and counts on its vote again (behaviour.md 15.3).
  * A stopping node therefore does not join a leader that it has found since it began to ask. */
 static bool is_stopping_and_listed(const struct rp_node *node)
@@ -401,8 +381,10 @@ static void on_redirect(struct rp_node *node, const struct rp_leader_info *info)
     if (info->leader_coord_addr.length_bytes == 0 && !node->is_joined) {
         node->membership->discovery_pause_ns = 0;
     }
+    /* A copy whose original answers asks no leader, which may not have heard the original yet. */
     if (info->leader_coord_addr.length_bytes == 0 || is_same || is_stopping_and_listed(node) ||
-        node->membership->redirect_count >= REDIRECT_MAX || skips_redirect(node)) {
+        node->membership->redirect_count >= REDIRECT_MAX ||
+        node->membership->folder.has_met_original) {
         ask_next_seed(node);
         return;
     }
@@ -536,13 +518,10 @@ static void send_join(struct rp_node *node)
     }
 }
 
-static void send_probe(struct rp_node *node, unsigned step);
-
 static void on_probe_done(void *owner, int error, const struct rp_frame *reply)
 {
     struct rp_node *node = owner;
     struct rp_message answer;
-    unsigned step = node->membership->probe_step;
     node->membership->is_asking = false;
     if (node->phase != NODE_RUNNING) {
         return;
@@ -550,21 +529,18 @@ static void on_probe_done(void *owner, int error, const struct rp_frame *reply)
     if (error == 0) {
         error = node_decode(node, reply, &answer);
     }
-    switch (rp_probe_judge(step, error == 0 ? &answer : NULL, error == RP_ERR_CLOSED)) {
-    case RP_PROBE_NEXT_STEP: send_probe(node, step + 1); return;
-    case RP_PROBE_REPLISIM: send_join(node); return;
-    case RP_PROBE_FOREIGN: error = RP_ERR_UNSUPPORTED; break;
-    case RP_PROBE_UNKNOWN: break;
+    if (error == 0 && rp_probe_is_from_replisim(&answer)) {
+        send_join(node);
+        return;
     }
     see_join(node, RP_SEE_JOIN_BEGIN, 0);
-    on_ask_done(node, error, NULL);
+    on_ask_done(node, error != 0 ? error : RP_ERR_UNSUPPORTED, NULL);
 }
 
-static void send_probe(struct rp_node *node, unsigned step)
+static void send_probe(struct rp_node *node)
 {
-    node->membership->probe_step = step;
     rp_buffer_reset(&node->frame);
-    if (rp_probe_encode(step, node_wall_s(node), &node->frame) == 0) {
+    if (rp_probe_encode(node_wall_s(node), &node->frame) == 0) {
         send_frame(node, rp_buffer_view(&node->frame), RP_PROBE_TIMEOUT_NS, on_probe_done);
     }
 }
@@ -586,7 +562,7 @@ static void ask(struct rp_node *node, struct rp_view address, struct rp_view id)
     }
     /* No verdict is remembered, since another program may take over the address. */
     if (node->membership->guards_joins) {
-        send_probe(node, 0);
+        send_probe(node);
     } else {
         send_join(node);
     }

@@ -42,9 +42,8 @@ struct node_membership {
     bool is_asking;    /* a join is under way */
     bool has_joined;   /* a leader has confirmed the join of this process */
     bool has_proposed; /* this process has proposed its own record */
-    uint32_t redirect_count;
     bool guards_joins; /* set by rp_node_guard_joins */
-    unsigned probe_step;
+    uint32_t redirect_count;
     /* node_capability.c */
     struct rp_timer staging_timer;
     rp_time_ns staging_delay_ns; /* set by rp_node_set_staging_delay, or 0 */

@@ -68,17 +68,14 @@ static void send_once(const struct live_signed_request *request, const char *tar
         const char *reason = json_string_value(json_object_get(body, "error"));
         attempt->has_replaced = json_is_true(json_object_get(body, "replaced"));
         (void)snprintf(attempt->reason, LIVE_REASON_BYTES, "%s",
-                       attempt->status == 405 ? "the node does not know this command: upgrade it"
-                       : reason == NULL       ? "the node refused the request without a reason"
-                                              : reason);
+                       reason == NULL ? "the node refused the request without a reason" : reason);
         json_decref(body);
         free(text);
     }
 }
 
 /* A retry reuses the nonce with a later timestamp. The cluster therefore treats all attempts as one request, and a
- * refused attempt cannot be replayed after a later one has succeeded. Older node versions refuse a reused nonce with
- * 403. */
+ * refused attempt cannot be replayed after a later one has succeeded. */
 static void send_with_retries(const struct live_signed_request *request, const char *target,
                               struct request_attempt *attempt)
 {

@@ -24,18 +24,13 @@ local function greet_members()
   return members
 end
 
--- Returns whether a join would get a vote, or nil if that is unknown. No node could accept the joins that it sends.
+-- Returns whether a join would get a vote, or nil if that is unknown. No node could accept the join that it sends.
 local function would_get_vote(node)
-  local step, verdict, answer = 0, "next", {}
-  while verdict == "next" do
-    local bytes, nonce = native.encode_probe(step, native.wall_unix_s())
-    answer = node:exchange({ bytes = bytes, nonce = nonce, pauses = {} })
-    verdict = native.judge_probe(step, answer.frame_bytes and answer, answer.type == "closed")
-    step = step + 1
-  end
+  local bytes, nonce = native.encode_probe(native.wall_unix_s())
+  local answer = node:exchange({ bytes = bytes, nonce = nonce, pauses = {} })
   node:close()
-  if verdict == "replisim" then return false end
-  if verdict ~= "foreign" or answer.type ~= "JoinResponse" then return nil end
+  if answer.type ~= "JoinResponse" then return nil end
+  if native.is_replisim(answer) then return false end
   -- Only Arc 26.09.2 and later sign their answers, and these releases give votes only to writers. The signature proves
   -- the release, whereas --release may be wrong. Earlier ones name the reason for refusing the join.
   if native.traits.signs_answers and not answer.has_wrong_mac then return false end

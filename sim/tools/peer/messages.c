@@ -294,26 +294,18 @@ static int has_secret(lua_State *lua)
 
 static int encode_probe(lua_State *lua)
 {
-    const int64_t step = luaL_checkinteger(lua, 1), now_unix_s = luaL_checkinteger(lua, 2);
+    const int64_t now_unix_s = luaL_checkinteger(lua, 1);
     struct rp_buffer frame = peer_new_buffer();
-    sim_must_succeed(rp_probe_encode((unsigned)step, now_unix_s, &frame));
+    sim_must_succeed(rp_probe_encode(now_unix_s, &frame));
     peer_push_buffer(lua, &frame);
     lua_pushliteral(lua, RP_PROBE_NONCE);
     return 2;
 }
 
-static int judge_probe(lua_State *lua)
+static int is_replisim(lua_State *lua)
 {
-    static const char *const VERDICTS[] = {[RP_PROBE_NEXT_STEP] = "next",
-                                           [RP_PROBE_REPLISIM] = "replisim",
-                                           [RP_PROBE_FOREIGN] = "foreign",
-                                           [RP_PROBE_UNKNOWN] = "unknown"};
-    const bool has_answer = lua_istable(lua, 2);
-    const struct rp_message answer =
-        has_answer ? peer_check_message(lua, 2) : (struct rp_message){0};
-    lua_pushstring(lua,
-                   VERDICTS[rp_probe_judge((unsigned)luaL_checkinteger(lua, 1),
-                                           has_answer ? &answer : NULL, lua_toboolean(lua, 3))]);
+    const struct rp_message answer = peer_check_message(lua, 1);
+    lua_pushboolean(lua, rp_probe_is_from_replisim(&answer));
     return 1;
 }
 
@@ -321,6 +313,6 @@ static int judge_probe(lua_State *lua)
 const luaL_Reg PEER_MESSAGE_FUNCTIONS[] = {
     {"describe_type", describe_type}, {"harmless_request", harmless_request},
     {"authenticate", authenticate}, {"encode", encode}, {"encode_batch", encode_batch},
-    {"decode", decode}, {"encode_probe", encode_probe}, {"judge_probe", judge_probe},
+    {"decode", decode}, {"encode_probe", encode_probe}, {"is_replisim", is_replisim},
     {"is_ordinary", is_ordinary_frame}, {"has_secret", has_secret}, {NULL, NULL}};
 /* clang-format on */

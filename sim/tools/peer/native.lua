@@ -71,8 +71,8 @@
 ---@field decode fun(frame: string, release: string?, nonce: string?, unix_s: integer?): peer.Message?
 ---@field is_ordinary fun(frame: string): boolean whether every server must accept its JSON (wire.md 4)
 ---@field has_secret fun(text: string): boolean whether it contains the secret, if that has 8 bytes or more
----@field encode_probe fun(step: integer, unix_s: integer): string, string returns the frame and its nonce
----@field judge_probe fun(step: integer, answer: peer.Message?, is_closed: boolean): string see protocol/wire/probe.h
+---@field encode_probe fun(unix_s: integer): string, string returns the frame and its nonce
+---@field is_replisim fun(answer: peer.Message): boolean judges the answer to a probe (wire.md 5.6)
 ---
 --- models.c. `serve` returns the ack of a node with one file, and whether that node has looked the nonce up.
 --- `step_fetch` returns the request or the next part of the body, the rp_fetch_class once the fetch has ended, and
