@@ -59,6 +59,7 @@ struct rp_json_field {
     bool omit_zero;        /* not written when empty, 0, false or absent; no matter for reading */
     uint32_t needs;        /* bits the caller must offer in `features`; else the key is unknown */
     uint32_t offset;       /* of the member */
+    bool keeps_empty_list; /* `omit_zero` omits the list only if it is null */
     /* RP_JSON_LIST only: offsets of a size_t with the count and of a bool that is false for null,
      * and how many elements are believed (more is RP_ERR_TYPE; 0: as many as are there). */
     uint32_t count_offset;

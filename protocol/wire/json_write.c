@@ -159,7 +159,9 @@ static bool is_zero(const struct rp_json_field *field, const void *source)
     case RP_JSON_UINT8: return *(const uint8_t *)member == 0;
     case RP_JSON_BOOL: return !*(const bool *)member;
     case RP_JSON_BYTES: return ((const struct rp_bytes *)member)->view.length_bytes == 0;
-    case RP_JSON_LIST: return !list_is_present(field, source) || list_count(field, source) == 0;
+    case RP_JSON_LIST:
+        return !list_is_present(field, source) ||
+               (list_count(field, source) == 0 && !field->keeps_empty_list);
     case RP_JSON_TIME:
     case RP_JSON_OBJECT: return false;
     }

@@ -102,8 +102,8 @@ static const struct rp_json_field HEARTBEAT_FIELDS[] = {
      .needs = RP_HAS_BINDING},
     {UINT(struct rp_heartbeat, unfitness, "unfit"), .omit_zero = true, .needs = RP_HAS_BINDING},
     {RP_JSON_LIST_FIELD(struct rp_heartbeat, verify, verify_count, has_verify, "verify"),
-     .omit_zero = true, .needs = RP_HAS_BINDING, .item_count_max = RP_LACKING_MAX,
-     .shape = &LACKING_FILE_SHAPE},
+     .omit_zero = true, .keeps_empty_list = true, .needs = RP_HAS_BINDING,
+     .item_count_max = RP_LACKING_MAX, .shape = &LACKING_FILE_SHAPE},
     {UINT(struct rp_heartbeat, stopping_ns, "stopping_ns"), .omit_zero = true,
      .needs = RP_HAS_BINDING},
 };

@@ -152,6 +152,11 @@ static const struct {
                      .stopping_ns = 5}}},
      "{\"node_id\":\"\",\"state\":\"\",\"is_leader\":false,\"timestamp\":\"0001-01-01T00:00:00Z\","
      "\"verify\":[{\"path\":\"db/a\"}],\"stopping_ns\":5}"},
+    {"heartbeat, nothing to verify",
+     {RP_MSG_HEARTBEAT,
+      {.heartbeat = {.timestamp = {RP_TIME_ZERO_UNIX_S, 0, 0}, .has_verify = true}}},
+     "{\"node_id\":\"\",\"state\":\"\",\"is_leader\":false,\"timestamp\":\"0001-01-01T00:00:00Z\","
+     "\"verify\":[]}"},
     {"heartbeat ack, verified",
      {RP_MSG_HEARTBEAT_ACK,
       {.heartbeat_ack = {.timestamp = {RP_TIME_ZERO_UNIX_S, 0, 0},
