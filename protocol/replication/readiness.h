@@ -72,6 +72,8 @@ void rp_readiness_await_given_up(struct rp_readiness *readiness);
  * no round requires yet then joins the search for lost files, but not `catchup_failed`. Without memory, the next round
  * pulls it again. */
 void rp_readiness_note_failure(struct rp_readiness *readiness, struct rp_view path);
+/* Keeps the running pull of a tagged path from delaying the end of catch-up. It still counts in `catchup_inflight`. */
+void rp_readiness_make_optional(struct rp_readiness *readiness, struct rp_view path);
 /* Returns true if catch-up's last pull of the path has failed, even if the file was given up since. */
 bool rp_readiness_has_failed(const struct rp_readiness *readiness, struct rp_view path);
 /* Returns true if the walk is complete, and catch-up has both failed and dropped pulls. */
