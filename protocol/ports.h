@@ -425,10 +425,12 @@ struct rp_consensus_port {
     /* No more apply, restore or snapshot once this returned; `done` when everything is closed. */
     void (*stop)(void *state, struct rp_consensus_request *request);
     /* Returns the latest session of that member that a message or `fence` has named, or 0. The member is active if a
-     * message came within an election timeout. Only ports with a `session` have this call and the next. */
+     * message came within an election timeout. Only ports with a `session` have this call and the next two. */
     uint64_t (*peer_session)(void *state, uint64_t raft_id, bool *is_active_out);
     /* Ignores all further messages from earlier sessions of that member. */
     void (*fence)(void *state, uint64_t raft_id, uint64_t session);
+    /* Returns the time since the last message of that member, or RP_TIME_NEVER if none is remembered. */
+    rp_time_ns (*peer_silence)(void *state, uint64_t raft_id);
 };
 
 /* ---- Log ------------------------------------------------------------------------------------- */

@@ -638,12 +638,17 @@ static void port_leave(void *state, struct rp_consensus_request *request, rp_tim
     }
 }
 
-static uint64_t port_peer_session(void *state, uint64_t raft_id, bool *is_active_out)
+static rp_time_ns port_peer_silence(void *state, uint64_t raft_id)
 {
     const struct rp_bridge *bridge = state;
     const rp_time_ns heard_ns = rp_members_last_heard(bridge->members, raft_id);
-    *is_active_out =
-        heard_ns != RP_TIME_NEVER && rp_bridge_now(bridge) - heard_ns < bridge->election_timeout_ns;
+    return heard_ns == RP_TIME_NEVER ? RP_TIME_NEVER : rp_bridge_now(bridge) - heard_ns;
+}
+
+static uint64_t port_peer_session(void *state, uint64_t raft_id, bool *is_active_out)
+{
+    const struct rp_bridge *bridge = state;
+    *is_active_out = port_peer_silence(state, raft_id) < bridge->election_timeout_ns;
     return rp_raft_guard_peer_session(bridge->params.guard, raft_id);
 }
 
@@ -672,6 +677,7 @@ struct rp_consensus_port rp_bridge_port(struct rp_bridge *bridge)
         .stop = port_stop,
         .peer_session = port_peer_session,
         .fence = port_fence,
+        .peer_silence = port_peer_silence,
     };
 }
 

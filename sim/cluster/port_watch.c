@@ -113,6 +113,12 @@ static uint64_t peer_session(void *state, uint64_t raft_id, bool *is_active_out)
     return watch->consensus.peer_session(watch->consensus.state, raft_id, is_active_out);
 }
 
+static rp_time_ns peer_silence(void *state, uint64_t raft_id)
+{
+    struct sim_port_watch *watch = state;
+    return watch->consensus.peer_silence(watch->consensus.state, raft_id);
+}
+
 static void fence(void *state, uint64_t raft_id, uint64_t session)
 {
     struct sim_port_watch *watch = state;
@@ -314,8 +320,9 @@ void sim_pod_watch_ports(struct sim_pod *pod)
     ports->net = (struct rp_net_port){watch,     net_listen, net_listen_stop, net_dial,  net_send,
                                       net_pause, net_close,  net_abort,       net_unsent};
     ports->consensus = (struct rp_consensus_port){
-        watch, start, status,   is_member, awaits_vote, propose, read_index,   admit,
-        expel, route, departed, transfer,  leave,       stop,    peer_session, fence};
+        watch,      start, status,       is_member, awaits_vote, propose,
+        read_index, admit, expel,        route,     departed,    transfer,
+        leave,      stop,  peer_session, fence,     peer_silence};
 }
 
 void sim_pod_watch_node(struct sim_pod *pod)

@@ -77,7 +77,8 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "minutes for a dead peer before it treats a file as lost (11), and report correctly how "
         "many files it lacks, as far as it can know. With `query_gate_on_catchup`, a node must "
         "refuse queries until it is ready.\nA ready node may lack a file that only hostile nodes, "
-        "non-members or nodes silent for five minutes have. `stays-complete` covers files that go "
+        "non-members or nodes silent for five minutes have; its leader is never silent. "
+        "`stays-complete` covers files that go "
         "missing after catch-up. Queries on a paused process are ignored.",
     [SIM_PROP_RECONCILE_CONSERVATIVE] =
         "If disk and manifest do not change during a reconciliation, it must also find every "

@@ -529,7 +529,7 @@ static bool is_gone(const struct node_compaction *compaction, struct rp_view nod
 {
     const struct rp_node *node = compaction->node;
     const struct rp_peer *peer = rp_peers_get(node->peers, node_id);
-    rp_time_ns heard_ns = peer != NULL && peer->has_heartbeat ? peer->last_heartbeat_ns : 0;
+    rp_time_ns heard_ns = peer != NULL ? node_peer_heard_ns(node, peer) : 0;
     heard_ns = heard_ns > compaction->began_ns ? heard_ns : compaction->began_ns;
     return node_now(node) - heard_ns >= node->traits->limits.abandoned_merge_s * RP_NS_PER_S ||
            (peer != NULL && rp_view_is(peer->role, "reader"));

@@ -59,14 +59,38 @@ static bool send_request(struct node_ask *ask, const struct rp_peer *peer, int64
     if (node_fetch_prepare(&ask->fetch, &request, rp_view_make(NULL, 0)) != 0) {
         return false;
     }
+    ask->asked_ns = ask->received_ns = node_now(ask->fetch.node);
     node_fetch_begin(&ask->fetch, peer->address);
     return true;
 }
 
+/* Returns the time since the peer's last consensus message, or RP_TIME_NEVER. */
+static rp_time_ns consensus_silence(const struct rp_node *node, const struct rp_peer *peer)
+{
+    const struct rp_consensus_port *consensus = &node->ports.consensus;
+    const struct rp_consensus_status status = node_consensus_status(node);
+    /* A node that was renamed keeps its raft id, and its messages say nothing of the former name. */
+    if (peer->raft_id == 0 || peer != rp_peers_get_by_raft_id(node->peers, peer->raft_id)) {
+        return RP_TIME_NEVER;
+    }
+    if (status.has_leader && status.leader_raft_id == peer->raft_id) {
+        return 0;
+    }
+    return status.session == 0 ? RP_TIME_NEVER
+                               : consensus->peer_silence(consensus->state, peer->raft_id);
+}
+
+rp_time_ns node_peer_heard_ns(const struct rp_node *node, const struct rp_peer *peer)
+{
+    const rp_time_ns now_ns = node_now(node), silence_ns = consensus_silence(node, peer);
+    const rp_time_ns heartbeat_ns = peer->has_heartbeat ? peer->last_heartbeat_ns : 0;
+    return silence_ns < now_ns - heartbeat_ns ? now_ns - silence_ns : heartbeat_ns;
+}
+
 static bool is_peer_long_silent(const struct node_ask *ask, const struct rp_peer *peer)
 {
-    rp_time_ns heard_ns = peer->has_heartbeat ? peer->last_heartbeat_ns : 0;
-    return peer->state != RP_PEER_HEALTHY && heard_ns < ask->heard_since_ns;
+    return peer->state != RP_PEER_HEALTHY &&
+           node_peer_heard_ns(ask->fetch.node, peer) < ask->heard_since_ns;
 }
 
 /* Returns true if a lack of memory has kept a node of the node table out of the registry. It may hold the file. */
@@ -148,6 +172,7 @@ static void on_hashed_ahead(void *owner, int error)
 static void take_chunk(struct node_ask *ask, struct rp_chunk chunk)
 {
     struct rp_node *node = ask->fetch.node;
+    ask->received_ns = node_now(node);
     if (node->ports.store.hash_ahead != NULL && !ask->hash_call.is_in_flight) {
         ask->hashing_bytes = chunk.length_bytes;
         node_link_pause(&ask->fetch.link, true);

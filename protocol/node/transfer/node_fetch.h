@@ -46,6 +46,10 @@ void node_fetch_break(struct node_fetch *fetch); /* as if the peer had reset the
 
 /* ---- Questions to peers (node_ask.c) --------------------------------------------------------- */
 
+/* Returns when the peer last showed that it runs, by a heartbeat or a consensus message, or 0 if it never did. A wrong
+ * clock or a blocked port stops only the heartbeats (behaviour.md 11). */
+rp_time_ns node_peer_heard_ns(const struct rp_node *node, const struct rp_peer *peer);
+
 /* Finds a holder of a version of a file. The question goes to one peer after another, as a fetch request that
  * ends as soon as its ack is read, so nodes of every release can answer.
  *
@@ -79,7 +83,8 @@ struct node_ask {
     struct node_call hash_call;
     size_t
         hashing_bytes; /* the length of the chunk that the fetch waits for in `hash_call`, or 0 */
-    /* Unhealthy peers that have been silent since this time are ignored. With 0, no peer is ignored. */
+    rp_time_ns asked_ns, received_ns; /* when the fetch began, and when its last bytes came */
+    /* Unhealthy peers are ignored if node_peer_heard_ns is before this time. With 0, no peer is ignored. */
     rp_time_ns heard_since_ns;
     void (*answered)(void *owner, enum node_ask_answer answer);
     bool (*may_ask)(void *owner,

@@ -144,7 +144,8 @@ void node_partial_make_room(struct rp_node *node, uint64_t needed_bytes)
         if (worker->sink.writer == 0) {
             continue;
         }
-        if (worker->state == NODE_WORKER_FETCHING || worker->state == NODE_WORKER_ENDING) {
+        if (worker->state == NODE_WORKER_FETCHING || worker->state == NODE_WORKER_COMPARING ||
+            worker->state == NODE_WORKER_ENDING) {
             node_try_yield(worker);
         } else if (!node_sink_is_busy(&worker->sink)) {
             node_partial_leave(worker); /* The worker is between two tries. */

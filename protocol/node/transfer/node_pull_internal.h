@@ -23,6 +23,7 @@ enum node_worker_state {
     NODE_WORKER_WAITING,   /* the peer has reached its limit of fetches */
     NODE_WORKER_PREPARING, /* a stored prefix is hashed, the staging opens */
     NODE_WORKER_FETCHING,  /* the transfer runs */
+    NODE_WORKER_COMPARING, /* the try has run out, and other holders are sampled */
     NODE_WORKER_ENDING,    /* the verdict is in; what was staged goes first */
     NODE_WORKER_PUBLISHING
 };
@@ -86,6 +87,7 @@ struct node_worker {
     /* The network's. */
     struct node_fetch fetch;
     rp_time_ns began_ns, acked_ns, review_ns; /* `review_ns` delays the next node_source_review */
+    rp_time_ns ended_ns;                      /* when the fetch ended */
     rp_time_ns write_ns, disk_ns; /* when the last write began; the total of this try's writes */
     struct node_ask ask;          /* samples other holders, or reports a wrong checksum */
 };
@@ -159,6 +161,8 @@ void node_source_measure(const struct node_worker *worker, struct rp_peer_source
                          enum rp_fetch_outcome outcome);
 /* Samples other holders beside a long fetch, and abandons it if one would finish much sooner from the first byte. */
 void node_source_review(struct node_worker *worker);
+/* Returns true if other holders may be sampled now that the worker's try has run out. */
+bool node_source_may_compare(const struct node_worker *worker);
 bool node_source_may_sample(void *worker, const struct rp_peer *peer);
 bool node_source_sampled(void *worker, const struct rp_peer *peer,
                          const struct rp_fetch_action *end);

@@ -12,6 +12,8 @@
 #define RANKED_COUNT_MAX (PROBE_COUNT_MAX + 2) /* the origin follows these at the latest */
 /* A result is kept for this many times as long as it took, so poor peers cost about a tenth of a worker each. */
 #define MEMORY_FACTOR 10u
+/* Estimates saturate here, so that sums of a few do not overflow. */
+#define ESTIMATE_MAX_NS (UINT64_MAX / 16)
 
 static rp_time_ns clamp(rp_time_ns span_ns, rp_time_ns min_ns, rp_time_ns max_ns)
 {
@@ -182,18 +184,40 @@ void node_source_measure(const struct node_worker *worker, struct rp_peer_source
     }
 }
 
+/* Returns how long `total_bytes` take, if `done_bytes` have taken `taken_ns`. The result saturates. */
+static rp_time_ns extrapolate(rp_time_ns taken_ns, uint64_t done_bytes, uint64_t total_bytes)
+{
+    RP_ASSERT(done_bytes > 0);
+    const uint64_t sixteenths =
+        16 * (total_bytes / done_bytes) + 16 * (total_bytes % done_bytes) / done_bytes;
+    const rp_time_ns step_ns = taken_ns / 16 + 1;
+    return sixteenths > ESTIMATE_MAX_NS / step_ns ? ESTIMATE_MAX_NS : sixteenths * step_ns;
+}
+
+/* Returns how long the download still needs at its peer. If the try has run out, so will the next ones, and a pause
+ * follows each. */
+static rp_time_ns time_left(const struct node_worker *worker)
+{
+    const uint64_t left_bytes =
+        (uint64_t)worker->entry->size_bytes - worker->byte_offset - worker->sunk_bytes;
+    if (worker->state == NODE_WORKER_COMPARING) {
+        return extrapolate(worker->ended_ns - worker->began_ns + RP_BACKOFF_FIRST_NS,
+                           worker->sunk_bytes, left_bytes);
+    }
+    return (node_now(worker->node) - worker->acked_ns) / kib_of(worker->sunk_bytes) *
+           kib_of(left_bytes);
+}
+
 /* Returns true if a download that took `anew_ns` at this peer would end four times sooner than the running one. */
 static bool is_sooner(const struct node_worker *worker, const struct rp_peer *peer,
                       rp_time_ns anew_ns)
 {
     const struct rp_peer *slow = rp_peers_get(worker->node->peers, node_try_peer(worker));
-    const uint64_t size_bytes = (uint64_t)worker->entry->size_bytes, kib = kib_of(size_bytes);
-    const uint64_t sunk_kib = kib_of(worker->sunk_bytes);
-    const rp_time_ns left_ns = (node_now(worker->node) - worker->acked_ns) / sunk_kib *
-                               kib_of(size_bytes - worker->byte_offset - worker->sunk_bytes);
+    const uint64_t kib = kib_of((uint64_t)worker->entry->size_bytes);
+    const rp_time_ns disk_ns = worker->disk_ns / kib_of(worker->sunk_bytes) * kib;
     return slow != NULL && peer != slow &&
-           zone_cost(peer, kib) + 4 * (anew_ns + worker->disk_ns / sunk_kib * kib) <
-               zone_cost(slow, kib) + left_ns;
+           zone_cost(peer, kib) + 4 * (anew_ns + disk_ns) <
+               zone_cost(slow, kib) + time_left(worker);
 }
 
 bool node_source_may_sample(void *owner, const struct rp_peer *peer)
@@ -203,7 +227,31 @@ bool node_source_may_sample(void *owner, const struct rp_peer *peer)
     const uint64_t kib = kib_of((uint64_t)worker->entry->size_bytes);
     const bool is_known = peer->source.sample_kib > 0 && now_ns < peer->source.expiry_ns;
     return now_ns >= peer->source.next_sample_ns && node_source_is_responsive(peer, now_ns) &&
+           !worker->is_yielding &&
            is_sooner(worker, peer, is_known ? duration(&peer->source, kib) : RP_SOURCE_SAMPLE_NS);
+}
+
+/* Returns how long the whole file would take at the peer whose sample has ended. */
+static rp_time_ns sampled_duration(const struct node_worker *worker,
+                                   const struct rp_fetch_action *end)
+{
+    const uint64_t size_bytes = (uint64_t)worker->entry->size_bytes;
+    const bool is_small = end->sunk_bytes < SAMPLE_BYTES_MIN;
+    if (end->outcome == RP_FETCH_OK) {
+        return RP_SOURCE_SAMPLE_NS;
+    }
+    if (end->outcome == RP_FETCH_CHECKSUM_MISMATCH || end->sunk_bytes == 0 ||
+        (is_small && worker->state != NODE_WORKER_COMPARING)) {
+        return ESTIMATE_MAX_NS;
+    }
+    /* A peer that sends a burst and then stalls delivers that much for each fetch timeout. */
+    if (end->error == RP_ERR_TIMEOUT &&
+        worker->ask.received_ns - worker->ask.asked_ns < RP_SOURCE_SAMPLE_NS / 2) {
+        return extrapolate(worker->node->config.replication_fetch_timeout_ns, end->sunk_bytes,
+                           size_bytes);
+    }
+    /* A few packets can overtake the other traffic of a congested link, so they count for a quarter. */
+    return extrapolate((is_small ? 4 : 1) * RP_SOURCE_SAMPLE_NS, end->sunk_bytes, size_bytes);
 }
 
 /* A holder that is not faster gets a pause, so that all of them together cost about a tenth of a worker. */
@@ -211,10 +259,7 @@ bool node_source_sampled(void *owner, const struct rp_peer *peer, const struct r
 {
     struct node_worker *worker = owner;
     struct rp_node *node = worker->node;
-    const uint64_t kib = kib_of((uint64_t)worker->entry->size_bytes);
-    if ((end->sunk_bytes < SAMPLE_BYTES_MIN && end->outcome != RP_FETCH_OK) ||
-        end->outcome == RP_FETCH_CHECKSUM_MISMATCH ||
-        !is_sooner(worker, peer, RP_SOURCE_SAMPLE_NS / kib_of(end->sunk_bytes) * kib)) {
+    if (!is_sooner(worker, peer, sampled_duration(worker, end))) {
         rp_peers_source(node->peers, peer->id)->next_sample_ns =
             node_now(node) + MEMORY_FACTOR * RP_SOURCE_SAMPLE_NS * rp_peers_count(node->peers);
         return false;
@@ -224,8 +269,20 @@ bool node_source_sampled(void *owner, const struct rp_peer *peer, const struct r
               .path = worker->entry->path, .raft_id = peer->raft_id);
     worker->progress.faster_peer = peer->born_sequence;
     worker->progress.outrun_count += 1;
-    node_arm_after(node, &worker->watch_timer, 0);
+    if (worker->state == NODE_WORKER_FETCHING) {
+        node_arm_after(node, &worker->watch_timer, 0);
+    }
     return true;
+}
+
+/* The limit on changes lets a download try every peer, and keeps it from starting again for ever. */
+bool node_source_may_compare(const struct node_worker *worker)
+{
+    const struct rp_node *node = worker->node;
+    return node->traits->source_choice == RP_SOURCE_FASTEST_FIRST && !node->is_dead &&
+           rp_puller_is_wanted(node->pulls->puller, worker->index) &&
+           worker->progress.faster_peer == 0 && !node_ask_is_open(&worker->ask) &&
+           worker->progress.outrun_count < PROBE_COUNT_MAX + rp_peers_count(node->peers);
 }
 
 /* A download without a place (behaviour.md 7.6) would lose its `outrun_count`, and might change its source for ever.

@@ -65,10 +65,9 @@ static void on_dropped(void *owner, int error)
 
 /* ---- What stays for another try ------------------------------------------------------------------ */
 
-/* Is it worth going on with this peer after a time-out? It is if no other would finish sooner from the
- * first byte on. The peer asked before counts as sooner if it needs less than half as long; any other peer
- * does if this one needs more tries than a pull has. How much came in the whole try decides: lines pause,
- * and what a peer did last says nothing. */
+/* Returns true if resuming at this peer is better than starting again at the next candidate, unsampled. The peer that
+ * was left before is better if it needs less than half as long. If none was, any peer is better than one that needs
+ * more tries than a pull has. The bytes of the whole try count, because links pause. */
 static bool is_promising(const struct node_worker *worker)
 {
     uint64_t size_bytes = (uint64_t)worker->entry->size_bytes;
@@ -160,9 +159,16 @@ static void cancel_sink(struct node_worker *worker, bool may_be_late)
 /* The staging object is removed before the next try for this path begins. */
 static void end_try(struct node_worker *worker)
 {
+    const bool has_compared = worker->state == NODE_WORKER_COMPARING;
     worker->state = NODE_WORKER_ENDING;
     if (node_sink_is_busy(&worker->sink)) {
         cancel_sink(worker, worker->has_run_out); /* its answer comes back here */
+        return;
+    }
+    /* behaviour.md 7.6: the download stays with its peer only if no other holder proves faster. */
+    if (!has_compared && is_promising(worker) && node_source_may_compare(worker)) {
+        worker->state = NODE_WORKER_COMPARING;
+        node_ask_begin(&worker->ask, worker->entry); /* its answer comes back here */
         return;
     }
     if (keeps_staged(worker)) {
@@ -175,6 +181,15 @@ static void end_try(struct node_worker *worker)
     }
     if (!node_sink_drop(&worker->sink, on_dropped)) {
         on_dropped(worker, 0);
+    }
+}
+
+static void on_holders_sampled(void *owner, enum node_ask_answer answer)
+{
+    (void)answer; /* node_source_sampled has recorded a faster holder */
+    struct node_worker *worker = owner;
+    if (worker->state == NODE_WORKER_COMPARING) {
+        end_try(worker);
     }
 }
 
@@ -299,6 +314,7 @@ void node_try_finished(struct node_worker *worker, enum rp_fetch_outcome outcome
 {
     RP_ASSERT(worker->state == NODE_WORKER_FETCHING);
     node_disarm(worker->node, &worker->watch_timer);
+    worker->ended_ns = node_now(worker->node);
     worker->class = class;
     worker->was_denied = worker->was_denied || outcome == RP_FETCH_NOT_ON_PEER;
     worker->is_body_begun = is_body_begun;
@@ -485,6 +501,13 @@ void node_worker_cancel(struct node_worker *worker)
         if (node_transfers_hear_cancel(worker->node, worker->node->phase == NODE_STOPPING)) {
             worker->is_cancelled = true;
             worker->node->pulls->transfer->cancel(worker);
+        }
+        break;
+    case NODE_WORKER_COMPARING:
+        worker->is_cancelled = true;
+        if (!rp_puller_is_wanted(worker->node->pulls->puller, worker->index)) {
+            node_ask_end(&worker->ask);
+            end_try(worker);
         }
         break;
     case NODE_WORKER_ENDING:
@@ -686,7 +709,7 @@ int node_worker_init(struct node_worker *worker, struct rp_node *node, uint32_t 
     node_call_init(&worker->call, node, worker);
     node_timer_init(&worker->watch_timer, on_watch_timer, worker);
     node_sink_init(&worker->sink, node, worker);
-    node_ask_init(&worker->ask, node, NULL, worker);
+    node_ask_init(&worker->ask, node, on_holders_sampled, worker);
     worker->ask.is_verifying = true;
     worker->ask.may_ask = node_source_may_sample;
     worker->ask.sampled = node_source_sampled;

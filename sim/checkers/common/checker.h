@@ -219,6 +219,7 @@ struct check_pull {
     uint64_t *dialed; /* owned; hashes of the peer ids dialled in this attempt */
     size_t dial_count, dialed_max;
     rp_time_ns began_ns, try_ended_ns;
+    bool may_sample;               /* the last try has left a partial file */
     rp_time_ns try_ended_clock_ns; /* when the last attempt ended, as a check_clock() time */
     /* When the node began to look for the file on its own disk before the next attempt, or 0. */
     rp_time_ns look_began_ns;

@@ -10,6 +10,8 @@
 struct contact {
     rp_time_ns since_ns;      /* when the process started, or last had a leader again */
     rp_time_ns leaderless_ns; /* since when it has had no leader after catching up, or 0 */
+    uint64_t leader_raft_id;  /* 0 if it has none */
+    rp_time_ns led_ns;        /* since when it has followed that leader */
 };
 
 static void on_started_or_led(struct check_pod *pod, const struct rp_observation *seen)
@@ -21,6 +23,8 @@ static void on_started_or_led(struct check_pod *pod, const struct rp_observation
         contact->since_ns = now_ns;
     }
     contact->leaderless_ns = seen->value == 0 && pod->process.has_caught_up ? now_ns : 0;
+    contact->leader_raft_id = seen->kind == RP_SEE_LEADER ? seen->value : 0;
+    contact->led_ns = now_ns;
 }
 
 /* Returns the entry for `other` in the registry of a pod of `current`, or NULL. */
@@ -50,6 +54,13 @@ bool check_lost_is_displaced(struct check_pod *pod, const struct check_pod *othe
 static rp_time_ns waited_ns(const struct check_pod *pod, const struct rp_peer *peer)
 {
     const struct contact *contact = pod->process_state[CHECK_LOST];
+    const struct sim_pod *leader = sim_world_leader(pod->checks->world);
+    /* The messages of its leader keep arriving, or the node would have ceased to follow it. */
+    if (leader != NULL && rp_view_equal(peer->id, sim_pod_goes_by(leader)) &&
+        peer->raft_id == contact->leader_raft_id &&
+        sim_pod_clock_ns(pod->pod) > contact->led_ns + ANSWER_NS) {
+        return 0;
+    }
     rp_time_ns heard_ns = peer->has_heartbeat ? peer->last_heartbeat_ns : 0;
     return sim_pod_clock_ns(pod->pod) -
            (heard_ns > contact->since_ns ? heard_ns : contact->since_ns);

@@ -327,6 +327,11 @@ static bool is_too_late(struct check_pod *pod, const struct check_pull *pull)
      * write may still have to replace an earlier staged file. */
     due_ns += (check_traits(pod)->dedup == RP_DEDUP_VERSION ? 4 : 2) *
               sim_store_longest_call(sim_pod_store(pod->pod));
+    /* behaviour.md 7.6: before that, the node may sample each of the other peers. */
+    for (size_t cursor = 0;
+         pull->may_sample && rp_node_next_listed(sim_pod_node(pod->pod), &cursor) != NULL;) {
+        due_ns += RP_SOURCE_SAMPLE_NS;
+    }
     if (pull->is_retry && pod->process.taken_ns > due_ns) {
         due_ns = pod->process.taken_ns;
     }
@@ -369,7 +374,7 @@ static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
     pull->candidate_count = seen->value2;
     pull->dial_count = 0;
     pull->mismatch_count = 0;
-    pull->is_verified = false;
+    pull->is_verified = pull->may_sample = false;
     pull->try_ended_ns = check_now(pod->checks);
     pull->try_ended_clock_ns = check_clock(pod);
     pull->look_began_ns = pull->look_took_ns = 0;
@@ -474,6 +479,8 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
     pull->try_ended_ns = check_now(pod->checks);
     pull->try_ended_clock_ns = check_clock(pod);
     pull->is_verified = seen->value == RP_FETCH_OK;
+    pull->may_sample = check_traits(pod)->source_choice == RP_SOURCE_FASTEST_FIRST &&
+                       seen->value2 > 0 && seen->value != RP_FETCH_CHECKSUM_MISMATCH;
     if (seen->value == RP_FETCH_CHECKSUM_MISMATCH && pull->has_resumed &&
         check_traits(pod)->resume == RP_RESUME_PART_AT_ONCE) {
         pull->dial_count -=

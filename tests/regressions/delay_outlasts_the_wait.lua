@@ -1,7 +1,7 @@
--- A starting node takes its peers for absent, because their answers take longer than it waits.
+-- Every answer takes longer than a starting node waits for an absent peer. The node still follows the leader.
 return {
-  name = "limit-delay-outlasts-the-wait",
-  about = "A node gives a file up as lost if its links delay each answer for longer than `absent_peer_s`.",
+  name = "delay-outlasts-the-wait",
+  about = "A node does not give up a file while its leader's answers are only late.",
   cluster = { writers = 2, readers = 1, limits = { absent_peer_s = 2 },
     config = { health_check_interval = 1, replication_fetch_timeout_ms = 1000,
       replication_retry_max_attempts = 2, raft_election_timeout = 3000,
@@ -10,11 +10,12 @@ return {
   run = function(c)
     local reader = c:node("reader-1")
     reader:stop()
-    c:flush{ bytes = 100 }
+    local path = c:flush{ bytes = 100 }[1]
     c:sleep("1s")
     reader:start()
-    c:wait_event("pull-begin", { node = reader })
+    assert(c:wait_event("pull-begin", { node = reader }))
     c.net:late(reader, "all", "8s")
     c:sleep("15s")
+    c:check(not reader:has(path), "the file has arrived in spite of the delay")
   end,
 }
