@@ -190,7 +190,6 @@
 ---@field buffer_age? replisim.Duration # overrides any shorter `ingest.max_buffer_age_ms`, in all nodes
 ---@field writes? replisim.Controller|string|(replisim.Controller|string)[]|(replisim.Controller|string)[][] # the controllers, or pods such as "pod/writer-0", that get writes; other roles than writers forward to the primary. For several Services, give a list for each; an outage of any one counts
 ---@field queries? replisim.Controller|string|(replisim.Controller|string)[]|(replisim.Controller|string)[][] # likewise for queries; `visible`, `incomplete` and `no_reader` count only these pods
----@field ready_replicas? boolean # the samples of each node (`visible_seconds`) omit the writer itself, and a node that gets no queries until it has the write; `visible` is not affected
 ---@field on_sigterm? "stay"|"leave" # clients stay connected to a terminating pod, or a balancer moves them away
 
 ---@class (exact) replisim.Cluster.assume_files

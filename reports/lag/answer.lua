@@ -152,7 +152,7 @@ local function describe_delay(report, quote)
     local row = words.quantile(scenario, samples.delay, key)
     return ("%s is %s"):format(key, words.value(row.median, "seconds", row.lower_bound))
   end
-  return { text = ("%s %s and %s in the %s%s"):format(words.delay_name(scenario, samples.delay),
+  return { text = ("%s %s and %s in the %s%s"):format(samples.delay,
     show("p50"), show("p99"), scenario.seeds > 1 and "median run" or "only run",
     place(report, scenario.name, quote)) }
 end
@@ -262,7 +262,7 @@ function answer.of(report, quote)
   end
   note("bad", varied_words.overload(report, quote))
   note("warn", not is_incomplete and unfinished or nil)
-  note("warn", words.counted_otherwise(report))
+  note("warn", words.former_visible(report))
   note("warn", words.lean(report.scenarios))
   for _, text in ipairs((list.head(remarks.warnings(report.remarks, true), WARNINGS_MAX))) do
     note("warn", "warning: " .. quote(text))

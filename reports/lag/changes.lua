@@ -19,7 +19,6 @@ local DEFAULT_GATES = figures.with_implied(
 --- Returns why a metric is not fully known, if that is so.
 local function find_doubt(test)
   if test.pairs == 0 then return "absent" end
-  if test.is_counted_otherwise then return "counted otherwise" end
   if test.old.never_count + test.new.never_count > 0 then return "never arrived" end
   return (test.old.is_bound or test.new.is_bound) and "lower bound" or nil
 end

@@ -26,6 +26,7 @@ local GATE_SEEDS_MAX = 120
 local LOSS_GATES = list.set_of("lost lost_files never_visible missing visible.missing")
 
 local function count_runs(runs, applies) return #list.filter(runs, applies) end
+local function is_former(run) return run.has_former_visible end
 
 --- Returns the runs to compare, and what they have in common.
 local function select_sides(match, is_unpaired)
@@ -43,8 +44,7 @@ local function select_sides(match, is_unpaired)
     has_row = {}, -- by name, the rows so far that can replace a limit
     early_count = math.min(count_runs(old, has_ended_early), early_count),
     is_measure_only = count_runs(old, is_measure_only) + count_runs(new, is_measure_only) > 0,
-    is_counted_otherwise = old[1] and new[1] and not old[1].counts_ready ~= not new[1].counts_ready,
-    is_mixed = match.new.is_mixed,
+    has_former_visible = count_runs(old, is_former) + count_runs(new, is_former) > 0,
     has_outcomes = count_runs(old, has_outcome) + count_runs(new, has_outcome) == #old + #new }
 end
 
@@ -66,7 +66,6 @@ end
 
 --- A gate on a time that the outcome lacks, such as `behind` in runs with clients, reads the metric of its name.
 local function is_legacy(figure, sides)
-  if figure.is_of_visible and sides.is_mixed then return true end
   if not (figure.legacy and sides.has_outcomes) then return figure.legacy ~= nil end
   return figure.gate and #sides.old * #sides.new > 0
     and not (figure.read(sides.old[1]) and figure.read(sides.new[1]))
@@ -83,8 +82,7 @@ local function new_test(figure, part, sides)
     test.old, test.new = read_sample(sides.old, read), read_sample(sides.new, read)
     test.is_unpaired = true
   end
-  test.is_counted_otherwise = sides.is_counted_otherwise and figure.name:find("^visible%.") ~= nil
-  test.may_be_understated = sides.is_partial or test.is_counted_otherwise
+  test.may_be_understated = sides.is_partial
   test.has_harm = math.max(test.old.greatest, test.new.greatest) > 0
   test.is_new_loss = figure.is_loss and test.old.values[1] ~= nil
     and test.new.greatest > 0 and test.old.greatest == 0
@@ -174,7 +172,9 @@ local function new_row(test, sides)
   local figure, gate = test.figure, test.figure.gate
   local is_named = gate and not gate.is_implied
   local is_absent = not (test.old.values[1] or test.new.values[1])
-  if not is_named and (is_absent or figure.is_optional and not test.has_harm) then return nil end
+  local lacks_visible = figure.is_of_visible and sides.has_former_visible
+  local is_needed = is_named or lacks_visible and figure.family ~= nil
+  if not is_needed and (is_absent or figure.is_optional and not test.has_harm) then return nil end
   local row = { figure = figure.name, unit = figure.unit, verdict = test.verdict,
     label = test.is_legacy and figure.legacy_label or figure.label,
     part = figure.parts and test.has_harm and test.part or nil,
@@ -190,7 +190,7 @@ local function new_row(test, sides)
     row.example =
       { seed = run.seed, before = test.old.values[example], now = test.new.values[example] }
   end
-  local needs_both_sides = is_named or row.part or not test.new.values[1]
+  local needs_both_sides = is_needed or row.part or not test.new.values[1]
   local is_unknown = test.pairs == 0 and #sides.old * #sides.new > 0 and needs_both_sides
   local is_allowed = is_named and not test.is_suspect
   local is_open_loss = test.is_new_loss and not (test.is_exceeded or is_allowed)
@@ -229,7 +229,7 @@ function comparison.tables(judged, is_gated)
     local rank = gravity(lead, is_gated)
     return { scenario = match.new.name, old = match.old_name, new = match.new_name, rows = rows,
       index = match.new.index, seeds = math.min(#sides.old, #sides.new), gravity = rank,
-      ended_early = sides.early_count, is_counted_otherwise = sides.is_counted_otherwise,
+      ended_early = sides.early_count, has_former_visible = sides.has_former_visible,
       needs_seeds = list.filter(rows, needs_seeds)[1] ~= nil,
       ["repeat"] = rank < 4 and lead["repeat"] or nil }
   end), function(each) return each.gravity end)
@@ -250,7 +250,8 @@ end
 ---@return lag.Row[]
 function comparison.means(group)
   local match = { old = group, new = group, old_name = group.scenario }
-  local judged = comparison.judge({ match }, figures.with_gates({}))
+  local former = count_runs(group.runs, is_former) > 0 and figures.PER_NODE or {}
+  local judged = comparison.judge({ match }, list.extend(figures.with_gates({}), former))
   return comparison.tables(judged)[1].rows
 end
 

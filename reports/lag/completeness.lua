@@ -15,7 +15,7 @@ local completeness = {}
 -- A budget may end a sweep once each scenario has run. That does not apply to --each-step, which has a single seed.
 local SWEEPS = [[
   SELECT json_array(scenarios, params, seed_first, seed_last), shard, shards,
-    complete OR %s IS 'budget' AND seed_first <> seed_last AND NOT EXISTS (
+    complete OR stop IS 'budget' AND seed_first <> seed_last AND NOT EXISTS (
       SELECT 1 FROM json_each(scenarios) AS planned
       WHERE json_extract(planned.value, '$.weight') > 0 AND NOT EXISTS (
         SELECT 1 FROM run WHERE run.path = json_extract(planned.value, '$.path'))),
@@ -26,8 +26,8 @@ local SWEEPS = [[
 ---@param sweeps lag.Sweep[]
 ---@param path string
 function completeness.read(sweeps, path)
-  local count, stop = #sweeps, native.has_column("sweep", "stop") and "stop" or "NULL"
-  for plan, shard, shards, finished, required in native.rows("tiiii", SWEEPS:format(stop)) do
+  local count = #sweeps
+  for plan, shard, shards, finished, required in native.rows("tiiii", SWEEPS) do
     table.insert(sweeps, { path = path, plan = plan, shard = shard, shards = shards,
       is_finished = finished == 1, is_required = required == 1 })
   end

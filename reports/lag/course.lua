@@ -19,19 +19,11 @@ local SPAN_SLOTS = 4
 local MARKED_RUNS_MAX = 50 -- The marks are those of the first runs of a group.
 
 local COURSES = [[
-  SELECT course.run, delay, slot_seconds, longest_us, %s, from_seconds, to_seconds FROM course
+  SELECT course.run, delay, slot_seconds, longest_us, ended_us, from_seconds, to_seconds FROM course
   LEFT JOIN stretch ON stretch.run = course.run AND name = ?1
-  WHERE slot_seconds BETWEEN 1e-3 AND 1e9 AND (?1 IS NULL OR name = ?1) AND %s]]
-local WAIT_COURSES = [[
-  UNION ALL SELECT run, 'visible', slot_seconds, longest_us, ended_us, NULL, NULL FROM wait_part
+  WHERE slot_seconds BETWEEN 1e-3 AND 1e9 AND (?1 IS NULL OR name = ?1) AND delay = 'lag'
+  UNION ALL SELECT run, 'visible', slot_seconds, longest_us, ended_us, NULL, NULL FROM visible_part
   WHERE slot_seconds BETWEEN 1e-3 AND 1e9 AND stretch = coalesce(?1, '')]]
-
---- Returns the query of the courses. Only old results have one for the samples of each node.
-local function courses_query(definitions)
-  local has_waits = not definitions.has_old and native.has_column("wait_part", "run")
-  return COURSES:format(native.has_column("course", "ended_us") and "ended_us" or "NULL",
-    definitions.has_new and "delay <> 'visible' " or "1 ") .. (has_waits and WAIT_COURSES or "")
-end
 
 --- Returns the waits in a stored list by slot. A slot that crosses an edge of the window has waits from outside it.
 local function parse_slots(text, slot_s, from_s, to_s)
@@ -49,7 +41,7 @@ end
 ---@param request lag.Request
 function course.read(runs, request)
   for id, delay, slot_s, longest, ended, from_s, to_s in
-    native.rows("itntsnn", courses_query(request.definitions), request.window) do
+    native.rows("itntsnn", COURSES, request.window) do
     local samples = runs[id]
     if samples and delay == "visible" then samples = samples.visible end
     if samples then

@@ -16,15 +16,16 @@ local function format_number(value)
   return value and ("%.9g"):format(value) or ""
 end
 
-local function add_visible(add, report, scenario)
-  local visible = scenario.visible
-  add("", "lost_writes", scenario.lost_writes)
-  add("", "visible.samples", visible.copies)
-  add("", "visible.missing", visible.missing)
+--- Adds the totals of `visible` or `per_node`.
+local function add_writes(add, report, samples)
+  add("", samples.delay .. ".samples", samples.copies)
+  add("", samples.delay .. ".missing", samples.missing)
   for _, stage in ipairs(report.stages.visible) do
-    add("", "visible.stage." .. stage.key, visible.stages[stage.key])
+    add("", samples.delay .. ".stage." .. stage.key, samples.stages[stage.key])
   end
-  for _, node in ipairs(scenario.per_node) do add(node.node, "visible.max", node.max) end
+  for _, node in ipairs(samples.delay == "per_node" and samples.nodes or {}) do
+    add(node.node, "per_node.max", node.max)
+  end
 end
 
 local function add_scenario(lines, report, scenario)
@@ -36,8 +37,8 @@ local function add_scenario(lines, report, scenario)
       format_number(value), format_number(low), format_number(high), scenario.seeds, settings)
   end
   for measure, median in pairs(scenario.median_run) do
-    local delay, quantile = measure:match("^(%l+)%.(.*)")
-    local samples = delay == "lag" and scenario or delay == "visible" and scenario.visible
+    local delay, quantile = measure:match("^([%l_]+)%.(.*)")
+    local samples = delay == "lag" and scenario or scenario[delay]
     if samples and (samples.is_distributed or quantile == "max") then
       add("", measure, table.unpack(samples.lag[quantile]))
     end
@@ -58,7 +59,9 @@ local function add_scenario(lines, report, scenario)
   if scenario.recovery and scenario.recovery.unfinished_runs == 0 then
     add("", "recovery", table.unpack(scenario.recovery.seconds))
   end
-  if scenario.visible then add_visible(add, report, scenario) end
+  if scenario.visible or scenario.per_node then add("", "lost_writes", scenario.lost_writes) end
+  if scenario.visible then add_writes(add, report, scenario.visible) end
+  if scenario.per_node then add_writes(add, report, scenario.per_node) end
   for _, node in ipairs(scenario.nodes) do
     add(node.node, "lag.max", node.max)
     for _, key in ipairs(report.ends) do add(node.node, key, node[key]) end

@@ -28,7 +28,7 @@ local function count_harm(run)
   if run.outcome.lost then
     return outcome.worst(run.outcome.lost), outcome.worst(run.outcome.never_visible)
   end
-  return (run.values.lost or 0) + (run.lost_writes or 0), run.values["visible.missing"] or 0
+  return (run.values.lost or 0) + (run.lost_writes or 0), run.values["per_node.missing"] or 0
 end
 
 local function read_run(id, run, lost, invisible, request)

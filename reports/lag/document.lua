@@ -25,6 +25,7 @@ local document = {}
 ---@field name string unique in the report
 ---@field page string the file name of its page
 ---@field visible lag.Scenario? the members that describe lag, for the time until writes were visible
+---@field per_node lag.Scenario? likewise for the samples of each node in results of version 1
 
 ---@class lag.Report
 ---@field scenarios lag.Scenario[]
@@ -93,8 +94,8 @@ end
 --- Sets `is_lower_bound` in the estimates and outages that the member `lower_bounds` names.
 local function mark_lower_bounds(scenario)
   for _, figure in ipairs(scenario.lower_bounds) do
-    local delay, key = figure:match("^(%l+)%.(.*)")
-    local samples = ({ lag = scenario, visible = scenario.visible })[delay]
+    local delay, key = figure:match("^([%l_]+)%.(.*)")
+    local samples = delay == "lag" and scenario or scenario[delay]
     local marked = samples and samples.lag[key] or scenario[figure] or {}
     if delay == "refill" then
       scenario[("is_refill_%s_open"):format(key)] = true

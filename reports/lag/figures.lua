@@ -1,6 +1,5 @@
 -- Defines the rows of a comparison (docs/reference/gates.md, "Compare two sweeps"): how each is read from a run, and
 -- how much it may rise. rule.lua judges them.
-local histogram = require "reports.lag.histogram"
 local list = require "sim.base.lua.list"
 local measurement = require "reports.lag.measurement"
 local outcome = require "reports.run.outcome"
@@ -29,10 +28,10 @@ local figures = {}
 ---@field least lag.Allowance a smaller change does not matter, unless a gate says so
 ---@field read lag.Reader
 ---@field legacy lag.Reader? replaces `read` on both sides if some run has no outcome
----@field is_of_visible boolean? `legacy` also replaces `read` if the runs define `visible` differently
 ---@field legacy_label string? replaces `label` then
 ---@field parts string[]? each that occurs has its own row, so that a gain in one cannot hide a loss in another
 ---@field list_parts (fun(old: lag.Run[], new: lag.Run[]): string[])? replaces `parts` if it returns any
+---@field is_of_visible boolean? a gate cannot pass if a side lacks it because of its former definition
 ---@field is_loss boolean? a gate cannot pass while only the new runs have it
 ---@field is_delay boolean? it can be "never"
 ---@field needs_full_run boolean? --measure-only omits it
@@ -74,24 +73,6 @@ local function lost_files(run) return run.values.lost, false, (of_outcome("ackno
 local function refused_writes(run) return run.refused_count, false, run.write_count end
 local function missing_copies(run) return run.values.missing, false, run.copies end
 
-local function missing_samples(run)
-  return run.values["visible.missing"], false, run.visible and run.visible.copies
-end
-
-local function late_samples(run)
-  local lags = run.visible and run.visible.lags
-  if not (lags and run.tolerance_s) then return nil end
-  return histogram.count_above(lags, run.tolerance_s), false, run.visible.copies
-end
-
---- Returns the longest sample that ended. Only the histogram has it if another never did.
-local function longest_sample(run)
-  local longest_s, is_bound = of_metric("visible.max")(run)
-  local lags = longest_s == math.huge and run.visible.lags
-  local ended_s = lags and histogram.quantile({ counts = lags.counts, missing = 0 }, 1)
-  return ended_s or longest_s, is_bound
-end
-
 local function is_broken(run, name)
   local item = list.filter(run.guarantees or {}, function(each) return each.name == name end)[1]
   return item and ({ held = 0, broken = 1 })[item.status]
@@ -129,13 +110,10 @@ end
 --- These members complete the definitions in sim/base/figure.h for some rows.
 local PECULIARITIES = {
   lost = { legacy = lost_files, legacy_label = "lost files", is_loss = true },
-  never_visible = { legacy = missing_samples, legacy_label = "per node never visible",
-    is_of_visible = true, is_loss = true },
-  late = { legacy = late_samples, legacy_label = "per node not in time", is_of_visible = true },
+  never_visible = { is_loss = true },
   ["visible.p99"] = { is_internal = true }, -- `all` gates the tail by `late` and the longest wait.
   ["visible.max"] = -- The waits that never ended have a row of their own.
-    { read = of_outcome("slowest_s"), label = "slowest visible write", legacy = longest_sample,
-      legacy_label = "per node slowest" },
+    { read = of_outcome("slowest_s"), label = "slowest visible write" },
   refused = { legacy = refused_writes },
   -- Gates read these outages from the tables from which limits read them.
   incomplete = { read = of_metric("incomplete") }, no_reader = { read = of_metric("no_reader") },
@@ -148,16 +126,13 @@ local PECULIARITIES = {
 local function from_definition(definition)
   local key, name, least = definition.key, definition.name, definition.least_change
   local figure = { name = name, label = definition.label, unit = "failures", read = of_outcome(key),
-    least = { factor = least > 0 and FACTOR or 1 } }
+    least = { factor = least > 0 and FACTOR or 1 }, is_of_visible = definition.row == "visible" }
   figure.least[definition.of and "share" or "amount"] = least
   if definition.of then
     figure.unit, figure.read = "share", share(definition.total, definition.of)
   elseif key:find("_s$") then
-    local quantile = name:match("^visible%.(.*)")
-    figure.unit, figure.legacy = "seconds", of_metric(name)
-    figure.is_of_visible = quantile ~= nil
-    figure.legacy_label = quantile and "per node " .. quantile
-    figure.is_delay = quantile and quantile ~= "max"
+    figure.unit, figure.legacy = "seconds", not figure.is_of_visible and of_metric(name) or nil
+    figure.is_delay = figure.is_of_visible and name ~= "visible.max"
   end
   return list.copy(figure, PECULIARITIES[name])
 end
@@ -182,6 +157,13 @@ local ALL = list.extend(list.map(compared, from_definition), {
   { name = "missing", label = "missing copies", unit = "share", least = {}, read = missing_copies,
     is_internal = true, is_optional = true },
 })
+
+--- Rows that a table of means shows for runs with `has_former_visible`. No comparison has them.
+---@type lag.Figure[]
+figures.PER_NODE = list.map({ "p50", "p90", "p99", "max" }, function(key)
+  return { name = "per_node." .. key, label = "per node " .. key, unit = "seconds", least = {},
+    read = of_metric("per_node." .. key), is_delay = true }
+end)
 
 local function find(items, key, name)
   return list.filter(items, function(item) return item[key] == name end)[1]

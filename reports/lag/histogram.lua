@@ -50,18 +50,6 @@ function histogram.quantile(lags, share)
   return math.min(lag_of_rank(lags.counts, share * copies), lags.max or math.huge)
 end
 
---- Returns the number of copies whose bucket ends above a lag, including the missing ones.
----@param lags lag.Histogram
----@param lag_s number
----@return number
-function histogram.count_above(lags, lag_s)
-  local sum = lags.missing
-  for bucket, count in next, lags.counts do
-    if native.bound_s(bucket) > lag_s then sum = sum + count end
-  end
-  return sum
-end
-
 ---@class lag.Pool The histograms of all runs of a group.
 ---@field runs { counts: table<integer, integer>, size: number }[] the runs that have copies, if they are kept
 ---@field run_count integer

@@ -73,9 +73,6 @@ end
 local OPEN_OUTAGES = [[
   SELECT run, key FROM document, json_each(result, ?1) WHERE result GLOB '*at_end":true*'
     AND type = 'object' AND json_extract(value, '$.at_end')]]
-local CUT_SHORT = [[
-  SELECT run, json_extract(result, '$.visible_seconds.cut_short') FROM document
-  WHERE result GLOB '*cut_short":[1-9]*']]
 
 --- Reads what older runs say about their lower bounds. They do not say whether the final checks ended a fault.
 local function read_legacy(runs)
@@ -83,9 +80,6 @@ local function read_legacy(runs)
     for id, name in native.rows("it", OPEN_OUTAGES, member) do
       if runs[id] then runs[id].ceilings[name] = math.huge end
     end
-  end
-  for id, count in native.rows("ic", CUT_SHORT) do
-    if runs[id] then runs[id].cut_short = count end
   end
   for _, run in next, runs do
     if run.lags and run.lags.late + run.lags.missing > 0 then
@@ -97,27 +91,22 @@ end
 --- Sets the `ceilings` of some runs of the current database, whose histograms have been read.
 ---@param runs table<integer, lag.Run> by id
 ---@param window string?
----@param is_per_node boolean?
-function measurement.read(runs, window, is_per_node)
-  if native.has_column("measured", "run") then
-    for id, assisted, ready_replicas, cut_short in native.rows("iiic",
-      "SELECT run, assisted, ready_replicas, cut_short FROM measured") do
-      local run = runs[id] or {}
-      run.has_bounds, run.is_unassisted = true, assisted == 0
-      run.counts_ready, run.cut_short = ready_replicas == 1 or not is_per_node, cut_short
-    end
-    for id, name, ceiling in native.rows("itn", "SELECT run, name, ceiling FROM lower_bound") do
-      if runs[id] and not window then runs[id].ceilings[name] = ceiling or math.huge end
-    end
+function measurement.read(runs, window)
+  for id, assisted in native.rows("ii", "SELECT run, assisted FROM measured") do
+    local run = runs[id] or {}
+    run.has_bounds, run.is_unassisted = true, assisted == 0
+  end
+  for id, name, ceiling in native.rows("itn", "SELECT run, name, ceiling FROM lower_bound") do
+    if runs[id] and not window then runs[id].ceilings[name] = ceiling or math.huge end
   end
   local legacy = {}
   for id, run in next, runs do legacy[id] = not run.has_bounds and run or nil end
   if next(legacy) then read_legacy(legacy) end
   for _, run in next, window and runs or legacy do
-    for _, samples in ipairs { run, run.visible } do
+    for _, samples in ipairs { run, run.visible or run.per_node } do
       if samples.lags then
-        local cut_short = samples == run.visible and (samples.cut_short or run.cut_short) or 0
-        estimate_ceilings(run, samples, cut_short + (run.is_unassisted and 0 or samples.lags.late))
+        local assisted_count = run.is_unassisted and 0 or samples.lags.late
+        estimate_ceilings(run, samples, (samples.cut_short or 0) + assisted_count)
       end
     end
   end

@@ -41,14 +41,13 @@ local function list_metrics(scenario)
       figure = scenario.outcome[each.total],
       unit = each.key:find("_s$") and "seconds" or "count" }
   end)
-  for _, delay in ipairs { "visible", "lag" } do
-    local samples = delay == "lag" and scenario or scenario.visible
-    local is_needed = delay == "visible" and scenario.is_per_node or not scenario.outcome.p50_s
+  for _, delay in ipairs { "per_node", "lag" } do
+    local samples, is_needed = scenario, not scenario.outcome.p50_s
+    if delay == "per_node" then samples, is_needed = scenario[delay], scenario.has_former_visible end
     local has_samples = samples and samples.copies > 0
     for _, key in ipairs(is_needed and has_samples and { "p50", "p99", "max" } or {}) do
       metrics[#metrics + 1] = { name = delay .. "." .. key, unit = "seconds",
-        label = words.delay_name(scenario, delay) .. " " .. key,
-        figure = words.quantile(scenario, delay, key) }
+        label = words.metric(delay) .. " " .. key, figure = words.quantile(scenario, delay, key) }
     end
   end
   return metrics
@@ -200,7 +199,9 @@ local function choose(report, shown)
     return made
   end
   local made = of_sweep(report, shown[1])
-  if not shown[1].visible then table.insert(made.notes, "These results do not record visible.") end
+  if not (shown[1].visible or shown[1].per_node) then
+    table.insert(made.notes, "These results do not record visible.")
+  end
   list.extend(made.notes, outcome.footnotes(shown[1].outcome))
   return made
 end

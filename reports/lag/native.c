@@ -63,15 +63,6 @@ static int open_database(lua_State *lua)
     return 1;
 }
 
-static int has_column(lua_State *lua)
-{
-    const char *table = luaL_checkstring(lua, 1), *column = luaL_checkstring(lua, 2);
-    const int code = sqlite3_table_column_metadata(reader_of(lua)->database.handle, "main", table,
-                                                   column, NULL, NULL, NULL, NULL, NULL);
-    lua_pushboolean(lua, code == SQLITE_OK);
-    return 1;
-}
-
 static int refuse_query(lua_State *lua, int code)
 {
     const struct reader *reader = reader_of(lua);
@@ -270,7 +261,6 @@ static void install_module_and_call_body(lua_State *lua, void *context)
 {
     static const luaL_Reg functions[] = {{"refuse", refuse},
                                          {"open", open_database},
-                                         {"has_column", has_column},
                                          {"rows", rows},
                                          {"add_buckets", add_buckets},
                                          {"bound_s", bucket_bound_s},

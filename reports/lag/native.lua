@@ -22,12 +22,6 @@ local native = {}
 ---@return boolean
 function native.open(path) end
 
---- Returns whether the current database has a column. Older ones lack some tables and columns.
----@param table_name string
----@param column string
----@return boolean
-function native.has_column(table_name, column) end
-
 --- Iterates over the rows of a query. `types` has a letter for each column, since a damaged database may hold anything:
 --- `i` integer, `c` count (at least 0), `u` unsigned 64-bit integer, `t` text, `n` number or nil, `s` text or nil.
 --- The first column must not be nil.

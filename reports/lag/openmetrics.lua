@@ -10,7 +10,8 @@ local function label(name, value)
 end
 
 local function format_labels(report, scenario, node)
-  local labels = { label("scenario", scenario.scenario), node and label("node", node) }
+  local labels = { label("scenario", scenario.scenario) }
+  if node and node ~= "" then labels[2] = label("node", node) end
   local params = words.combination(scenario.varied, scenario.params, report.by)
   if params ~= "" then labels[#labels + 1] = label("parameters", params) end
   if scenario.value then
@@ -50,8 +51,12 @@ end
 --- A family has a series for each of a scenario's `items`, which are its nodes by default.
 local FAMILIES = {
   { name = "replisim_visible_seconds", type = "histogram", unit = "seconds", add = add_histogram,
-    help = "Time from the acknowledgement of a write until a node could return its rows.",
-    items = function(scenario) return scenario.per_node end },
+    help = "Time from the acknowledgement of a write until queries return it.",
+    items = function(scenario) return scenario.visible and scenario.visible.nodes or {} end },
+  { name = "replisim_per_node_seconds", type = "histogram", unit = "seconds", add = add_histogram,
+    help = "Time until a node could return a write, in results of replisim 0.5.0 or earlier.",
+    items = function(scenario) return scenario.per_node and scenario.per_node.nodes or {} end,
+    is_optional = true },
   outage_family("unregistered", "Acknowledged files that were never registered, in the worst run.",
     "files"),
   outage_family("incomplete", "How long queries had missing or duplicate rows, in the worst run."),
@@ -59,7 +64,7 @@ local FAMILIES = {
   outage_family("no_writer", "How long writes were refused, in the worst run."),
   { name = "replisim_writes_lost", type = "gauge",
     help = "Acknowledged writes that were lost from a buffer.",
-    items = function(scenario) return { scenario.visible and scenario } end,
+    items = function(scenario) return { (scenario.visible or scenario.per_node) and scenario } end,
     add = make_gauge_writer(function(scenario) return scenario.lost_writes end) },
   { name = "replisim_lag_seconds", type = "histogram", unit = "seconds", add = add_histogram,
     help = "Time from the commit of a file to its arrival on a node." },
@@ -78,13 +83,17 @@ local FAMILIES = {
 function openmetrics.render(source)
   local report, lines = document.load(source), {}
   for _, family in ipairs(FAMILIES) do
-    lines[#lines + 1] = ("# TYPE %s %s"):format(family.name, family.type)
-    if family.unit then lines[#lines + 1] = ("# UNIT %s %s"):format(family.name, family.unit) end
-    lines[#lines + 1] = ("# HELP %s %s"):format(family.name, family.help)
+    local series = {}
     for _, scenario in ipairs(report.scenarios) do
       for _, item in ipairs(family.items and family.items(scenario) or scenario.nodes) do
-        family.add(lines, family.name, format_labels(report, scenario, item.node), item)
+        family.add(series, family.name, format_labels(report, scenario, item.node), item)
       end
+    end
+    if series[1] or not family.is_optional then
+      lines[#lines + 1] = ("# TYPE %s %s"):format(family.name, family.type)
+      if family.unit then lines[#lines + 1] = ("# UNIT %s %s"):format(family.name, family.unit) end
+      lines[#lines + 1] = ("# HELP %s %s"):format(family.name, family.help)
+      table.move(series, 1, #series, #lines + 1, lines)
     end
   end
   return table.concat(lines, "\n") .. "\n# EOF\n"

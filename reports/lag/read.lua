@@ -18,6 +18,8 @@ local read = {}
 ---@field copies integer the copies behind the lag quantiles, arrived or missing
 ---@field lags lag.Histogram? without the copies that replace a lost file
 ---@field visible lag.Run? the same members for the time until writes were visible, if the run measured it
+---@field per_node lag.Run? likewise for the samples of each node, which only results of version 1 have
+---@field has_former_visible boolean? it has `per_node` instead of `visible`
 ---@field [string] any
 
 ---@class lag.Varied
@@ -64,8 +66,8 @@ local SETS = [[
 -- and orders them by commit time.
 local GROUPS = [[
   SELECT sweep.id, run.path, run.id, run.scenario, sweep.program,
-    CASE ?1 WHEN 'label' THEN coalesce($label, nullif(sweep.program, '')) END,
-    CASE ?1 WHEN 'label' THEN $commit_time END,
+    CASE ?1 WHEN 'label' THEN coalesce(label, nullif(sweep.program, '')) END,
+    CASE ?1 WHEN 'label' THEN commit_time END,
     (SELECT json_extract(result, '$.about') FROM document WHERE document.run = run.id)
   FROM (SELECT coalesce(min(id) FILTER (WHERE end IN ('pass', 'fail')), min(id)) AS id FROM run
     GROUP BY sweep, path) AS first
@@ -74,20 +76,12 @@ local GROUPS = [[
 -- The first lost file comes from the result JSON, because views in the database are not allowed to call functions.
 local RUNS = [[
   SELECT id, sweep, path, seed, end, verdict, fingerprint, repeat, wall_seconds, bytes_replicated,
-    lag_count, lag_unbounded, lag_p50, lag_p90, lag_p99, lag_max, $lost_files,
-    CASE WHEN $lost_files > 0 THEN (SELECT json_extract(result, '$.lost.files[0].path') || ': '
+    lag_count, lag_unbounded, lag_p50, lag_p90, lag_p99, lag_max, lost_files,
+    CASE WHEN lost_files > 0 THEN (SELECT json_extract(result, '$.lost.files[0].path') || ': '
       || json_extract(result, '$.lost.files[0].reason') FROM document
-      WHERE document.run = run.id) END
+      WHERE document.run = run.id) END,
+    id IN (SELECT run FROM visible)
   FROM run]]
-
-local WITH_WAITS, NO_RUNS = "SELECT DISTINCT run FROM wait_part", "SELECT 1 WHERE 0"
-
---- Replaces each $NAME with that column of a table, or with NULL if an older database lacks it.
-local function with_optional_columns(sql, table_name)
-  return (sql:gsub("%$([%l_]+)", function(column)
-    return native.has_column(table_name, column) and table_name .. "." .. column or "NULL"
-  end))
-end
 
 --- Returns the key and the value of "KEY=VALUE" or "--config KEY=VALUE". Any other option has the key "".
 local function split_set(set)
@@ -134,7 +128,7 @@ end
 local function read_groups(results, by)
   local plans, groups, first = read_plans(results), {}, nil
   for sweep, path, run_id, scenario, program, label, commit_time, about in
-    native.rows("ittttsss", with_optional_columns(GROUPS, "sweep"), by) do
+    native.rows("ittttsss", GROUPS, by) do
     local plan = plans[sweep .. " " .. path] or {}
     local file = plan.file or path
     local group = details.new_group {
@@ -174,10 +168,11 @@ function read.shown_seed(seed)
   return seed >= 0 and seed or ("%d%d"):format(tens, seed - 10 * tens)
 end
 
---- Adds a run unless an earlier database had it, and returns whether it did.
+--- Adds a run unless an earlier database had it, and returns whether it did. Equal events do not make two runs equal if
+--- only one has measured `visible`.
 local function add_run(results, run)
   local known = run.group.by_seed[run.seed]
-  if known and (known.fingerprint ~= run.fingerprint or known.has_waits ~= run.has_waits) then
+  if known and (known.fingerprint ~= run.fingerprint or known.has_visible ~= run.has_visible) then
     native.refuse(("%s and %s have two results of %s with seed %s; --against compares two programs")
       :format(known.source, run.source, run.group.path, read.shown_seed(run.seed)))
   end
@@ -190,13 +185,9 @@ end
 
 --- Adds the runs of the current database, and returns the new ones by id.
 local function read_runs(results, source, groups, window)
-  local runs, highest, has_waits = {}, 0, {}
-  for id in native.rows("i", native.has_column("wait_part", "run") and WITH_WAITS or NO_RUNS) do
-    has_waits[id] = true -- Equal events do not make two runs equal if they define `visible` differently.
-  end
+  local runs, highest = {}, 0
   for id, sweep, path, seed, ending, verdict, fingerprint, command, wall_s, bytes, copies, missing,
-    p50, p90, p99, max, lost, loss in
-    native.rows("iitutttsnnnnnnnnns", with_optional_columns(RUNS, "run")) do
+    p50, p90, p99, max, lost, loss, has_visible in native.rows("iitutttsnnnnnnnnnsi", RUNS) do
     local group = groups[sweep .. " " .. path] -- A damaged database may lack the run's sweep.
     if group and ending ~= "pass" and ending ~= "fail" then
       count_run_without_result(group, seed, command)
@@ -205,7 +196,7 @@ local function read_runs(results, source, groups, window)
         group = group, source = source, seed = seed, fingerprint = fingerprint,
         is_failed = ending == "fail", ["repeat"] = printable(command), loss = printable(loss),
         values = { lost = lost, lost_files = lost }, ceilings = {}, copies = 0,
-        wall_s = wall_s or 0, has_waits = has_waits[id], is_undecided = verdict == "undecided",
+        wall_s = wall_s or 0, has_visible = has_visible, is_undecided = verdict == "undecided",
       }
       if not window then
         run.copies, run.values.bytes, run.values.missing = details.whole(copies), bytes, missing
@@ -237,7 +228,7 @@ local function read_database(results, path, request, depth)
   local is_traced = native.open(path)
   local groups, first = read_groups(results, request.by)
   details.read(read_runs(results, path, groups, request.window), request, depth)
-  if request.window and native.has_column("stretch", "run") then
+  if request.window then
     for name in native.rows("t", "SELECT DISTINCT name FROM stretch") do
       table.insert(results.windows, name)
     end
@@ -275,7 +266,8 @@ end
 
 local function check_window(results, window)
   for _, run in ipairs(results.runs) do
-    if run.lags and next(run.lags.counts) or run.visible and run.visible.copies > 0 then return end
+    local writes = run.visible or run.per_node
+    if run.lags and next(run.lags.counts) or writes and writes.copies > 0 then return end
   end
   local valid = name_list(results.windows)
   native.refuse(("--window %.60s: %s"):format(window,
@@ -325,7 +317,6 @@ end
 function read.results(paths, request, depth)
   local results = { groups = {}, by_key = {}, runs = {}, windows = {}, varied = {}, is_swept = {},
     digests = {}, sweeps = {}, is_traced = false }
-  request.definitions = request.definitions or {}
   for _, path in ipairs(paths) do read_database(results, path, request, depth) end
   results.unfinished = completeness.list_unfinished(results.sweeps)
   if #results.runs == 0 and not (request.against[1] and results.groups[1]) then

@@ -43,7 +43,7 @@ function client_sections.put(page, run, result, output)
   end
   if run.visible.count > 0 then
     page:put("<h2>How soon were writes visible?</h2>\n")
-    put_slowest_write(page, result.slowest_wait)
+    put_slowest_write(page, result.slowest_write)
     gnuplot.put_figure(page, output, output.folder .. "/" .. delays.visible.plots.distribution,
       "The time until visible by percentile.")
     lag_sections.put_stages(page, delays.visible, run.visible, output)

@@ -16,7 +16,7 @@ local delays = {}
 
 ---@type run.Delay
 delays.visible = {
-  key = "visible", file = "waits.csv", name = "time until visible",
+  key = "visible", file = "visible.csv", name = "time until visible",
   sample = "write", samples = "writes",
   done = "visible", never = "never became visible", columns = { "acknowledged_s", "visible_s" },
   plots = { stages = "visible-stages", distribution = "visible" },

@@ -1,11 +1,13 @@
-/* Recovers the fields of violations from the `detail` of stored results. No other code parses that text. The words here
- * are those of stored files, and must not follow later changes to messages. */
+/* Converts a stored result to the current version. The names and words here are those of stored files, and must not
+ * follow later changes. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "reports/run/read.h"
 #include "sim/base/json_value.h"
 #include "sim/base/memory.h"
+
+/* ---- Violations, whose fields are recovered from `detail`. No other code parses that text ------ */
 
 /* The text of a built-in wait is `before`, the one word that it awaited, `after`, and what it was missing. */
 static const struct {
@@ -76,7 +78,7 @@ static json_t *read_wait(const char *detail)
     return fields;
 }
 
-void report_legacy_upgrade(json_t *result)
+static void upgrade_violations(json_t *result)
 {
     const json_t *violations = json_object_get(result, "violations");
     for (size_t index = 0; index < json_array_size(violations); index++) {
@@ -90,4 +92,68 @@ void report_legacy_upgrade(json_t *result)
                                                   : read_wait(detail));
         }
     }
+}
+
+/* ---- The meanings of `visible` in version 1 ---------------------------------------------------- */
+
+/* Each table ends with a NULL name. Its rows apply in their order. */
+struct renaming {
+    const char *before, *after;
+};
+
+/* Version 1 used the name `visible` for a sample of each write on each node. The wait_* members came with 0.5.0. */
+static const struct renaming MEMBERS[] = {
+    {"visible_seconds", "per_node_seconds"},
+    {"wait_seconds", "visible_seconds"},
+    {"visible_parts", "per_node_parts"},
+    {"wait_parts", "visible_parts"},
+    {"visible_stages", "per_node_stages"},
+    {"wait_stages", "visible_stages"},
+    {"slowest_write", "per_node_slowest"},
+    {"slowest_wait", "slowest_write"},
+    {NULL, NULL},
+};
+/* Before 0.5.0, the course and the lower bounds described those samples, and the outcome had a third definition. */
+static const struct renaming METRICS[] = {
+    {"visible", "per_node"},         {"visible.p50", "per_node.p50"},
+    {"visible.p90", "per_node.p90"}, {"visible.p99", "per_node.p99"},
+    {"visible.max", "per_node.max"}, {NULL, NULL},
+};
+static const struct renaming FIGURES[] = {
+    {"p50_s", "former_p50_s"}, {"p90_s", "former_p90_s"},         {"max_s", "former_max_s"},
+    {"late", "former_late"},   {"slowest_s", "former_slowest_s"}, {NULL, NULL},
+};
+
+/* Renames the keys of an object, or the strings in an array. */
+static void rename_all(json_t *value, const struct renaming *table)
+{
+    for (const struct renaming *row = table; row->before != NULL; row++) {
+        if (json_object_get(value, row->before) != NULL) {
+            json_object_set(value, row->after, json_object_get(value, row->before));
+            json_object_del(value, row->before);
+        }
+        for (size_t index = 0; index < json_array_size(value); index++) {
+            const char *name = json_string_value(json_array_get(value, index));
+            if (name != NULL && strcmp(name, row->before) == 0) {
+                json_array_set_new(value, index, json_string(row->after));
+            }
+        }
+    }
+}
+
+void report_legacy_upgrade(json_t *result)
+{
+    upgrade_violations(result);
+    if (report_number(result, "version") != 1) {
+        return;
+    }
+    if (json_object_get(result, "wait_seconds") == NULL) {
+        json_t *outcome = json_object_get(result, "outcome");
+        rename_all(json_object_get(result, "course"), METRICS);
+        rename_all(json_object_get(result, "lower_bounds"), METRICS);
+        rename_all(outcome, FIGURES);
+        rename_all(json_object_get(outcome, "lower_bounds"), FIGURES);
+    }
+    rename_all(result, MEMBERS);
+    json_object_set_new(result, "version", json_integer(REPORT_RESULT_VERSION));
 }

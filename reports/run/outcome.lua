@@ -39,6 +39,10 @@ outcome.KEYS = list.map(list.sort_by(native.figures(), function(each)
   return each.harm == 0 and math.huge or each.harm
 end), function(each) return each.key end)
 
+-- A record has null for these if they are "never".
+local PERCENTILES = { "p50_s", "p90_s", "p99_s", "max_s" }
+local FORMER_PERCENTILES = { "former_p50_s", "former_p90_s", "former_max_s" }
+
 local INCOMPLETE_OMITS =
   "incomplete answers do not count lost or unregistered writes, which never become visible"
 
@@ -51,8 +55,8 @@ function outcome.read(record)
   for _, key in ipairs(outcome.KEYS) do
     if type(record[key]) == "number" then figures[key] = { median = record[key] } end
   end
-  local p99 = figures.visible_definition and "p99_s" or nil -- Older results lack it.
-  for _, key in ipairs(is_timed and { "p50_s", "p90_s", "max_s", p99 } or {}) do
+  local percentiles = figures.former_late and FORMER_PERCENTILES or PERCENTILES
+  for _, key in ipairs(is_timed and percentiles or {}) do
     figures[key] = figures[key] or { median = math.huge }
   end
   for _, key in ipairs(type(record.lower_bounds) == "table" and record.lower_bounds or {}) do
@@ -66,14 +70,6 @@ function outcome.read(record)
     end
   end
   return figures
-end
-
---- Returns whether any of the runs lacks the present definition of `visible`.
----@param figures outcome.Figures
----@return boolean
-function outcome.is_old(figures)
-  local definition = figures.visible_definition
-  return not definition or definition.runs ~= (figures.timed or {}).runs
 end
 
 --- Adds one run to `columns`, which starts as an empty table.
@@ -130,8 +126,6 @@ local function show_value(key, value, is_lower_bound)
 end
 
 local function is_shown(definition, figures)
-  local is_mixed = figures.visible_definition and outcome.is_old(figures)
-  if is_mixed and definition.row == "visible" then return false end
   local is_needed = not definition.needs
   for key in (definition.needs or ""):gmatch("%S+") do
     is_needed = is_needed or outcome.worst(figures[key]) > 0
@@ -159,14 +153,8 @@ end
 
 --- Returns the line that a row needs below its figures, if any.
 local function footnote(row, figures)
-  if row[1].key == "incomplete_s" and outcome.worst(figures.never_visible) > 0 then
-    return INCOMPLETE_OMITS
-  end
-  if row[1].row == "writes" and figures.visible_definition and outcome.is_old(figures) then
-    return "visible is omitted, because version 0.4.0 or earlier measured some runs; sweep again"
-  end
-  return row[1].row == "visible" and outcome.is_old(figures)
-    and "version 0.4.0 or earlier measured visible, by another definition; sweep again" or nil
+  local omits_writes = row[1].key == "incomplete_s" and outcome.worst(figures.never_visible) > 0
+  return omits_writes and INCOMPLETE_OMITS or nil
 end
 
 --- Returns the lines that qualify some figures.

@@ -12,8 +12,8 @@
 
 /* Larger files are refused. */
 #define REPORT_FILE_BYTES_MAX (UINT64_C(1) << 30)
-/* The version of result.json that is understood; newer ones only add keys. */
-#define REPORT_RESULT_VERSION 1
+/* The version of result.json that readers get. A newer one is refused. */
+#define REPORT_RESULT_VERSION 2
 
 struct report_run {
     json_t *root;  /* owned; an object */
@@ -24,7 +24,7 @@ struct report_run {
 __attribute__((warn_unused_result)) int report_read(const char *folder, struct report_run *run_out,
                                                     char note_out[REPORT_NOTE_BYTES]);
 void report_read_clear(struct report_run *run);
-/* Adds the fields of sim/result/failure.h to violations that were stored without them. Accepts any value, and NULL. */
+/* Converts a stored result to REPORT_RESULT_VERSION in place. Accepts any value, and NULL. */
 void report_legacy_upgrade(json_t *result);
 
 /* All bytes of a file and a NUL after them; owned by the caller, NULL on failure (with a note). */

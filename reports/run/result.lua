@@ -161,7 +161,7 @@ function result.read(document, stages)
     lost = record { count = NUMBER, files = list(record { time_s = NUMBER, reason = TEXT,
       cluster = TEXT, path = text("?"), node = TEXT, pod = OPTIONAL_TEXT, size_bytes = NUMBER }) },
     lag_seconds = totals, refill_seconds = totals, lag_parts = PARTS,
-    slowest_wait = optional(record { node = node("?"), writer = node(nil),
+    slowest_write = optional(record { node = node("?"), writer = node(nil),
       acknowledged_s = NUMBER, visible_s = OPTIONAL_NUMBER }),
     writes = record { acknowledged = NUMBER, refused = NUMBER, unanswered = NUMBER, lost = NUMBER,
       unflushed = NUMBER },

@@ -30,9 +30,10 @@ struct sim_figure {
     const char *about;   /* for the reference */
 };
 
-/* Results store this number, so that those which define `visible` differently are not compared. Results without it are
- * of version 0.4.0 or earlier. */
-#define SIM_VISIBLE_DEFINITION 2
+/* Only stored results have these (reports/run/legacy.c). They have no name, so nothing limits or compares them. */
+#define FORMER_FIGURE(X, key, type, label_end, ...)                                                \
+    X("former_" key, type, .row = "former", .label = "former " label_end, __VA_ARGS__,             \
+      .about = "Only in reports: `" key "` as versions 0.3.0 and 0.4.0 defined it.")
 
 /* A row is X(key, SQL type, other members), or N(enum sim_measure, name, key, ...) if limits and gates can name the
  * figure. The rows are in the order of summaries. */
@@ -53,8 +54,6 @@ struct sim_figure {
       .text = "%s never visible", .harm = 2, .label = "never visible", .of = "timed", \
       .about = "How many acknowledged writes never became visible.") \
     X("timed", "INTEGER", .about = "How many writes the metrics of the row `visible` cover.") \
-    X("visible_definition", "INTEGER", \
-      .about = "2 for the present definition of `visible`. Version 0.4.0 and earlier omit it.") \
     N(SIM_MEASURE_VISIBLE_P50, "visible.p50", "p50_s", "REAL", .row = "visible", .text = "p50 %s", \
       .harm = 16, .source = SIM_SOURCE_OWN, .label = "visible p50", .least_change = 0.1, \
       .about = "Half of the writes were visible within this time after their acknowledgement.") \
@@ -79,6 +78,13 @@ struct sim_figure {
       .needs = "unacknowledged", .label = "refused to the end", \
       .about = "How many writes had found no writer for longer than `lag_tolerance` when the " \
                "scenario ended. The percentiles count them as never visible.") \
+    FORMER_FIGURE(X, "p50_s", "REAL", "p50", .text = "p50 %s") \
+    FORMER_FIGURE(X, "p90_s", "REAL", "p90", .text = "p90 %s") \
+    FORMER_FIGURE(X, "max_s", "REAL", "max", .text = "max %s") \
+    FORMER_FIGURE(X, "late", "INTEGER", "not in time", .text = "%s not within %s", \
+      .needs = "former_late", .plus = "never_visible") \
+    FORMER_FIGURE(X, "slowest_s", "REAL", "slowest write", .text = "slowest write %s", \
+      .needs = "never_visible") \
     N(SIM_MEASURE_INCOMPLETE, "incomplete", "incomplete_s", "REAL", .row = "outages", \
       .text = "incomplete answers %s", .harm = 4, .source = SIM_SOURCE_SERVICE, \
       .label = "incomplete answers", .least_change = 1, \

@@ -395,7 +395,6 @@ struct sim_world {
     struct sim_alloc_scope held; /* the allocations made by sim_world_hold */
     struct sim_assumed_files assumed_files;
     rp_time_ns buffer_age_min_ns; /* overrides any shorter `ingest.max_buffer_age_ms` */
-    bool counts_ready_replicas;   /* `visible` ignores writers and unready nodes */
     size_t open_flush_count;      /* of the writes of clients */
     size_t deletion_count;        /* deletions being retried (settle.c) */
 

@@ -5,7 +5,7 @@
 #include "sim/base/csv.h"
 #include "sim/lag/course.h"
 
-/* The samples of one node in one window, or those of the whole run. */
+/* The samples of one window, or those of the whole run. */
 struct part {
     struct sim_lag_statistics sums;
     struct sim_visible_counts counts;
@@ -19,7 +19,6 @@ struct reporter {
     const struct sim_lag_copies *copies;
     const struct sim_visible_source *source;
     struct sim_visible_report *report;
-    struct part all;
     struct sim_visible_sample slowest;
     bool has_slowest;
 };
@@ -29,8 +28,8 @@ static bool has_time(const struct sim_visible_sample *sample)
     return sample->wait_ns != RP_TIME_NEVER || sample->end == SIM_LAG_MISSING;
 }
 
-static void add_wait(const struct reporter *reporter, struct part *part,
-                     const struct sim_visible_sample *sample)
+static void add_sample(const struct reporter *reporter, struct part *part,
+                       const struct sim_visible_sample *sample)
 {
     const bool is_lower_bound = sample->is_cut_short || (reporter->copies->is_assisted &&
                                                          sample->end == SIM_LAG_AFTER_STORY);
@@ -42,120 +41,91 @@ static void add_wait(const struct reporter *reporter, struct part *part,
         return;
     }
     *SIM_APPEND(part->waits) = (struct lag_entry){sample->wait_ns, is_lower_bound};
-    if (reporter->source->nodes != NULL) {
-        return; /* Nothing reads the rest for single nodes. */
-    }
     part->course.copies = reporter->copies;
     lag_course_add(&part->course, sample->acknowledged_ns, sample->wait_ns);
-    if (sample->wait_ns != RP_TIME_NEVER) {
-        const bool is_late = sample->wait_ns > reporter->source->tolerance_ns;
-        counts->late_count += is_late;
-        counts->maybe_late_count += is_lower_bound && !is_late;
-        counts->has_lower_bound |= is_lower_bound;
-        if (sample->wait_ns > counts->longest.wait_ns) {
-            counts->longest = *sample;
-        }
+    if (sample->wait_ns == RP_TIME_NEVER) {
+        return;
     }
-}
-
-static void add_sample(const struct reporter *reporter, struct part *part,
-                       const struct sim_visible_sample *sample)
-{
-    add_wait(reporter, part, sample);
-    for (size_t stage = 0; sample->wait_ns != RP_TIME_NEVER && stage < SIM_VISIBLE_STAGE_COUNT;
-         stage += 1) {
+    const bool is_late = sample->wait_ns > reporter->source->tolerance_ns;
+    counts->late_count += is_late;
+    counts->maybe_late_count += is_lower_bound && !is_late;
+    counts->has_lower_bound |= is_lower_bound;
+    if (sample->wait_ns > counts->longest.wait_ns) {
+        counts->longest = *sample;
+    }
+    for (size_t stage = 0; stage < SIM_VISIBLE_STAGE_COUNT; stage += 1) {
         part->stage_counts[stage] += sample->stages_ns[stage] != 0;
         part->stages_ns[stage] += sample->stages_ns[stage];
     }
 }
 
-static void sort_waits(struct part *part)
+static json_t *append_row(json_t *list, struct rp_view window)
 {
-    part->waits.items = lag_sort(part->waits.items, part->waits.count);
-    lag_find_quantiles(&part->sums, part->waits.items);
-}
-
-static json_t *append_row(json_t *list, struct rp_view window, struct rp_view node)
-{
-    json_t *row =
-        json_pack("{so so}", "window", lag_view_json(window), "node", lag_view_json(node));
+    json_t *row = json_pack("{so ss}", "window", lag_view_json(window), "node", "");
     json_array_append_new(list, row);
     return row;
 }
 
-/* Adds what a report on one window needs to print its outcome and its chart. */
-static void set_window_members(json_t *row, const struct part *part)
+/* Computes the part's quantiles, adds its rows to the report, and frees its waits. */
+static void report_part(struct reporter *reporter, struct part *part, size_t window)
 {
     const struct sim_visible_counts *counts = &part->counts;
+    part->waits.items = lag_sort(part->waits.items, part->waits.count);
+    lag_find_quantiles(&part->sums, part->waits.items);
+    if (sim_lag_count(&part->sums) == 0) {
+        free(part->waits.items);
+        return;
+    }
+    const struct rp_view name = reporter->copies->windows.items[window].name;
+    json_t *row = append_row(reporter->report->parts, name);
+    json_object_set_new(row, "kind", json_string("visible"));
+    lag_set_outcomes(row, &part->sums);
+    lag_set_quantiles(row, &part->sums);
+    lag_set_buckets(row, part->waits.items, part->waits.count, 1, SIZE_MAX);
     json_object_update_new(row, json_pack("{so so so sf}", "unacknowledged",
                                           sim_json_count(counts->unacknowledged_count), "cut_short",
                                           sim_json_count(counts->cut_short_count), "late",
                                           sim_json_count(counts->late_count), "slowest_s",
                                           lag_seconds(counts->longest.wait_ns)));
     json_object_update_new(row, lag_course_json(&part->course));
-}
-
-/* Adds the part's rows to the report, and empties it. */
-static void report_part(struct reporter *reporter, struct part *part, size_t window, size_t node)
-{
-    if (sim_lag_count(&part->sums) == 0) {
-        return;
-    }
-    const struct rp_view name = reporter->copies->windows.items[window].name;
-    const struct rp_view *nodes = reporter->source->nodes;
-    const struct rp_view label = nodes != NULL ? nodes[node] : rp_view_text("");
-    json_t *row = append_row(reporter->report->parts, name, label);
-    sort_waits(part);
-    json_object_set_new(row, "kind", json_string("visible"));
-    lag_set_outcomes(row, &part->sums);
-    lag_set_quantiles(row, &part->sums);
-    lag_set_buckets(row, part->waits.items, part->waits.count, 1, SIZE_MAX);
-    if (nodes == NULL) {
-        set_window_members(row, part);
-    }
     for (size_t stage = 0; stage < SIM_VISIBLE_STAGE_COUNT; stage += 1) {
         if (part->stage_counts[stage] != 0) {
-            row = append_row(reporter->report->stages, name, label);
+            row = append_row(reporter->report->stages, name);
             json_object_set_new(row, "stage", json_string(sim_visible_stages[stage].key));
             json_object_set_new(row, "copies", sim_json_count(part->stage_counts[stage]));
             json_object_set_new(row, "seconds", json_real(lag_seconds(part->stages_ns[stage])));
         }
     }
     free(part->waits.items);
-    *part = (struct part){0};
 }
 
-static void report_node(struct reporter *reporter, size_t node)
+/* Reports each window, and then the whole run. */
+static void report_parts(struct reporter *reporter, struct part *whole)
 {
     const struct sim_lag_copies *copies = reporter->copies;
     const struct sim_visible_source *source = reporter->source;
-    struct part whole = {0}, in_window = {0};
+    struct part in_window = {0};
     struct sim_visible_sample sample;
     size_t window = 0;
-    for (size_t cursor = 0; source->next(source->context, node, &cursor, &sample);) {
+    for (size_t cursor = 0; source->next(source->context, &cursor, &sample);) {
         for (; window + 1 < copies->windows.count &&
                copies->windows.items[window + 1].from_ns <= sample.acknowledged_ns;
              window += 1) {
-            report_part(reporter, &in_window, window, node);
+            report_part(reporter, &in_window, window);
+            in_window = (struct part){0};
         }
         if (window != 0) {
             add_sample(reporter, &in_window, &sample);
         }
-        add_sample(reporter, &whole, &sample);
-        add_wait(reporter, &reporter->all, &sample);
-        const rp_time_ns hidden_ns =
-            sample.wait_ns - sample.stages_ns[SIM_VISIBLE_LAG_FIRST + (int)SIM_LAG_DOWN];
-        if (sample.wait_ns != RP_TIME_NEVER && hidden_ns > reporter->report->hidden_ns) {
-            reporter->report->hidden_ns = hidden_ns;
-        }
+        add_sample(reporter, whole, &sample);
         if (has_time(&sample) &&
             (!reporter->has_slowest || sample.wait_ns > reporter->slowest.wait_ns)) {
             reporter->slowest = sample;
             reporter->has_slowest = true;
         }
     }
-    report_part(reporter, &in_window, window, node);
-    report_part(reporter, &whole, 0, node);
+    report_part(reporter, &in_window, window);
+    report_part(reporter, whole, 0);
 }
 
 static json_t *name_json(struct rp_view name)
@@ -187,14 +157,11 @@ void sim_visible_report(const struct sim_lag_copies *copies,
                                               .tolerance_ns = source->tolerance_ns,
                                               .parts = json_array(),
                                               .stages = json_array()};
-    for (size_t node = 0; node < source->node_count; node += 1) {
-        report_node(&reporter, node);
-    }
-    sort_waits(&reporter.all);
-    free(reporter.all.waits.items);
-    report_out->all = reporter.all.sums;
-    report_out->counts = reporter.all.counts;
-    report_out->course = lag_course_json(&reporter.all.course);
+    struct part whole = {0};
+    report_parts(&reporter, &whole);
+    report_out->all = whole.sums;
+    report_out->counts = whole.counts;
+    report_out->course = lag_course_json(&whole.course);
     report_out->slowest_ns = reporter.slowest.wait_ns;
     report_out->slowest = reporter.has_slowest ? slowest_json(&reporter) : NULL;
 }
@@ -208,28 +175,19 @@ void sim_visible_report_clear(struct sim_visible_report *report)
     *report = (struct sim_visible_report){0};
 }
 
-json_t *sim_visible_report_json(const struct sim_visible_report *report, const char *prefix)
+json_t *sim_visible_report_json(const struct sim_visible_report *report)
 {
     json_t *all = NULL;
     if (report->is_measured) {
         all = lag_summary_json(&report->all);
         json_object_set_new(all, "cut_short", sim_json_count(report->counts.cut_short_count));
     }
-    return json_pack("{s+o? s+o s+o}", prefix, "_seconds", all, prefix, "_parts",
-                     lag_share_list(report->parts), prefix, "_stages",
-                     lag_share_list(report->stages));
+    return json_pack("{so? so so sO?}", "visible_seconds", all, "visible_parts",
+                     lag_share_list(report->parts), "visible_stages",
+                     lag_share_list(report->stages), "slowest_write", report->slowest);
 }
 
-/* ---- waits.csv and visible.csv ---------------------------------------------------------------- */
-
-/* Returns the stage in a column. "flushing" is last, so that the others have the columns of older files. */
-static size_t stage_in(size_t column)
-{
-    if (column + 1 == SIM_VISIBLE_STAGE_COUNT) {
-        return SIM_VISIBLE_FLUSHING;
-    }
-    return column < SIM_VISIBLE_FLUSHING ? column : column + 1;
-}
+/* ---- visible.csv ------------------------------------------------------------------------------ */
 
 /* The time and the stages stay empty for a write that did not become visible. */
 static void write_csv_row(const struct sim_lag_copies *copies,
@@ -244,10 +202,10 @@ static void write_csv_row(const struct sim_lag_copies *copies,
         fprintf(file, "%.9f", lag_seconds(sample->wait_ns));
     }
     fprintf(file, ",%s", sample->is_cut_short ? "cut_short" : sim_lag_end_keys[sample->end]);
-    for (size_t column = 0; column < SIM_VISIBLE_STAGE_COUNT; column += 1) {
+    for (size_t stage = 0; stage < SIM_VISIBLE_STAGE_COUNT; stage += 1) {
         fputc(',', file);
         if (is_finite) {
-            fprintf(file, "%.9f", lag_seconds(sample->stages_ns[stage_in(column)]));
+            fprintf(file, "%.9f", lag_seconds(sample->stages_ns[stage]));
         }
     }
     fputc('\n', file);
@@ -257,15 +215,13 @@ int sim_visible_write_csv(const struct sim_lag_copies *copies,
                           const struct sim_visible_source *source, FILE *file)
 {
     fputs("node,path,acknowledged_s,visible_s,end", file);
-    for (size_t column = 0; column < SIM_VISIBLE_STAGE_COUNT; column += 1) {
-        fprintf(file, ",%s", sim_visible_stages[stage_in(column)].key);
+    for (size_t stage = 0; stage < SIM_VISIBLE_STAGE_COUNT; stage += 1) {
+        fprintf(file, ",%s", sim_visible_stages[stage].key);
     }
     fputc('\n', file);
     struct sim_visible_sample sample;
-    for (size_t node = 0; node < source->node_count; node += 1) {
-        for (size_t cursor = 0; source->next(source->context, node, &cursor, &sample);) {
-            write_csv_row(copies, &sample, file);
-        }
+    for (size_t cursor = 0; source->next(source->context, &cursor, &sample);) {
+        write_csv_row(copies, &sample, file);
     }
     return ferror(file) ? RP_ERR_IO : 0;
 }

@@ -1,6 +1,5 @@
-/* Reports the time from the acknowledgement of a write until it is visible (docs/reference/results.md). There are two
- * sources of samples: sim/run/run_writes.c has one for each write, which is the metric `visible`, and
- * sim/run/run_visible.c has one for each write on each node. The members of result.json have the shapes of those of lag. */
+/* Reports `visible`, the time from the acknowledgement of a write until queries return it (docs/reference/results.md).
+ * sim/run/run_writes.c supplies one sample for each write. The members of result.json have the shapes of those of lag. */
 #ifndef REPLISIM_SIM_LAG_VISIBLE_H
 #define REPLISIM_SIM_LAG_VISIBLE_H
 
@@ -19,18 +18,16 @@ struct sim_visible_sample {
     rp_time_ns wait_ns; /* RP_TIME_NEVER unless `end` is ARRIVED or AFTER_STORY */
     rp_time_ns stages_ns[SIM_VISIBLE_STAGE_COUNT];
     enum sim_lag_end end;
-    bool is_cut_short;     /* the wait ended because the node or the rows were removed */
+    bool is_cut_short;     /* the wait ended because the rows were removed */
     bool is_ended_by_copy; /* the wait ended when the node first had the rows */
 };
 
-/* Supplies the samples of each node in the order of their acknowledgements. */
+/* Supplies the samples in the order of their acknowledgements. */
 struct sim_visible_source {
     void *context;
-    const struct rp_view *nodes; /* their labels; NULL if each write has one sample */
-    size_t node_count;           /* 1 in that case */
-    rp_time_ns tolerance_ns;     /* a longer wait is late */
-    /* Returns false after the node's last sample. `*cursor` starts at 0. */
-    bool (*next)(void *context, size_t node, size_t *cursor, struct sim_visible_sample *sample_out);
+    rp_time_ns tolerance_ns; /* a longer wait is late */
+    /* Returns false after the last sample. `*cursor` starts at 0. */
+    bool (*next)(void *context, size_t *cursor, struct sim_visible_sample *sample_out);
 };
 
 struct sim_visible_counts {
@@ -43,12 +40,11 @@ struct sim_visible_counts {
 
 /* A zeroed struct is the report of a run that did not measure this. */
 struct sim_visible_report {
-    bool is_measured, counts_ready_replicas;
+    bool is_measured;
     struct sim_lag_statistics all;
     struct sim_visible_counts counts;
     rp_time_ns tolerance_ns;
-    rp_time_ns slowest_ns; /* 0 without samples */
-    rp_time_ns hidden_ns;  /* the longest wait that ended, less the time that its node was down */
+    rp_time_ns slowest_ns;                            /* 0 without samples */
     struct json_t *parts, *stages, *course, *slowest; /* owned; `slowest` is NULL without samples */
 };
 
@@ -57,8 +53,8 @@ void sim_visible_report(const struct sim_lag_copies *copies,
                         const struct sim_visible_source *source,
                         struct sim_visible_report *report_out);
 void sim_visible_report_clear(struct sim_visible_report *report);
-/* Returns an object with the keys PREFIX_seconds, PREFIX_parts and PREFIX_stages, which the caller releases. */
-struct json_t *sim_visible_report_json(const struct sim_visible_report *report, const char *prefix);
+/* Returns an object with the members of result.json that describe `visible`, which the caller releases. */
+struct json_t *sim_visible_report_json(const struct sim_visible_report *report);
 /* Errors: RP_ERR_IO. */
 RP_MUST_USE int sim_visible_write_csv(const struct sim_lag_copies *copies,
                                       const struct sim_visible_source *source, FILE *file);

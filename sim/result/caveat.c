@@ -104,7 +104,7 @@ static enum caveat qualify_readable(const struct sim_result *result, json_t *ite
     const struct sim_guarantee_report *report = &result->guarantees;
     bool was_harmed = add_outage(item, result->service, "incomplete", 0);
     was_harmed |= add_staleness(item, result);
-    was_harmed |= add_delay(item, "invisible_s", result->per_node.hidden_ns);
+    was_harmed |= add_delay(item, "invisible_s", result->visible.counts.longest.wait_ns);
     was_harmed |= add_wrong_answers(item, result);
     was_harmed |= report->start_counts[SIM_START_EXCUSED] > 0;
     /* Queries never recover the writes that no running node has. */

@@ -75,11 +75,11 @@ static struct sim_measurement read_visible(const struct sim_result *result,
 {
     RP_ASSERT(measure >= SIM_MEASURE_VISIBLE_P50 && measure <= SIM_MEASURE_VISIBLE_MAX);
     struct sim_measurement found =
-        read_quantile(result, &result->waits.all, measure - SIM_MEASURE_VISIBLE_P50);
+        read_quantile(result, &result->visible.all, measure - SIM_MEASURE_VISIBLE_P50);
     if (measure == SIM_MEASURE_VISIBLE_MAX) {
-        const bool has_writer = json_is_string(json_object_get(result->waits.slowest, "writer"));
-        found.node = has_writer ? sim_json_get_text(result->waits.slowest, "node") : "";
-        found.time_s = number_at(result->waits.slowest, "acknowledged_s");
+        const bool has_writer = json_is_string(json_object_get(result->visible.slowest, "writer"));
+        found.node = has_writer ? sim_json_get_text(result->visible.slowest, "node") : "";
+        found.time_s = number_at(result->visible.slowest, "acknowledged_s");
     }
     return found;
 }

@@ -31,7 +31,7 @@ static void add_seconds(json_t *outcome, const char *key, double value_s, double
 
 static void add_writes(json_t *outcome, const struct sim_result *result)
 {
-    const struct sim_visible_report *waits = &result->waits;
+    const struct sim_visible_report *waits = &result->visible;
     const struct sim_lag_statistics *all = &waits->all;
     const struct sim_visible_counts *counts = &waits->counts;
     const uint64_t timed_count =
@@ -42,7 +42,6 @@ static void add_writes(json_t *outcome, const struct sim_result *result)
     add_count(outcome, "never_visible", all->ends[SIM_LAG_MISSING] - counts->unacknowledged_count);
     add_count(outcome, "unacknowledged", counts->unacknowledged_count);
     add_count(outcome, "timed", timed_count);
-    add_count(outcome, "visible_definition", SIM_VISIBLE_DEFINITION);
     RP_ASSERT(timed_count <=
               sim_json_get_count(outcome, "acknowledged") + counts->unacknowledged_count);
     if (timed_count == 0) {

@@ -39,7 +39,6 @@ uint64_t sim_world_progress(const struct sim_world *world);
 const struct sim_lag_copies *sim_world_copies(const struct sim_world *world);
 /* These functions write the CSV files of docs/reference/results.md. Errors: RP_ERR_IO. */
 RP_MUST_USE int sim_world_write_lag_csv(struct sim_world *world, FILE *file);
-RP_MUST_USE int sim_world_write_waits_csv(struct sim_world *world, FILE *file);
 RP_MUST_USE int sim_world_write_visible_csv(struct sim_world *world, FILE *file);
 /* The next two files need this call before the run begins. */
 void sim_world_keep_staleness_history(struct sim_world *world);

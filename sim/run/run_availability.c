@@ -142,7 +142,7 @@ void sim_availability_close(struct sim_world *world)
         const bool was_open = json_is_true(json_object_get(member, "at_end"));
         /* Rows that were missing at the end may become overdue only later, or would have without help. */
         const bool was_helped =
-            run->result.is_assisted && run->result.per_node.all.ends[SIM_LAG_AFTER_STORY] > 0;
+            run->result.is_assisted && sim_run_has_write_visible_in_final_checks(run);
         const bool was_pending =
             each == SIM_MEASURE_INCOMPLETE && (outage->has_recurred || was_helped);
         sim_outage_extend_json(outage, end_ns, sim_world_now(world), member);

@@ -70,11 +70,10 @@ void sim_availability_end(struct sim_world *world);
 /* Adds the rest of the outages that were open at sim_availability_end. Call it before the final restarts. */
 void sim_availability_close(struct sim_world *world);
 
-/* Ends the measurement of `visible`, and stores the samples of each node in the result. Rows that a node cannot return by
- * now never become visible there. */
+/* Ends the measurement of `visible`, and stores it in the result. */
 void sim_run_note_visible(struct sim_run *run);
-/* Stores `visible` in the result. Call it right after sim_run_note_visible. */
-void sim_run_note_waits(struct sim_run *run);
+/* Returns true if some write, even one of the set-up, became visible only after the scenario had returned. */
+bool sim_run_has_write_visible_in_final_checks(const struct sim_run *run);
 /* Counts the writes that never became visible and are not lost. Call it at the end, when the losses are known. */
 void sim_run_count_invisible(struct sim_run *run);
 

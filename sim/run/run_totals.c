@@ -29,7 +29,6 @@ static void close_copies(struct sim_run *run)
     if (run->live ==
         NULL) { /* Polling tells neither when a real node answers, nor what it reads. */
         sim_run_note_visible(run);
-        sim_run_note_waits(run);
     }
 }
 

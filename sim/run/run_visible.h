@@ -5,8 +5,10 @@
 #include "sim/run/run_internal.h"
 #include "sim/truth/ledger_state.h"
 
-/* Returns the first time from `from_ns` on at which the node got queries, or at which it got none. */
-rp_time_ns sim_visible_next_ns(const struct sim_pod *pod, bool gets_queries, rp_time_ns from_ns);
+/* Ends the measurement. Rows that a node cannot return by now never become visible there. Call it before the others. */
+void sim_visible_close(struct sim_ledger *ledger);
+/* Returns the first time from `from_ns` on at which the node got queries. */
+rp_time_ns sim_visible_next_answer_ns(const struct sim_pod *pod, rp_time_ns from_ns);
 /* Returns the end of the last period before `before_ns` in which the node got queries, or 0 if there is none. */
 rp_time_ns sim_visible_last_answer_ns(const struct sim_pod *pod, rp_time_ns before_ns);
 /* Returns when the node could first return the write, whether or not it got queries then. */
@@ -16,16 +18,11 @@ rp_time_ns sim_visible_sighting_ns(const struct sim_ledger *ledger, const struct
  * it returns a reader, for which other nodes cannot stand in. */
 const struct sim_pod *sim_visible_intended(const struct sim_ledger *ledger,
                                            const struct sim_write *write);
-/* Returns when the rows of a place, which may be NULL, were removed on purpose. */
-rp_time_ns sim_visible_removal_ns(const struct sim_ledger *ledger, const struct sim_write *write,
-                                  const struct write_place *place);
+/* Returns when the write's rows were removed on purpose. */
+rp_time_ns sim_visible_removal_ns(const struct sim_ledger *ledger, const struct sim_write *write);
 /* Completes a sample whose wait on this node ended at `to_ns`, by its names and its stages. */
 void sim_visible_describe(const struct sim_ledger *ledger, const struct sim_write *write,
                           const struct sim_pod *pod, rp_time_ns to_ns,
                           struct sim_visible_sample *sample);
-/* Reports the samples of a source. That source must ignore a wait which a removal ended within `*ignored_max_ns`. This
- * function sets it to the tolerance, or to the longest other wait if that is shorter. */
-void sim_visible_report_source(const struct sim_ledger *ledger, struct sim_visible_source source,
-                               rp_time_ns *ignored_max_ns, struct sim_visible_report *report_out);
 
 #endif

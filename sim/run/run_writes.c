@@ -54,7 +54,7 @@ static struct wait_end find_end(const struct sim_ledger *ledger, const struct si
          index += 1) {
         const struct sim_pod *pod = write->world->pods[index];
         const rp_time_ns seen_ns = later(last.at_ns, sim_visible_sighting_ns(ledger, write, pod));
-        const rp_time_ns answered_ns = sim_visible_next_ns(pod, true, seen_ns);
+        const rp_time_ns answered_ns = sim_visible_next_answer_ns(pod, seen_ns);
         if (answered_ns < first.at_ns && (!needs_reader || strcmp(pod->role, "reader") == 0)) {
             first = (struct wait_end){pod, answered_ns};
         }
@@ -66,7 +66,7 @@ static struct wait_end find_end(const struct sim_ledger *ledger, const struct si
 static void take_sample(const struct sim_ledger *ledger, const struct sim_write *write,
                         struct sim_visible_sample *sample_out)
 {
-    const rp_time_ns removed_ns = sim_visible_removal_ns(ledger, write, write->places);
+    const rp_time_ns removed_ns = sim_visible_removal_ns(ledger, write);
     const struct wait_end end = find_end(ledger, write, removed_ns);
     const rp_time_ns end_ns = later(earlier(end.at_ns, removed_ns), write->acknowledged_ns);
     const rp_time_ns wait_ns = end_ns - write->acknowledged_ns;
@@ -86,12 +86,11 @@ static void take_sample(const struct sim_ledger *ledger, const struct sim_write 
 }
 
 /* The writes of the set-up have no sample, unless they never become visible. */
-static bool next_sample(void *context, size_t node, size_t *cursor,
-                        struct sim_visible_sample *sample_out)
+static bool next_sample(void *context, size_t *cursor, struct sim_visible_sample *sample_out)
 {
     const struct sim_ledger *ledger = context;
-    RP_ASSERT(node == 0);
-    while (*cursor < ledger->writes.count) {
+    /* A ledger that was never closed, as in a live run, has no samples. */
+    while (ledger->labels != NULL && *cursor < ledger->writes.count) {
         const struct sim_write *write = ledger->writes.items[(*cursor)++];
         if (write->is_void) {
             continue;
@@ -104,11 +103,10 @@ static bool next_sample(void *context, size_t node, size_t *cursor,
     return false;
 }
 
-/* A ledger that was never closed, as in a live run, has no samples. */
 static struct sim_visible_source source_of(struct sim_ledger *ledger)
 {
-    return (struct sim_visible_source){ledger, NULL, ledger->labels != NULL ? 1 : 0,
-                                       ledger->run->worlds[0]->spec.lag_tolerance_ns, next_sample};
+    return (struct sim_visible_source){ledger, ledger->run->worlds[0]->spec.lag_tolerance_ns,
+                                       next_sample};
 }
 
 /* Returns how many writes precede the scenario's clients, or 0 if none follows them. */
@@ -122,13 +120,27 @@ static size_t count_setup_writes(const struct sim_ledger *ledger)
     return 0;
 }
 
-void sim_run_note_waits(struct sim_run *run)
+/* A wait that a removal ended has no known length. It counts as a lower bound if it had exceeded the tolerance or all
+ * other waits by then, and is ignored otherwise. */
+static void report_samples(struct sim_ledger *ledger, struct sim_visible_report *report_out)
+{
+    const struct sim_visible_source source = source_of(ledger);
+    ledger->ignored_wait_max_ns = source.tolerance_ns;
+    sim_visible_report(ledger->run->copies, &source, report_out);
+    if (report_out->all.ends[SIM_LAG_DELETED] > 0 && report_out->slowest_ns < source.tolerance_ns) {
+        ledger->ignored_wait_max_ns = report_out->slowest_ns;
+        sim_visible_report_clear(report_out);
+        sim_visible_report(ledger->run->copies, &source, report_out);
+    }
+}
+
+void sim_run_note_visible(struct sim_run *run)
 {
     struct sim_ledger *ledger = run->ledger;
-    struct sim_visible_report *report = &run->result.waits;
-    RP_ASSERT(ledger->closed_ns == sim_run_now(run));
+    struct sim_visible_report *report = &run->result.visible;
+    sim_visible_close(ledger);
     ledger->setup_write_count = count_setup_writes(ledger);
-    sim_visible_report_source(ledger, source_of(ledger), &ledger->ignored_wait_max_ns, report);
+    report_samples(ledger, report);
     if (report->counts.late_count > 0) {
         const struct sim_visible_sample *longest = &report->counts.longest;
         json_t *limit =
@@ -138,6 +150,20 @@ void sim_run_note_waits(struct sim_run *run)
                 : NULL;
         run->result.held_up = limit != NULL ? limit : json_object();
     }
+}
+
+bool sim_run_has_write_visible_in_final_checks(const struct sim_run *run)
+{
+    bool is_found = run->result.visible.all.ends[SIM_LAG_AFTER_STORY] > 0;
+    for (size_t index = 0; !is_found && index < run->ledger->setup_write_count; index += 1) {
+        const struct sim_write *write = run->ledger->writes.items[index];
+        struct sim_visible_sample sample;
+        if (!write->is_void) {
+            take_sample(run->ledger, write, &sample);
+            is_found = sample.end == SIM_LAG_AFTER_STORY;
+        }
+    }
+    return is_found;
 }
 
 /* A plain write is the one that its file added to the account. */
@@ -151,7 +177,7 @@ static bool is_lost(const struct sim_write *write)
 void sim_run_count_invisible(struct sim_run *run)
 {
     const struct sim_ledger *ledger = run->ledger;
-    if (run->result.waits.all.ends[SIM_LAG_MISSING] == 0) {
+    if (run->result.visible.all.ends[SIM_LAG_MISSING] == 0) {
         return;
     }
     for (size_t index = 0; index < ledger->writes.count; index += 1) {
@@ -162,10 +188,10 @@ void sim_run_count_invisible(struct sim_run *run)
             run->result.invisible_write_count += sample.end == SIM_LAG_MISSING;
         }
     }
-    RP_ASSERT(run->result.invisible_write_count <= run->result.waits.all.ends[SIM_LAG_MISSING]);
+    RP_ASSERT(run->result.invisible_write_count <= run->result.visible.all.ends[SIM_LAG_MISSING]);
 }
 
-int sim_world_write_waits_csv(struct sim_world *world, FILE *file)
+int sim_world_write_visible_csv(struct sim_world *world, FILE *file)
 {
     const struct sim_visible_source source = source_of(world->run->ledger);
     return sim_visible_write_csv(world->run->copies, &source, file);

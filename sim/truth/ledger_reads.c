@@ -104,7 +104,7 @@ struct ledger_node *sim_ledger_node(struct sim_ledger *ledger, const struct sim_
     struct ledger_node *node = sim_dense_get(&ledger->nodes, pod->number);
     if (node == NULL) {
         node = sim_arena_allocate(&ledger->arena, sizeof *node);
-        node->first_start_ns = node->retired_ns = RP_TIME_NEVER;
+        node->first_start_ns = RP_TIME_NEVER;
         sim_dense_put(&ledger->run->alloc, &ledger->nodes, pod->number, node);
     }
     return node;

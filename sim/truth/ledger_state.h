@@ -22,7 +22,6 @@ struct sim_write {
     uint64_t size_bytes;
     struct sim_account_write *account; /* borrowed; NULL for a plain write */
     struct write_place *places;        /* newest first */
-    const struct sim_pod *substitute;  /* see find_substitute in run_visible.c */
     bool is_plain;
     bool has_clients; /* the cluster had clients at the acknowledgement */
     bool is_void;     /* a plain write whose file turned out to be the flush of a buffer */
@@ -39,8 +38,7 @@ struct first_read {
 
 struct ledger_node {
     rp_time_ns first_start_ns; /* RP_TIME_NEVER until then */
-    rp_time_ns retired_ns;     /* its last stop, if it was removed; else RP_TIME_NEVER */
-    bool is_queried;           /* set at the end, like `retired_ns` */
+    bool is_queried;           /* set at the end */
     struct first_read *reads;  /* owned; by `sim_rows.number` */
     size_t read_max;
     SIM_ARRAY(const struct sim_rows *) waiting; /* may still list rows that no longer wait */
@@ -73,11 +71,9 @@ struct sim_ledger {
     SIM_ARRAY(struct ledger_change) changes;     /* all reported at `changed_ns` */
     rp_time_ns changed_ns;                       /* RP_TIME_NEVER if there are none */
     rp_time_ns closed_ns;                        /* when `visible` was computed; 0 before that */
-    /* See sim_visible_report_source. The first is for writes, the second for the samples of nodes. */
-    rp_time_ns ignored_wait_max_ns, ignored_sample_max_ns;
+    rp_time_ns ignored_wait_max_ns;              /* see report_samples in run_writes.c */
     size_t setup_write_count; /* the first writes, which precede the scenario's clients */
     struct rp_view *labels;   /* of the nodes at that time, by number */
-    size_t label_count;
 };
 
 /* Returns the pod's record, and creates it if it is new. */

@@ -45,7 +45,6 @@ struct sim_clients_spec {
     rp_time_ns buffer_age_min_ns; /* overrides any shorter `ingest.max_buffer_age_ms` */
     /* Without a Service, writes go to all writers, and queries to all nodes but compactors. */
     struct sim_selector writes, queries;
-    bool counts_ready_replicas; /* `visible` ignores writers and unready nodes */
     bool
         leaves_at_sigterm; /* otherwise clients use a terminating pod for as long as it takes writes */
 };

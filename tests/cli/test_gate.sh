@@ -132,7 +132,7 @@ gate 3 '^UNDECIDED  not compared: ready but behind; also accepted attacks'
 
 # ---- A baseline without an outcome is compared in what it has
 cp plain.db old.db
-sqlite3 old.db 'DROP TABLE outcome'
+sqlite3 old.db 'DELETE FROM outcome'
 gate 0 '^PASS  no change in the metrics that both sides have$'
 has out.txt 'not compared'
 sweep new --set fault=refuse

@@ -33,15 +33,13 @@ jq -e --argjson means "$(echo "$means" | jq -s .)" '[.comparisons[].rows[] | sel
 
 cat >pods.lua <<'END'
 return {
-  name = "pods", closing = "short", params = { readers = 2, all = false, probe = 0, broken = false },
+  name = "pods", closing = "short", params = { readers = 2, probe = 0, broken = false },
   cluster = function(p) return { writers = 1, readers = p.readers } end,
   expect = { properties = "report" },
   run = function(c)
     local set = c:statefulset{ name = "db", role = "reader", volumeClaimTemplates = {}, start_delay = "10s",
       readinessProbe = not c.params.broken and { initialDelaySeconds = c.params.probe } or nil }
-    local clients = { rate = "60/min", queries = set }
-    if c.params.all then clients.ready_replicas = false end
-    clients = c:clients(clients)
+    local clients = c:clients{ rate = "60/min", queries = set }
     c:window("calm")
     c:sleep("15s")
     c:window("rollout")
@@ -63,11 +61,10 @@ while read -r wanted limit options; do
     expect "$wanted" "" "visible.max=$limit $options"
 done <<'END'
 0 2s
-0 2s --set all=true
 1 35s --set readers=1 --set probe=30
 1 50s --set broken=true
 END
-run run pods.lua --at-most lag.max=8s --set all=true
+run run pods.lua --at-most lag.max=8s
 expect 1 "" "a limit on lag counts the pods that are down"
 
 run sweep pods.lua --seeds 1..2 --vary readers=1,3 --vary probe=0,30 --db grid.db

@@ -58,14 +58,13 @@ expect 3 '' "two lower bounds"
 grep -Eq '^incomplete answers +at least .* at least .* same$' out.txt || fail "two lower bounds: $(cat out.txt)"
 grep -q 'verdict open">undecided' page/index.html || fail "the page of an undecided limit"
 
-# Older sweeps have neither lower bounds nor a record of which pods counted.
+# Older sweeps have no lower bounds.
 cp rescan-incomplete.db old.db
-sqlite3 old.db 'DROP TABLE measured; DROP TABLE lower_bound; DROP TABLE course; UPDATE visible SET p50 = 30 * p50'
+sqlite3 old.db 'DELETE FROM measured; DELETE FROM lower_bound; DELETE FROM course; UPDATE visible_part SET slot_seconds = NULL'
 run report old.db --at-most incomplete=10m
 grep -q 'the limit on incomplete answers is undecided' out.txt || fail "an open outage of an older sweep: $(cat out.txt)"
-run report rescan-incomplete.db --against old.db --gate visible.p50=5% --out page
-expect 3 '' "a baseline that counted otherwise"
-grep -q 'Only one side is known to count' out.txt || fail "a baseline that counted otherwise: $(cat out.txt)"
+run report rescan-incomplete.db --against old.db --out page
+expect 0 '' "a baseline without lower bounds"
 if grep -q '<svg' page/index.html; then
     grep -m 1 '<svg' page/index.html | grep -q 'by percentile' || fail "the first chart lacks the curve of the baseline"
 fi

@@ -221,9 +221,9 @@ sqlite3 better.db 'UPDATE service SET seconds = 0; DELETE FROM lower_bound'
 run report wrong.db --against better.db --gate incomplete=1s
 expect 3 '' "a gate on incomplete"
 says '^incomplete answers +0 s +at least 14[0-9.]* s' "a gate on incomplete"
-sqlite3 better.db 'DROP TABLE service; DROP TABLE outcome'
+sqlite3 better.db 'DROP TABLE service; DROP TABLE outcome; PRAGMA user_version = 3'
 run report better.db
-says 'incomplete answers +1[0-9]' "a database that has only the documents"
+says 'incomplete answers +at least 1[0-9]' "a database that has only the documents"
 
 # Arc drops the registrations of an isolated writer.
 cat >unregistered.lua <<'END'
@@ -320,7 +320,7 @@ run report a.db --csv
 says "^outage,,visible.max,$(printf %.9g "$slowest")," "--csv"
 says "^outage,,no_writer.max,$(printf %.9g "$outage")," "--csv"
 run report a.db --openmetrics
-says '^replisim_visible_seconds_bucket\{scenario="outage",node="reader-1",le="10.0"\} 18$' "--openmetrics"
+says '^replisim_visible_seconds_bucket\{scenario="outage",le="10.0"\} 18$' "--openmetrics"
 says "^replisim_no_writer_seconds\\{scenario=\"outage\"\\} $(printf %.9g "$outage")\$" "--openmetrics"
 run report a.db --markdown
 precedes '^| visible p50 |' '| lag p50 |' "--markdown"
@@ -345,7 +345,7 @@ says '^slowest visible write +2[0-9.]* s +4[0-9.]* s \(worse in 9\)$' "--by"
 
 # One run that loses a buffer does not change the median run.
 cp a.db lost.db
-sqlite3 lost.db 'UPDATE wait_part SET missing = 1, max = NULL WHERE run = 3;
+sqlite3 lost.db 'UPDATE visible_part SET missing = 1, max = NULL WHERE run = 3;
     UPDATE outcome SET never_visible = 1, max_s = NULL WHERE run = 3'
 run report lost.db --against a.db --gate visible.p50=5%
 expect 1 '' "a write that never became visible"

@@ -115,26 +115,36 @@ expect_limit windows.db lag.max 100ms 1s --window steady
 sweep_windows --seeds 1..12 --db windows-same.db
 expect_baseline windows-same.db windows.db "{'lost', 'never_visible', 'incomplete', 'no_reader', 'lag.p99'}"
 
-# ---- Its `visible` has another definition, so both sides are compared per node, and every view says so ----
-holds out.txt "an unchanged sweep" "[row['now'] for row in r['comparisons'][0]['rows'] if row['figure'] == 'visible.max']
-    == [row['before'] for row in r['comparisons'][0]['rows'] if row['figure'] == 'visible.max'] != []"
-for sides in 'windows-same.db --against windows.db' 'windows.db --against windows-same.db'; do
+# ---- Its `visible` has another definition, so it has another name, and nothing compares or limits it ----
+holds out.txt "an unchanged sweep" \
+    "[row['verdict'] for row in r['comparisons'][0]['rows'] if row['figure'] == 'visible.max'] == ['not compared']"
+for sides in 'windows-same.db --against windows.db' 'windows.db --against windows-same.db' 'windows.db --against windows.db'; do
     # shellcheck disable=SC2086 # a list of words
-    run_without_plots report $sides --gate visible.max=5% --out page
+    run_without_plots report $sides --gate no_reader=5% --out page
     expect 0 '' "$sides"
     for file in out.txt page/index.html page/report.md; do
-        has "$file" 'all are compared per node' 'per node slowest'
-        lacks "$file" 'slowest visible write'
+        has "$file" 'defined visible differently'
+    done
+    for gate in visible.max=5% late=0; do
+        # shellcheck disable=SC2086 # a list of words
+        run report $sides --gate $gate
+        expect 2 'in windows.db lack this metric' "$sides --gate $gate"
     done
 done
+run report windows.db --at-most visible.max=1h
+expect 2 'lack this metric' "a limit on visible"
 run report windows.db
-has out.txt 'by another definition' 'per node max  '
+has out.txt 'defined visible differently'
+grep -Eq '^former max .* 5.53 s' out.txt || fail "the maximum of the stored outcome: $(cat out.txt)"
+grep -Eq '^per node max .* 15.3 s' out.txt || fail "the stored maximum of the nodes: $(cat out.txt)"
+! grep -q '^visible' out.txt || fail "a former definition is called visible: $(cat out.txt)"
+run report windows.db --openmetrics
+has out.txt 'replisim_per_node_seconds_bucket{scenario="stored-windows",node="reader-1",le="+Inf"}' 'replisim_writes_lost{'
+lacks out.txt replisim_visible_seconds_bucket
 run report windows-same.db
-lacks out.txt 'definition' 'per node'
+lacks out.txt 'defined visible' 'per node' former
 run report windows.db windows-same.db --at-most visible.max=1h
 expect 2 'two results of' "the same runs in both definitions"
-# The old outcome has a maximum of 5.53 s, and one of its nodes 15.3 s. The present figure is 15.3 s too.
-expect_limit windows.db visible.max 15s 16s
 expect_limit windows-same.db visible.max 15s 16s --against windows.db
 cmp -s windows.db original.db || fail "windows: reading changed the file"
 
@@ -145,7 +155,9 @@ sweep_windows --seeds 1..13 --db windows.db --resume --force
 for database in windows-merged.db windows.db; do
     expect_rows "$database" violation metric lower_bound
     run report "$database"
-    has out.txt 'visible is omitted' 'per node'
+    has out.txt 'visible max (measured in 1 of 13 runs)' 'former max (measured in 12 of 13 runs)' 'per node'
+    run report "$database" --at-most visible.max=1h
+    expect 2 'lack this metric' "$database: a limit that only some runs can meet"
     expect_seeds "$database" 13
 done
 

@@ -37,6 +37,8 @@ done
 cmp -s lossy.db original.db || fail "lossy: reading changed the file"
 expect_all run run
 expect_loss run/result.json
+run_without_plots run lossy.lua --seed 2 --out run
+[ ! -e run/waits.csv ] || fail "another run into the stored folder has left waits.csv"
 
 # ---- Merged or resumed with another seed, the sweep keeps its rows ----
 run sweep lossy.lua --seeds 6..6 --jobs 1 --no-verdict --db more.db
@@ -58,9 +60,11 @@ expect_all new out/new.db
 run merge checked.db out/new.db
 expect 0 '' "cached: merge"
 expect_rows checked.db violation metric
+expect_all new checked.db
 run report "$cached" --json
 holds out.txt "the cache" "[(row['seeds'], row['outcome']) for row in r['scenarios']] ==
-    [(row['seeds'], row['outcome']) for row in json.load(open('new.json'))['scenarios']]"
+    [(row['seeds'], {key: value for key, value in row['outcome'].items() if key != 'visible_definition'})
+        for row in json.load(open('new.json'))['scenarios']]"
 
 # ---- The same check replaces the stored folder. It neither reuses nor changes the cache of another version ----
 run_without_plots check new.yaml --from old.yaml --scenarios scenarios --scenario-seeds 2 --data 1MiB --writes 1/s \

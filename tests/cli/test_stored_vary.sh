@@ -74,6 +74,10 @@ for database in capacity.db capacity-merged.db; do
 done
 cmp -s capacity.db original.db || fail "capacity: reading changed the file"
 
+# The stored scenario has an option that no longer exists. Removing it is the documented step.
+run run capacity.lua
+expect 2 ready_replicas "capacity: the removed option"
+sed -i '/ready_replicas/s/, *writes.ready_replicas = \(.*\), true/ = \1/' capacity.lua
 run sweep capacity.lua --set readers=2 --set zones=2 --set link=40Mbit/s --set file_size=1250kB --set refill=10MB \
     --vary rate=1/s,5/s --seeds 1..3 --jobs 1 --db capacity.db --resume --force
 expect 0 '' "capacity: resume with another seed"
@@ -133,14 +137,15 @@ sweep_gate()
 }
 
 # expect_gate CODE NEW BASELINE: the gate exits with CODE, and has compared each metric of the baseline in 20 seeds.
+# The baseline lacks the present `visible`.
 expect_gate()
 {
     run report "$2" --against "$3" --gate all --json
     expect "$1" '' "$2 against $3"
     holds out.txt "$2 against $3" '[table["seeds"] for table in r["comparisons"]] == [20]' \
         "{row['figure'] for row in $rows if row['verdict'] != 'not compared' and row['before'] is not None} >=
-            {'lost', 'never_visible', 'refused', 'late', 'visible.p50', 'visible.p90', 'visible.max', 'incomplete',
-             'no_reader', 'no_writer', 'attacks', 'guarantees', 'checks'}"
+            {'lost', 'never_visible', 'refused', 'incomplete', 'no_reader', 'no_writer', 'attacks', 'guarantees', 'checks'}" \
+        "{row['figure'] for row in $rows if row['verdict'] == 'not compared'} >= {'late', 'visible.p50', 'visible.max'}"
 }
 rows="r['comparisons'][0]['rows']"
 
@@ -149,15 +154,20 @@ run merge gate-alone.db gate.db
 expect 0 '' "gate: merge"
 for database in gate.db gate-alone.db; do
     expect_report gate.csv "$database"
-    expect_conclusions gate.json "$database" seeds outcome visible lag incomplete no_reader no_writer lost_writes
+    expect_conclusions gate.json "$database" seeds outcome visible per_node lag incomplete no_reader no_writer lost_writes
 done
 
-# ---- An unchanged sweep passes the gate, and one with a longer buffer age fails it ----
+# ---- The gate cannot pass without `visible`. A new baseline passes an unchanged sweep, and fails a longer buffer age ----
 sweep_gate 1..20 same.db
 sweep_gate 1..20 harmful.db --config ingest.max_buffer_age_ms=30000
-expect_gate 0 same.db gate.db
+expect_gate 3 same.db gate.db
 holds out.txt "gate: unchanged" "not any(row['closed'] for row in $rows)"
 expect_gate 1 harmful.db gate.db
+holds out.txt "gate: harmful" "{row['figure'] for row in $rows if row['closed']} == {'lost', 'never_visible'}"
+run report same.db --against same.db --gate all
+expect 0 '' "gate: a new baseline"
+run report harmful.db --against same.db --gate all --json
+expect 1 '' "gate: harmful"
 holds out.txt "gate: harmful" "{row['figure'] for row in $rows if row['closed']} >= {'late', 'visible.p50'}"
 cmp -s gate.db original.db || fail "gate: reading changed the file"
 

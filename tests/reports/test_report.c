@@ -501,7 +501,7 @@ static const struct bad_row bad_rows[] = {
     {"an error on line 2", "{\n\"scenario\":a}", "", "result.json:2"},
     {"a list", "[]", "", "not a JSON object"},
     {"no UTF-8", "{\"scenario\":\"\xff\"}", "", "result.json:1"},
-    {"of a later version", "{\"version\":2}", "", "has version 2"},
+    {"of a later version", "{\"version\":3}", "", "has version 3"},
     {"no lag", "{}", NULL, "lag.csv"},
     {"an empty lag", "{}", "", "row 1 is malformed"},
     {"no column of lags", "{}", "node,path,committed_s\n", "row 1 is malformed"},

@@ -216,7 +216,6 @@ static bool write_result_files(const struct atomic_folder *folder, const struct 
     } files[] = {
         {"result.json", write_result},
         {"lag.csv", sim_world_write_lag_csv},
-        {"waits.csv", sim_world_write_waits_csv},
         {"visible.csv", sim_world_write_visible_csv},
         {"staleness.csv", sim_world_write_staleness_csv},
         {"lanes.csv", sim_world_write_lanes_csv},

@@ -32,7 +32,7 @@ tiny, siege, busy, short_limits: parameters of nemesis/everything.lua: the share
   and with most limits of size and time lowered
 ]] },
   { "result.json", [[
-version, closing: 1; `full` or `short`
+version, closing: 2; `full` or `short`
 scenario, seed, params: what ran; `params` has the keys of `--config` as `config.KEY`
 about: the scenario's `about`, or null
 release, releases, config: the cluster's release; all that ran; the keys that were set, without
@@ -85,8 +85,8 @@ guarantees.caveat: `excused-loss`, `partly-judged` or `after-recovery`, if the g
 guarantees.lost: `{count, bytes, writes, on_claims, by_fault, by_timeout}`: the lost files and
   buffers, the writes in those buffers, how many are stranded on claims, and whether a fault, or a
   stop that ran out of time, excuses any of them
-guarantees.invisible_s, guarantees.wrong_rows_s, guarantees.refused: the longest that a write was
-  invisible on a running node, or that ready nodes returned deleted or damaged rows; refused writes
+guarantees.invisible_s, guarantees.wrong_rows_s, guarantees.refused: the time of the slowest
+  visible write; the longest that ready nodes returned deleted or damaged rows; refused writes
 guarantees.unjudged_writes, guarantees.unjudged_nodes, guarantees.lacks: the writes that only nodes
   which are down have; the nodes without room; `copy`, `writer` or `reader` if none was running
 guarantees.incomplete, guarantees.no_writer, guarantees.no_reader, guarantees.behind_s: outages as
@@ -135,27 +135,23 @@ reach: counts of `{checked, faults, states, acks_sent, acks_received}`
 without, not_judged: properties skipped by `--without`; those that a live run cannot check
 lean: true if `check` skipped all properties but the guarantees, `last-copy` and those of the
   scenario itself; otherwise absent
-wait_seconds: `visible` in the form of `lag_seconds`, with one sample for each write. Those that
+visible_seconds: `visible` in the form of `lag_seconds`, with one sample for each write. Those that
   never became visible or were never acknowledged are `missing`. null in live runs
-wait_parts, wait_stages: like `lag_parts` and `stages`, by the window of the acknowledgement, with
-  an empty `node`. A part also has `{unacknowledged, late, slowest_s, cut_short}` and its `course`
-visible_seconds, visible_parts, visible_stages: likewise, with a sample for each write on each node
-  that had started before it, even if that node was down. Limits ignore these. The nodes are those
-  that `c:clients` query, or else all but compactors and the writer; `ready_replicas` omits some.
-  If no such node stays, the first that can return the rows counts
-cut_short: the samples whose node or rows were removed after they had waited longer than
-  `lag_tolerance`, or than all others. They count as `arrived`, so their time is a lower bound
+visible_parts, visible_stages: like `lag_parts` and `stages`, by the window of the acknowledgement,
+  with an empty `node`. A part also has `{unacknowledged, late, slowest_s, cut_short}` and its
+  `course`
+cut_short: the samples whose rows were removed after they had waited longer than `lag_tolerance`, or
+  than all others. They count as `arrived`, so their time is a lower bound
 lower_bounds: `{ceiling}` by the name of each metric that is only a lower bound; null is no ceiling.
   Those of refills are `refill.p50` to `refill.max`
-measured: `{assisted, ready_replicas, cut_short, marks}`: whether the final checks ended a fault
-  that can delay the cluster, or took over an unready pod; that option of `c:clients`; that number
-  of `visible_seconds`; up to 60 stops and faults as `[time_s, kind, pod]`
+measured: `{assisted, marks}`: whether the final checks ended a fault that can delay the cluster, or
+  took over an unready pod; up to 60 stops and faults as `[time_s, kind, pod]`
 course: `{slot_s, longest_us}` for `visible` and `lag`: the longest wait that began in each of up to
   64 slots of time, in microseconds. 0 means none, and null one that never ended. If there is a
   null, `ended_us` has the longest of the waits that ended
-slowest_wait, slowest_write: the slowest sample of `wait_seconds`; of `visible_seconds`: `{node,
-  writer, path, acknowledged_s, visible_s}` and its stages, or null. `node` ended the wait, or lacks
-  the write. `writer` is null if the write was never acknowledged
+slowest_write: the slowest sample of `visible_seconds`: `{node, writer, path, acknowledged_s,
+  visible_s}` and its stages, or null. `node` ended the wait, or lacks the write. `writer` is null
+  if the write was never acknowledged
 writes: numbers of writes: `{acknowledged, refused, unanswered, lost, unflushed, lost_by_cause}`,
   and whether `clients` sent them. `refused` counts attempts. Clients still waited for `unanswered`
   writes when the scenario ended. `lost` writes never reached a file, and
@@ -270,8 +266,8 @@ end: `arrived`, `after_story` (in the final checks), `superseded`, `deleted`, `m
   `retired` (its node was removed first)
 down, unheard, queued, failed, transfer, verify: the stages of a copy: the node was down; had not
   learned of the commit; the file waited; attempts failed; it was transferred; verified and stored
-waits.csv, visible.csv: a row for each sample of `wait_seconds`; of `visible_seconds`: `node`,
-  `path`, `acknowledged_s`, `visible_s`, `end` and the stages
+visible.csv: a row for each write: `node`, `path`, `acknowledged_s`, `visible_s`, `end` and the
+  stages. `node` is the one that ended the wait
 buffered, flushing, uncommitted: the stages of a write that precede those of a copy: it was in the
   writer's buffer; the writer was storing its file; that file waited for the commit
 staleness.csv: `node`, `time_s`, `staleness_s`: the corners of each node's curve
@@ -305,14 +301,15 @@ run: one run, by `path` and `seed`. With --vary, `path` ends with the run's `--s
   `broken` (an internal error), `crash`, `timeout`, `memory`, `sanitizer`, `lost` (no result) or
   `inconclusive`. `error_kind` is the first line of `error` without numbers
 violation, lag, counter, metric, stage, transfer, slow_copy, lag_part: as in result.json
-wait_part, wait_stage: `wait_parts` and `wait_stages`. Runs of 0.4.0 and earlier have no rows
 visible, visible_part, visible_stage, writes, outage: `visible_seconds`, `visible_parts`,
-  `visible_stages`, `writes` and `availability`. Live runs have no rows, nor do some of 0.1.0
+  `visible_stages`, `writes` and `availability`. Live runs have no rows
+per_node, per_node_part, per_node_stage: the metric `per_node` of stored results of version 1. Other
+  runs have no rows
 service: the outages and numbers of files in `service`, by `name`, with `seconds` or `count`
 outcome: as in result.json, without `held_up` and the defects. A quantile that is NULL means never
-  if `timed` is above 0. Runs of earlier releases have no rows
-lower_bound, measured, course: as in result.json. Runs of 0.1.0 may have no rows
-guarantee, caveat: the `guarantees` of a run, by `name`. Runs of 0.1.0 may have no rows
+  if `timed` is above 0 and `former_late` is NULL
+lower_bound, measured, course: as in result.json
+guarantee, caveat: the `guarantees` of a run, by `name`
 stretch, presence: the windows of a run; how long each node was down, unready or behind
 remark, document: `reason`, `releases` and `warnings` of a run; its whole `result`, and `extra`
 sweep: a sweep that wrote here, with its program, seeds, shard, times and `label`
@@ -322,10 +319,11 @@ failure, failure_group, lag_by_node: views that summarize
   { "report --json", [[
 scenarios: for each, `{scenario, path, params, value, seeds, without_result, copies, missing,
   stages, nodes, slow_copies, transfers, releases, warnings, notes, refill_p99, refill_max,
-  lost_writes}` and the next seven rows
+  lost_writes}` and the next eight rows
 scenarios.varied: the value of each key of `--vary` and `--by`, which `params` omits
 scenarios.visible: `{seeds, samples, missing, p50, p90, p99, max, stages, worst}`, with quantiles as
-  in `lag`; null if no run recorded it. The samples are per node if some run is of 0.4.0 or earlier
+  in `lag`; null if no run recorded it
+scenarios.per_node: likewise for the metric `per_node`; absent unless some result has version 1
 scenarios.no_reader, scenarios.no_writer, scenarios.incomplete, scenarios.unregistered: `{runs, max,
   seed, repeat}`: in how many runs the metric was above 0, and the worst; null if no run recorded it
 lag, median_run: `[value, low, high]` (95 % interval) over all copies; of the median run. null means
@@ -370,7 +368,7 @@ choices: along any other `key`: the `value` with the lowest `figure`, and the `v
   `excluded` values had failed runs or lost files, and `overloaded` ones a growing backlog
 limits: `{scenario, figure, at_most, worst, seed, repeat, exceeded, undecided, lower_bound}` for
   each `--at-most`, and for each default limit that is exceeded
-undecided: why a limit or change is: `lower bound`, `never arrived`, `absent` or `counted otherwise`
+undecided: why a limit or change is: `lower bound`, `never arrived` or `absent`
 scenarios.outcome: the `figures` of `sweep --json`; with `--window`, those of its writes
 scenarios.lower_bounds: the names of the metrics whose values are only lower bounds
 ]] },
@@ -420,7 +418,7 @@ load: `{data_bytes, file_bytes, file_count, ingest_every_s, ingest_bytes, disk_b
   unmerged_files, walk_s}` from those and the manifests
 is_standalone: clustering is off, so no operation has time without a leader or unregistered files
 limits_s: the limits by measure. Those of an operation add its unavoidable downtime
-visible_definition: as in the `outcome` of a run
+visible_definition: 2, for the present definition of `visible`
 is_exact, is_strict, fail_on: `--exact` and `--strict` were given; `all` or `manifests`
 not_judged: `{name, text, advice, file, line, is_accepted, digest, losses}`; `name` is the value for
   `--accept`. A baseline accepts an item while its `digest` stays and its `losses` do not grow

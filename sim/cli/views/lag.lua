@@ -105,7 +105,7 @@ end
 function lag.of_run(out, result)
   local read = results.read(result, {})
   out.item(result.live and "medium" or "verbose") -- The outcome of a live run has no delay.
-  print_stages(out, "visible in", result.stage_names.visible, result.wait_stages)
+  print_stages(out, "visible in", result.stage_names.visible, result.visible_stages)
   print_lag(out, result)
   local stale = lag_sections.stale_nodes(read)
   out.item("verbose")

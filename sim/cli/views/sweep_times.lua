@@ -36,8 +36,7 @@ local function print_delay(out, delay, sweep)
   if #rows == 0 then return end
   local is_ordered = sweep.varied and #rows <= limit
   local shown, rest = terminal.head(is_ordered and rows or slowest_first(rows), limit)
-  out.raw("  %-12s by %s, over all %s of all runs%s:",
-    delay == delays.visible and sweep.is_per_node and "per node" or delay.key,
+  out.raw("  %-12s by %s, over all %s of all runs%s:", delay.key,
     sweep.varied and "value" or "scenario", delay.samples, rest > 0 and ", slowest first" or "")
   print_rows(out, shown, function(row)
     local function percentile(rank)

@@ -8,7 +8,9 @@
 
 #include "sim/base/json_value.h"
 #include "sim/base/memory.h"
+#include "sim/lag/distribution.h"
 #include "sim/run/run.h"
+#include "sim/run/run_visible.h"
 #include "sim/script/script.h"
 #include "tests/lib/test.h"
 
@@ -53,14 +55,14 @@ static const struct {
 } cases[] = {
     {{"story=quiet", "compactors=1"},
      {{"writes.acknowledged", 5, 5},
-      {"visible_seconds.arrived", 10, 10},
+      {"visible_seconds.arrived", 5, 5},
       {"visible_seconds.max", 0.001, 0.1},
       {"outcome.timed", 5, 5},
       {"availability.no_writer.seconds", 0, 0},
       {"availability.no_reader.seconds", 0, 0}}},
     {{"story=quiet", "readers=0"},
      {{"visible_seconds.arrived", 5, 5}, {"visible_seconds.max", 0, 0.1}}},
-    /* The waits are about 20, 19, ... 11 s and 0 s, on each of two readers. */
+    /* The waits are about 20, 19, ... 11 s and 0 s. */
     {{"story=writer_cut_off"},
      {{"visible_seconds.p50", 15, 15.9},
       {"visible_seconds.p90", 19, 19.9},
@@ -71,33 +73,29 @@ static const struct {
       {"availability.no_writer.seconds", 0, 0}}},
     /* A reader of `current` returns with the write. One of Arc answers before it has it, which extends the wait. */
     {{"story=reader_down"},
-     {{"visible_seconds.max", 20, 23},
-      {"slowest_write.down", 19.9, 21},
-      {"outcome.max_s", 0, 0.1}}},
+     {{"visible_seconds.max", 0, 0.1}, {"lag_seconds.max", 20, 23}, {"outcome.max_s", 0, 0.1}}},
     {{"story=reader_down", "release=arc-26.09"},
-     {{"outcome.max_s", 20, 35}, {"outcome.late", 1, 1}, {"slowest_wait.down", 19.9, 21}}},
+     {{"outcome.max_s", 20, 35}, {"outcome.late", 1, 1}, {"slowest_write.down", 19.9, 21}}},
     /* A node that is added at the instant of the acknowledgement, or loses the write again, does not extend it. */
     {{"story=reader_added", "release=arc-26.09"},
      {{"outcome.max_s", 0, 0.1}, {"outcome.behind_s", 15, 40}}},
     {{"story=refill", "release=arc-26.09"}, {{"outcome.max_s", 0, 1}, {"outcome.behind_s", 3, 20}}},
     /* The buffer age is 5 s, and each call to the disk takes 2 s. */
     {{"story=slow_flush", "release=arc-26.09"},
-     {{"slowest_wait.buffered", 5, 5.01},
-      {"slowest_wait.flushing", 6, 30},
-      {"slowest_write.buffered", 5, 5.01}}},
-    {{"story=gated"},
+     {{"slowest_write.buffered", 5, 5.01}, {"slowest_write.flushing", 6, 30}}},
+    {{"story=gated", "writers=3", "readers=1"},
      {{"visible_seconds.max", 12, 20}, {"slowest_write.down", 12, 20}, {"lag_seconds.max", 0, 5}}},
-    {{"story=reader_replaced", "after=0.001"},
-     {{"visible_seconds.retired", 1, 1}, {"visible_seconds.max", 0, 1}}},
+    /* The wait for a reader that lacks the write ends when that reader stops answering. */
+    {{"story=reader_replaced", "after=0.001"}, {{"visible_seconds.max", 0, 1}}},
     {{"story=reader_replaced", "after=30"},
-     {{"visible_seconds.cut_short", 1, 1},
+     {{"visible_seconds.cut_short", 0, 0},
       {"visible_seconds.max", 30, 30},
       {"slowest_write.unheard", 29, 30}}},
     {{"story=deleted", "after=1"},
      {{"visible_seconds.cut_short", 1, 1}, {"visible_seconds.max", 1, 1.1}}},
     /* Writes without an acknowledgement have samples, and are not counted as acknowledged. */
     {{"story=refused", "after=0", "down=5"},
-     {{"visible_seconds.missing", 20, 20},
+     {{"visible_seconds.missing", 10, 10},
       {"writes.refused", 10, 10},
       {"outcome.unacknowledged", 10, 10},
       {"outcome.never_visible", 0, 0},
@@ -107,7 +105,7 @@ static const struct {
     {{"story=deleted", "after=30"},
      {{"visible_seconds.cut_short", 1, 1}, {"visible_seconds.max", 30, 31}}},
     {{"story=merged"},
-     {{"visible_seconds.arrived", 4, 4},
+     {{"visible_seconds.arrived", 2, 2},
       {"visible_seconds.max", 20, 30},
       {"lag_seconds.deleted", 2, 2}}},
     /* A rewrite is not a write, but it brings the rows of one. */
@@ -115,10 +113,10 @@ static const struct {
      {{"writes.acknowledged", 1, 1},
       {"writes.refused", 0, 0},
       {"availability.no_writer.seconds", 0, 0},
-      {"visible_seconds.arrived", 2, 2},
+      {"visible_seconds.arrived", 1, 1},
       {"visible_seconds.max", 20, 30}}},
     {{"story=lost"},
-     {{"lost.count", 1, 1}, {"visible_seconds.missing", 2, 2}, {"visible_seconds.p50", NEVER}}},
+     {{"lost.count", 1, 1}, {"visible_seconds.missing", 1, 1}, {"visible_seconds.p50", NEVER}}},
     {{"story=writer_down"},
      {{"availability.no_writer.seconds", 7, 7.5},
       {"availability.no_reader.seconds", 0, 0},
@@ -129,7 +127,7 @@ static const struct {
     {{"story=buffered", "release=arc-26.09"},
      {{"writes.acknowledged", 10, 10},
       {"files", 1, 1},
-      {"visible_seconds.arrived", 30, 30},
+      {"visible_seconds.arrived", 10, 10},
       {"visible_seconds.p50", 2.5, 3.1},
       {"visible_seconds.max", 5, 5.1},
       {"slowest_write.buffered", 5, 5.01}}},
@@ -185,10 +183,10 @@ TEST(write_belongs_to_the_window_of_its_acknowledgement)
 {
     struct script_outcome outcome;
     run((struct script_options){.seed = 1}, (const char *[]){"story=gated", NULL}, &outcome);
-    const json_t *part = json_array_get(outcome.result->waits.parts, 0);
+    const json_t *part = json_array_get(outcome.result->visible.parts, 0);
     ck_assert_str_eq(sim_json_get_text(part, "window"), "gated");
     ck_assert_uint_eq(sim_json_get_count(part, "arrived"), 1);
-    part = json_array_get(outcome.result->waits.parts, 1);
+    part = json_array_get(outcome.result->visible.parts, 1);
     ck_assert_str_eq(sim_json_get_text(part, "window"), "");
     ck_assert_uint_eq(sim_json_get_count(part, "arrived"), 2);
     script_outcome_clear(&outcome);
@@ -279,7 +277,7 @@ TEST(limit_fails_the_run_exactly_when_it_is_exceeded, .end = ROWS(limits))
 
 #define EPSILON_S 1e-8
 
-/* A row of visible.csv. */
+/* When one node could first return one write. */
 struct sample {
     char node[64], path[160];
     double acknowledged_s, visible_at_s; /* infinite if the node never returned the write */
@@ -300,31 +298,49 @@ static const char *next_field(char **line, const char *separators)
     return field;
 }
 
-/* Reads the samples, and asserts that the stages of each one add up to its time. */
-static struct samples read_samples(struct sim_world *world,
-                                   int (*write_csv)(struct sim_world *world, FILE *file))
+/* Asserts that the stages in each row of visible.csv add up to its time. */
+static void check_stages(struct sim_world *world)
 {
-    struct samples samples = {0};
     char text[512];
     FILE *file = tmpfile();
-    ck_assert_int_eq(write_csv(world, file), 0);
+    ck_assert_int_eq(sim_world_write_visible_csv(world, file), 0);
     ck_assert_int_eq(fseek(file, 0, SEEK_SET), 0);
     ck_assert_ptr_nonnull(fgets(text, sizeof text, file));
     for (char *line; (line = fgets(text, sizeof text, file)) != NULL;) {
-        struct sample *sample = SIM_APPEND(samples);
-        (void)snprintf(sample->node, sizeof sample->node, "%s", next_field(&line, ","));
-        (void)snprintf(sample->path, sizeof sample->path, "%s", next_field(&line, ","));
-        sample->acknowledged_s = strtod(next_field(&line, ","), NULL);
+        for (size_t skipped = 0; skipped < 3; skipped += 1) {
+            (void)next_field(&line, ",");
+        }
         double wait_s = strtod(next_field(&line, ","), NULL);
-        const char *end = next_field(&line, ",");
-        const bool is_visible = strcmp(end, "arrived") == 0 || strcmp(end, "after_story") == 0;
-        sample->visible_at_s = is_visible ? sample->acknowledged_s + wait_s : INFINITY;
+        (void)next_field(&line, ",");
         while (*line != '\0') {
             wait_s -= strtod(next_field(&line, ","), NULL);
         }
         ck_assert_double_eq_tol(wait_s, 0, EPSILON_S);
     }
     (void)fclose(file);
+}
+
+/* Returns what the ledger has for each write on each node. `visible` is derived from these times. */
+static struct samples read_samples(const struct sim_run *run)
+{
+    const struct sim_ledger *ledger = run->ledger;
+    struct samples samples = {0};
+    for (size_t index = 0; index < ledger->writes.count; index += 1) {
+        const struct sim_write *write = ledger->writes.items[index];
+        for (size_t number = 0; !write->is_void && number < run->pod_count; number += 1) {
+            const rp_time_ns seen_ns = sim_visible_sighting_ns(ledger, write, run->pods[number]);
+            struct sim_visible_sample named = {.path = rp_view_text("")};
+            sim_visible_describe(ledger, write, run->pods[number], write->acknowledged_ns, &named);
+            struct sample *sample = SIM_APPEND(samples);
+            (void)snprintf(sample->node, sizeof sample->node, "%.*s", (int)named.node.length_bytes,
+                           (const char *)named.node.bytes);
+            (void)snprintf(sample->path, sizeof sample->path, "%.*s", (int)named.path.length_bytes,
+                           (const char *)named.path.bytes);
+            sample->acknowledged_s = lag_scenario_time_s(run->copies, write->acknowledged_ns);
+            sample->visible_at_s =
+                seen_ns == RP_TIME_NEVER ? INFINITY : lag_scenario_time_s(run->copies, seen_ns);
+        }
+    }
     return samples;
 }
 
@@ -392,8 +408,8 @@ static void compare_run(uint64_t seed, struct tally *tally)
     char line[512];
     FILE *log = tmpfile();
     run((struct script_options){.seed = seed, .log = log}, sets, &outcome);
-    free(read_samples(outcome.world, sim_world_write_waits_csv).items);
-    struct samples samples = read_samples(outcome.world, sim_world_write_visible_csv);
+    check_stages(outcome.world);
+    struct samples samples = read_samples(outcome.world->run);
     ck_assert_int_eq(fseek(log, 0, SEEK_SET), 0);
     while (fgets(line, sizeof line, log) != NULL) {
         compare_line(&samples, line, seed, tally);

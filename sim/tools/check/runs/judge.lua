@@ -362,7 +362,7 @@ end
 local function find_invisible(run, add, limits)
   for index = #PERCENTILES, 1, -1 do
     local key, share = table.unpack(PERCENTILES[index])
-    local seconds, limit_s = run.result.wait_seconds[key], limits["visible." .. key]
+    local seconds, limit_s = run.result.visible_seconds[key], limits["visible." .. key]
     if run.exceeds["visible." .. key] then
       return add("visible", true, { seconds = seconds, limit_s = limit_s, percentile = key },
         ("%s acknowledged writes %s (visible.%s)"):format(share, seconds
@@ -443,8 +443,8 @@ local function add_metrics(outcome, run)
   outcome.unregistered_bytes = math.max(outcome.unregistered_bytes, service.unregistered.bytes)
   outcome.no_reader_s = math.max(outcome.no_reader_s, service.no_reader.seconds)
   outcome.no_writer_s = math.max(outcome.no_writer_s, service.no_writer.seconds)
-  for _, row in ipairs(run.result.wait_seconds.count > 0 and PERCENTILES or {}) do
-    local seconds, worst = run.result.wait_seconds[row[1]], outcome.visible_s[row[1]]
+  for _, row in ipairs(run.result.visible_seconds.count > 0 and PERCENTILES or {}) do
+    local seconds, worst = run.result.visible_seconds[row[1]], outcome.visible_s[row[1]]
     outcome.visible_s[row[1]] =
       seconds and worst ~= false and math.max(seconds, worst or 0) or false
   end
@@ -453,7 +453,7 @@ local function add_metrics(outcome, run)
 end
 
 local function read_amounts(run)
-  local service, visible = run.service, run.result.wait_seconds
+  local service, visible = run.service, run.result.visible_seconds
   local amounts = { lost = run.result.lost.bytes, unregistered = service.unregistered.bytes,
     stuck = run.obstacle and 1 or 0 }
   for _, kind in ipairs { "incomplete", "no_reader", "no_writer", "no_leader" } do

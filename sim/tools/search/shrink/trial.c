@@ -198,7 +198,7 @@ static json_t *result_json(const struct script_outcome *outcome, const struct wa
     json_object_set_new(facts, "samples",
                         json_pack("{sO* sO* sO* sO*}", "copy",
                                   json_array_get(result->lag.slow_copies, 0), "write",
-                                  result->waits.slowest, "staleness", result->lag.staleness,
+                                  result->visible.slowest, "staleness", result->lag.staleness,
                                   "service", result->service));
     report_remarks_clear(&remarks);
     json_decref(stored);

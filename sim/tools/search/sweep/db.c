@@ -195,8 +195,8 @@ static bool open_writer(struct sweep_db *db, const struct sweep_identity *identi
     if (db->is_empty && !sweep_db_end(db, sweep_db_begin(db) && sweep_db_make_tables(db))) {
         return false;
     }
-    /* A file that is refused stays as it is, so the upgrade comes after the check. It adds the label's columns. */
-    return sweep_db_identify(db, identity, mode) && sweep_db_upgrade(db) &&
+    /* A file that is refused stays as it is, so the migration comes after the check. */
+    return sweep_db_identify(db, identity, mode) && sweep_db_migrate(db) &&
            set_label(db, identity) && choose_journal(db);
 }
 
@@ -337,17 +337,37 @@ static bool open_reader(struct sweep_db *db)
                    : try_reading(db, "?mode=ro&immutable=1", SQLITE_OPEN_READONLY);
 }
 
+/* Replaces the handle of an older file by that of a migrated copy, which vanishes when it is closed. */
+static bool migrate_copy(struct sweep_db *db)
+{
+    if (db->version == SWEEP_DB_VERSION) {
+        return true;
+    }
+    sweep_db_finalize_all(db);
+    sqlite3 *file = db->handle;
+    db->handle = NULL;
+    db->is_copy = true;
+    const bool is_copied = open_handle(db, "", SQLITE_OPEN_READWRITE, SWEEP_ERR_READ) &&
+                           sweep_db_restore(db, "main", file);
+    sqlite3_close(file);
+    if (is_copied && sweep_db_migrate(db)) {
+        return true;
+    }
+    db->status = db->status == SWEEP_ERR_WRITE ? SWEEP_ERR_READ : db->status;
+    return false;
+}
+
 int sweep_db_read(const char *path, struct sweep_db **db_out, char note_out[SWEEP_NOTE_BYTES])
 {
     struct sweep_db *db = sweep_db_make(path);
-    return hand_over(db, open_reader(db), db_out, note_out);
+    return hand_over(db, open_reader(db) && migrate_copy(db), db_out, note_out);
 }
 
 int sweep_db_skim(const char *path, struct sweep_db **db_out, char note_out[SWEEP_NOTE_BYTES])
 {
     struct sweep_db *db = sweep_db_make(path);
     db->is_skimmed = true;
-    return hand_over(db, open_reader(db), db_out, note_out);
+    return hand_over(db, open_reader(db) && migrate_copy(db), db_out, note_out);
 }
 
 struct sqlite3 *sweep_db_handle(struct sweep_db *db)

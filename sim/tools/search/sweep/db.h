@@ -40,7 +40,8 @@ SWEEP_MUST_USE int sweep_db_open(const char *path, const struct sweep_identity *
                                  enum sweep_db_mode mode, struct sweep_db **db_out,
                                  char note_out[SWEEP_NOTE_BYTES]);
 /* For reading only: report, query, merge's sources. Writes nothing, not even beside the file, unless a
- * killed sweep left work to recover. Errors: NOMEM, READ. */
+ * killed sweep left work to recover. An older schema is read from a migrated temporary copy.
+ * Errors: NOMEM, READ. */
 SWEEP_MUST_USE int sweep_db_read(const char *path, struct sweep_db **db_out,
                                  char note_out[SWEEP_NOTE_BYTES]);
 /* Likewise, without reading every page first: for queries that need few of them. Damage is an error of the query that

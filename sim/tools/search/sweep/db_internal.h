@@ -11,8 +11,8 @@
 
 /* "RPSW", in the header of each of our files, and the version of the tables in it. */
 #define SWEEP_DB_APPLICATION 0x52505357
-#define SWEEP_DB_VERSION     3
-/* Older ones from this on are read as they are, and brought up to date by whoever writes. */
+#define SWEEP_DB_VERSION     4
+/* Older ones from this on are migrated: by a writer in place, and by a reader in a temporary copy. */
 #define SWEEP_DB_VERSION_MIN 2
 /* How long a transaction of another program (a shell, a backup) is waited for. */
 #define SWEEP_DB_PATIENCE_MS 5000
@@ -25,6 +25,7 @@ struct sweep_db {
     char *lock_path;            /* owned; NULL for a reader */
     int lock_handle;            /* -1 without a lock */
     bool is_temporary;          /* The database has no file name. */
+    bool is_copy;               /* The handle has a migrated copy of the file. */
     bool is_skimmed;            /* Pages are not checked before they are needed. */
     bool is_new;                /* This handle created the file, which holds nothing yet. */
     bool is_empty;              /* The file had no tables when it was checked. */
@@ -61,6 +62,8 @@ bool sweep_db_write(struct sweep_db *db, sqlite3_stmt *statement);
 bool sweep_db_exec(struct sweep_db *db, const char *sql);
 /* Runs a query that gives one number. */
 bool sweep_db_ask(struct sweep_db *db, const char *sql, sqlite3_int64 *number_out);
+/* Replaces a schema, "main" or an attached one, with a copy of another database. */
+bool sweep_db_restore(struct sweep_db *db, const char *schema, sqlite3 *source);
 /* Begins a transaction that writes. */
 bool sweep_db_begin(struct sweep_db *db);
 /* Commits the transaction if `is_complete`. Returns false after rolling it back. */
@@ -70,9 +73,7 @@ void sweep_db_finalize_all(struct sweep_db *db);
 /* These functions read a column. NULL gives 0 and "". */
 uint64_t sweep_db_seed(sqlite3_stmt *row, int column);
 const char *sweep_db_text(sqlite3_stmt *row, int column);
-/* `schema` is "main" or the name of an attached file. Without a column, this checks only for the table. */
-bool sweep_db_has_column(struct sweep_db *db, const char *schema, const char *table,
-                         const char *column);
+bool sweep_db_has_column(struct sweep_db *db, const char *table, const char *column);
 
 /* ---- db_schema.c, db_lag.c --------------------------------------------------------------------- */
 
@@ -80,14 +81,20 @@ bool sweep_db_has_column(struct sweep_db *db, const char *schema, const char *ta
 bool sweep_db_check(struct sweep_db *db);
 /* Creates all tables and views in an empty file. */
 bool sweep_db_make_tables(struct sweep_db *db);
-/* Brings an older file up to date. */
-bool sweep_db_upgrade(struct sweep_db *db);
-/* Recomputes the column by which the view `failure_group` groups, so that runs of all versions are grouped alike. */
-bool sweep_db_update_messages(struct sweep_db *db);
-/* Creates the tables about lag that the file lacks. */
+/* Converts an older schema in one transaction, by deriving the tables from the documents again. The documents stay as
+ * they are, since sweep_run_parse converts them. */
+bool sweep_db_migrate(struct sweep_db *db);
+/* Creates the tables about lag, and drops any that exist. */
 bool sweep_db_make_lag_tables(struct sweep_db *db);
 /* Inserts the rows of one run into those tables. */
 bool sweep_db_add_lag(struct sweep_db *db, sqlite3_int64 id, const struct sweep_run *run);
+
+/* ---- db_read.c, db_write.c --------------------------------------------------------------------- */
+
+/* Like sweep_db_each, within the caller's transaction. */
+bool sweep_db_visit_runs(struct sweep_db *db,
+                         bool (*each)(void *context, const struct sweep_run *run), void *context);
+bool sweep_db_add_violations(struct sweep_db *db, sqlite3_int64 id, const json_t *result);
 
 /* ---- db.c, db_lock.c, db_identity.c ------------------------------------------------------------ */
 

@@ -1,5 +1,5 @@
 /* Defines and fills the database tables that each store one part of a run's JSON result, mostly delays
- * (docs/reference/results.md). Older databases lack some of these tables, and a run has no row for what it did not measure. */
+ * (docs/reference/results.md). A run has no row for what it did not measure. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -113,18 +113,20 @@ static const struct lag_table lag_tables[] = {
       {TEXT("releases")},
       {TEXT("warnings")},
       {COUNT("warnings_first")}}},
-    {"wait_part",
-     "wait_parts",
+    {"visible", "visible_seconds", NULL, {TOTAL_COLUMNS}},
+    {"visible_part",
+     "visible_parts",
      "stretch",
      {PART_COLUMNS{COUNT("unacknowledged")},
       {COUNT("cut_short")},
       {COUNT("late")},
       {"slowest_seconds", "REAL", "slowest_s"},
       COURSE_COLUMNS}},
-    {"wait_stage", "wait_stages", "stretch, stage", {STAGE_COLUMNS}},
-    {"visible", "visible_seconds", NULL, {TOTAL_COLUMNS}},
-    {"visible_part", "visible_parts", "stretch, node, kind", {PART_COLUMNS}},
-    {"visible_stage", "visible_stages", "stretch, node, stage", {STAGE_COLUMNS}},
+    {"visible_stage", "visible_stages", "stretch, stage", {STAGE_COLUMNS}},
+    /* Only stored results of version 1 have rows in these three (reports/run/legacy.c). */
+    {"per_node", "per_node_seconds", NULL, {TOTAL_COLUMNS{COUNT("cut_short")}}},
+    {"per_node_part", "per_node_parts", "stretch, node, kind", {PART_COLUMNS}},
+    {"per_node_stage", "per_node_stages", "stretch, node, stage", {STAGE_COLUMNS}},
     {"writes",
      "writes",
      NULL,
@@ -154,10 +156,7 @@ static const struct lag_table lag_tables[] = {
       {TEXT("unmet")}}},
     {"caveat", "guarantees", "name", {{NAME("name")}, {TEXT("caveat")}}},
     {"lower_bound", "lower_bounds", "name", {{NAME("name")}, {REAL("ceiling")}}},
-    {"measured",
-     "measured",
-     NULL,
-     {{COUNT("assisted")}, {COUNT("ready_replicas")}, {COUNT("cut_short")}, {TEXT("marks")}}},
+    {"measured", "measured", NULL, {{COUNT("assisted")}, {TEXT("marks")}}},
     {"course", "course", "delay", {{NAME("delay")}, COURSE_COLUMNS}},
 };
 
@@ -167,18 +166,10 @@ bool sweep_db_make_lag_tables(struct sweep_db *db)
 {
     struct sim_builder sql = {0};
     for (const struct lag_table *table = lag_tables; table < lag_tables + TABLE_COUNT; table++) {
-        /* An earlier release may have created the table with fewer columns. */
-        const bool exists = sweep_db_has_column(db, "main", table->name, NULL);
-        for (const struct column *column = table->columns; exists && column->name != NULL;
-             column++) {
-            if (!sweep_db_has_column(db, "main", table->name, column->name)) {
-                sim_builder_format(&sql, "ALTER TABLE %s ADD COLUMN %s %s;", table->name,
-                                   column->name, column->type);
-            }
-        }
-        sim_builder_format(&sql,
-                           "CREATE TABLE IF NOT EXISTS %s (run INTEGER NOT NULL REFERENCES run(id)",
-                           table->name);
+        sim_builder_format(
+            &sql,
+            "DROP TABLE IF EXISTS %s; CREATE TABLE %s (run INTEGER NOT NULL REFERENCES run(id)",
+            table->name, table->name);
         for (const struct column *column = table->columns; column->name != NULL; column++) {
             sim_builder_format(&sql, ", %s %s", column->name, column->type);
         }

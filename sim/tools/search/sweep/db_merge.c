@@ -81,8 +81,8 @@ static bool check_runs(struct sweep_db *db)
 /* ---- Copying ----------------------------------------------------------------------------------- */
 
 /* Returns the SQL that selects a column from the source. Ids move behind those that are there: ?1 is the highest id
- * of a sweep, and ?2 that of a run. Columns that were added later are NULL if the source lacks them. */
-static const char *select_column(struct sweep_db *db, const char *table, const char *column)
+ * of a sweep, and ?2 that of a run. */
+static const char *select_column(const char *table, const char *column)
 {
     if (strcmp(column, "id") == 0) {
         return strcmp(table, "sweep") == 0 ? "id + ?1" : "id + ?2";
@@ -90,24 +90,20 @@ static const char *select_column(struct sweep_db *db, const char *table, const c
     if (strcmp(column, "sweep") == 0 || strcmp(column, "run") == 0) {
         return strcmp(column, "sweep") == 0 ? "sweep + ?1" : "run + ?2";
     }
-    const bool is_added = strcmp(column, "label") == 0 || strcmp(column, "commit_time") == 0 ||
-                          strcmp(column, "stop") == 0 || strcmp(column, "lost_files") == 0 ||
-                          strcmp(column, "ended_us") == 0 || strcmp(table, "outcome") == 0;
-    return is_added && !sweep_db_has_column(db, "source", table, column) ? "NULL" : column;
+    return column;
 }
 
 /* A run that is there already is skipped, and so are the rows that refer to it. */
 static bool copy_table(struct sweep_db *db, const char *table, sqlite3_int64 sweeps,
                        sqlite3_int64 runs)
 {
-    const bool is_child = sweep_db_has_column(db, "main", table, "run");
+    const bool is_child = sweep_db_has_column(db, table, "run");
     struct sim_builder sql = {0};
     sim_builder_format(&sql, "INSERT %sINTO main.%s SELECT", is_child ? "" : "OR IGNORE ", table);
     sqlite3_stmt *column =
         sweep_db_query(db, "SELECT name FROM pragma_table_info(?, 'main')", "s", table);
     for (const char *comma = ""; sweep_db_next(db, column); comma = ",") {
-        sim_builder_format(&sql, "%s %s", comma,
-                           select_column(db, table, sweep_db_text(column, 0)));
+        sim_builder_format(&sql, "%s %s", comma, select_column(table, sweep_db_text(column, 0)));
     }
     sim_builder_format(&sql, " FROM source.%s %s", table,
                        is_child ? "WHERE run + ?2 IN (SELECT id FROM main.run)" : "ORDER BY id");
@@ -117,7 +113,7 @@ static bool copy_table(struct sweep_db *db, const char *table, sqlite3_int64 swe
     return is_copied;
 }
 
-/* Copies each table that the source has. Tables were created after those that they refer to. */
+/* Copies each table. Tables were created after those that they refer to. */
 static bool copy_rows(struct sweep_db *db, struct sweep_merge_counts *counts)
 {
     sqlite3_int64 sweeps, runs, theirs, after;
@@ -129,9 +125,7 @@ static bool copy_rows(struct sweep_db *db, struct sweep_merge_counts *counts)
     sqlite3_stmt *row = sweep_db_query(
         db, "SELECT name FROM main.sqlite_master WHERE type = 'table' ORDER BY rowid", "");
     while (sweep_db_next(db, row)) {
-        const char *table = sweep_db_text(row, 0);
-        if (sweep_db_has_column(db, "source", table, NULL) &&
-            !copy_table(db, table, sweeps, runs)) {
+        if (!copy_table(db, sweep_db_text(row, 0), sweeps, runs)) {
             return false;
         }
     }
@@ -143,14 +137,22 @@ static bool copy_rows(struct sweep_db *db, struct sweep_merge_counts *counts)
     return true;
 }
 
+/* A migrated copy has no name by which it could be attached, so it is copied into a temporary schema. */
+static bool attach_source(struct sweep_db *db, const struct sweep_db *source)
+{
+    const char *uri = source->is_copy ? "" : source->uri;
+    (void)sweep_db_next(db, sweep_db_query(db, "ATTACH ? AS source", "s", uri));
+    return db->status == SWEEP_OK &&
+           (!source->is_copy || sweep_db_restore(db, "source", source->handle));
+}
+
 /* After an error the source stays attached and the transaction open, because the whole file is discarded. */
-static bool copy_source(struct sweep_db *db, const char *path, const char *uri, bool is_forced,
+static bool copy_source(struct sweep_db *db, const char *path, bool is_forced,
                         struct sweep_merge_counts *counts)
 {
     sqlite3_int64 is_finished = 0;
-    (void)sweep_db_next(db, sweep_db_query(db, "ATTACH ? AS source", "s", uri));
-    if (db->status != SWEEP_OK || !sweep_db_exec(db, "BEGIN") || !check_sweeps(db, is_forced) ||
-        !check_runs(db) || !copy_rows(db, counts) ||
+    if (!sweep_db_exec(db, "BEGIN") || !check_sweeps(db, is_forced) || !check_runs(db) ||
+        !copy_rows(db, counts) ||
         !sweep_db_ask(db, "SELECT (SELECT complete FROM source.sweep ORDER BY id DESC LIMIT 1)",
                       &is_finished)) {
         return false;
@@ -158,7 +160,6 @@ static bool copy_source(struct sweep_db *db, const char *path, const char *uri, 
     if (!is_finished) {
         *SIM_APPEND(counts->unfinished) = path;
     }
-    sweep_db_finalize_all(db); /* The next source may have other columns. */
     return sweep_db_exec(db, "COMMIT; DETACH source");
 }
 
@@ -215,8 +216,8 @@ static int add_source(struct sweep_db *db, const char *target, const char *path,
     if (status == SWEEP_OK) {
         free(db->path);
         db->path = sim_copy_text(path);
-        status =
-            outcome(db, copy_source(db, path, source->uri, is_forced, counts), target, note_out);
+        const bool is_done = attach_source(db, source) && copy_source(db, path, is_forced, counts);
+        status = outcome(db, is_done, target, note_out);
     }
     sweep_db_drop(source);
     return status;
@@ -271,8 +272,8 @@ int sweep_db_merge(const char *target, const char *const *sources, size_t source
         status = add_source(db, target, sources[i], is_forced, counts_out, note_out);
     }
     if (status == SWEEP_OK) {
-        const bool is_done = sweep_db_update_messages(db) && join_shards(db) &&
-                             (counts_out->unfinished.count == 0 || mark_unfinished(db));
+        const bool is_done =
+            join_shards(db) && (counts_out->unfinished.count == 0 || mark_unfinished(db));
         status = outcome(db, is_done, target, note_out);
     }
     sweep_db_drop(db);

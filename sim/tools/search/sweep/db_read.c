@@ -15,7 +15,8 @@ static bool visit(struct sweep_db *db, sqlite3_int64 id,
         const char *line = sweep_db_text(row, 5);
         json_t *result = sweep_run_parse(line, (size_t)sqlite3_column_bytes(row, 5));
         json_t *extra = json_loads(sweep_db_text(row, 6), 0, NULL);
-        struct sweep_run run = {.path = sweep_db_text(row, 0),
+        struct sweep_run run = {.id = id,
+                                .path = sweep_db_text(row, 0),
                                 .scenario = sweep_db_text(row, 1),
                                 .seed = sweep_db_seed(row, 2),
                                 .wall_s = sqlite3_column_double(row, 4),
@@ -35,10 +36,9 @@ static bool visit(struct sweep_db *db, sqlite3_int64 id,
     return is_continued;
 }
 
-int sweep_db_each(struct sweep_db *db, bool (*each)(void *context, const struct sweep_run *run),
-                  void *context, char note_out[SWEEP_NOTE_BYTES])
+bool sweep_db_visit_runs(struct sweep_db *db,
+                         bool (*each)(void *context, const struct sweep_run *run), void *context)
 {
-    const bool is_held = sweep_db_exec(db, "BEGIN");
     /* Seeds that are numbers come before those that are decimal texts, and short texts come first. */
     sqlite3_stmt *row =
         sweep_db_query(db,
@@ -50,7 +50,14 @@ int sweep_db_each(struct sweep_db *db, bool (*each)(void *context, const struct 
         is_continued = visit(db, sqlite3_column_int64(row, 0), each, context);
     }
     sqlite3_reset(row);
-    const int status = sweep_db_outcome(db, db->status == SWEEP_OK, note_out);
+    return db->status == SWEEP_OK;
+}
+
+int sweep_db_each(struct sweep_db *db, bool (*each)(void *context, const struct sweep_run *run),
+                  void *context, char note_out[SWEEP_NOTE_BYTES])
+{
+    const bool is_held = sweep_db_exec(db, "BEGIN");
+    const int status = sweep_db_outcome(db, sweep_db_visit_runs(db, each, context), note_out);
     if (is_held) {
         (void)sweep_db_exec(db, "COMMIT");
     }

@@ -1,7 +1,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/tools/search/sweep/cause.h"
 #include "sim/tools/search/sweep/db_internal.h"
 
 /* docs/reference/results.md, "The database", is written for users from this; keep both alike. Views read the JSON of
@@ -35,7 +34,7 @@ static const char tables[] =
     " run INTEGER PRIMARY KEY REFERENCES run(id), result TEXT NOT NULL, extra TEXT);";
 
 #define LOST_FILE_VIEW                                                                             \
-    "CREATE VIEW lost_file AS SELECT document.run AS run,"                                         \
+    "CREATE VIEW IF NOT EXISTS lost_file AS SELECT document.run AS run,"                           \
     " json_extract(item.value, '$.time_s') AS time_seconds,"                                       \
     " json_extract(item.value, '$.cause') AS cause, json_extract(item.value, '$.node') AS node,"   \
     " json_extract(item.value, '$.cluster') AS cluster,"                                           \
@@ -93,57 +92,61 @@ static const char views[] =
     " GROUP BY failure.property, failure.place, failure.message,"
     " CASE WHEN substr(failure.place, 1, 6) = 'story/' THEN run.scenario ELSE '' END);";
 
-/* Runs of then do not say what they lost. */
-static const char from_version_2[] = "BEGIN IMMEDIATE;"
-                                     "ALTER TABLE run ADD COLUMN lost_files INTEGER;" LOST_FILE_VIEW
-                                     "PRAGMA user_version = 3; COMMIT";
+/* ---- Migration --------------------------------------------------------------------------------- */
 
-bool sweep_db_update_messages(struct sweep_db *db)
+/* These tables are not derived from the documents, and gained these columns without a new version. */
+static const struct {
+    const char *table, *name, *type;
+} added_columns[] = {
+    {"sweep", "label", "TEXT"},
+    {"sweep", "commit_time", "TEXT"},
+    {"sweep", "stop", "TEXT"},
+    {"run", "lost_files", "INTEGER"},
+};
+
+static bool add_columns(struct sweep_db *db)
 {
-    const char *update = "UPDATE violation SET message = ?1"
-                         " WHERE run = ?2 AND number = ?3 AND message <> ?1";
-    sqlite3_stmt *row = sweep_db_query(db,
-                                       "SELECT run, result FROM document WHERE run IN"
-                                       " (SELECT run FROM violation WHERE place GLOB 'story/*')",
-                                       "");
-    while (db->status == SWEEP_OK && sweep_db_next(db, row)) {
-        json_t *result = sweep_run_parse(sweep_db_text(row, 1), strlen(sweep_db_text(row, 1)));
-        const json_t *violations = json_object_get(result, "violations");
-        for (size_t at = 0; db->status == SWEEP_OK && at < json_array_size(violations); at++) {
-            char *message = sweep_failure_kind(result, json_array_get(violations, at));
-            (void)sweep_db_write(db,
-                                 sweep_db_query(db, update, "sii", message,
-                                                sqlite3_column_int64(row, 0), (sqlite3_int64)at));
-            free(message);
-        }
-        json_decref(result);
+    bool is_added = true;
+    for (size_t i = 0; is_added && i < sizeof added_columns / sizeof added_columns[0]; i++) {
+        char *sql = sim_format("ALTER TABLE %s ADD COLUMN %s %s", added_columns[i].table,
+                               added_columns[i].name, added_columns[i].type);
+        is_added = sweep_db_has_column(db, added_columns[i].table, added_columns[i].name) ||
+                   sweep_db_exec(db, sql);
+        free(sql);
     }
-    sqlite3_reset(row);
-    return db->status == SWEEP_OK;
+    return is_added;
 }
 
-bool sweep_db_upgrade(struct sweep_db *db)
+static bool derive_rows(void *db, const struct sweep_run *run)
 {
-    const bool is_upgraded =
-        (db->version == SWEEP_DB_VERSION || sweep_db_exec(db, from_version_2)) &&
-        sweep_db_begin(db) && sweep_db_make_lag_tables(db) && sweep_db_update_messages(db) &&
-        (sweep_db_has_column(db, "main", "sweep", "label") ||
-         sweep_db_exec(db, "ALTER TABLE sweep ADD COLUMN label TEXT")) &&
-        (sweep_db_has_column(db, "main", "sweep", "commit_time") ||
-         sweep_db_exec(db, "ALTER TABLE sweep ADD COLUMN commit_time TEXT")) &&
-        (sweep_db_has_column(db, "main", "sweep", "stop") ||
-         sweep_db_exec(db, "ALTER TABLE sweep ADD COLUMN stop TEXT"));
-    return sweep_db_end(db, is_upgraded);
+    return sweep_db_add_violations(db, run->id, run->result) && sweep_db_add_lag(db, run->id, run);
 }
 
-bool sweep_db_make_tables(struct sweep_db *db)
+static bool set_marks(struct sweep_db *db)
 {
     char marks[128];
     sqlite3_snprintf((int)sizeof marks, marks,
                      "PRAGMA application_id = %d; PRAGMA user_version = %d;", SWEEP_DB_APPLICATION,
                      SWEEP_DB_VERSION);
+    return sweep_db_exec(db, marks);
+}
+
+bool sweep_db_migrate(struct sweep_db *db)
+{
+    const char *changes = "DROP TABLE IF EXISTS wait_part; DROP TABLE IF EXISTS wait_stage;"
+                          "DELETE FROM violation;" LOST_FILE_VIEW;
+    return db->version == SWEEP_DB_VERSION ||
+           sweep_db_end(db, sweep_db_begin(db) && add_columns(db) && sweep_db_exec(db, changes) &&
+                                sweep_db_make_lag_tables(db) &&
+                                sweep_db_visit_runs(db, derive_rows, db) && set_marks(db));
+}
+
+/* ---- New and existing files -------------------------------------------------------------------- */
+
+bool sweep_db_make_tables(struct sweep_db *db)
+{
     return sweep_db_exec(db, tables) && sweep_db_make_lag_tables(db) && sweep_db_exec(db, views) &&
-           sweep_db_exec(db, marks);
+           set_marks(db);
 }
 
 /* Finds what bit rot and cut-off copies leave behind, in every page but not in every text. */

@@ -54,6 +54,12 @@ static const char *reason(const struct sweep_db *db)
 static bool explain_write(struct sweep_db *db, int error)
 {
     int number = system_errno(db);
+    if (db->is_copy) {
+        return sweep_db_fail(db, error,
+                             "has an older schema, and its temporary copy cannot be written: %s; "
+                             "set TMPDIR to a folder with room for it",
+                             reason(db));
+    }
     if (sqlite3_errcode(db->handle) == SQLITE_FULL || number == ENOSPC || number == EDQUOT) {
         return sweep_db_fail(
             db, error,
@@ -135,10 +141,9 @@ const char *sweep_db_text(sqlite3_stmt *row, int column)
     return text != NULL ? text : "";
 }
 
-bool sweep_db_has_column(struct sweep_db *db, const char *schema, const char *table,
-                         const char *column)
+bool sweep_db_has_column(struct sweep_db *db, const char *table, const char *column)
 {
-    return sqlite3_table_column_metadata(db->handle, schema, table, column, NULL, NULL, NULL, NULL,
+    return sqlite3_table_column_metadata(db->handle, "main", table, column, NULL, NULL, NULL, NULL,
                                          NULL) == SQLITE_OK;
 }
 
@@ -220,6 +225,14 @@ bool sweep_db_ask(struct sweep_db *db, const char *sql, sqlite3_int64 *number_ou
         *number_out = sqlite3_column_int64(row, 0);
     }
     return db->status == SWEEP_OK;
+}
+
+bool sweep_db_restore(struct sweep_db *db, const char *schema, sqlite3 *source)
+{
+    sqlite3_backup *backup = sqlite3_backup_init(db->handle, schema, source, "main");
+    const bool is_done = backup != NULL && sqlite3_backup_step(backup, -1) == SQLITE_DONE;
+    return (sqlite3_backup_finish(backup) == SQLITE_OK && is_done) ||
+           sweep_db_explain(db, SWEEP_ERR_READ);
 }
 
 bool sweep_db_begin(struct sweep_db *db)

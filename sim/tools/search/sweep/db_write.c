@@ -38,7 +38,7 @@ static bool add_run(struct sweep_db *db, const struct sweep_run *run)
     return sweep_db_write(db, row);
 }
 
-static bool add_violations(struct sweep_db *db, sqlite3_int64 id, const json_t *result)
+bool sweep_db_add_violations(struct sweep_db *db, sqlite3_int64 id, const json_t *result)
 {
     size_t index;
     const json_t *violation;
@@ -89,7 +89,7 @@ static bool add_rows(struct sweep_db *db, const struct sweep_run *run)
                        ? json_dumps(run->extra, JSON_COMPACT | JSON_REAL_PRECISION(15))
                        : NULL;
     const bool is_added =
-        add_violations(db, id, run->result) && add_counters(db, id, run->result) &&
+        sweep_db_add_violations(db, id, run->result) && add_counters(db, id, run->result) &&
         sweep_db_add_lag(db, id, run) &&
         sweep_db_write(db, sweep_db_query(db, "INSERT INTO document VALUES (?, ?, ?)", "iss", id,
                                           run->line, dumped != NULL ? dumped : run->extra_line));

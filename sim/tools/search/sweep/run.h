@@ -56,6 +56,7 @@ struct sweep_run {
     const char *line;       /* the same as text, one line without its end */
     const json_t *extra;    /* the second object; NULL when it did not come */
     const char *extra_line; /* the same as text; NULL: not kept, or no more the same */
+    int64_t id;             /* in the database from which it was read; else 0 */
 };
 
 /* The object of a line of `run --json`, with or without its end. A seed beyond 2^63-1, which Jansson has

@@ -76,7 +76,7 @@ local function make_result(seconds, limit_s)
     verdict = seconds > limit_s and "fail" or "pass",
     lost = { count = 0, bytes = 0, files = {} },
     violations = { seconds > limit_s and { measure = "no_reader" } or nil },
-    metrics = { takes = { last = 60 } }, wait_seconds = { count = 0 },
+    metrics = { takes = { last = 60 } }, visible_seconds = { count = 0 },
     service = { pods = {}, unregistered = { count = 0, bytes = 0 },
       no_reader = { seconds = seconds },
       incomplete = none, no_writer = none, no_leader = none },

@@ -127,8 +127,8 @@ TEST(sources_are_read_without_shared_memory, .end = REFUSALS)
     free(log);
 }
 
-/* The tables of lag came into version 3 after the others: a file without them is merged as it is, and gains them when a
- * sweep goes on with it. */
+/* The tables of lag came into version 3 after the others: a file without them gets their rows from its documents
+ * when it is merged or resumed. */
 TEST(a_file_without_tables_of_lag_will_do)
 {
     static const char *const changes[] = {"DROP TABLE stretch",
@@ -138,7 +138,8 @@ TEST(a_file_without_tables_of_lag_will_do)
                                           "DROP TABLE transfer",
                                           "DROP TABLE slow_copy",
                                           "ALTER TABLE sweep DROP COLUMN label",
-                                          "ALTER TABLE sweep DROP COLUMN commit_time"};
+                                          "ALTER TABLE sweep DROP COLUMN commit_time",
+                                          "PRAGMA user_version = 3"};
     char answer[200];
     fill("old.db", 1, 5);
     for (int i = 0; i < ROWS(changes); i++) {
@@ -149,10 +150,10 @@ TEST(a_file_without_tables_of_lag_will_do)
     query("all.db", "SELECT count(*) FROM run", answer);
     ck_assert_str_eq(answer, "8|");
     query("all.db", "SELECT count(*) FROM slow_copy", answer);
-    ck_assert_str_eq(answer, "3|");
+    ck_assert_str_eq(answer, "8|");
     fill("old.db", 6, 7);
     query("old.db", "SELECT count(*), (SELECT label FROM sweep) FROM slow_copy", answer);
-    ck_assert_str_eq(answer, "2|NULL|");
+    ck_assert_str_eq(answer, "7|NULL|");
 }
 
 /* One run, two results: nobody can say which is true, and --force does not help. */
@@ -262,6 +263,7 @@ TEST(stored_messages_of_an_earlier_version_are_updated, .end = 2)
           "UPDATE violation SET place = 'story/wait', message = 'settle timed out; ' ||"
           " iif(run = 5, 'not held', 'failing properties') || ': converges'",
           answer);
+    query("old.db", "PRAGMA user_version = 3", answer);
     if (_i == 0) {
         ck_assert_int_eq(merge("all.db", false, "old.db", "old.db"), SWEEP_OK);
     } else {

@@ -122,7 +122,7 @@ static json_t *build_result_json(const char *path, const char *scenario, uint64_
                   (json_int_t)totals.nodes, "files", (json_int_t)totals.files, "bytes_replicated",
                   (json_int_t)totals.bytes, "notes", trace_notes_json(cluster->caveats),
                   "clocks_within_s", sim_json_real(cluster->clocks_within_s), "traced",
-                  cluster->is_simulated ? "simulated" : "real", "version", 1);
+                  cluster->is_simulated ? "simulated" : "real", "version", REPORT_RESULT_VERSION);
     RP_ASSERT(more != NULL);
     json_object_update_new(result, more);
     json_object_update_new(result,
@@ -283,7 +283,11 @@ static int load_folder(const char *folder, struct sweep_db **db_out,
     int status = SWEEP_ERR_READ;
     const char *verdict = report_text(result, "verdict", "");
     const bool has_passed = strcmp(verdict, "measured") == 0 || strcmp(verdict, "undecided") == 0;
-    if (path != NULL && sweep_end_parse(has_passed ? "pass" : verdict, &run.end)) {
+    if (report_number(result, "version") > REPORT_RESULT_VERSION) {
+        snprintf(note_out, SWEEP_NOTE_BYTES,
+                 "%.300s/result.json: has version %.0f; this program reads version %d", folder,
+                 report_number(result, "version"), REPORT_RESULT_VERSION);
+    } else if (path != NULL && sweep_end_parse(has_passed ? "pass" : verdict, &run.end)) {
         status = store_run_in_temporary_db(&run, json_object_get(arguments, "options"), db_out,
                                            note_out);
     } else {

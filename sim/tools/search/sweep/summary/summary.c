@@ -86,12 +86,6 @@ static bool is_leaderless(const json_t *result)
     return false;
 }
 
-/* Returns a member of `visible`, or the one with the samples of each node if the result is too old to have it. */
-static json_t *visible_member(const json_t *result, const char *key, const char *per_node_key)
-{
-    return json_object_get(result, json_object_get(result, key) != NULL ? key : per_node_key);
-}
-
 /* Returns a summary.Run. It omits most of the result, which would be slow to convert for every run. */
 static json_t *run_json(const struct sweep_run *run)
 {
@@ -127,7 +121,7 @@ static json_t *run_json(const struct sweep_run *run)
         {"releases", json_incref(json_object_get(result, "releases"))},
         {"reached", json_incref(json_object_get(result, "reached"))},
         {"missed", json_incref(json_object_get(result, "missed"))},
-        {"visible", json_incref(visible_member(result, "wait_seconds", "visible_seconds"))},
+        {"visible", json_incref(json_object_get(result, "visible_seconds"))},
         {"lag", json_incref(json_object_get(result, "lag_seconds"))},
         {"lower_bounds", json_incref(json_object_get(result, "lower_bounds"))},
         {"refill", json_incref(json_object_get(result, "refill_seconds"))},
@@ -190,8 +184,8 @@ static bool add_run(void *context, const struct sweep_run *run)
     const json_t *parts = json_object_get(run->result, "lag_parts");
     set_histogram(summary->lua, "lag_counts", parts, false);
     set_histogram(summary->lua, "refill_counts", parts, true);
-    set_histogram(summary->lua, "visible_counts",
-                  visible_member(run->result, "wait_parts", "visible_parts"), false);
+    set_histogram(summary->lua, "visible_counts", json_object_get(run->result, "visible_parts"),
+                  false);
     lua_call(summary->lua, 3, 0);
     return true;
 }

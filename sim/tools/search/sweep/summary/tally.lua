@@ -115,8 +115,6 @@ function tally.add(sum, index, run)
   document.vacuous = document.vacuous + (run.is_vacuous and 1 or 0)
   document.undecided_runs = document.undecided_runs + (run.is_undecided and 1 or 0)
   document.leaderless = document.leaderless + (run.is_leaderless and 1 or 0)
-  document.is_per_node = document.is_per_node
-    or type(run.visible) == "table" and outcome.is_old(outcome.read(run.outcome))
   document.events = document.events + run.events
   document.bytes_replicated = document.bytes_replicated + run.bytes_replicated
   document.virtual_seconds = document.virtual_seconds + run.virtual_s
