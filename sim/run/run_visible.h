@@ -11,6 +11,9 @@ void sim_visible_close(struct sim_ledger *ledger);
 rp_time_ns sim_visible_next_answer_ns(const struct sim_pod *pod, rp_time_ns from_ns);
 /* Returns the end of the last period before `before_ns` in which the node got queries, or 0 if there is none. */
 rp_time_ns sim_visible_last_answer_ns(const struct sim_pod *pod, rp_time_ns before_ns);
+/* Returns true if the node first had the write at `at_ns` and got queries then, even if it stopped at that instant. */
+bool sim_visible_is_first_answer(const struct sim_ledger *ledger, const struct sim_write *write,
+                                 const struct sim_pod *pod, rp_time_ns at_ns);
 /* Returns when the node could first return the write, whether or not it got queries then. */
 rp_time_ns sim_visible_sighting_ns(const struct sim_ledger *ledger, const struct sim_write *write,
                                    const struct sim_pod *pod);

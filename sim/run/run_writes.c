@@ -9,6 +9,7 @@
 struct wait_end {
     const struct sim_pod *pod; /* NULL if no answer lacked the write */
     rp_time_ns at_ns;
+    bool is_delivered; /* each node that lacked the write until then answered with it then */
 };
 
 static rp_time_ns earlier(rp_time_ns left_ns, rp_time_ns right_ns)
@@ -25,7 +26,7 @@ static rp_time_ns later(rp_time_ns left_ns, rp_time_ns right_ns)
 static struct wait_end find_last_lack(const struct sim_ledger *ledger,
                                       const struct sim_write *write, rp_time_ns removed_ns)
 {
-    struct wait_end last = {NULL, write->acknowledged_ns};
+    struct wait_end last = {.at_ns = write->acknowledged_ns};
     for (size_t index = 0; index < write->world->pod_count; index += 1) {
         const struct sim_pod *pod = write->world->pods[index];
         const struct ledger_node *node = sim_dense_get(&ledger->nodes, pod->number);
@@ -36,10 +37,25 @@ static struct wait_end find_last_lack(const struct sim_ledger *ledger,
         const rp_time_ns seen_ns = earlier(sim_visible_sighting_ns(ledger, write, pod), removed_ns);
         const rp_time_ns lacked_ns = sim_visible_last_answer_ns(pod, seen_ns);
         if (lacked_ns > last.at_ns) {
-            last = (struct wait_end){pod, lacked_ns};
+            last = (struct wait_end){pod, lacked_ns, .is_delivered = true};
+        }
+        if (lacked_ns == last.at_ns && last.is_delivered) {
+            last.is_delivered = sim_visible_is_first_answer(ledger, write, pod, lacked_ns);
         }
     }
     return last;
+}
+
+/* Returns when the node first answers with the write after the last lack. A scenario may stop a node at the very instant
+ * at which the write arrives, as after `c:settle`. That instant counts as an answer, unless some node still lacked it. */
+static rp_time_ns find_answer_ns(const struct sim_ledger *ledger, const struct sim_write *write,
+                                 const struct sim_pod *pod, const struct wait_end *last)
+{
+    const rp_time_ns seen_ns = later(last->at_ns, sim_visible_sighting_ns(ledger, write, pod));
+    const bool ends_a_lack = last->pod != NULL && seen_ns == last->at_ns;
+    const bool is_arrival =
+        ends_a_lack ? last->is_delivered : sim_visible_is_first_answer(ledger, write, pod, seen_ns);
+    return later(seen_ns, sim_visible_next_answer_ns(pod, is_arrival ? seen_ns - 1 : seen_ns));
 }
 
 /* Finds the first answer that had the write, from the last one that lacked it on. */
@@ -49,14 +65,13 @@ static struct wait_end find_end(const struct sim_ledger *ledger, const struct si
     const struct wait_end last = find_last_lack(ledger, write, removed_ns);
     const struct sim_pod *intended = sim_visible_intended(ledger, write);
     const bool needs_reader = strcmp(intended->role, "reader") == 0;
-    struct wait_end first = {last.pod != NULL ? last.pod : intended, RP_TIME_NEVER};
+    struct wait_end first = {last.pod != NULL ? last.pod : intended, .at_ns = RP_TIME_NEVER};
     for (size_t index = 0; index < write->world->pod_count && first.at_ns > last.at_ns;
          index += 1) {
         const struct sim_pod *pod = write->world->pods[index];
-        const rp_time_ns seen_ns = later(last.at_ns, sim_visible_sighting_ns(ledger, write, pod));
-        const rp_time_ns answered_ns = sim_visible_next_answer_ns(pod, seen_ns);
+        const rp_time_ns answered_ns = find_answer_ns(ledger, write, pod, &last);
         if (answered_ns < first.at_ns && (!needs_reader || strcmp(pod->role, "reader") == 0)) {
-            first = (struct wait_end){pod, answered_ns};
+            first = (struct wait_end){pod, .at_ns = answered_ns};
         }
     }
     RP_ASSERT(first.at_ns >= last.at_ns);

@@ -66,6 +66,9 @@ void sim_ledger_observe(struct sim_pod *pod, const struct rp_observation *seen);
 /* Applies the changes that were reported before `now_ns`, so that a state which lasts no time does not count. Call it
  * before each event. */
 void sim_ledger_advance(struct sim_ledger *ledger, rp_time_ns now_ns);
+/* Applies the changes of the present instant too. Call it before the scenario resumes: a state that the scenario can
+ * observe counts, even if its next step ends that state at once. */
+void sim_ledger_catch_up(struct sim_world *world);
 
 /* ---- Reading ---------------------------------------------------------------------------------- */
 

@@ -126,6 +126,7 @@ static void examine(struct sim_ledger *ledger, struct sim_pod *pod, const struct
     read->was_refused |= !is_answering;
     if (is_answering && sim_pod_read_count(pod, rows) != 0) {
         read->at_ns = ledger->changed_ns;
+        read->got_queries = pod->readiness_changes.count % 2 == 1;
         node->waiting_count -= read->is_waiting;
         read->is_waiting = false;
     } else if (!read->is_waiting) {
@@ -193,6 +194,11 @@ void sim_ledger_advance(struct sim_ledger *ledger, rp_time_ns now_ns)
         ledger->changes.count = 0;
         ledger->changed_ns = RP_TIME_NEVER;
     }
+}
+
+void sim_ledger_catch_up(struct sim_world *world)
+{
+    sim_ledger_advance(world->run->ledger, RP_TIME_NEVER);
 }
 
 /* ---- Changes ---------------------------------------------------------------------------------- */

@@ -34,6 +34,7 @@ struct first_read {
     uint32_t arrival; /* the copy that brought the rows (sim_lag_arrives), or 0 */
     bool is_waiting;  /* the rows have reached the node's disk, and it has not returned them yet */
     bool was_refused; /* the node answered no queries at some time while they waited */
+    bool got_queries; /* the node got queries when it first had them, even if it stopped at once */
 };
 
 struct ledger_node {

@@ -8,6 +8,7 @@
 
 #include "sim/script/record/script_record.h"
 #include "sim/script/scheduler/script_effects.h"
+#include "sim/truth/ledger.h"
 #include "sim/workload/workload.h"
 
 /* What a coroutine costs of the instructions that a script has between sleeps. */
@@ -96,6 +97,9 @@ static void run_task(struct script_task *task, int argument_count)
     struct script_story *story = script->story;
     int result_count = 0;
     script_rest(script);
+    if (script->world != NULL) {
+        sim_ledger_catch_up(script->world);
+    }
     story->running = task;
     script->task_number = task->is_main ? 0 : task->number;
     int status = lua_resume(task->thread, script->lua, argument_count, &result_count);

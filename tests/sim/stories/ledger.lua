@@ -23,6 +23,21 @@ function stories.reader_down(c)
   c:settle()
 end
 
+-- The readers end at the instant at which the last node gets the write.
+function stories.readers_killed(c)
+  c:flush{ bytes = "1KiB" }
+  c:settle()
+  for _, reader in ipairs(c:nodes{ role = "reader" }) do reader:kill() end
+end
+
+-- The readers end at the instant at which only one of them has the write.
+function stories.readers_killed_early(c)
+  c.net:isolate(c:node("reader-2"))
+  local path = c:flush{ bytes = "1KiB" }[1]
+  c:wait(function() return c:node("reader-1"):has(path) end)
+  for _, reader in ipairs(c:nodes{ role = "reader" }) do reader:kill() end
+end
+
 function stories.reader_added(c)
   c:flush{ bytes = "1KiB" }
   c:add{ role = "reader" }:disk{ slow = "10s", for_ = "20s" }

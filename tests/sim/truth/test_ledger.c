@@ -76,6 +76,12 @@ static const struct {
      {{"visible_seconds.max", 0, 0.1}, {"lag_seconds.max", 20, 23}, {"outcome.max_s", 0, 0.1}}},
     {{"story=reader_down", "release=arc-26.09"},
      {{"outcome.max_s", 20, 35}, {"outcome.late", 1, 1}, {"slowest_write.down", 19.9, 21}}},
+    /* The instant at which `c:settle` returns counts, unless a reader lacks the write. With three writers, one of
+     * them may be the last to get it. */
+    {{"story=readers_killed"}, {{"outcome.never_visible", 0, 0}, {"outcome.max_s", 0, 0.2}}},
+    {{"story=readers_killed", "readers=1", "release=arc-26.09"}, {{"outcome.max_s", 0, 0.2}}},
+    {{"story=readers_killed", "writers=3", "readers=1"}, {{"outcome.max_s", 0, 0.2}}},
+    {{"story=readers_killed_early"}, {{"outcome.never_visible", 1, 1}}},
     /* A node that is added at the instant of the acknowledgement, or loses the write again, does not extend it. */
     {{"story=reader_added", "release=arc-26.09"},
      {{"outcome.max_s", 0, 0.1}, {"outcome.behind_s", 15, 40}}},
