@@ -4,6 +4,7 @@
 #include "sim/base/json_value.h"
 #include "sim/result/measurement.h"
 #include "sim/run/run_internal.h"
+#include "sim/truth/ledger_state.h"
 
 struct sim_availability {
     struct sim_world *world;
@@ -141,8 +142,7 @@ void sim_availability_close(struct sim_world *world)
             !run->result.is_assisted && outage->followed_until_ns > end_ns;
         const bool was_open = json_is_true(json_object_get(member, "at_end"));
         /* Rows that were missing at the end may become overdue only later, or would have without help. */
-        const bool was_helped =
-            run->result.is_assisted && sim_run_has_write_visible_in_final_checks(run);
+        const bool was_helped = run->result.is_assisted && run->ledger->has_wait_after_story;
         const bool was_pending =
             each == SIM_MEASURE_INCOMPLETE && (outage->has_recurred || was_helped);
         sim_outage_extend_json(outage, end_ns, sim_world_now(world), member);

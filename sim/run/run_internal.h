@@ -72,8 +72,6 @@ void sim_availability_close(struct sim_world *world);
 
 /* Ends the measurement of `visible`, and stores it in the result. */
 void sim_run_note_visible(struct sim_run *run);
-/* Returns true if some write, even one of the set-up, became visible only after the scenario had returned. */
-bool sim_run_has_write_visible_in_final_checks(const struct sim_run *run);
 /* Counts the writes that never became visible and are not lost. Call it at the end, when the losses are known. */
 void sim_run_count_invisible(struct sim_run *run);
 

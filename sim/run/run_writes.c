@@ -103,14 +103,15 @@ static void take_sample(const struct sim_ledger *ledger, const struct sim_write 
 /* The writes of the set-up have no sample, unless they never become visible. */
 static bool next_sample(void *context, size_t *cursor, struct sim_visible_sample *sample_out)
 {
-    const struct sim_ledger *ledger = context;
+    struct sim_ledger *ledger = context;
     /* A ledger that was never closed, as in a live run, has no samples. */
-    while (ledger->labels != NULL && *cursor < ledger->writes.count) {
+    while (ledger->closed_ns != 0 && *cursor < ledger->writes.count) {
         const struct sim_write *write = ledger->writes.items[(*cursor)++];
         if (write->is_void) {
             continue;
         }
         take_sample(ledger, write, sample_out);
+        ledger->has_wait_after_story |= sample_out->end == SIM_LAG_AFTER_STORY;
         if (*cursor > ledger->setup_write_count || sample_out->end == SIM_LAG_MISSING) {
             return true;
         }
@@ -165,20 +166,6 @@ void sim_run_note_visible(struct sim_run *run)
                 : NULL;
         run->result.held_up = limit != NULL ? limit : json_object();
     }
-}
-
-bool sim_run_has_write_visible_in_final_checks(const struct sim_run *run)
-{
-    bool is_found = run->result.visible.all.ends[SIM_LAG_AFTER_STORY] > 0;
-    for (size_t index = 0; !is_found && index < run->ledger->setup_write_count; index += 1) {
-        const struct sim_write *write = run->ledger->writes.items[index];
-        struct sim_visible_sample sample;
-        if (!write->is_void) {
-            take_sample(run->ledger, write, &sample);
-            is_found = sample.end == SIM_LAG_AFTER_STORY;
-        }
-    }
-    return is_found;
 }
 
 /* A plain write is the one that its file added to the account. */

@@ -74,7 +74,8 @@ struct sim_ledger {
     rp_time_ns closed_ns;                        /* when `visible` was computed; 0 before that */
     rp_time_ns ignored_wait_max_ns;              /* see report_samples in run_writes.c */
     size_t setup_write_count; /* the first writes, which precede the scenario's clients */
-    struct rp_view *labels;   /* of the nodes at that time, by number */
+    bool
+        has_wait_after_story; /* some write, even of the set-up, became visible in the final checks */
 };
 
 /* Returns the pod's record, and creates it if it is new. */
