@@ -325,6 +325,7 @@ struct rp_member {
     bool is_reached;    /* describe_member: the last dial of its peer channel was answered */
     enum rp_vote vote;  /* describe_member: by its role (trait `suffrage`) */
     bool is_unwritable; /* describe_member: the node reports that it cannot write to its volume */
+    bool has_left;      /* describe_member: the node has sent a leave notice */
 };
 
 struct rp_consensus_request {

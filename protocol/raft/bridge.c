@@ -228,7 +228,7 @@ static void on_tick(struct raft_io *io)
         return;
     }
     if (!is_superseded(&bridge->raft)) {
-        rp_guards_tick(&bridge->guards);
+        rp_guards_tick(&bridge->guards, rp_bridge_hold(bridge) != RP_HOLD_NONE);
     }
     rp_bridge_stepped(bridge);
 }

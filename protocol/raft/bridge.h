@@ -70,7 +70,7 @@ struct rp_bridge_params {
     uint32_t snapshot_timeout_ms; /* before the leader sends one again; 0: two election time-outs */
     bool is_candidate_at_once;    /* it does not ask others first whether they would vote for it */
     uint32_t voter_max;           /* reachable voters that the leader keeps */
-    rp_time_ns absent_ns;         /* how long an absent writer may keep its vote */
+    rp_time_ns absent_ns;         /* how long an absent voter may be awaited */
     bool is_vote_by_join;         /* voters_by_join.c decides who votes, and voter_max is ignored */
     struct rp_bridge_force force;
     struct rp_log_port log; /* for what an operator must know; `write` may be NULL */

@@ -124,6 +124,13 @@ int rp_guards_started(const struct rp_guards *guards, bool is_forced)
     return raft->state == RAFT_LEADER || has_led_unrecorded ? begin_new_term(raft) : 0;
 }
 
+/* A peer that has a vote by its own log asks for ours within two election timeouts of learning our address. */
+static void await_peer(struct rp_guards *guards)
+{
+    struct raft *raft = guards->raft;
+    guards->listen_until = raft->io->time(raft->io) + 5 * (raft_time)raft->election_timeout / 2;
+}
+
 void rp_guards_listen_first(struct rp_guards *guards)
 {
     struct raft *raft = guards->raft;
@@ -132,6 +139,9 @@ void rp_guards_listen_first(struct rp_guards *guards)
     rp_guards_step_down(guards);
     raft->election_timer_start -=
         raft->follower_state.randomized_election_timeout - raft->election_timeout / 2;
+    if (raft->configuration.n == 2) {
+        await_peer(guards);
+    }
 }
 
 /* Nothing is committed without a sole voter, so a commit index beyond its log proves that the log has gone back. */
@@ -142,9 +152,12 @@ static bool is_outdated_sole_voter(const struct rp_guards *guards)
 }
 
 /* A sole voter must store a new term before it leads. If that fails, it tries again at the next tick. */
-void rp_guards_tick(const struct rp_guards *guards)
+void rp_guards_tick(struct rp_guards *guards, bool is_on_hold)
 {
     struct raft *raft = guards->raft;
+    if (is_on_hold && guards->listen_until != 0) {
+        await_peer(guards);
+    }
     if (raft->pre_vote && raft->state == RAFT_CANDIDATE &&
         raft->io->time(raft->io) >= raft_timeout(raft)) {
         raft->candidate_state.in_pre_vote = true;
@@ -152,7 +165,9 @@ void rp_guards_tick(const struct rp_guards *guards)
     const bool will_lead = raft->state == RAFT_FOLLOWER &&
                            raft->io->time(raft->io) >= raft_timeout(raft) &&
                            is_only_voter(raft, raft->id);
-    if (!will_lead || (!is_outdated_sole_voter(guards) && begin_new_term(raft) == 0)) {
+    const bool may_lead =
+        raft->io->time(raft->io) >= guards->listen_until && !is_outdated_sole_voter(guards);
+    if (!will_lead || (may_lead && begin_new_term(raft) == 0)) {
         guards->tick(raft->io);
     }
 }

@@ -16,6 +16,7 @@ struct rp_guards {
     } sent[RP_GUARDS_SENT_MAX];
     raft_time leader_heard_at; /* when a current leader last sent a message */
     raft_index required_index; /* what a sole voter's log must reach; 0 unless it listened first */
+    raft_time listen_until;    /* a sole voter does not elect itself before this time */
     bool votes_without_log;    /* vote even with an empty log, as Arc does (behaviour.md 15.1) */
     bool is_request_outdated;  /* libraft is answering a leader of an earlier term */
     raft_io_tick_cb tick;      /* the library's tick callback */
@@ -30,10 +31,11 @@ void rp_guards_init(struct rp_guards *guards, struct raft *raft);
  * cluster; it then leads without a further write. Errors: those of the raft_io when it cannot write a term. */
 int rp_guards_started(const struct rp_guards *guards, bool is_forced);
 /* Makes a sole voter that has just started follow for half an election timeout. If a leader has committed entries that
- * it lacks, it then votes but does not stand. In a longer time, a forced cluster's former members could elect a leader. */
+ * it lacks, it then votes but does not stand. In a longer time, a forced cluster's former members could elect a leader.
+ * A single peer cannot, so with one peer it follows until that peer has had time to ask for its vote. */
 void rp_guards_listen_first(struct rp_guards *guards);
-/* Runs libraft's periodic tick. */
-void rp_guards_tick(const struct rp_guards *guards);
+/* Runs libraft's periodic tick. `is_on_hold` says that the node is still asking its peers about its data folder. */
+void rp_guards_tick(struct rp_guards *guards, bool is_on_hold);
 /* Passes a received message to libraft, which takes ownership of its payload. */
 void rp_guards_receive(struct rp_guards *guards, struct raft_message *message);
 /* Like raft_assign with RAFT_VOTER, but submits the change at once, without waiting for the member to catch up. */

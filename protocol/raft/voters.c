@@ -452,6 +452,7 @@ struct rp_members *rp_members_new(struct rp_bridge *bridge)
         members->voter_max = bridge->params.voter_max == 0 ? 1 : bridge->params.voter_max;
         members->is_vote_by_join = bridge->params.is_vote_by_join;
         members->election_timeout_ns = bridge->election_timeout_ns;
+        members->created_ns = members_now(members);
         members->change.data = members->transfer.data = members->barrier.data = members;
         members->timer = (struct rp_timer){.fire = on_timer, .context = members};
     }

@@ -3,10 +3,13 @@
  * admitted -> spare -> standby -> voter, when the leader lacks reachable voters
  * voter    -> standby, when silent for two election timeouts, if the cluster is better off
  * voter    -> standby, when voters stop and those that stay need it (voters_leave.c)
+ * voter    -> standby, when one of two nodes stops
  * standby  -> voter, even if absent, when only two voters are left
  * standby  -> voter, and then a voter of a worse role -> standby, when all is calm
  * voter    -> removed, when the node table no longer knows its raft id
+ * voter    -> removed, when it is one of three members, left five minutes ago, and another one stops
  * standby  -> removed, when unknown (and not just admitted) or silent for a minute
+ *             (the last peer of a sole voter stays until another member is to get the second vote)
  *
  * A change is made only while a majority of the voters is reachable before and after it. Among odd
  * and even: with an even number of reachable voters one silent voter is kept unless a standby can

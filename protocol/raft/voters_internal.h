@@ -31,6 +31,7 @@ struct rp_members {
     uint64_t renewed_id; /* a member that is to be removed and added again; 0: none */
     bool is_renewed_removed;
     rp_time_ns election_timeout_ns;
+    rp_time_ns created_ns;
 
     struct wish *wishes; /* owned, in order */
     struct rp_contacts contacts;
@@ -120,6 +121,8 @@ bool members_demote(struct rp_members *members, uint64_t raft_id);
      members_demote(members, id))
 /* May this voter stop voting: a majority is reachable now and without it? */
 bool members_may_lose(const struct rp_members *members, uint64_t raft_id);
+/* Returns true if there is only one voter although more are configured. */
+bool members_lacks_second_voter(const struct rp_members *members);
 /* At most one change; only while none is on its way. */
 void members_run_policy(struct rp_members *members);
 

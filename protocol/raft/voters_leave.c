@@ -124,13 +124,40 @@ static void ask_when_due(struct rp_members *members)
     }
 }
 
+static bool expects_member(const struct rp_members *members)
+{
+    const struct rp_consensus_events *events = &members->bridge->events;
+    return events->expects_member != NULL && events->expects_member(events->context);
+}
+
+/* Returns true if the member is silent, and the node table says that it has left. That outlasts our own restart. */
+static bool is_listed_as_left(const struct rp_members *members, uint64_t raft_id)
+{
+    struct rp_member member;
+    uint64_t born_index;
+    return !members_is_reachable(members, raft_id) &&
+           members_describe(members, raft_id, &member, &born_index) && member.has_left;
+}
+
+/* Returns true if this voter's only peer has given up its vote and stops, so that nobody can take ours. */
+static bool is_last_of_two(const struct rp_members *members)
+{
+    const struct raft_configuration *configuration = &members->raft->configuration;
+    if (configuration->n != 2 || !members_lacks_second_voter(members) || expects_member(members)) {
+        return false;
+    }
+    const uint64_t first_id = configuration->servers[0].id;
+    const uint64_t peer_id =
+        first_id == members->raft->id ? configuration->servers[1].id : first_id;
+    return is_known_to_stop(members, peer_id) || is_listed_as_left(members, peer_id);
+}
+
 /* Returns true if every node that may still run has a vote. Then a majority of the nodes is a majority of the voters,
  * and no change could make the set of voters safer. */
 static bool do_all_vote(const struct rp_members *members)
 {
-    const struct rp_consensus_events *events = &members->bridge->events;
     return rp_members_voter_count(members) == members->raft->configuration.n &&
-           (events->expects_member == NULL || !events->expects_member(events->context));
+           !expects_member(members);
 }
 
 /* Returns true if every other member is stopping or has stopped, and non-voters were last heard at or after
@@ -166,6 +193,9 @@ static bool is_waiting_useless(const struct rp_members *members)
     }
     if (do_all_vote(members)) {
         return do_all_stop(members, 0);
+    }
+    if (is_last_of_two(members)) {
+        return true;
     }
     /* The whole cluster stops at once, with all the voters that it is configured to have. */
     rp_time_ns began_ns = members->leave_began_ns;
@@ -229,8 +259,7 @@ void rp_members_leave(struct rp_members *members, struct rp_consensus_request *r
 
 /* ---- Who is asked ---------------------------------------------------------------------------- */
 
-/* Where one member votes and no more, the vote goes round; elsewhere nobody gets a quorum for itself, since
- * its loss would be that of the cluster, even when all others come back. */
+/* A sole voter's log is a single point of failure, so two votes remain unless only one is configured. */
 static unsigned fewest_voters(const struct rp_members *members)
 {
     return members->voter_max == 1 ? 1 : 2;
@@ -275,7 +304,6 @@ static void poll_voters(struct rp_members *members, uint64_t leaving_id)
     }
 }
 
-/* In a cluster of two nodes no third one could take the vote, so waiting would only delay every restart. */
 static bool may_go(const struct rp_members *members, uint64_t raft_id,
                    bool (*counts)(const struct rp_members *members, uint64_t raft_id))
 {
@@ -291,8 +319,7 @@ static bool may_go(const struct rp_members *members, uint64_t raft_id,
             staying += server->id != raft_id && counts(members, server->id);
         }
     }
-    return !is_voter || staying > voters / 2 ||
-           (voters == 2 && members->voter_max > 1 && do_all_vote(members));
+    return !is_voter || staying > voters / 2;
 }
 
 /* A new leader hears from the voters within a heartbeat; until then it cannot tell who is gone. */
@@ -309,16 +336,36 @@ static bool knows_who_is_there(const struct rp_members *members)
     return true;
 }
 
+/* Returns true if the member has left, and this process has long heard nothing of it. Unlike members_silence_of(), the
+ * time does not depend on leadership, because a stopping leader hands over before it asks. */
+static bool has_left_long_ago(const struct rp_members *members, uint64_t raft_id)
+{
+    const struct rp_contact *contact = rp_contacts_find(&members->contacts, raft_id);
+    const bool has_notice = contact != NULL && contact->departed_ns != RP_TIME_NEVER;
+    const rp_time_ns since_ns =
+        rp_contact_silent_since(contact, has_notice ? contact->departed_ns : members->created_ns);
+    return is_listed_as_left(members, raft_id) &&
+           members_now(members) - since_ns >= members->bridge->params.absent_ns;
+}
+
 /* Those that are gone give their votes first; of the fewest voters none does, since the policy makes one more
  * of a standby that stays. True: a change is under way. */
 static bool make_room(struct rp_members *members, uint64_t raft_id)
 {
     const struct raft_configuration *configuration = &members->raft->configuration;
+    /* Two members have no majority without the one that stays, so its log is indispensable in any case. */
+    if (rp_members_voter_count(members) == 2 && configuration->n == 2) {
+        return members_may_lose(members, raft_id) && members_assign(members, raft_id, RAFT_STANDBY);
+    }
     if (rp_members_voter_count(members) <= fewest_voters(members)) {
         return false;
     }
     for (unsigned i = 0; i < configuration->n; i++) {
         const struct raft_server *server = &configuration->servers[i];
+        /* behaviour.md 15.3: three nodes that were scaled in to two become a cluster of two. */
+        if (configuration->n == 3 && has_left_long_ago(members, server->id)) {
+            return members_remove_if_allowed(members, server->id);
+        }
         if (server->role == RAFT_VOTER && !members_is_reachable(members, server->id) &&
             members_demote(members, server->id)) {
             return true;

@@ -6,7 +6,7 @@
 -- Here, a hundred times smaller on a link a hundred times slower: one writer holds 150 MiB, a reader is added, and as
 -- soon as it reports ready the writer is replaced and loses its volume. The reader may be ready only when it has its
 -- copy, which takes two minutes. The log is kept outside the nodes ("ideal"), as in the incident: if one of two voters
--- lost its disk, the majority would be lost too, which is a different scenario.
+-- lost its disk, the majority could be lost too, which is a different scenario.
 return {
   name = "incident-ready-with-nothing",
   about = "The only replica is replaced as soon as a new one is ready. No file is lost, because the new "

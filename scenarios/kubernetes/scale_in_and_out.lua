@@ -4,8 +4,8 @@
 --
 -- Here: three writers. At two pods, five files are deleted and the log is truncated. At one pod, for a minute, ten
 -- files are flushed. Then there are three again. Older releases remove each stopping pod from the quorum, so the last
--- one leads alone. `current` keeps at least two voters, and the files wait. For it, deleting the claims is fatal: with
--- `--set claims=Delete` the majority is lost permanently.
+-- one leads alone. `current` keeps the votes of the pods that have just left, and the files wait. For it,
+-- deleting the claims is fatal: with `--set claims=Delete` the majority is lost permanently.
 --
 -- Verdicts, with seeds 1 to 20:
 --   current    passes

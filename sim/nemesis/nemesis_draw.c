@@ -160,7 +160,7 @@ static bool may_hand_over(struct sim_pod *pod)
     return sim_model_spares_log(pod) && (!may_crash || sim_model_spares_files(pod));
 }
 
-/* behaviour.md 15.3: volumes that do not outlive their pods need at least three nodes. */
+/* behaviour.md 15.3: volumes that do not outlive their pods need three nodes to survive a crash. */
 bool sim_nemesis_may_discard_volume(const struct sim_nemesis *nemesis, struct sim_pod *pod)
 {
     size_t member_count = 0;

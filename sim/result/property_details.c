@@ -271,7 +271,8 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "The loss of the Raft majority is a violation if all absent voters stopped gracefully, "
         "they are fewer than half of the nodes, and one left while the majority needed it (15.3). "
         "A voter was not needed if the voters known to some former leader had a majority without "
-        "it. There is no violation if a voter was killed or had waited for `shutdown_timeout`, or "
+        "it. One of two nodes must give up its vote before it leaves, if the other stays. "
+        "There is no violation if a voter was killed or had waited for `shutdown_timeout`, or "
         "if all nodes stopped. An idle cluster of `current` must also have as many voters as "
         "`voters` says; if it has fewer ready nodes, all must vote. An absent writer counts only "
         "while it may keep its vote (15.2).",

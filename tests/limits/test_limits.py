@@ -17,6 +17,7 @@ OUTSIDE_MODEL = {
     "forced_cluster": "forced-cluster",
     "ignored_syncs": "ignored-syncs",
     "lost_logs": "lost-logs",
+    "restored_sole_voter": "restored-volume",
     "restored_volume": "restored-volume",
     "sole_voter": "sole-voter",
     "successor_loses_its_log": "lost-logs",

@@ -22,18 +22,14 @@ give "$control" rows.parquet
 kill -TERM "$first_pid"
 until_true 20 grep -q 'no peer can take it.*second signal' first.log ||
     fail "the node does not log why it waits: $(cat first.log)"
-start second --role writer --seeds "$seed"
-until_true 40 has_file second || fail "the successor lacks the file: $(cat first.log second.log)"
+start source --role writer --seeds "$seed" --config shutdown_timeout=120
+until_true 40 has_file source || fail "the successor lacks the file: $(cat first.log source.log)"
 stop "$first_pid"
 [ "$code" -eq 0 ] || fail "the first node exits with $code: $(cat first.log)"
 
-# The successor is now one of two voters, and cannot admit a node (docs/internals/behaviour.md 15.3). The rest needs a new cluster.
-kill -KILL "$pid"
-stop "$pid"
-start source --role writer --config shutdown_timeout=120
+# The first node has given up its vote, so the successor can admit a node alone (docs/internals/behaviour.md 15.3).
 source_pid=$pid seed=$peers
 until_true 20 "$program" status --node "$control" || fail "the source is not ready: $(cat source.log)"
-give "$control" rows.parquet
 start peer --role writer --seeds "$seed"
 until_true 40 "$program" status --node "$control" || fail "the peer is not ready: $(cat peer.log)"
 

@@ -269,8 +269,7 @@ static void on_effect(struct check_pod *pod, enum sim_effect effect)
 }
 
 /* Returns true if the voters that `judge` counts can do without the member. Those that have run since `since_ns` stay. */
-static bool can_spare(const struct check_pod *judge, uint64_t raft_id, rp_time_ns since_ns,
-                      bool has_third_node)
+static bool can_spare(const struct check_pod *judge, uint64_t raft_id, rp_time_ns since_ns)
 {
     struct check_voters voters;
     size_t staying_count = 0;
@@ -286,13 +285,7 @@ static bool can_spare(const struct check_pod *judge, uint64_t raft_id, rp_time_n
                          (pod->process.is_open && sim_pod_log(pod->pod, &log) &&
                           log.raft_id != raft_id && check_has_vote(&voters, log.raft_id));
     }
-    return !check_has_vote(&voters, raft_id) || 2 * staying_count > voters.count ||
-           (voters.count == 2 && !has_third_node);
-}
-
-static bool has_same_id(const struct check_pod *pod, const struct check_pod *other)
-{
-    return rp_view_equal(sim_pod_goes_by(pod->pod), sim_pod_goes_by(other->pod));
+    return !check_has_vote(&voters, raft_id) || 2 * staying_count > voters.count;
 }
 
 /* behaviour.md 15.3: before its deadline a voter leaves only if the others keep a majority, even if it will return with its
@@ -309,8 +302,6 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
     }
     /* Counts the nodes that stay. One that has just restarted may still be taken for stopping. */
     size_t node_count = 0;
-    const struct check_pod *second = NULL;
-    bool has_third_node = false; /* twins have one row of the node table, so they count once */
     for (const struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
         bool is_settled =
             other->ended_ns == 0 || other->ended_ns + RP_STOP_TOTAL_NS < duties->leave_asked_ns;
@@ -319,10 +310,6 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
         bool stays = is_settled && other->process.has_caught_up && other->process.has_barrier &&
                      !other->process.is_stop_asked;
         node_count += stays;
-        if (stays && !has_same_id(other, pod)) {
-            has_third_node |= second != NULL && !has_same_id(other, second);
-            second = other;
-        }
     }
     rp_time_ns timeout_ns = pod->config->raft_election_timeout_ns;
     rp_time_ns since_ns =
@@ -330,8 +317,8 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
     bool is_allowed = node_count == 0;
     for (const struct check_pod *judge = pod->checks->pods; judge != NULL && !is_allowed;
          judge = judge->next) {
-        is_allowed = (judge == pod || judge->process.was_leader) &&
-                     can_spare(judge, log.raft_id, since_ns, has_third_node);
+        is_allowed =
+            (judge == pod || judge->process.was_leader) && can_spare(judge, log.raft_id, since_ns);
     }
     if (!is_allowed) {
         check_violate(pod, SIM_PROP_KEEPS_MAJORITY, "leave/vote-needed",

@@ -235,6 +235,8 @@ static const struct {
     {"the same, a little after each other", 12, 5, 10, false, 700 * RP_NS_PER_US},
     {"every voter, so that standbys take over", 5, 3, 3, true, 0},
     {"every voter and a standby", 6, 3, 4, true, 0},
+    {"the follower of two nodes", 2, 5, 1, false, 0},
+    {"the leader of two nodes", 2, 5, 1, true, 0},
     {"the only voter", 4, 1, 1, true, 0},
     {"the only voter of two nodes", 2, 1, 1, true, 0},
     {"the only voter, and standbys that would take its place", 5, 1, 3, true, 700 * RP_NS_PER_US},
