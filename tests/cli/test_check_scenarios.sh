@@ -178,11 +178,29 @@ expect 2 'holds the scenario' "--out as the folder of the scenarios"
 gate grace.yaml models
 expect 2 'is not a directory' "$title"
 for options in '--gate lost=1' '--cache-dir cache' '--scenario-seeds 3' --full-scenarios \
-    '--scenarios own --gate lost=1' '--scenarios own --to slow.yaml'; do
+    --fill-cache '--scenarios own --fill-cache' '--scenarios own --gate lost=1' '--scenarios own --to slow.yaml'; do
     # shellcheck disable=SC2086 # a list of words
     run check arc.yaml $options
     expect 2 'need|cannot be combined' "$options"
 done
+
+# Only --fill-cache turns judging off, and a later check uses its runs.
+write harmful/harm 'c:check(false, "harm")'
+alone()
+{
+    title="check $*"
+    run check arc.yaml --scenarios harmful --scenario-seeds 1 --data 20MiB --writes 1/s --only pod-crash --seeds 1 \
+        --fail-on manifests --no-fixes --jobs 1 --cache-dir filled --out out "$@"
+}
+alone --fill-cache
+expect 0 '' "$title"
+has out.txt '1 scenario not compared'
+result 'r["scenarios"]["mode"] == "cached"' '[(each["verdict"], each["runs"]) for each in r["scenarios"]["each"]] == [("skipped", 1)]'
+export REPLISIM_FILL_CACHE=true
+alone
+unset REPLISIM_FILL_CACHE
+expect 1 '' "$title"
+result '[(each["verdict"], each["runs"]) for each in r["scenarios"]["each"]] == [("fail", 0)]'
 
 # A scenario that only the old manifests can run must not pass.
 write named/named 'c:controller("arc-reader"):wait()'

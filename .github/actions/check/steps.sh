@@ -191,7 +191,7 @@ add_scenarios()
     fi
     arguments+=("--scenarios=$INPUT_SCENARIOS" "--cache-dir=$cache")
     case $event in
-    push) export REPLISIM_FILL_CACHE=true ;;
+    push) arguments+=(--fill-cache) ;;
     schedule) arguments+=(--full-scenarios) ;;
     *) note_scenario_edits ;;
     esac
