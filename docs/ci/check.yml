@@ -57,7 +57,8 @@ jobs:
           from: base.yaml
           scenarios: scenarios
           options: ${{ env.LOAD }} --fail-on manifests --strict --light
-          # To skip the build, name the tarball of a release:
+          budget: 60m
+          # To skip the build, name the tarball of the same release:
           # tarball: https://github.com/OWNER/replisim/releases/download/v0.5.0/replisim-0.5.0-linux-x86_64.tar.gz
           # sha256: CHECKSUM
 
@@ -88,4 +89,4 @@ jobs:
           from: base.yaml
           scenarios: scenarios
           options: ${{ env.LOAD }} --fail-on manifests
-          budget: 60m
+          budget: 180m

@@ -44,15 +44,11 @@ local function append(comment, paragraphs)
   return true
 end
 
-local function render_accept(report, names)
-  local line = report.is_action
-    and "a line to the description:\n```text\nreplisim-accept: " .. names
-    or "an option:\n```text\n--accept " .. format.shell_word(names)
-  return "To accept this, add " .. line .. "\n```"
+local function render_accept(names)
+  return "To accept this, add an option:\n```text\n--accept " .. format.shell_word(names) .. "\n```"
 end
 
---- In the GitHub action, the comment has the answer of `check` too, so the evidence is folded there.
-local function render(report, made, template, pictures)
+local function render(made, template, pictures)
   local verdict = made.verdict:upper() .. ": "
   local comment = { template:format(verdict .. made.text), size = #made.text }
   local evidence = list.map(made.context, function(line) return line.label .. ": " .. line.text end)
@@ -61,16 +57,14 @@ local function render(report, made, template, pictures)
   list.extend(evidence, made.table.notes)
   evidence[#evidence + 1] = made.time and made.time.text
   list.extend(evidence, list.map(made.warnings, function(text) return "**Warning:** " .. text end))
-  local commands = list.map(made.commands, function(each)
-    return not (report.is_action and made.verdict == "pass")
-      and render_command(each.label, each.text)
-  end)
-  commands[#commands + 1] = made.accept and render_accept(report, made.accept)
+  local commands = list.map(made.commands,
+    function(each) return render_command(each.label, each.text) end)
+  commands[#commands + 1] = made.accept and render_accept(made.accept)
   for _, text in ipairs(commands) do comment.size = comment.size + #text + 2 end
   local is_whole = append(comment, list.map(made.notes, function(note) return note.text end))
-    and append(comment, report.is_action and {} or evidence)
+    and append(comment, evidence)
   list.extend(comment, commands)
-  local folded = report.is_action and evidence or {}
+  local folded = {}
   for _, section in ipairs(made.sections) do
     local blocks = list.map(section, render_block)
     list.extend(list.extend(folded, { blocks[1] and "#### " .. section.title }), blocks)
@@ -84,7 +78,7 @@ end
 ---@return string
 function markdown.render(source)
   local report = document.load(source)
-  return render(report, layout.of(report, grid.code), "**%s**", {})
+  return render(layout.of(report, grid.code), "**%s**", {})
 end
 
 --- Returns report.md.
@@ -93,7 +87,7 @@ end
 ---@return string
 function markdown.file(report, picture)
   local pictures = picture and { ("![%s](%s)"):format(picture.title, picture.file) }
-  return render(report, layout.of(report, grid.code), "# %s", pictures or {}) .. "\n" .. MARK
+  return render(layout.of(report, grid.code), "# %s", pictures or {}) .. "\n" .. MARK
 end
 
 return markdown

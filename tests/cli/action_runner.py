@@ -163,22 +163,19 @@ def prepare(program: str, sources: str) -> None:
 
 
 def check_arguments() -> None:
-    """Replaces the program with one that prints its arguments, and whose help is in a variable."""
+    """Replaces the program with one that prints its arguments."""
     program = pathlib.Path("temp/replisim-program/bin/replisim")
     program.rename("real")
-    program.write_text('#!/bin/sh\nif [ "$2" = --help ]; then echo "$HELP"; else echo "$* "; fi\n', encoding="utf-8")
+    program.write_text('#!/bin/sh\necho "$* "\n', encoding="utf-8")
     program.chmod(0o755)
-    os.environ["HELP"] = "--scenarios DIR"
     budgets: list[tuple[dict[str, str], str]] = [
-        ({}, "60m"), ({"budget": "1m30s"}, "3m90s"), ({"options": "--budget\n1.5h"}, "4.5h"),
-        ({"options": "--budget=90"}, "270"), ({"scenarios": ""}, "20m"), ({"budget": ""}, "")]
+        ({}, "20m"), ({"budget": "1m30s"}, "1m30s"), ({"options": "--budget\n1.5h"}, "1.5h"),
+        ({"options": "--budget=90"}, "90"), ({"scenarios": ""}, "20m"), ({"budget": ""}, "")]
     for inputs, total in budgets:
         run_action(("build", "comment"), **{"manifests": "a.yaml", "scenarios": "own"} | inputs)
         arguments = pathlib.Path("temp/replisim-check.md").read_text(encoding="utf-8")
         assert re.findall(r"--budget[= ](\S*)", arguments) == ([total] if total else []), arguments
-    os.environ["HELP"] = "--from OLD"
-    assert run_action(("build",), manifests="a.yaml", scenarios="own")["check"] == 2
-    assert "tarball of replisim is too old" in comments[3]["body"], comments
+        assert "--fill-cache" not in arguments, arguments
     pathlib.Path("real").replace(program)
 
 

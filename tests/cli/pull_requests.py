@@ -19,7 +19,6 @@ from action_runner import cache, comments, prepare, read_outputs, run_action
 LOAD = "--data 20MiB --seeds 1 --only rolling-restart --jobs 1"
 SEEDS = 12
 WORKFLOW = "docs/ci/check.yml"
-STORED = "tests/data/stored/recipe"
 SLOWER = {"prod.yaml": "age: 8000\n", "scenarios/named.lua": ""}
 SCENARIO = """return { name = "%s", limit = "1h", run = function(c)
   c:clients{ rate = "1/s" }
@@ -56,7 +55,7 @@ def make_repository(program: str) -> None:
     git("tag", "base")
 
 
-def render(sources: str, files: dict[str, str], workflow: str = WORKFLOW) -> dict[str, str]:
+def render(sources: str, files: dict[str, str]) -> dict[str, str]:
     """Commits these files on top of the base, and runs the steps before the action. An empty text removes a file.
 
     Returns the inputs of the action.
@@ -71,7 +70,7 @@ def render(sources: str, files: dict[str, str], workflow: str = WORKFLOW) -> dic
             os.remove(path)
     git("add", "-A")
     git("commit", "--allow-empty", "-m", "change")
-    with open(f"{sources}/{workflow}", encoding="utf-8") as file:
+    with open(f"{sources}/{WORKFLOW}", encoding="utf-8") as file:
         *steps, action = yaml.safe_load(file)["jobs"]["check"]["steps"]
     for step in steps:
         subprocess.run(["bash", "-ec", step.get("run", "")], check=False)
@@ -79,11 +78,11 @@ def render(sources: str, files: dict[str, str], workflow: str = WORKFLOW) -> dic
 
 
 def run_job(sources: str, files: dict[str, str], body: str = "", event: str = "pull_request",
-            options: str = "", workflow: str = WORKFLOW, **overrides: str) -> tuple[int, list[str]]:
+            options: str = "", **overrides: str) -> tuple[int, list[str]]:
     """Returns the exit code of the job, and the lines of the comment that are neither blank nor folded."""
     os.environ["GITHUB_EVENT_NAME"] = event
     load = f"{LOAD} --scenario-seeds {SEEDS} {options}"
-    inputs = {key: text.replace("${{ env.LOAD }}", load) for key, text in render(sources, files, workflow).items()}
+    inputs = {key: text.replace("${{ env.LOAD }}", load) for key, text in render(sources, files).items()}
     code = run_action(("build",), body=body, **inputs | overrides)["check"]
     assert len(comments) == 1 and read_outputs()["exit-code"] == str(code), comments
     shown = re.sub(r"(</summary>).*?</details>|<!--.*?-->", "", comments[0]["body"], flags=re.S)
@@ -198,24 +197,17 @@ def check_cache(sources: str) -> None:
     assert run_job(sources, only_load, sha256="0" * 64)[0] == 0 and count_new_runs() == 1
 
 
-def check_stored_workflow(sources: str) -> None:
-    for files, code in ((SLOWER, 1), ({"prod.yaml": "team: other\n"}, 0)):
-        assert run_job(sources, files, workflow=f"{STORED}/check.yml")[0] == code, files
-
-
 def check_commands(sources: str) -> None:
-    """Runs the command of the guide and the README, and the script that an earlier guide had."""
+    """Runs the command of the guide and the README."""
     guide = pathlib.Path(f"{sources}/docs/guides/rotations.md").read_text(encoding="utf-8")
     command, = set(re.findall(r"^\$ (replisim check .*\\\n.*)", guide, flags=re.M))
     assert command in pathlib.Path(f"{sources}/README.md").read_text(encoding="utf-8")
-    script = pathlib.Path(f"{sources}/{STORED}/gate.sh.txt").read_text(encoding="utf-8")
     env = os.environ | {"PATH": os.environ["RUNNER_TEMP"] + "/replisim-program/bin:" + os.environ["PATH"]}
     for values, code in (("team: other", 0), ("age: 8000", 1)):
         render(sources, {"prod.yaml": values, "scenarios/named.lua": ""})
         shutil.copy("rendered.yaml", "new.yaml")
-        for text in (f"{command} --scenario-seeds {SEEDS}", script):
-            smaller = text.replace("--data 10GiB", LOAD)
-            assert subprocess.run(["sh", "-c", smaller], env=env, check=False).returncode == code, (values, text)
+        smaller = f"{command} --scenario-seeds {SEEDS}".replace("--data 10GiB", LOAD)
+        assert subprocess.run(["sh", "-c", smaller], env=env, check=False).returncode == code, values
 
 
 def main() -> None:
@@ -226,8 +218,7 @@ def main() -> None:
     os.mkdir("repository")
     os.chdir("repository")
     make_repository(program)
-    for check in (check_harmless, check_harm, check_config, check_broken_steps, check_cache, check_stored_workflow,
-                  check_commands):
+    for check in (check_harmless, check_harm, check_config, check_broken_steps, check_cache, check_commands):
         check(sources)
 
 

@@ -18,13 +18,13 @@ inputs:
     description: The check.json of an earlier run, instead of `from`. While this file does not exist, every finding counts as new.
     default: ""
   budget:
-    description: The check stops after this time, and reports what it has found. With `scenarios`, it gets three times as long. Keep that below the time limit of the job.
+    description: The check stops after this time, and reports what it has found. It includes the scenarios. Keep it below the time limit of the job.
     default: 20m
   name:
     description: Tells several checks of one pull request apart. The comment, the artifact and its directory are replisim-NAME.
     default: check
   tarball:
-    description: The URL or path of a tarball of replisim. Without it, the action builds replisim and caches the result.
+    description: The URL or path of a tarball of replisim, of the same release as the action. Without it, the action builds replisim and caches the result.
     default: ""
   sha256:
     description: The SHA-256 checksum of the tarball. It is required with `tarball`.

@@ -177,26 +177,15 @@ note_scenario_edits()
     fi
 }
 
-# Turns a duration such as 1m30s into 3m90s.
-triple_numbers()
-{
-    grep -oE '[0-9]*\.?[0-9]+|.' | LC_ALL=C awk '{ printf "%s", ($0 ~ /[0-9]/ ? 3 * $0 : $0) }'
-}
-
 add_scenarios()
 {
     local file own
-    if [[ $("$program/bin/replisim" check --help) != *--scenarios* ]]; then
-        refuse "The tarball of replisim is too old for the input scenarios. Use the action and the tarball of one release."
-    fi
     arguments+=("--scenarios=$INPUT_SCENARIOS" "--cache-dir=$cache")
     case $event in
     push) arguments+=(--fill-cache) ;;
     schedule) arguments+=(--full-scenarios) ;;
     *) note_scenario_edits ;;
     esac
-    # The input is the budget of each part: the operations, and the scenarios on either side.
-    [ -z "$budget" ] || budget=$(triple_numbers <<<"$budget")
     mkdir -p "$cache" && touch "$cache/start"
     # The last push and an earlier job may have runs for the same inputs. The larger file has more seeds.
     for file in "$cache.push"/*.db; do

@@ -224,7 +224,6 @@ static void print_report(json_t *document, const char *form)
                         json_pack("{ss ss ss ss}", "plain", cli_colour(stdout, CLI_PLAIN), "good",
                                   cli_colour(stdout, CLI_GREEN), "bad", cli_colour(stdout, CLI_RED),
                                   "warn", cli_colour(stdout, CLI_YELLOW)));
-    json_object_set_new(document, "is_action", json_boolean(getenv("REPLISIM_ACTION") != NULL));
     char *module = sim_format("reports.lag.%s", form);
     char *text = sim_lua_text(module, "render", json_incref(document));
     (void)fputs(text, stdout);
