@@ -137,9 +137,8 @@ local function failing_parts(check)
   fails.scenarios = (check.scenarios or {}).verdict == "fail"
   for _, finding in ipairs(check.findings) do
     for _, symptom in ipairs(wording.symptoms(check, finding)) do
-      local is_unknown = symptom.baseline and symptom.baseline.status == "unknown"
       local part = finding.part == "release" and symptom.is_from_change and "change" or finding.part
-      if symptom.is_failing then fails[is_unknown and "strict" or part] = true end
+      if symptom.is_failing then fails[part] = true end
     end
   end
   return fails

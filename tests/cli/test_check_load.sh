@@ -89,13 +89,13 @@ has out/check.json '"partition/incomplete/arc-reader"'
 run run out/partition.lua --seed 2 --config replication_queue_size=9216
 expect 0 '' "$title: a larger queue"
 
-title="a baseline without measurements keeps its load, and says so"
+title="a baseline without measurements gets the pods' true load"
+cp out/partition.lua true_load.lua
 json out/check.json '__import__("json").dumps({**report, "findings": [], "operations": [],
     "load": {key: value for key, value in report["load"].items() if key != "measurements"}})' >old.json
 cut_off --baseline old.json
-expect 0 '' "$title"
-has out/check.json "not the pods' true load: they make 1,728 files a minute"
-has out/partition.lua 'buffer_age = 5' 'registrations = 0' 'merge = 0'
+expect 1 '' "$title"
+cmp -s true_load.lua out/partition.lua || fail "$title: $(diff true_load.lua out/partition.lua)"
 
 title="capacity takes the same description"
 run run capacity --set release=arc-26.09 --set ingest=86.4GB/day --set measurements=2 --set duration=25s --json

@@ -144,8 +144,17 @@ for change in 's/role: reader/role: front/' 's/role: reader/role: raeder/' 's/qu
 sys.exit([each["workload"] for each in json.load(sys.stdin)["findings"]] != ["db-reader"])' <out.txt || fail "$title"
 done
 
-title="the name of the item accepts a selector that a controller may satisfy"
-run check in.yaml --only scale --seeds 1 --data 64KiB --ingest 1/min --no-fixes --accept service-selector/queries --out out
+title="a baseline that lists the selector as not judged accepts it only if it could not list the finding"
+jq '.findings = [] | .operations[].symptoms = [] | .not_judged += [{name: "service-selector/queries"}]' out.txt >present.json
+jq 'del(.visible_definition)' present.json >migrated.json
+for row in present:1 migrated:0; do
+    run check in.yaml --only scale --no-fixes --baseline "${row%:*}.json" --out out
+    expect "${row#*:}" '' "$title: $row"
+done
+
+title="the id of the finding accepts a selector that a controller may satisfy"
+run check in.yaml --only scale --seeds 1 --data 64KiB --ingest 1/min --no-fixes --out out \
+    --accept start/cannot_start/db-reader/service-selector-queries
 expect 0 '' "$title"
 lacks out.txt 'matches nothing'
 

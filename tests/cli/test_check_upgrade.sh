@@ -124,7 +124,7 @@ sed 's/^  replicas: 3/&\n  updateStrategy: {rollingUpdate: {partition: 1}}/' new
 check 0 half.yaml --to held.yaml --only upgrade $lenient
 has text.txt 'a roll-back to Arc 26.09.4 once' 'a partition or OnDelete holds back in arc-writer'
 
-# ---- Without a change of the release, and with an older baseline ----
+# ---- Without a change of the release, and with a baseline that did not run the operation ----
 
 check 2 old.yaml --only rollback
 has err.txt '--only rollback needs the new manifests'
@@ -135,10 +135,9 @@ holds 'upgrade["release_change"] == "none" and op["rollback"]["verdict"] == "ski
 
 check 1 older.yaml --to old.yaml --only upgrade --no-fixes
 holds 'upgrade["release_change"] == "reversible" and not upgrade["cautions"]'
-python3 -c 'import json; check = json.load(open("out/check.json")); del check["upgrade"]; print(json.dumps(check))' \
-    >baseline.json
-check 0 older.yaml --to old.yaml --only rollback --no-fixes --baseline baseline.json
-holds 'op["rollback"]["verdict"] == "accepted"'
+cp out/check.json baseline.json
+check 1 older.yaml --to old.yaml --only rollback --no-fixes --baseline baseline.json
+holds 'op["upgrade"]["verdict"] == "accepted" and op["rollback"]["verdict"] == "fail"'
 
 # Between older releases, the further operations run only on request.
 check 1 older.yaml --to old.yaml --no-fixes

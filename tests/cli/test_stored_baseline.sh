@@ -185,11 +185,10 @@ for operation in rolling-restart pod-crash; do
         '[each["place"] for each in r["violations"] if not each["tolerated"]] == ["expect/at-most-visible.p90"]'
 done
 
-# A baseline may have met the limit by its own definition of `visible`. The same manifests then have no new finding.
+# A baseline may have met the limit by its own definition of `visible`. Its scenario is measured again.
 jq '.findings = [] | .operations[].symptoms = []' visible/p90/check.json >met.json
 check buffered.yaml met.json --only pod-crash
 expect 0 '' "a baseline that met the limit on visible"
-holds out.txt "a baseline that met the limit on visible" 'r["visible_definition"] == 2' \
-    '"shared" in [each["baseline"]["status"] for each in r["operations"][-1]["symptoms"] if each["kind"] == "visible"]' \
-    'any("defines visible as version 0.4.0" in warning for warning in r["warnings"])'
+holds out.txt "a baseline that met the limit on visible" \
+    '"shared" in [each["baseline"]["status"] for each in r["operations"][-1]["symptoms"] if each["kind"] == "visible"]'
 finish

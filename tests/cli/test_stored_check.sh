@@ -28,10 +28,15 @@ for operation in json.load(sys.stdin)["operations"]:
             print(symptom["id"])' "$1" <out.txt | LC_ALL=C sort
 }
 
-# The version that wrote the baselines knew neither the write buffer nor these mistakes, so only --strict fails on them.
-echo pod-crash/lost/arc-writer >arc.missed
-printf 'start/cannot_start/arc-%s/no-raft-address\n' probes settings volumes writer >>arc.missed
-: >replisim.missed
+# The version that wrote the baselines knew neither the write buffer nor these mistakes, so a check fails on them.
+{
+    echo pod-crash/lost/arc-writer
+    printf 'start/cannot_start/arc-%s/no-raft-address\n' probes settings volumes writer
+    printf 'start/cannot_start/arc-%s/no-seeds\n' network probes settings volumes
+    printf 'start/cannot_start/arc-%s/invalid-statefulset-arc-%s\n' probes probes-volumeclaimtemplates-data-sp \
+        volumes volumes-volumeclaimtemplates-parquet writer writer-volumeclaimtemplates-data-sp
+} | LC_ALL=C sort >arc.missed
+echo start/cannot_start/db/invalid-statefulset-db-volumeclaimtemplates-data-spec-acces >replisim.missed
 echo pod-crash/lost/arc >standalone.missed
 
 # resolved: prints the ids that the last check reports as resolved.
@@ -69,18 +74,31 @@ for row in arc:40 replisim:4 standalone:3; do
     ids "$name.json" >stored-ids.txt
     [ "$(wc -l <stored-ids.txt)" -eq "${row#*:}" ] || fail "$name: the sample has other findings: $(cat stored-ids.txt)"
     check "$name.yaml" "$name.json"
-    expect 0 '' "$name"
-    with_status unknown >unknown.txt
-    ! grep -Fvx -f unknown.txt "$name.missed" || fail "$name: these findings are not reported"
-    ids out.txt | grep -Fvx -f unknown.txt | diff stored-ids.txt - || fail "$name: the ids have changed"
+    expect 1 '' "$name"
+    [ -z "$(with_status grown)" ] || fail "$name: listed findings fail: $(with_status grown)"
+    with_status new | diff "$name.missed" - || fail "$name: other findings are new"
+    ids out.txt | grep -Fvx -f "$name.missed" | diff stored-ids.txt - || fail "$name: the ids have changed"
     [ -z "$(resolved)" ] || fail "$name: findings count as resolved: $(resolved)"
+    cp out.txt renewed.json
+    check "$name.yaml" renewed.json
+    expect 0 '' "$name with a renewed baseline"
 done
 
-run check standalone.yaml --only pod-crash --no-fixes --baseline standalone.json --out out --json --strict
-expect 1 '' "--strict with a finding that the baseline could not list"
+# The numbers of files in a baseline become bytes, so a listed finding fails if it has grown. Growth counts only beyond
+# the size of ten stored files, which these copies therefore reduce. Queries miss about 6 MiB, and a new file had 1 MiB.
+for row in 7:listed 1:grown; do
+    jq --argjson files "${row%:*}" '.load.file_bytes = 65536 | .load.defaults.file_size = false |
+        (.operations[].symptoms[] | select(.kind == "incomplete") | .files) = $files' standalone.json >smaller.json
+    check standalone.yaml smaller.json
+    with_status "${row#*:}" | grep -qx pod-crash/incomplete/arc || fail "a finding of ${row%:*} files is not ${row#*:}"
+done
+grep -q '"grown_by": "bytes"' out.txt || fail "the finding is not compared by its bytes"
+
+accepted=$(cat replisim.missed)
+run check replisim.yaml --only pod-crash --no-fixes --baseline replisim.json --accept "$accepted" --out out --json
+expect 0 '' "an older baseline without options"
 grep -q '"data_bytes": 1048576,' out.txt || fail "an older baseline does not supply its load"
-[ "$(grep -c '"is_failing": true' out.txt)" -eq 2 ] || fail "--strict does not fail on the finding"
-run check replisim.yaml --data 2MiB --only pod-crash --no-fixes --baseline replisim.json --out out --json
+run check replisim.yaml --data 2MiB --only pod-crash --no-fixes --baseline replisim.json --accept "$accepted" --out out --json
 expect 0 '' "an older baseline with another load"
 grep -q '"data_bytes": 2097152,' out.txt || fail "--data is ignored"
 grep -q 'The baseline was not made with --data 2MiB' out.txt || fail "no warning about the other load"
@@ -102,7 +120,7 @@ grep -q '"before": {' out.txt || fail "the stored scenario did not run"
 sed 's/scratch-space/spill/' arc.yaml >changed.yaml
 check changed.yaml arc.json
 expect 1 '' "a new mistake"
-[ "$(with_status new)" = \
+[ "$(with_status new | grep -Fvx -f arc.missed)" = \
     start/cannot_start/arc-volumes/the-volumemount-spill-names-no-volume-so-kubernetes-refuses ] ||
     fail "a new mistake: $(ids out.txt)"
 [ "$(resolved)" = start/cannot_start/arc-volumes/the-volumemount-scratch-space-names-no-volume-so-kubernetes ] ||

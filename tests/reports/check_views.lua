@@ -207,8 +207,6 @@ function tests.comparisons_with_the_baseline_are_shown()
     has(text, "grew from 9 s to 52 s", "more frequent: 3 of 20 further seeds", "18", "too rare")
   end
   has(views.terminal, "advice: A change since the baseline")
-  has(answer.reason(new_check {
-    { part = "undecided", is_failing = true, baseline = { status = "unknown" } } }), "--strict")
 end
 
 function tests.the_next_command_fits_the_failure()

@@ -497,10 +497,10 @@ at_most, baseline: `{measure, amount, text}`; `{path, inherited, conflicts}`, wi
   it supplied, and those with which it was not made
 symptoms.baseline: `{status, seeds, before, after, grown_by}`; findings have that of their first
   symptom. `status` is `new`, `grown`, or `unsure` if another failure ended the comparison, which
-  all fail; `listed`; `shared` if the baseline's manifests show it with other seeds; `rare` if too
-  few seeds show it; or `unknown` if an older baseline could not list it. `before` and `after` have
-  the `failures` in that many further `seeds`, and the mean `seconds`, `bytes` and `files`;
-  `grown_by` names one of the four. For `visible`, `percentile` says whose `seconds` have grown
+  all fail; `listed`; `shared` if the baseline's manifests show it with other seeds; or `rare` if
+  too few seeds show it. `before` and `after` have the `failures` in that many further `seeds`, and
+  the mean `seconds`, `bytes` and `files`; `grown_by` names one of the first three. For `visible`,
+  `percentile` says whose `seconds` have grown
 violations: internal properties: `{property, rank, runs, detail, reproduce}`. For Arc, check.json
   has all of them only with `--json`, `--verbose` or `--exact`
 findings: `{symptoms, full_ids, is_accepted, id, kind, operation, workload, sentence, failed_seeds,

@@ -6,7 +6,6 @@
 local compare = require "sim.tools.check.runs.compare"
 local items = require "sim.tools.check.model.items"
 local list = require "sim.base.lua.list"
-local operations = require "sim.tools.check.runs.operations"
 local safeguards = require "sim.tools.check.safeguards"
 local stored = require "sim.tools.check.model.stored"
 
@@ -16,7 +15,6 @@ local baseline = {}
 ---| "listed" # the baseline has it, and it has not clearly grown
 ---| "shared" # the baseline does not list it, but its manifests show it with other seeds
 ---| "rare" # too few seeds show it to blame the change
----| "unknown" # an older baseline could not have listed it; only --strict fails on it
 ---| "unsure" # the old manifests show it too, and another failure ended the comparison before it was decided
 ---| "grown"
 ---| "new"
@@ -29,40 +27,11 @@ local baseline = {}
 ---@field grown_by? string
 ---@field percentile? string
 
--- The versions that wrote incomplete baselines had these operations, kinds of symptom and codes of problems.
-local OLD_OPERATIONS = list.set_of [[
-  start rolling-restart pod-crash node-drain node-loss partition scale delete-all upgrade]]
-local OLD_KINDS = list.set_of [[
-  lost unregistered incomplete no_reader no_leader stuck cannot_start no_room refused]]
-local OLD_CODES = list.set_of [[
-  no_shared_secret no_server_cert no_server_key no_hub_id no_encryption_key no_cluster_cert
-  no_cluster_key no_node_secret invalid_memory_limit system_directory unknown_role
-  bootstrap_without_vote invalid_heartbeat invalid_toml clustering_off replication_off
-  same_node_id unknown_image http_on_loopback peers_on_loopback wrong_peer_port wrong_raft_port
-  blocked_peer_port blocked_raft_port address_unexpanded address_shared address_wrong_service
-  address_not_headless address_no_namespace address_no_svc address_wrong_namespace seed_no_comma
-  seed_wrong_service seed_no_namespace seed_no_svc seed_wrong_namespace probe_scheme
-  probe_on_loopback probe_quoted_port probe_unknown_port probe_arc_port probe_arc_secret_port
-  probe_node_port probe_node_secret_port probe_arc_path probe_node_path read_only_volume
-  unknown_volume unused_claim shared_volume wrong_selector wrong_service_selector
-  unquoted_variable unquoted_key missing_key]]
-
 local LUCK = 0.05 -- the accepted probability that all seeds of a check miss a symptom
 local SMALL_SUSPECT_FACTOR = 1.5
 
 --- Returns true if this many seeds may all miss a symptom that fails this share of the runs.
 local function may_miss(share, seed_count) return (1 - share) ^ seed_count > LUCK end
-
---- Returns true if the versions that wrote incomplete baselines could not report the symptom.
-local function is_newer_kind(context, symptom)
-  for _, model in ipairs { context.model, context.target } do
-    for _, problem in ipairs(symptom.kind == "cannot_start" and model.problems or {}) do
-      if problem.full_id == symptom.full_id then return not OLD_CODES[problem.code] end
-    end
-  end
-  return not (OLD_OPERATIONS[symptom.operation] and OLD_KINDS[symptom.kind])
-    or symptom.kind == "cannot_start" or symptom.is_closed_gate or symptom.is_from_buffer
-end
 
 --- Returns true if the symptom fails with every seed of the stored operation, so that luck cannot have hidden it.
 local function fails_stored_seeds(symptom, old)
@@ -95,22 +64,10 @@ end
 local function classify(context, known, outcome, symptom)
   local id = find_id(known, symptom)
   local entry, old = known.listed[id], known.operations[outcome.name]
-  -- The versions that wrote no digests listed a certain failure as not judged.
-  local item = symptom.item and known.unjudged[symptom.item.name]
-  if item and not (item.digest or entry) then return "shared" end
-  if item and symptom.item.failure.keeps_name and items.is_known(known, symptom.item) then
-    return "shared"
-  end
+  if symptom.item and items.is_known_failure(known, symptom.item) then return "shared" end
   local is_listed = entry
     and (entry.full_ids[stored.ANY] or entry.full_ids[symptom.full_id or id]) or false
-  if not (is_listed or known.is_complete) and is_newer_kind(context, symptom) then
-    return "unknown"
-  end
-  if not old and known.has_plain_upgrade and operations.IS_UPGRADE[outcome.name] then
-    return "unknown"
-  end
   local has_conflict = (context.baseline or {}).conflicts ~= nil
-  if has_conflict and not known.is_complete then return is_listed and "listed" or "new" end
   if has_conflict and symptom.kind == "no_room" and not is_listed then return nil end
   if not (symptom.seed and old and old.has_run) then return is_listed and "listed" or "new" end
   local size = old.symptoms[id]
@@ -119,19 +76,11 @@ local function classify(context, known, outcome, symptom)
     and old.symptoms[("%s/unregistered/%s"):format(outcome.name, symptom.workload)] then
     return "new"
   end
-  -- Some versions tolerated the loss that a defect causes.
-  if symptom.defect_name and size and not (size.is_failure or is_listed or has_conflict)
-    and known.release_titles[1] == context.model.release_title
-    and not (context.limits.lost or context.limits.avoidable_loss)
-    and symptom.mean.files <= 2 * size.mean.files then
-    return "unknown"
-  end
   -- A failure that only the list of findings lacks was deleted there by the user.
   if not is_listed and size and size.is_failure then return "new" end
-  local must_remeasure = known.has_old_visible and symptom.kind == "visible"
   if old.scenario == outcome.operation.text then
-    local is_new = fails_stored_seeds(symptom, old) and not must_remeasure
-    return is_listed and "listed" or is_new and "new" or "shared"
+    if is_listed then return "listed" end
+    return fails_stored_seeds(symptom, old) and "new" or "shared"
   end
   local small, is_small = outcome.exploration, symptom.is_small_only
   -- The harm of another workload may have moved here, or may remain as well. Only a comparison can tell.
@@ -148,46 +97,31 @@ local function classify(context, known, outcome, symptom)
     new_text = small.text
     old_text = small.file_count == old.small_file_count and old.small_scenario or nil
   end
-  if must_remeasure and is_listed and not old_text then
-    new_text, old_text = outcome.operation.text, old.scenario
-  end
-  if not (old_text or is_listed) and known.is_complete then return "new" end
-  -- An older baseline shows only that an outage stayed within its limit, in a simulation that has changed since.
-  local within_limit = { failures = 0, seconds = symptom.limit_s or 0, files = 0 }
+  if not (old_text or is_listed) then return "new" end
   local scaled = (outcome.operation.draft or {}).scaled
   return nil, { symptom = symptom, operation = outcome.operation, is_listed = is_listed,
     new_text = new_text, old_text = old_text,
     variants = scaled and #known.workloads == #context.model.workloads and #scaled or nil,
-    old_amounts = not old_text and (is_listed and size.mean or within_limit) or nil }
+    old_amounts = not old_text and size.mean or nil }
 end
 
 --- Returns the status that follows from a comparison.
----@param known preflight.Baseline
 ---@param comparison preflight.Comparison
 ---@return preflight.BaselineStatus
-local function conclude(known, comparison)
+local function conclude(comparison)
   local is_listed = comparison.is_listed
   if comparison.has_error then return is_listed and "grown" or "new" end
   if is_listed then return comparison.grown_by and "grown" or "listed" end
-  if not comparison.old_text then
-    local share = comparison.after.failures / comparison.seeds
-    local is_clear = share >= 0.5 or not may_miss(share, #(known.seeds or {}))
-    if comparison.symptom.limit_s then
-      is_clear = comparison.grown_by == "seconds" or comparison.grown_by == "files"
-    end
-    return is_clear and "new" or "unknown"
-  end
   if not comparison.has_failed_before then
     return (comparison.grown_by or comparison.is_open) and "new" or "rare"
   end
   return comparison.grown_by and "grown" or comparison.is_open and "unsure" or "shared"
 end
 
-local function set_status(context, known, symptom, status)
+local function set_status(known, symptom, status)
   symptom.baseline = symptom.baseline or {}
   symptom.baseline.status = status
   symptom.is_accepted = status ~= "new" and status ~= "grown" and status ~= "unsure"
-    and not (status == "unknown" and context.is_strict)
   if status == "listed" then
     local entry = known.listed[find_id(known, symptom)]
     symptom.part, symptom.defects = entry.part, entry.defects
@@ -215,12 +149,11 @@ local function record_comparison(context, known, comparison)
     result = { seeds = comparison.seeds, before = comparison.before, after = comparison.after,
       grown_by = comparison.grown_by, percentile = comparison.percentile }
     result.before.failures = math.floor(result.before.failures + 0.5)
-    if not (comparison.old_text or comparison.is_listed) then result = {} end
     symptom.is_regression = comparison.old_text and comparison.grown_by
       and not may_be_defect(context, known)
   end
   symptom.baseline = result
-  set_status(context, known, symptom, conclude(known, comparison))
+  set_status(known, symptom, conclude(comparison))
 end
 
 --- Returns true if the check would have shown the baseline's failure, if it were still there.
@@ -230,7 +163,6 @@ local function would_show(context, known, outcome, id)
   if id:find(safeguards.ID_PART, 1, true) then return false end
   if not old or outcome.name == "start" and kind ~= "no_room" then return true end
   if (context.baseline or {}).conflicts then return false end
-  if kind == "visible" and known.has_old_visible then return false end
   if outcome.operation.is_standalone and (kind == "unregistered" or kind == "no_leader") then
     return false
   end
@@ -285,14 +217,13 @@ function baseline.accept(context, known, outcomes)
         local status, comparison = classify(context, known, outcome, symptom)
         if not (status or comparison) then return symptom end
         comparisons[#comparisons + 1] = comparison
-        if status then set_status(context, known, symptom, status) end
+        if status then set_status(known, symptom, status) end
       end
     end
     if (outcome.verdict == "pass" or outcome.verdict == "fail") and not outcome.is_cut_short then
       outcome.resolved = list_resolved(context, known, outcome)
     end
-    if context.baseline and known.is_complete and outcome.verdict == "fail" and outcome.seeds[1]
-      and not (known.has_plain_upgrade and operations.IS_UPGRADE[outcome.name])
+    if context.baseline and outcome.verdict == "fail" and outcome.seeds[1]
       and not (known.operations[outcome.name] or {}).has_run then
       table.insert(context.warnings,
         ("The baseline did not run %s, so all its findings are new."):format(outcome.name))

@@ -22,7 +22,7 @@ end
 
 --- Completes `context.limits`. Appends the options that the baseline cannot be compared under to `conflicts`.
 local function choose_limits(context, known, inherited, conflicts)
-  for measure, limit in pairs(known.is_complete and context.limits or {}) do
+  for measure, limit in pairs(context.limits) do
     if limit.amount < allowed_amount(context, known, measure) then
       conflicts[#conflicts + 1] = ("--at-most %s=%s"):format(measure, limit.text)
     end
@@ -35,12 +35,6 @@ local function choose_limits(context, known, inherited, conflicts)
   context.limits, inherited[#inherited + 1] = limits, is_inherited and "--at-most" or nil
 end
 
-local function choose_load(context, request, stored_load)
-  local cause
-  context.load, cause = load.choose(request.load, context.model, context.target, stored_load)
-  return cause
-end
-
 --- Sets `load`, `seeds`, `limits`, `is_exact` and what else the baseline decides. Returns a message if it cannot.
 ---@param context preflight.Context
 ---@param request preflight.Request
@@ -50,8 +44,11 @@ function conditions.choose(context, request, known)
   for seed = request.first_seed or 1, request.last_seed or SEED_COUNT_DEFAULT do
     table.insert(context.seeds, seed)
   end
-  local cause = choose_load(context, request, known and known.load)
-  if cause or not known then return cause end
+  local chosen, cause =
+    load.choose(request.load, context.model, context.target, known and known.load)
+  if not chosen then return cause end
+  context.load = chosen
+  if not known then return nil end
 
   local conflicts, inherited = {}, {}
   context.known, context.baseline_counts = known, known.counts
@@ -61,30 +58,16 @@ function conditions.choose(context, request, known)
     context.seeds, inherited[#inherited + 1] = known.seeds, "--seeds"
   end
   choose_limits(context, known, inherited, conflicts)
-  if known.is_complete and known.is_exact ~= context.is_exact then
+  if known.is_exact ~= context.is_exact then
     table.insert(known.is_exact and inherited or conflicts, "--exact")
     context.is_exact = true
   end
   context.baseline = { path = request.baseline.path, inherited = inherited }
-  for measure in pairs(known.has_old_visible and known.limits or {}) do
-    if measure:find("^visible%.") then
-      table.insert(context.warnings, "The baseline defines visible as version 0.4.0 did, so its \z
-        scenarios are measured again instead of using its delays. Make a new baseline.")
-      break
-    end
-  end
   if not conflicts[1] then return nil end
   context.baseline.conflicts = conflicts
   table.insert(context.warnings, ("The baseline was not made with %s, so the sizes of its \z
     findings are not comparable. Make a new baseline."):format(table.concat(conflicts, " ")))
-  if known.is_complete then return nil end
-  -- The versions that wrote incomplete baselines took nothing from them, and accepted them under any load.
-  context.baseline.inherited = { known.seeds == context.seeds and "--seeds" or nil }
-  cause = choose_load(context, request, nil)
-  if not (cause or request.load.writes or request.load.measurements) then
-    context.load.measurements = nil
-  end
-  return cause
+  return nil
 end
 
 --- Returns the message for a finding that may be due to options with which the baseline was not made.

@@ -130,7 +130,6 @@ end
 ---@field workload string
 ---@field advice string
 ---@field sentence? string replaces the usual first sentence of the finding
----@field keeps_name? boolean accepting the item, by its name or in a baseline, also accepts the finding
 
 ---@type import.Unjudged[]
 job.unjudged = {}

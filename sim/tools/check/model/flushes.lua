@@ -81,7 +81,7 @@ local function plan_writes(model, load, writes)
   local writers, every_s = list_writers(model), load.ingest_every_s
   local own_s = flushes.age_s(writers[1])
   local shortest_s = math.max(own_s, writes.age_min_s)
-  local is_busy = load.writes_per_s or load.measurements and every_s < CONTINUOUS_EVERY_S
+  local is_busy = load.writes_per_s or every_s < CONTINUOUS_EVERY_S
   local busy_every_s = is_busy and math.min(every_s, flushes.AGE_DEFAULT_S) or every_s
   local pieces = steps.pieces(model.workloads, busy_every_s, writes.age_min_s)
   local enough_per_s = pieces / busy_every_s
@@ -122,19 +122,6 @@ local function reduce_writes(model, load, all)
   return writes ~= all and writes or nil
 end
 
---- Returns the load of a baseline that names no measurements. It had the built-in values in place of the image's, no
---- buffer age below a second, and merges whenever there was a compactor.
-local function plan_recorded(model, load)
-  local writer, has_compactor = list_writers(model)[1], model.counts.compactors > 0
-  local function is_from_image(variable) return setting.of(writer, variable).source == "image" end
-  local plan = plan_writes(model, load, { measurements = 1,
-    age_min_s = is_from_image(flushes.AGE) and flushes.AGE_DEFAULT_S or SHORT_AGE_S,
-    rows = is_from_image(SIZE) and number_of(writer, SIZE, ROWS_DEFAULT) or ROWS_DEFAULT })
-  plan.merges =
-    { role = has_compactor and "compactor" or nil, is_simulated = has_compactor, wait_s = 0 }
-  return plan
-end
-
 --- Returns the estimated seconds in which the slowest pod walks this many files.
 ---@param model preflight.Model
 ---@param file_count integer
@@ -157,22 +144,18 @@ end
 ---@param age_min_s? number gives the result as if no writer had a shorter buffer age
 ---@return preflight.Flushes
 function flushes.of(model, load, age_min_s)
-  local plan = not load.measurements and plan_recorded(model, load)
-  if not plan then
-    plan = plan_writes(model, load,
-      { measurements = load.measurements, rows = ROWS_DEFAULT, age_min_s = age_min_s or 0 })
-    local sparse = plan_writes(model, load,
-      { measurements = 1, rows = ROWS_DEFAULT, age_min_s = flushes.AGE_DEFAULT_S })
-    plan.sparse = plan.files_per_s > math.max(DENSE_FILES_PER_S, DENSE_FACTOR * sparse.files_per_s)
-      and sparse or nil
-    plan.merges = merges.of(model)
-  end
+  local plan = plan_writes(model, load,
+    { measurements = load.measurements, rows = ROWS_DEFAULT, age_min_s = age_min_s or 0 })
+  local sparse = plan_writes(model, load,
+    { measurements = 1, rows = ROWS_DEFAULT, age_min_s = flushes.AGE_DEFAULT_S })
+  plan.sparse = plan.files_per_s > math.max(DENSE_FILES_PER_S, DENSE_FACTOR * sparse.files_per_s)
+    and sparse or nil
+  plan.merges = merges.of(model)
   plan.affordable = reduce_writes(model, load, plan)
   plan.file_bytes = math.ceil(load.ingest_bytes / load.ingest_every_s / plan.files_per_s - 1e-3)
   plan.unmerged_count =
     math.min(math.floor(plan.files_per_s * plan.merges.wait_s + 0.5), WALK_FILES_MAX)
-  plan.walk_s = load.measurements
-    and flushes.walk_s(model, load.file_count + plan.unmerged_count, plan.files_per_s) or 0
+  plan.walk_s = flushes.walk_s(model, load.file_count + plan.unmerged_count, plan.files_per_s)
   return plan
 end
 

@@ -10,6 +10,7 @@ local items = {}
 ---@field digest? string
 ---@field content? integer only --from has the whole hash
 ---@field losses? string[]
+---@field is_failure? boolean the baseline lists it in place of the finding that it causes
 
 --- The only operations that some kinds of item can overturn. Any other kind can overturn all.
 local SCOPES = {
@@ -166,6 +167,14 @@ function items.is_known(known, item)
   end
   return (not old.digest or old.digest == items.digest(item))
     and (not old.content or old.content == item.content)
+end
+
+--- Returns true if a baseline accepts the finding of an item by listing that item.
+---@param known preflight.Baseline
+---@param item import.Unjudged
+---@return boolean
+function items.is_known_failure(known, item)
+  return (known.unjudged[item.name] or {}).is_failure == true and items.is_known(known, item)
 end
 
 return items

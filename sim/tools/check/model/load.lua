@@ -12,7 +12,7 @@ local words = require "reports.lag.words"
 ---@field ingest_every_s number the time in which clients write `ingest_bytes` to the whole cluster
 ---@field ingest_bytes integer
 ---@field writes_per_s? number absent if they write continuously
----@field measurements? integer absent in the load of a baseline that ignored short buffer ages
+---@field measurements integer
 ---@field fixed_model preflight.Model the manifests to which remedies apply, without any remedy
 ---@field disk_bytes_per_s integer
 ---@field network_bytes_per_s integer
@@ -257,7 +257,6 @@ local function choose(given, model, target, stored)
   chosen.store_bytes_per_s = disk_rate(chosen)
   chosen.copy_bytes_per_s = math.min(chosen.store_bytes_per_s, chosen.network_bytes_per_s)
   check_limits(chosen, math.max(model.pod_count, (target or model).pod_count))
-  chosen.measurements = chosen.measurements or given.writes and 1
   return chosen
 end
 
@@ -286,21 +285,16 @@ function load.describe_excess(context)
       :format(words.count(count), plan.affordable.files_per_s) }
 end
 
---- Returns sentences about files that nobody merges, and about a baseline's load that the pods do not have.
+--- Returns sentences about files that nobody merges, and about a load that is unlikely to be the pods'.
 ---@param chosen preflight.Load
 ---@return string[]
 function load.list_warnings(chosen)
   local model, texts = chosen.fixed_model, {}
-  local actual = flushes.of(model,
-    setmetatable({ measurements = chosen.measurements or 1 }, { __index = chosen }))
+  local actual = flushes.of(model, chosen)
   texts[1] = actual.merges.obstacle and ("No pod merges files, because %s. Each day adds %s files \z
     to every volume and to the file manifest; one day's are assumed.")
     :format(actual.merges.obstacle, words.count(actual.unmerged_count))
-  texts[#texts + 1] = not chosen.measurements and model.is_arc and ("The load of the baseline was \z
-    simulated, which is not the pods' true load: they make %s files a minute, and their catch-up \z
-    also walks the unmerged ones. A shorter buffer age can pass unnoticed. Make a new baseline.")
-    :format(words.count((60 * actual.files_per_s + 0.5) // 1)) or nil
-  texts[#texts + 1] = model.is_arc and not chosen.writes_per_s and chosen.measurements
+  texts[#texts + 1] = model.is_arc and not chosen.writes_per_s
     and actual.writes_per_s * flushes.AGE_DEFAULT_S < 1 and ("This --ingest is taken as one \z
     write request every %s. Give --writes if there are more, since each can make a file.")
     :format(format.rough_seconds(chosen.ingest_every_s)) or nil

@@ -1,11 +1,14 @@
 -- Reads the check.json of an earlier check. It is a file of the user, so every value is validated before use.
+--
+-- This module also migrates the files of earlier releases: it supplies what they lack, so no other module needs to know
+-- which release wrote a baseline.
 local json = require "sim.base.lua.json"
 local list = require "sim.base.lua.list"
 
 local stored = {}
 
 stored.VERSION = 1
-stored.VISIBLE_DEFINITION = 2 -- as SIM_VISIBLE_DEFINITION
+stored.VISIBLE_DEFINITION = 2 -- absent up to 0.4.0
 
 ---@class preflight.Listed a failure that the baseline accepts
 ---@field full_ids table<string|table, true> has stored.ANY if the baseline has no full ids
@@ -14,7 +17,7 @@ stored.VISIBLE_DEFINITION = 2 -- as SIM_VISIBLE_DEFINITION
 
 ---@class preflight.StoredSymptom
 ---@field is_failure boolean
----@field mean preflight.Amounts in an older baseline, the sizes are those of the worst run
+---@field mean preflight.Amounts the first baselines have the sizes of the worst run instead
 ---@field small_share number the share of the runs with less data that fail by it
 
 ---@class preflight.StoredOperation
@@ -26,9 +29,7 @@ stored.VISIBLE_DEFINITION = 2 -- as SIM_VISIBLE_DEFINITION
 ---@field small_file_count? integer
 ---@field symptoms table<string, preflight.StoredSymptom> by id
 
---- An older baseline, which `is_complete` does not mark, may lack everything but `listed`.
 ---@class preflight.Baseline
----@field is_complete boolean it records its limits, the sizes of its findings, and its scenarios
 ---@field listed table<string, preflight.Listed> by the id of the symptom
 ---@field operations table<string, preflight.StoredOperation> by name
 ---@field load? preflight.Load only the members that options decide
@@ -37,8 +38,6 @@ stored.VISIBLE_DEFINITION = 2 -- as SIM_VISIBLE_DEFINITION
 ---@field counts table<string, integer>
 ---@field missing_safeguards table<string, string> see safeguards.list_missing
 ---@field is_exact boolean
----@field has_old_visible boolean its delays are per node, so only runs of its scenarios can be compared
----@field has_plain_upgrade boolean it had --to, in a version that had only the operation upgrade for that
 ---@field unjudged table<string, preflight.KnownItem> by name
 ---@field mentions_zones? boolean
 ---@field release_titles string[] of its manifests, and of those of --to
@@ -113,18 +112,28 @@ local function read_findings(document)
   return listed
 end
 
-local function read_operation(operation)
+--- Estimates the size of a symptom's files, for a baseline whose means have no bytes. A stored scenario measures them
+--- again if they seem to have grown, so it gets the lower estimate.
+local function estimate_file_bytes(symptom, operation, load)
+  local bytes, files = get(symptom, "bytes", "number"), get(symptom, "files", "number") or 0
+  if bytes and files > 0 then return bytes / files end
+  if not load then return 0 end
+  return (operation.scenario and math.min or math.max)(load.file_bytes, load.ingest_bytes)
+end
+
+local function read_operation(operation, load)
   local small = get(operation, "small", "object") or {}
   local runs, symptoms = get(operation, "runs", "count") or 0, {}
   for _, symptom in ipairs(get_list(operation, "symptoms", "object")) do
     local mean = get(symptom, "mean", "object") or symptom
+    local files = get(mean, "files", "number") or 0
     symptoms[need(symptom, "id", "text")] = {
       is_failure = symptom.is_failure == true,
       small_share = #get_list(symptom, "small_failed_seeds", "count")
         / math.max(get(operation, "screened_runs", "count") or get(small, "runs", "count") or 0, 1),
-      mean = { seconds = mean.seconds and get(mean, "seconds", "number") or 0,
-        files = get(mean, "files", "number") or 0,
-        bytes = symptom.mean and get(mean, "bytes", "number"),
+      mean = { seconds = mean.seconds and get(mean, "seconds", "number") or 0, files = files,
+        bytes = get(mean, "bytes", "number")
+          or (files + 0.0) * estimate_file_bytes(symptom, operation, load),
         failures = get(mean, "failures", "number")
           or #get_list(symptom, "failed_seeds", "count") / math.max(runs, 1) },
     }
@@ -141,7 +150,7 @@ local function read_load(source)
   local load = { texts = get_map(source, "texts", "text"), defaults = {},
     ingest_every_s = need(source, "ingest_every_s", "number"),
     writes_per_s = get(source, "writes_per_s", "number"),
-    measurements = get(source, "measurements", "count") }
+    measurements = get(source, "measurements", "count") or 1 }
   if (load.writes_per_s or 1) < 1e-3 or load.measurements == 0 then
     refuse("`writes_per_s` or `measurements` is too small")
   end
@@ -162,6 +171,14 @@ local function read_load(source)
   return load
 end
 
+--- Returns true if a release listed an item as not judged where a check now reports a finding. Up to 0.4.0, that
+--- applies to a Service that selects no pod. In a baseline from before zones and digests, it can apply to any item.
+local function has_become_finding(document, item)
+  if document.visible_definition then return false end
+  local has_digests = (document.placement or {}).mentions_zones ~= nil
+  return not has_digests or item.name:find("^service%-selector/") ~= nil
+end
+
 local function read(document)
   if not json.is_object(document) or not json.is_array(document.findings) then
     refuse("the file has no list `findings`")
@@ -172,12 +189,10 @@ local function read(document)
   local seeds = get_list(document, "seeds", "count")
   local placement = get(document, "placement", "object") or {}
   local baseline = {
-    is_complete = document.at_most ~= nil, listed = read_findings(document), operations = {},
+    listed = read_findings(document), operations = {},
     load = document.load ~= nil and read_load(need(document, "load", "object")) or nil,
     seeds = seeds[1] and seeds, limits = {}, counts = get_map(document, "counts", "count"),
     is_exact = document.is_exact == true,
-    has_old_visible = document.visible_definition ~= stored.VISIBLE_DEFINITION,
-    has_plain_upgrade = document.target ~= nil and document.upgrade == nil,
     missing_safeguards = get_map(document, "missing_safeguards", "text"),
     unjudged = {}, mentions_zones = placement.mentions_zones,
     release_titles = { get(document, "release_title", "text"),
@@ -187,7 +202,8 @@ local function read(document)
   }
   for _, item in ipairs(get_list(document, "not_judged", "object")) do
     baseline.unjudged[need(item, "name", "text")] = { digest = get(item, "digest", "text"),
-      losses = item.losses and get_list(item, "losses", "text") }
+      losses = item.losses and get_list(item, "losses", "text"),
+      is_failure = has_become_finding(document, item) }
   end
   for index, seed in ipairs(seeds) do
     if index > SEED_COUNT_MAX or seed ~= seeds[1] + index - 1 then
@@ -199,7 +215,7 @@ local function read(document)
       { amount = need(limit, "amount", "number"), text = need(limit, "text", "text") }
   end
   for _, operation in ipairs(get_list(document, "operations", "object")) do
-    baseline.operations[need(operation, "name", "text")] = read_operation(operation)
+    baseline.operations[need(operation, "name", "text")] = read_operation(operation, baseline.load)
   end
   return baseline
 end

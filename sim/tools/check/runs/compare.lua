@@ -15,7 +15,7 @@ local compare = {}
 ---@field failures number 1 for a run that fails by it
 ---@field seconds number
 ---@field files number
----@field bytes? number absent in an older baseline
+---@field bytes number
 
 ---@class preflight.Comparison
 ---@field symptom preflight.Symptom
@@ -30,7 +30,7 @@ local compare = {}
 ---@field percentile? string that of "visible" whose `seconds` have grown
 ---@field has_failed_before? boolean some run from before the change fails by the symptom
 ---@field after? preflight.Amounts
----@field grown_by? "failures"|"seconds"|"bytes"|"files" absent unless the symptom is clearly worse
+---@field grown_by? "failures"|"seconds"|"bytes" absent unless the symptom is clearly worse
 ---@field is_open? boolean more seeds might have shown that it is worse
 ---@field has_error? boolean a run from before the change could not be judged, so nothing was decided
 
@@ -39,21 +39,17 @@ local SEEDS_PER_LEAD = 24 -- A further round needs one more worse seed than bett
 local SUSPECT_FACTOR, CLEAR_FACTOR = 1.5, 2
 local MISSING_FILES_MIN = 10 -- Timing alone changes the missing rows by the size of this many stored files.
 local NONE = { failures = 0, seconds = 0, files = 0, bytes = 0 }
+local MEASURES = { "seconds", "bytes", "failures" } -- A setting can put the same rows into more files.
 
 --- Returns the id of a simulated symptom without its workload, since the timing often decides which pod shows it.
 ---@param id string
 ---@return string
 function compare.harm_of(id) return id:match("^[^/]*/?[^/]*") end
 
---- A setting can put the same rows into more files, so files count only against a baseline that has no sizes.
-local function list_measures(old)
-  return { "seconds", old.bytes and "bytes" or "files", "failures" }
-end
-
 --- Returns true if the symptom is larger in `new` by enough to matter.
 local function exceeds(context, symptom, measure, new, old)
   local files = symptom.kind == "incomplete" and MISSING_FILES_MIN or 0
-  local margins = { seconds = (symptom.limit_s or 0) / 2, failures = 0, files = files,
+  local margins = { seconds = (symptom.limit_s or 0) / 2, failures = 0,
     bytes = files * context.load.file_bytes }
   return new > SUSPECT_FACTOR * old and new > old + (margins[measure] or margins.seconds)
 end
@@ -66,7 +62,7 @@ end
 ---@return boolean
 function compare.is_suspect(context, symptom, old_mean)
   local mean = assert(symptom.mean)
-  return symptom.kind == "visible" or #list.filter(list_measures(old_mean), function(measure)
+  return symptom.kind == "visible" or #list.filter(MEASURES, function(measure)
     return mean[measure] > SUSPECT_FACTOR * old_mean[measure]
       and (measure == "failures"
         or exceeds(context, symptom, measure, symptom.largest[measure], old_mean[measure]))
@@ -155,7 +151,7 @@ local function evaluate(context, comparison, count, runs)
   -- A few rows that arrive very late or never can hide that most rows have become slower.
   local delays = comparison.old_text and symptom.percentile
     and { symptom.percentile, "p90", "p50", "failures" }
-  for _, measure in ipairs(delays or list_measures(comparison.old_amounts or NONE)) do
+  for _, measure in ipairs(delays or MEASURES) do
     -- Variant 0 has all seeds. One workload that always fails must not hide that another one has begun to.
     for variant = 0, comparison.variants or 0 do
       local function own(run, index)

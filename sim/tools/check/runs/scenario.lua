@@ -152,8 +152,7 @@ local function writes_text(context, plan, writes, omitted_count)
   return ('measurements = %d, merger = "%s",\n   file_rows = %d, buffer_age = %d, combine = %d, \z
     unmerged = %d, registrations = %s'):format(writes.measurements, plan.merges.role or "compactor",
     writes.rows, writes.age_min_s, count_combined(context, plan, writes),
-    plan.unmerged_count + omitted_count,
-    context.load.measurements and decimal(plan.files_per_s) or 0)
+    plan.unmerged_count + omitted_count, decimal(plan.files_per_s))
 end
 
 --- Returns the parameters that keep the operation's own pace from deciding its harm. Each follows a comma.
@@ -166,8 +165,8 @@ local function pace_text(context, plan, writes, draft)
   return has_gaps and writes.writer_count > 1 and text .. ", jitter = " .. JITTER or text
 end
 
---- Returns the scenario from before a change with the parameters of pace_text that only the new one has, since a
---- stored scenario may lack them.
+--- Returns the scenario from before a change with the parameters of pace_text that only the new one has, so that the
+--- pace does not decide their comparison.
 ---@param old_text string
 ---@param new_text string
 ---@return string

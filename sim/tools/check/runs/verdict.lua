@@ -58,7 +58,7 @@ function verdict.of_operation(context, outcome)
 end
 
 --- Returns what the check did not judge, each name once, with `is_accepted` set. An item that is reported as a finding
---- is omitted, unless its own name accepts that. Of two with one name, that of the new manifests counts.
+--- is omitted. Of two with one name, that of the new manifests counts.
 ---@param context preflight.Context
 ---@return import.Unjudged[]
 function verdict.list_unjudged(context)
@@ -66,10 +66,8 @@ function verdict.list_unjudged(context)
   for _, name in ipairs(context.only or {}) do is_checked[name] = true end
   for _, source in ipairs { context, context.model, context.target } do
     for _, item in ipairs(source.unjudged) do
-      local failure = item.failure or {}
-      local is_named = items.is_named(context, item)
-      local operation = not (failure.keeps_name and is_named) and failure.operation
-      item.is_accepted = is_named or items.is_known(context.known, item)
+      local operation = (item.failure or {}).operation
+      item.is_accepted = items.is_named(context, item) or items.is_known(context.known, item)
       if not (operation == "start"
         or operation and source == context.model and (is_checked[operation] or not context.only))
       then
@@ -95,10 +93,8 @@ end
 function verdict.accept(context, findings)
   for _, finding in ipairs(findings) do
     for _, symptom in ipairs(finding.symptoms) do
-      local item = symptom.item
       symptom.is_reviewed =
         items.is_named(context, finding.symptoms[1]) or items.is_named(context, symptom)
-        or item and item.failure.keeps_name and items.is_named(context, item)
       symptom.is_accepted = symptom.is_accepted or symptom.is_reviewed
     end
   end

@@ -139,7 +139,7 @@ function Setup:fail_service(service, item)
   item.failure = self:failure("Give the Service's selector the labels of the pod template. If \z
     a controller labels the pods later, accept this.")
   item.failure.sentence = ("Service %s selects no pod."):format(service.name)
-  item.failure.keeps_name, item.file, item.line = true, service.file, service.line
+  item.file, item.line = service.file, service.line
 end
 
 --- Returns true if the pods run Arc's own image with a known command, so they have no files but those of the input.
