@@ -97,12 +97,12 @@ give "$writer" a.parquet
 start reader --role reader --seeds "$seed"
 expect_log reader '"ready"'
 
-# ---- Metric names follow the rules of Prometheus, and the one that does not is untyped ----
+# ---- Metric names follow the rules of Prometheus ----
 get "$writer" /metrics >metrics.txt || fail "no metrics"
-awk '$2 == "TYPE" && $4 != "untyped" && ($3 ~ /_(count|sum|bucket)$/ || ($3 ~ /_total$/) != ($4 == "counter"))' \
+awk '$2 == "TYPE" && ($3 ~ /_(count|sum|bucket)$/ || ($3 ~ /_total$/) != ($4 == "counter"))' \
     metrics.txt >wrong.txt
 [ ! -s wrong.txt ] || fail "names that promtool rejects: $(cat wrong.txt)"
-[ "$(grep -Ec '^replisim_pull_inflight(_count)? 0$' metrics.txt)" -eq 2 ] || fail "a name is missing: $(cat metrics.txt)"
+grep -qx 'replisim_pull_inflight 0' metrics.txt || fail "a name is missing: $(cat metrics.txt)"
 
 # ---- A symbolic link in place of a folder fails a flush and a pull, and the logs name it ----
 ln -s "$scratch" writer/files/here

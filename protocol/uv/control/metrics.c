@@ -97,8 +97,7 @@ static void write_pull_metrics(struct text_writer *writer, const struct rp_pull_
         (void)snprintf(full, sizeof full, "pull_%s", PULLS[row].name);
         uint64_t value = rp_pull_counter_value(counters, row);
         if (strcmp(full, "pull_inflight_count") == 0) {
-            /* Prometheus reserves the suffix "_count" for histograms, but allows it on untyped metrics. */
-            write_metric(writer, "untyped", full, "the same as replisim_pull_inflight", value);
+            /* Prometheus reserves the suffix "_count" for histograms. */
             write_gauge(writer, "pull_inflight", PULLS[row].help, value);
         } else {
             (PULLS[row].is_gauge ? write_gauge : write_counter)(writer, full, PULLS[row].help,

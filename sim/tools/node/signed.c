@@ -90,10 +90,7 @@ static void send_with_retries(const struct live_signed_request *request, const c
         /* Sleep slightly over a second, because time() may lag by one clock tick. */
         (void)nanosleep(&(struct timespec){.tv_sec = 1, .tv_nsec = 20000000}, NULL);
         send_once(request, target, attempt);
-        if (attempt->status == 403) {
-            generate_nonce(attempt);
-            send_once(request, target, attempt);
-        } else if (attempt->status == 409) {
+        if (attempt->status == 409) {
             attempt->status = 200; /* an earlier attempt has taken effect */
         }
     }
