@@ -143,7 +143,9 @@ cmake_minimum_required(VERSION 3.25)
 project(checkout NONE)
 add_custom_target(replisim install -D ../../program sim/cli/replisim)
 CMAKE
+export REPLISIM_FUZZ_IS_BUILT=false # as another process may have set it
 run fuzz --source checkout --budget 1
+unset REPLISIM_FUZZ_IS_BUILT
 expect 0 'building the nodes .* first build' 'a checkout'
 grep -q '^\[./.\]' err.txt || fail "a build without progress: $(cat err.txt)"
 grep -qx 'built: fuzz --source checkout --budget 1' out.txt || fail "the old program runs: $(cat out.txt)"

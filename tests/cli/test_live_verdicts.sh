@@ -44,7 +44,8 @@ stalled=$!
 killed=$!
 "$program" run differs.lua --live replisim --compare --verbose --out differs >differs.txt 2>&1 &
 differs=$!
-"$program" run broken.lua --live replisim --out broken >broken.txt 2>&1 &
+# No variable chooses the program that the nodes run.
+REPLISIM_NODE=false "$program" run broken.lua --live replisim --out broken >broken.txt 2>&1 &
 broken=$!
 
 await_line stalled.txt begun

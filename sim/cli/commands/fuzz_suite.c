@@ -6,6 +6,7 @@
 #include <math.h>
 #include <signal.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "sim/base/json_value.h"
@@ -62,18 +63,20 @@ static int prepare_target(struct runner *runner, struct part *part)
 }
 
 /* In a checkout, builds replisim and continues in that program, so that both the nodes and the tester's model have the
- * current code. Returns an exit code if this process continues. */
+ * current code. Returns an exit code if this process continues. The marker holds the process ID, which execv keeps, so
+ * a variable that another process has set does not prevent the build. */
 static int switch_to_checkout(const struct cli_fuzz_suite *suite)
 {
     static const char marker[] = "REPLISIM_FUZZ_IS_BUILT";
     struct fuzz_run run = suite->target;
     const char *program = NULL, *installed = cli_helper_path("fuzz_fetch_server");
+    const char *own_id = cli_keep(sim_format("%ld", (long)getpid())), *built_id = getenv(marker);
     int code = CLI_EXIT_PASS;
-    if (getenv(marker) == NULL &&
+    if ((built_id == NULL || strcmp(built_id, own_id) != 0) &&
         fuzz_find_checkout(&run, installed, cli_data_path("."), suite->source)) {
         code = cli_fuzz_exit_code(&run, fuzz_build_program(&run, suite->source, &program));
         if (code == CLI_EXIT_PASS) {
-            sim_must_succeed(setenv(marker, "1", 1));
+            sim_must_succeed(setenv(marker, own_id, 1));
             (void)execv(program, suite->arguments);
             code = cli_error("replisim fuzz: cannot start %s: %s", program, strerror(errno));
         }

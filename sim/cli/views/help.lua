@@ -72,6 +72,9 @@ Disables colours when set. Output that does not go to a terminal never has colou
 .BR JOB_COMPLETION_INDEX ", " REPLISIM_SHARDS
 When both are set, they are the default of
 .BR "replisim sweep \-\-shard" .
+.TP
+.BR ASAN_OPTIONS ", " LSAN_OPTIONS ", " UBSAN_OPTIONS
+Configure the sanitizers of the fuzz targets. An option such as detect_leaks=0 hides findings.
 .SH FILES
 .TP
 .I PREFIX/share/replisim/scenarios

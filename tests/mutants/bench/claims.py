@@ -53,8 +53,11 @@ def judge_real_node(trial: Trial, kind: str, items: tuple[str, ...]) -> tuple[bo
 
 def judge_live(trial: Trial, name: str) -> tuple[bool, str]:
     """Checks that a scenario fails with real processes. An inconclusive run does not count."""
-    ended = call([trial.builds.plain.make(), "run", ROOT / "scenarios" / f"{name}.lua", "--live", "replisim", "--quiet"],
-                 ROOT, {"TMPDIR": str(trial.scratch), "REPLISIM_NODE": str(trial.plain.program())})
+    driver = trial.scratch / "patched_node.lua"
+    source = (ROOT / "sim/tools/live/drivers/replisim.lua").read_text(encoding="utf-8")
+    driver.write_text(f"(...).program = [[{trial.plain.program()}]] {source}", encoding="utf-8")
+    ended = call([trial.builds.plain.make(), "run", ROOT / "scenarios" / f"{name}.lua", "--live", driver, "--quiet"],
+                 ROOT, {"TMPDIR": str(trial.scratch)})
     lines = [line for line in ended.out.splitlines() if not line.startswith("  warning")] or ["no finding"]
     return ended.code == 1, f"{name}, live: exit code {ended.code}, {lines[0]}"
 

@@ -1,4 +1,4 @@
--- The driver for `replisim node` (docs/reference/node.md). REPLISIM_NODE names another build of the program.
+-- The driver for `replisim node` (docs/reference/node.md).
 local host = ...
 
 local FAILURES = {
@@ -45,8 +45,7 @@ local function signed(node, method, target, file)
 end
 
 local function start(node)
-  local program = host.getenv("REPLISIM_NODE") or host.program
-  local command = { program, "node", "--release", node.release }
+  local command = { host.program, "node", "--release", node.release }
   node.signed_at = {}
   node.environment.ARC_CLUSTER_CONTROL_ADDR = node.control
   return command, node.environment

@@ -8,6 +8,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/process/spawn.h"
+#include "sim/base/text.h"
 #include "sim/cluster/report.h"
 #include "sim/cluster/world_state.h"
 #include "tests/lib/releases.h"
@@ -75,7 +76,6 @@ static void setup(void)
     scratch_make(&scratch);
     ck_assert_int_eq(chdir(scratch.folder), 0);
     ck_assert_int_eq(setenv("TMPDIR", scratch.folder, 1), 0);
-    ck_assert_int_eq(setenv("REPLISIM_NODE", REPLISIM_PROGRAM, 1), 0);
     ck_assert_int_eq(uv_loop_init(&loop), 0);
     world.queue = sim_event_queue_new(sim_libc_alloc());
     pod = (struct sim_pod){.world = &world,
@@ -128,6 +128,20 @@ static void load(const char *name)
     folder = driver != NULL ? live_driver_create_folder(driver, &error) : NULL;
 }
 
+/* Loads the driver `replisim`, which would otherwise start this test program as its node. */
+static void load_bundled(void)
+{
+    struct sim_text source = {0};
+    ck_assert_int_eq(
+        sim_text_read(REPLISIM_SOURCE_DIR "/sim/tools/live/drivers/replisim.lua", &source), 0);
+    FILE *file = fopen("d.lua", "w");
+    ck_assert_ptr_nonnull(file);
+    (void)fprintf(file, "(...).program = '%s' %s", REPLISIM_PROGRAM, source.bytes);
+    ck_assert_int_eq(fclose(file), 0);
+    sim_text_clear(&source);
+    load("d.lua");
+}
+
 /* Loads a driver that starts `replisim node`. `change` is its line 3, and may alter the table `d`. */
 static void load_changed(const char *change)
 {
@@ -140,7 +154,7 @@ static void load_changed(const char *change)
         "report = function(n) return { ready = n:request('GET', '/readyz') == 200 } end, "
         "manifest = function() return {} end, start = function(n) "
         "n.environment.ARC_CLUSTER_CONTROL_ADDR = n.control "
-        "return { host.getenv('REPLISIM_NODE'), 'node' }, n.environment end }\n"
+        "return { '" REPLISIM_PROGRAM "', 'node' }, n.environment end }\n"
         "%s\nreturn d\n",
         change);
     ck_assert_int_eq(fclose(file), 0);
@@ -453,7 +467,7 @@ TEST(a_pause_reaches_all_descendants)
 TEST(a_node_takes_reports_and_deletes_a_file)
 {
     world.spec.cluster.is_tls = true;
-    load("replisim");
+    load_bundled();
     start_node();
     ck_assert(rp_view_is(report->leader_id, "writer-1") && report->term > 0);
     ck_assert_str_eq(call("flush", FILE_A, 1), FILE_A);
@@ -484,7 +498,7 @@ TEST(a_node_takes_reports_and_deletes_a_file)
 
 TEST(a_paused_process_is_not_asked_and_its_calls_wait)
 {
-    load("replisim");
+    load_bundled();
     start_node();
     live_process_signal(process, SIM_LIVE_PAUSE);
     report_count = 0;
@@ -554,7 +568,7 @@ TEST(arc_listens_on_loopback_without_telemetry)
 /* The node refuses a signature whose time is more than five minutes from its own, so each success proves its clock. */
 TEST(the_wall_clock_follows_the_pod)
 {
-    load("replisim");
+    load_bundled();
     ck_assert_msg(live_driver_enable_clocks(driver, note), "%s", note);
     sim_clock_set_skew(pod.clock, 3600 * (int64_t)RP_NS_PER_S);
     start_node();
