@@ -42,8 +42,8 @@ local function list_metrics(scenario)
       unit = each.key:find("_s$") and "seconds" or "count" }
   end)
   for _, delay in ipairs { "per_node", "lag" } do
-    local samples, is_needed = scenario, not scenario.outcome.p50_s
-    if delay == "per_node" then samples, is_needed = scenario[delay], scenario.has_former_visible end
+    local samples, is_needed = scenario.per_node, scenario.has_former_visible
+    if delay == "lag" then samples, is_needed = scenario, not scenario.outcome.p50_s end
     local has_samples = samples and samples.copies > 0
     for _, key in ipairs(is_needed and has_samples and { "p50", "p99", "max" } or {}) do
       metrics[#metrics + 1] = { name = delay .. "." .. key, unit = "seconds",

@@ -14,6 +14,8 @@ import os
 import re
 import sqlite3
 import sys
+from collections.abc import Callable
+from typing import Any
 
 FORMER_FIGURES = {"p50_s", "p90_s", "max_s", "late", "late_or_never_visible", "slowest_s"}
 TABLES = {"visible": "per_node", "visible_part": "per_node_part", "visible_stage": "per_node_stage",
@@ -24,19 +26,19 @@ DROPPED_COLUMNS = {("outcome", "visible_definition"), ("measured", "ready_replic
 CORRECTED = {("sweep-3.csv", "refill.p99"): "2.53865713", ("explored.csv", "refill.p99"): "2.53807711"}
 
 
-def early_metric(name):
+def early_metric(name: str) -> str:
     """Returns the present name of an early result's metric, such as `run.visible.p50`."""
     return re.sub(r"(^|\.)late$", r"\1former_late", re.sub(r"(^|\.)visible(\.|$)", r"\1per_node\2", name))
 
 
-def early_figure(key):
+def early_figure(key: str) -> str:
     return f"former_{key}" if key in FORMER_FIGURES else key
 
 
-def check_csv(path):
+def check_csv(path: str) -> None:
     with open(path, encoding="utf-8") as file:
         old = list(csv.DictReader(file))
-    new = [{column: row.get(column) for column in old[0]} for row in csv.DictReader(sys.stdin)]
+    new: list[dict[str, Any]] = [{column: row.get(column) for column in old[0]} for row in csv.DictReader(sys.stdin)]
     is_early = not any(row["statistic"] == "visible.stage.flushing" for row in old)
     for row in old:
         if is_early or row["node"]:
@@ -50,7 +52,7 @@ def check_csv(path):
             sys.exit(f"a former definition has the present name: {row}")
 
 
-def compare(old, new, path):
+def compare(old: Any, new: Any, path: str) -> None:
     if isinstance(old, dict) and isinstance(new, dict):
         for key in old.keys() - {"notes", "warnings", "visible_definition"}:
             compare(old[key], new.get(key, "absent"), f"{path}.{key}")
@@ -61,7 +63,7 @@ def compare(old, new, path):
         sys.exit(f"{path} is {new}, not {old}")
 
 
-def move_early_members(scenario):
+def move_early_members(scenario: dict[str, Any]) -> None:
     scenario["per_node"], scenario["visible"] = scenario["visible"], None
     medians = scenario["median_run"]
     scenario["median_run"] = {early_metric(name): value for name, value in medians.items()}
@@ -71,7 +73,7 @@ def move_early_members(scenario):
         scenario["outcome"] = {early_figure(key): value for key, value in scenario["outcome"].items()}
 
 
-def check_json(path, *keys):
+def check_json(path: str, *keys: str) -> None:
     with open(path, encoding="utf-8") as file:
         old = json.load(file)
     if old.get("verdict", "") is None:
@@ -85,14 +87,14 @@ def check_json(path, *keys):
     compare(old, json.load(sys.stdin), "report")
 
 
-def read_rows(database, table, columns, last_seed):
+def read_rows(database: sqlite3.Connection, table: str, columns: list[str], last_seed: int) -> list[Any]:
     key = "id" if table == "run" else "run"
     names = ", ".join(f"t.[{column}]" for column in columns)
     return database.execute(f"SELECT r.path, r.seed, {names} FROM {table} t JOIN run r ON r.id = t.{key}"
                             f" WHERE r.seed <= {last_seed}").fetchall()
 
 
-def early_value(table, value):
+def early_value(table: str, value: Any) -> Any:
     if table in ("course", "lower_bound") and isinstance(value, str) and value.startswith("visible"):
         return early_metric(value)
     if table == "outcome" and isinstance(value, str):
@@ -100,7 +102,7 @@ def early_value(table, value):
     return value
 
 
-def check_rows(path, *empty_tables):
+def check_rows(path: str, *empty_tables: str) -> None:
     old, new = sqlite3.connect("original.db"), sqlite3.connect(path)
     last_seed, = old.execute("SELECT max(seed) FROM run").fetchone()
     tables = [name for name, in old.execute("SELECT name FROM sqlite_master WHERE type = 'table' AND name != 'sweep'")]
@@ -119,4 +121,5 @@ def check_rows(path, *empty_tables):
 
 
 if __name__ == "__main__":
-    {"csv": check_csv, "json": check_json, "rows": check_rows}[sys.argv[1]](*sys.argv[2:])
+    checks: dict[str, Callable[..., None]] = {"csv": check_csv, "json": check_json, "rows": check_rows}
+    checks[sys.argv[1]](*sys.argv[2:])
