@@ -98,7 +98,7 @@ static const struct row ROWS[] = {
     ROW_TEXT("raft_advertise_addr", raft_advertise_addr, "", "",
              "address at which peers reach consensus"),
     ROW_BOOL("raft_bootstrap", is_raft_bootstrap, "false",
-             "form a new cluster with this node as its only member"),
+             "form a new cluster if this node has no log, and no seed address leads to a cluster"),
     ROW_MS("raft_election_timeout", raft_election_timeout_ns, "1000",
            "time without a leader after which an election begins"),
     ROW_MS("raft_heartbeat_timeout", raft_heartbeat_timeout_ns, "500",

@@ -48,7 +48,7 @@
     X(RP_SEE_REQUEST_REFUSED, "refused", "A request that names `peer` as its sender was refused; `TIME` means stale", \
       CODE("request"), PEER, ERROR, \
       ENUM_FOR("fetch", value, "reason", "none no_secret auth_expired auth auth_binding auth_replay path no_raft " \
-               "no_fsm manifest no_backend backend_error not_found offset busy"), \
+               "no_fsm manifest no_backend backend_error not_found offset busy wrong_process"), \
       ENUM_FOR("forward", value, "reason", "none no_secret auth auth_replay"), \
       NUMBER_FOR("fetch", value2, "connection"), OPTIONAL(lsn, "signed_unix_s")) \
     X(RP_SEE_SERVE_BEGIN, "serve-begin", "The node began to send a file", VERSION, VALUE("offset"), \
@@ -113,7 +113,9 @@
       VALUE("files"), VALUE2("duration_ns")) \
     X(RP_SEE_HEARTBEAT_REPEATED, "heartbeat-repeated", "A shortcut replaced a peer's heartbeat", PEER) \
     X(RP_SEE_STAGING_ENABLED, "staging-enabled", "The file manifest enabled staged compaction", NONE) \
-    X(RP_SEE_JOIN_REFUSED, "join-refused", "The leader refused a node that cannot stage compaction", PEER, ADDRESS)
+    X(RP_SEE_JOIN_REFUSED, "join-refused", "The leader refused a node that cannot stage compaction", PEER, ADDRESS) \
+    X(RP_SEE_WRONG_PROCESS, "wrong-process", \
+      "A request was refused because it names another process; its sender may repeat it", CODE("request"), PEER)
 /* clang-format on */
 
 #define RP_OBSERVATION_ENUM(kind, ...) kind,
@@ -121,7 +123,7 @@ enum rp_observation_kind { RP_OBSERVATION_TABLE(RP_OBSERVATION_ENUM) RP_OBSERVAT
 #undef RP_OBSERVATION_ENUM
 
 /* The kinds from this one on only inform readers. They are not in fingerprints, and not counted as events. */
-#define RP_OBSERVATION_INFORMATIVE_FIRST (RP_SEE_JOIN_REFUSED + 1)
+#define RP_OBSERVATION_INFORMATIVE_FIRST (RP_SEE_WRONG_PROCESS + 1)
 
 struct rp_decision;
 struct rp_join_request;

@@ -345,9 +345,10 @@ enum rp_hold {
 };
 
 struct rp_consensus_status {
-    bool is_loading;      /* the stored log has not been read yet */
-    bool has_contact;     /* a message of another member has arrived since the start */
-    bool is_contradicted; /* a leader lacks entries that are committed here (behaviour.md 15.6) */
+    bool is_loading;        /* the stored log has not been read yet */
+    bool began_without_log; /* nothing was stored when this process began; known before `start` */
+    bool has_contact;       /* a message of another member has arrived since the start */
+    bool is_contradicted;   /* a leader lacks entries that are committed here (behaviour.md 15.6) */
     uint64_t session; /* higher than that of any earlier process on this log; 0: there is none */
     bool is_leader;
     bool has_leader;

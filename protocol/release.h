@@ -49,7 +49,7 @@ enum rp_replay_memory {
     RP_REPLAY_EVERY_KIND
 };
 /* wire.md 8.7: the second fetch MAC, that binds addressee and offset. With UNANNOUNCED, a node signs and checks it, but
- * shows that neither in its record nor in its nonces. Only the removal of a defect selects that value. */
+ * does not show that in its record. Only the removal of a defect selects that value. */
 enum rp_fetch_binding {
     RP_FETCH_BINDING_NONE,
     RP_FETCH_BINDING_UNANNOUNCED,

@@ -239,7 +239,8 @@ static void ask_others_after_mismatch(struct rp_traits *traits)
     AT_LEAST(traits->after_mismatch, RP_MISMATCH_ASKS_THREE);
 }
 
-/* wire.md 8.5 and 8.7. Another pod has never seen the nonce, so the MAC must also cover the addressee. */
+/* wire.md 8.5 and 8.7. Another pod has never seen the nonce, so the MAC must also cover the addressee. A node
+ * that remembers every kind of request also has a process number (8.13), which ends replays after a restart. */
 static void refuse_replays(struct rp_traits *traits)
 {
     AT_LEAST(traits->replay_memory, RP_REPLAY_EVERY_KIND);

@@ -7,7 +7,7 @@
 #   kubectl delete configmap replisim-form
 #
 # The ConfigMap lets replisim-0 form the cluster, once. Without it a node that has lost its volume joins the others
-# again; with it replisim-0 would form a second cluster.
+# again; with it replisim-0 would form a second cluster if the others did not answer.
 apiVersion: v1
 kind: Service
 metadata:

@@ -45,7 +45,7 @@ void node_barrier_begin(struct node_barrier *barrier, rp_time_ns timeout_ns)
 {
     struct rp_node *node = barrier->node;
     char token[RP_NONCE_HEX];
-    node_nonce(node, token);
+    node_token(node, token);
     node_barrier_cancel(barrier);
     barrier->is_sent = false;
     barrier->error = RP_ERR_TIMEOUT;

@@ -238,6 +238,7 @@ static void on_sink_open(void *owner, int error)
                                        : rp_staged_holder(copy->entry, copy->failure_count - 1);
     const struct rp_peer *peer = is_wanted ? rp_peers_get(node->peers, peer_id) : NULL;
     struct rp_fetch_request request = {.hash = copy->hash,
+                                       .addressee = peer_id,
                                        .path = copy->entry->path,
                                        .sha256 = copy->entry->sha256,
                                        .size_bytes = copy->entry->size_bytes,

@@ -255,6 +255,7 @@ int rp_peers_register(struct rp_peers *peers, const struct rp_peer_record *recor
             (former->peer.is_leave_marked && former->peer.recorded_index != record->recorded_index);
         change = is_restarted ? RP_PEER_RESTARTED : RP_PEER_REPLACED;
         slot->peer.born_sequence = former->peer.born_sequence;
+        slot->peer.process = former->peer.process; /* The answer may precede the record. */
         slot->peer.unfit_check_count = former->peer.unfit_check_count;
         slot->peer.former_raft_id = former->peer.raft_id != slot->peer.raft_id
                                         ? former->peer.raft_id
@@ -405,6 +406,14 @@ void rp_peers_greeted(struct rp_peers *peers, struct rp_view id)
     if (slot != NULL) {
         slot->peer.is_greeted = true;
         update_lists(peers, slot);
+    }
+}
+
+void rp_peers_set_process(struct rp_peers *peers, struct rp_view id, uint64_t process)
+{
+    struct slot *slot = slot_of(peers, id);
+    if (slot != NULL) {
+        slot->peer.process = process;
     }
 }
 

@@ -86,6 +86,7 @@ struct rp_peer {
     uint64_t born_sequence;        /* order of first registration; never reused */
     uint64_t forward_connection;   /* earlier ones bring no command of it any more */
     uint64_t heartbeat_connection; /* the latest one that brought a heartbeat */
+    uint64_t process; /* its process number as last learned, which may be outdated; or 0 */
     struct rp_peer_source source;
     char state_text[RP_PEER_STATE_TEXT_MAX + 1]; /* as last set, terminated */
     bool is_bound_fetch;
@@ -169,6 +170,8 @@ void rp_peers_set_fitness(struct rp_peers *peers, struct rp_view id, bool is_unw
  * id, or an address that it has no more: nothing. */
 void rp_peers_located(struct rp_peers *peers, struct rp_view id, struct rp_view address,
                       bool is_near);
+/* Records the process number that a peer has named (wire.md 8.13). An unknown id is ignored. */
+void rp_peers_set_process(struct rp_peers *peers, struct rp_view id, uint64_t process);
 /* Its first heartbeat to this address is on its way. Unknown id: nothing. */
 void rp_peers_greeted(struct rp_peers *peers, struct rp_view id);
 

@@ -44,25 +44,29 @@ void node_arm_after(struct rp_node *node, struct rp_timer *timer, rp_time_ns del
     }
 }
 
-static bool marks_nonces(const struct rp_node *node)
+void node_token(struct rp_node *node, char hex_out[RP_NONCE_HEX])
 {
-    return node->traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE;
+    uint8_t bytes[RP_NONCE_BYTES];
+    node->ports.random.fill(node->ports.random.state, RP_RANDOM_NONCE, bytes, sizeof bytes);
+    rp_hex_write(bytes, hex_out);
 }
 
-static void draw_nonce(struct rp_node *node, uint64_t index, char nonce_hex_out[RP_NONCE_HEX])
+void node_nonce(struct rp_node *node, uint64_t process, uint64_t position,
+                char nonce_hex_out[RP_NONCE_HEX])
 {
     _Static_assert(RP_NONCE_HEX == RP_SHA256_HEX, "a nonce is written like a digest");
     uint8_t bytes[RP_NONCE_BYTES];
     node->ports.random.fill(node->ports.random.state, RP_RANDOM_NONCE, bytes, sizeof bytes);
-    if (marks_nonces(node)) {
-        rp_nonce_mark(bytes, index);
+    if (node->process != 0) {
+        rp_nonce_mark(bytes, process != 0 ? process : RP_PROCESS_UNKNOWN, position);
     }
     rp_hex_write(bytes, nonce_hex_out);
 }
 
-void node_nonce(struct rp_node *node, char nonce_hex_out[RP_NONCE_HEX])
+uint64_t node_process_of(const struct rp_node *node, struct rp_view peer_id)
 {
-    draw_nonce(node, 0, nonce_hex_out);
+    const struct rp_peer *peer = rp_peers_get(node->peers, peer_id);
+    return peer == NULL ? 0 : peer->process;
 }
 
 uint64_t node_random_u64(struct rp_node *node, enum rp_random_purpose purpose)
@@ -100,17 +104,22 @@ static const char *auth_kind_name(enum rp_auth_kind kind)
     }
 }
 
-/* Checks a request's MAC, timestamp and nonce (wire.md 8.2, 8.4, 8.5). */
-bool node_authenticate(struct rp_node *node, const struct rp_auth_tuple *tuple, struct rp_view mac,
-                       bool is_proven_besides)
+/* wire.md 8.2, 8.4, 8.5, 8.13 */
+enum node_request_verdict node_authenticate(struct rp_node *node, const struct rp_auth_tuple *tuple,
+                                            struct rp_view mac, bool is_proven_besides)
 {
     if (node->auth == NULL) {
-        return true; /* wire.md 8.6: without a shared secret, every request is accepted */
+        return NODE_REQUEST_ACCEPTED; /* wire.md 8.6: without a shared secret, every request is */
     }
     int64_t now_unix_s = node_wall_s(node);
     enum rp_auth_verdict verdict =
         rp_auth_check(node->auth, tuple, mac, now_unix_s, RP_MAC_TOLERANCE_S);
     bool is_authentic = verdict == RP_AUTH_OK && is_proven_besides;
+    if (is_authentic && rp_nonce_is_misaddressed(tuple->nonce, node->process)) {
+        NODE_SEE(node, .kind = RP_SEE_WRONG_PROCESS, .peer_id = tuple->node_id,
+                 .code = rp_view_text(auth_kind_name(tuple->kind)));
+        return NODE_REQUEST_WRONG_PROCESS;
+    }
     if (is_authentic) {
         is_authentic =
             rp_nonce_cache_track(node->nonces, tuple->kind, tuple->node_id, tuple->nonce,
@@ -130,7 +139,7 @@ bool node_authenticate(struct rp_node *node, const struct rp_auth_tuple *tuple, 
         seen.lsn = (uint64_t)tuple->timestamp;
     }
     node_see(node, &seen);
-    return is_authentic;
+    return is_authentic ? NODE_REQUEST_ACCEPTED : NODE_REQUEST_REFUSED;
 }
 
 /* behaviour.md 5.3: returns the log index of this node's latest join, or 0 if that is not applied yet. Receivers without
@@ -148,16 +157,18 @@ static uint64_t order_leave_notice(const struct rp_node *node, int64_t *timestam
     return own != NULL && own->joined_unix_s == node->joined_unix_s && !is_recent ? own->index : 0;
 }
 
-int node_sign(struct rp_node *node, enum rp_auth_kind kind, const struct rp_message *message,
-              char nonce[RP_NONCE_HEX], int64_t *timestamp, char mac[RP_SHA256_HEX])
+int node_sign(struct rp_node *node, enum rp_auth_kind kind, uint64_t process,
+              const struct rp_message *message, char nonce[RP_NONCE_HEX], int64_t *timestamp,
+              char mac[RP_SHA256_HEX])
 {
     if (node->auth == NULL) {
         *timestamp = 0;
         return 0;
     }
     *timestamp = node_wall_s(node);
-    const bool is_ordered = kind == RP_AUTH_LEAVE && marks_nonces(node);
-    draw_nonce(node, is_ordered ? order_leave_notice(node, timestamp) : 0, nonce);
+    const bool is_ordered =
+        kind == RP_AUTH_LEAVE && node->traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE;
+    node_nonce(node, process, is_ordered ? order_leave_notice(node, timestamp) : 0, nonce);
     NODE_SEE(node, .kind = RP_SEE_SIGNED, .code = rp_view_text(auth_kind_name(kind)),
              .sha256 = rp_view_make(nonce, RP_NONCE_HEX), .value = (uint64_t)*timestamp);
     struct rp_auth_tuple tuple = {

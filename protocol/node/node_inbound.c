@@ -101,20 +101,6 @@ void node_inbound_accept(struct rp_node *node, rp_conn conn)
     inbound->number = ++node->accepted_count;
     rp_peers_accepted(node->peers, inbound->number);
     node_arm_after(node, &inbound->timer, RP_FIRST_FRAME_TIMEOUT_NS);
-    if (node->is_inbound_held) {
-        node_link_pause(&inbound->link, true);
-    }
-}
-
-void node_inbound_release(struct rp_node *node)
-{
-    if (!node->is_inbound_held) {
-        return;
-    }
-    node->is_inbound_held = false;
-    for (struct node_inbound *inbound = node->inbound; inbound != NULL; inbound = inbound->next) {
-        node_link_pause(&inbound->link, false);
-    }
 }
 
 rp_time_ns rp_node_first_frame_wait(const struct rp_node *node)

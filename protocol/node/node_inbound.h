@@ -33,8 +33,6 @@ void node_inbound_answer(struct node_inbound *inbound, const struct rp_message *
 void node_inbound_end(struct node_inbound *inbound);
 
 void node_inbound_accept(struct rp_node *node, rp_conn conn);
-/* Clears node->is_inbound_held, and starts reading the connections that have waited. */
-void node_inbound_release(struct rp_node *node);
 /* Aborts all inbound connections. `is_transfer_spared` exempts those that are sending a body. */
 void node_inbound_end_all(struct rp_node *node, bool is_transfer_spared);
 

@@ -548,6 +548,7 @@ static struct rp_consensus_status port_status(void *state)
     struct rp_bridge *bridge = state;
     struct rp_consensus_status status = {.raft_id = bridge->params.raft_id};
     status.is_loading = !bridge->is_started;
+    status.began_without_log = bridge->params.is_log_empty;
     status.has_contact = bridge->has_contact;
     status.is_contradicted = bridge->contradicted_index != 0;
     status.session = bridge->is_stopping ? 0 : bridge->params.guard->session;

@@ -68,6 +68,7 @@ struct rp_bridge_params {
     bool is_snapshot_by_size;        /* the log must also have grown by the size of the last one */
     uint32_t snapshot_trailing;      /* log entries kept before it */
     uint32_t snapshot_timeout_ms; /* before the leader sends one again; 0: two election time-outs */
+    bool is_log_empty;            /* nothing is stored yet */
     bool is_candidate_at_once;    /* it does not ask others first whether they would vote for it */
     uint32_t voter_max;           /* reachable voters that the leader keeps */
     rp_time_ns absent_ns;         /* how long an absent voter may be awaited */

@@ -5,6 +5,7 @@
 #include "protocol/limits.h"
 #include "protocol/registration/forward_server.h"
 #include "protocol/wire/frame.h"
+#include "protocol/wire/nonce.h"
 
 enum link_state { LINK_NONE, LINK_DIALING, LINK_UP };
 
@@ -15,6 +16,7 @@ struct request {
     char nonce_hex[RP_NONCE_HEX];
     int64_t timestamp;
     bool is_stamped;
+    uint64_t named_process; /* by the refusal of its first copy, or 0 */
     int error;
     enum rp_forward_code code;
     const char *text; /* constant */
@@ -246,8 +248,8 @@ static void fail_link(struct rp_forward_client *client, int error)
 static void make_stamp(const struct rp_forward_client *client, struct request *request)
 {
     if (!request->is_stamped) {
-        client->settings.stamp(client->settings.stamp_context, request->nonce_hex,
-                               &request->timestamp);
+        client->settings.stamp(client->settings.stamp_context, request->named_process,
+                               request->nonce_hex, &request->timestamp);
         request->is_stamped = true;
     }
 }
@@ -422,6 +424,19 @@ static bool is_ack_right(const struct rp_forward_client *client, struct rp_messa
                                    settings->now_unix_s(settings->stamp_context), ack);
 }
 
+/* wire.md 8.13: returns true after sending the request again, which happens at most once. */
+static bool repeat_for_process(struct rp_forward_client *client, uint64_t process)
+{
+    struct request *request = client->current;
+    if (request->named_process != 0 || !rp_process_is_valid(process)) {
+        return false;
+    }
+    request->named_process = process;
+    request->is_stamped = false;
+    send_current(client);
+    return true;
+}
+
 static void take_ack(struct rp_forward_client *client, const struct rp_frame *frame)
 {
     struct rp_arena arena;
@@ -438,7 +453,7 @@ static void take_ack(struct rp_forward_client *client, const struct rp_frame *fr
         fail_link(client, RP_ERR_AUTH); /* what came of the command is not known */
     } else if (rp_view_is(message.as.forward_apply_ack.status, "ok")) {
         finish_current(client, 0, RP_FORWARD_CODE_NONE);
-    } else {
+    } else if (!repeat_for_process(client, message.as.forward_apply_ack.process)) {
         enum rp_forward_code code = parse_code(message.as.forward_apply_ack.code);
         struct request *refused = client->current;
         finish_current(client, CODES[code].error, code);
@@ -458,7 +473,7 @@ static void received(struct rp_forward_client *client, struct rp_view input)
     while (client->link == LINK_UP && input.length_bytes > 0) {
         struct rp_frame frame;
         bool is_out_of_memory = false;
-        if (!client->is_sent) {
+        if (!client->is_sent || client->wants_send) {
             fail_link(client, RP_ERR_TYPE);
             return;
         }

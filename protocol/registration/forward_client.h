@@ -34,9 +34,10 @@ struct rp_forward_client_settings {
     const struct rp_auth *auth;      /* borrowed; NULL: no secret, every request fails */
     struct rp_view node_id, cluster; /* copied */
     const struct rp_alloc *alloc;
-    /* A fresh nonce (64 lowercase hex characters) and the wall clock in Unix seconds. */
+    /* A fresh nonce (64 lowercase hex characters) and the wall clock in Unix seconds. `process` is the number that the
+     * leader has just named in a refusal (wire.md 8.13), or 0. */
     void *stamp_context;
-    void (*stamp)(void *context, char nonce_hex_out[64], int64_t *unix_s_out);
+    void (*stamp)(void *context, uint64_t process, char nonce_hex_out[64], int64_t *unix_s_out);
     int64_t (*now_unix_s)(void *context); /* likewise; for signed answers */
 };
 

@@ -28,6 +28,8 @@ static const struct {
     [RP_FORWARD_ROLE_REFUSED] = {"auth", "unauthorized role"},
     [RP_FORWARD_ORIGIN_REFUSED] = {"auth", "file of another origin"},
     [RP_FORWARD_APPLY_FAILED] = {"apply_failed", "raft apply failed"},
+    [RP_FORWARD_WRONG_PROCESS] = {"auth", "signed for another process"},
+    [RP_FORWARD_WRONG_TERM] = {"apply_failed", "signed in another term"},
 };
 
 void rp_forward_verdict_texts(enum rp_forward_verdict verdict, struct rp_view *code_out,
@@ -78,6 +80,14 @@ static bool is_overtaken(const struct rp_forward_host *host, struct rp_view send
     return host->traits->forward_order == RP_FORWARD_ORDER_LATEST_CONNECTION &&
            host->is_latest_connection != NULL &&
            !host->is_latest_connection(host->context, sender, host->connection);
+}
+
+/* behaviour.md 3: a command that was held back over an election could undo what another leader has committed. */
+static bool is_of_other_term(const struct rp_forward_host *host,
+                             const struct rp_forward_apply *request)
+{
+    return host->process != 0 && rp_nonce_process(request->nonce) != 0 &&
+           rp_nonce_position(request->nonce) != host->term(host->context);
 }
 
 /* behaviour.md 4: readers may not. */
@@ -160,6 +170,9 @@ static enum rp_forward_verdict judge_request(const struct rp_forward_host *host,
     if (!is_authentic(host, request)) {
         return RP_FORWARD_NOT_AUTHENTIC;
     }
+    if (rp_nonce_is_misaddressed(request->nonce, host->process)) {
+        return RP_FORWARD_WRONG_PROCESS;
+    }
     /* Remembered here, before the checks that may still refuse. */
     if (!host->track_nonce(host->context, request->node_id, request->nonce, request->timestamp)) {
         return RP_FORWARD_REPLAY;
@@ -175,6 +188,9 @@ static enum rp_forward_verdict judge_request(const struct rp_forward_host *host,
     }
     if (is_overtaken(host, request->node_id)) {
         return RP_FORWARD_OVERTAKEN;
+    }
+    if (is_of_other_term(host, request)) {
+        return RP_FORWARD_WRONG_TERM;
     }
     return judge_command(host, request, role, arena);
 }
@@ -242,6 +258,9 @@ static void answer(struct rp_forward_server *server, struct rp_view code, struct
     message.as.forward_apply_ack.status = rp_view_text(is_ok ? "ok" : "error");
     message.as.forward_apply_ack.code = code;
     message.as.forward_apply_ack.error = error;
+    if (server->verdict == RP_FORWARD_WRONG_PROCESS) {
+        message.as.forward_apply_ack.process = server->host.process;
+    }
     char mac[RP_SHA256_HEX];
     /* Only one ack is on its way at a time unless requests came together: they are appended. */
     if (!server->wants_send) {

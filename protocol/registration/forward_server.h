@@ -25,6 +25,8 @@ enum rp_forward_verdict {
     RP_FORWARD_APPLY_FAILED,   /* not of the checks: what came of the proposal */
     RP_FORWARD_OVERTAKEN,      /* after NOT_LEADER: given up by its sender; answered, then closed */
     RP_FORWARD_ORIGIN_REFUSED, /* after ROLE_REFUSED: it registers a file in another's name */
+    RP_FORWARD_WRONG_PROCESS, /* before REPLAY: it names another process, so its nonce is not used up */
+    RP_FORWARD_WRONG_TERM, /* after NOT_LEADER: it was signed in another Raft term */
     RP_FORWARD_VERDICT_COUNT
 };
 /* Code and error text of the ack, constants; both empty for RP_FORWARD_PROPOSE. */
@@ -37,6 +39,7 @@ struct rp_forward_host {
     const struct rp_auth *auth; /* NULL: no secret */
     struct rp_view cluster;     /* borrowed while the host is in use */
     struct rp_view self_id;     /* likewise: the addressee of the second MAC */
+    uint64_t process;           /* wire.md 8.13; 0: neither process nor term is checked */
     const struct rp_alloc *alloc;
     void *context;
     int64_t (*now_unix_s)(void *context); /* wall clock, whole seconds */
@@ -48,6 +51,7 @@ struct rp_forward_host {
     /* False: not in the registry. The role is borrowed until the next call. */
     bool (*find_sender)(void *context, struct rp_view node_id, struct rp_view *role_out);
     bool (*is_leader)(void *context);
+    uint64_t (*term)(void *context); /* may be NULL if `process` is 0 */
     /* Does the registry know this sender as one that signs the second MAC? NULL: no. */
     bool (*is_bound_sender)(void *context, struct rp_view node_id);
     /* Is the connection that the request came on the latest of this sender? True makes it so: the

@@ -4,6 +4,7 @@
 #include "protocol/base/panic.h"
 #include "protocol/wire/frame.h"
 #include "protocol/wire/message.h"
+#include "protocol/wire/nonce.h"
 
 #define ACK_STEP_BYTES 1024u /* holds any ordinary ack */
 
@@ -24,6 +25,8 @@ struct rp_fetch_client {
     struct rp_fetch_request request; /* its texts live in `texts` */
     enum client_state state;
     bool is_connected;
+    uint64_t named_process;   /* by the refusal of the first request, or 0 */
+    char nonce[RP_NONCE_HEX]; /* of the second request */
     rp_time_ns whole_deadline_ns;
     rp_time_ns phase_deadline_ns;
     struct rp_frame_reader reader;
@@ -248,6 +251,12 @@ static enum rp_fetch_class class_of_state(const struct rp_fetch_client *client)
 
 static void verify(struct rp_fetch_client *client);
 
+static void dial(struct rp_fetch_client *client, rp_time_ns now_ns)
+{
+    client->state = CLIENT_DIALLING;
+    client->phase_deadline_ns = rp_time_add(now_ns, RP_FETCH_DIAL_TIMEOUT_NS);
+}
+
 static void on_start(struct rp_fetch_client *client, rp_time_ns now_ns)
 {
     const struct rp_fetch_request *request = &client->request;
@@ -263,8 +272,7 @@ static void on_start(struct rp_fetch_client *client, rp_time_ns now_ns)
         verify(client);
         return;
     }
-    client->state = CLIENT_DIALLING;
-    client->phase_deadline_ns = rp_time_add(now_ns, RP_FETCH_DIAL_TIMEOUT_NS);
+    dial(client, now_ns);
     push(client, RP_FETCH_DO_CONNECT);
 }
 
@@ -468,6 +476,39 @@ static void note_ack(struct rp_fetch_client *client, const struct rp_fetch_file_
     push(client, RP_FETCH_DO_REPORT_ACK);
 }
 
+/* wire.md 8.13: only a request that names a process is repeated, and only once. */
+static bool is_to_be_repeated(const struct rp_fetch_client *client,
+                              const struct rp_fetch_file_ack *ack)
+{
+    return client->named_process == 0 && rp_process_is_valid(ack->process) &&
+           !rp_view_is(ack->status, "ok") && rp_nonce_process(client->request.nonce) != 0;
+}
+
+/* Begins again with a new connection, within the deadline of the whole fetch. */
+static void repeat_request(struct rp_fetch_client *client, rp_time_ns now_ns)
+{
+    RP_ASSERT(!client->has_ack);
+    rp_block_release(client->frame);
+    client->frame = NULL;
+    client->frame_sent_bytes = 0;
+    client->is_connected = client->is_send_outstanding = false;
+    rp_frame_reader_clear(&client->reader);
+    rp_frame_reader_init(&client->reader, client->alloc);
+    push(client, RP_FETCH_DO_CLOSE);
+    dial(client, now_ns);
+    struct rp_fetch_action *action = push(client, RP_FETCH_DO_READDRESS);
+    action->process = client->named_process;
+    action->addressee = client->request.addressee;
+}
+
+void rp_fetch_client_readdress(struct rp_fetch_client *client, const char nonce[RP_NONCE_HEX])
+{
+    RP_ASSERT(client->state == CLIENT_DIALLING);
+    memcpy(client->nonce, nonce, RP_NONCE_HEX);
+    client->request.nonce = rp_view_make(client->nonce, RP_NONCE_HEX);
+    RP_ASSERT(rp_nonce_process(client->request.nonce) == client->named_process);
+}
+
 static enum rp_fetch_class read_ack(struct rp_fetch_client *client, const struct rp_frame *frame)
 {
     struct rp_arena arena;
@@ -477,7 +518,10 @@ static enum rp_fetch_class read_ack(struct rp_fetch_client *client, const struct
     if (rp_message_decode(client->request.traits, frame->type, frame->payload, &arena, &message) ==
         0) {
         class = RP_FETCH_CLASS_UNEXPECTED_TYPE;
-        if (message.type == RP_MSG_FETCH_FILE_ACK) {
+        if (message.type == RP_MSG_FETCH_FILE_ACK &&
+            is_to_be_repeated(client, &message.as.fetch_file_ack)) {
+            client->named_process = message.as.fetch_file_ack.process;
+        } else if (message.type == RP_MSG_FETCH_FILE_ACK) {
             note_ack(client, &message.as.fetch_file_ack);
             class = judge_ack(client, &message.as.fetch_file_ack);
             client->ack.is_version_asked = class == RP_FETCH_CLASS_OK;
@@ -513,7 +557,7 @@ static enum rp_frame_progress take_frame(struct rp_fetch_client *client, struct 
     return progress;
 }
 
-static void take_header(struct rp_fetch_client *client, struct rp_chunk chunk)
+static void take_header(struct rp_fetch_client *client, struct rp_chunk chunk, rp_time_ns now_ns)
 {
     struct rp_frame frame = {0};
     bool is_out_of_memory = false;
@@ -521,8 +565,13 @@ static void take_header(struct rp_fetch_client *client, struct rp_chunk chunk)
     if (progress == RP_FRAME_NEED_MORE) {
         return;
     }
+    const uint64_t former_process = client->named_process;
     enum rp_fetch_class class =
         progress == RP_FRAME_READY ? read_ack(client, &frame) : RP_FETCH_CLASS_RECEIVE_HEADER;
+    if (client->named_process != former_process) {
+        repeat_request(client, now_ns);
+        return;
+    }
     if (class != RP_FETCH_CLASS_OK) {
         finish(client, class, is_out_of_memory ? RP_ERR_NOMEM : 0);
         return;
@@ -536,11 +585,11 @@ static void take_header(struct rp_fetch_client *client, struct rp_chunk chunk)
     take_body(client, chunk);
 }
 
-static void on_received(struct rp_fetch_client *client, struct rp_chunk chunk)
+static void on_received(struct rp_fetch_client *client, struct rp_chunk chunk, rp_time_ns now_ns)
 {
     /* A peer may answer before our side knows that the whole request is out. */
     if (client->state == CLIENT_SENDING || client->state == CLIENT_WAITING) {
-        take_header(client, chunk);
+        take_header(client, chunk, now_ns);
     } else if (client->state == CLIENT_BODY) {
         take_body(client, chunk);
     }
@@ -576,7 +625,7 @@ void rp_fetch_client_step(struct rp_fetch_client *client, const struct rp_fetch_
     case RP_FETCH_EV_CONNECTED: on_connected(client, event); break;
     case RP_FETCH_EV_SENT: on_sent(client, event); break;
     case RP_FETCH_EV_WRITABLE: on_writable(client); break;
-    case RP_FETCH_EV_RECEIVED: on_received(client, event->chunk); break;
+    case RP_FETCH_EV_RECEIVED: on_received(client, event->chunk, event->now_ns); break;
     case RP_FETCH_EV_ENDED: on_ended(client, event->error); break;
     case RP_FETCH_EV_SUNK: on_sunk(client, event); break;
     case RP_FETCH_EV_TIMER:

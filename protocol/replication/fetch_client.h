@@ -10,6 +10,8 @@
  * What the node does, and when:
  * - It makes the client, steps it with START, and after every step takes all actions out.
  * - DO_CONNECT: dial the peer; answer with CONNECTED (error 0 or not).
+ * - DO_READDRESS: the peer has named another process than the nonce does (wire.md 8.13). Call
+ *   rp_fetch_client_readdress, and continue as for DO_CONNECT. It comes at most once, after a DO_CLOSE.
  * - DO_SEND: hand the chunk to net.send; answer with SENT and what it took. When that was less than
  *   all, answer with WRITABLE once the port says so; a new DO_SEND then offers the rest.
  * - RECEIVED is given in any pieces; ENDED with error 0 is the peer's end of stream.
@@ -19,7 +21,7 @@
  *   DO_APPEND is outstanding is a bug of the caller; ENDED is fine at any time.
  * - The sink may be opened before START or at the first DO_APPEND; an empty file has no DO_APPEND.
  * - DO_REPORT_ACK: for the observer only; rp_fetch_client_ack tells what came.
- * - DO_CLOSE: close the connection (or the dial). It comes at most once, and only after DO_CONNECT.
+ * - DO_CLOSE: close the connection (or the dial). It comes at most once for each dial.
  * - DO_FINISH comes exactly once and last. Later events are ignored. A sink call that is still
  *   outstanding then is the node's to cancel.
  * - A timer is kept at rp_fetch_client_deadline; TIMER is given when it fires. */
@@ -62,7 +64,8 @@ enum rp_fetch_action_kind {
     RP_FETCH_DO_APPEND,
     RP_FETCH_DO_RESUME,
     RP_FETCH_DO_CLOSE,
-    RP_FETCH_DO_FINISH
+    RP_FETCH_DO_FINISH,
+    RP_FETCH_DO_READDRESS
 };
 
 enum rp_fetch_outcome { /* behaviour.md 6.2 */
@@ -101,6 +104,9 @@ struct rp_fetch_action {
     enum rp_fetch_action_kind kind;
     /* DO_SEND, DO_APPEND: borrowed until the next step; retain to keep. */
     struct rp_chunk chunk;
+    /* DO_READDRESS: the process number of the request's addressee. */
+    uint64_t process;
+    struct rp_view addressee;
     /* DO_FINISH: */
     enum rp_fetch_outcome outcome;
     enum rp_fetch_class class;
@@ -171,6 +177,9 @@ bool rp_fetch_client_next(struct rp_fetch_client *client, struct rp_fetch_action
  * ack 15 s) and all of them together, body and sink included, the fetch timeout. Where the trait
  * body_deadline is UNBOUND each framed operation has its own bound only and the body has none. */
 rp_time_ns rp_fetch_client_deadline(const struct rp_fetch_client *client);
+
+/* Replaces the nonce after DO_READDRESS. */
+void rp_fetch_client_readdress(struct rp_fetch_client *client, const char nonce[RP_NONCE_HEX]);
 
 /* NULL until an ack was read. */
 const struct rp_fetch_ack *rp_fetch_client_ack(const struct rp_fetch_client *client);

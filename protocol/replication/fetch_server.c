@@ -30,6 +30,7 @@ struct rp_fetch_server {
     rp_time_ns serve_timeout_ns;
     rp_time_ns deadline_ns;
     enum rp_serve_refusal refusal;
+    uint64_t process;    /* from the facts */
     bool is_downloading; /* from EV_OPENED */
     bool is_reader_open;
     bool is_store_outstanding;
@@ -190,6 +191,7 @@ static const struct {
     [RP_SERVE_REFUSED_NOT_FOUND] = {"not_found", "file not found on local backend"},
     [RP_SERVE_REFUSED_OFFSET] = {"bad_offset", NULL},
     [RP_SERVE_REFUSED_BUSY] = {"backend", "busy with files that have no other copy"},
+    [RP_SERVE_REFUSED_PROCESS] = {"auth", "authentication failed"},
 };
 
 static void refuse_with_text(struct rp_fetch_server *server, enum rp_serve_refusal refusal,
@@ -203,6 +205,7 @@ static void refuse_with_text(struct rp_fetch_server *server, enum rp_serve_refus
         .code = rp_view_text(REFUSAL_ACKS[refusal].code),
         .error = text,
         .is_downloading = refusal == RP_SERVE_REFUSED_NOT_FOUND && server->is_downloading,
+        .process = refusal == RP_SERVE_REFUSED_PROCESS ? server->process : 0,
     };
     int error = build_ack(server, &ack);
     if (error != 0) {
@@ -353,6 +356,9 @@ static enum rp_serve_refusal check_mac(const struct rp_fetch_server *server,
     if (verdict != RP_AUTH_OK) {
         return RP_SERVE_REFUSED_BINDING;
     }
+    if (rp_nonce_is_misaddressed(message->nonce, facts->process)) {
+        return RP_SERVE_REFUSED_PROCESS;
+    }
     return is_replay(server, facts, message) ? RP_SERVE_REFUSED_REPLAY : RP_SERVE_REFUSED_NOT;
 }
 
@@ -402,6 +408,7 @@ static void on_start(struct rp_fetch_server *server, const struct rp_serve_event
 {
     const struct rp_fetch_file *message = event->message;
     server->serve_timeout_ns = event->facts->serve_timeout_ns;
+    server->process = event->facts->process;
     enum rp_serve_refusal refusal = event->facts->auth == NULL
                                         ? RP_SERVE_REFUSED_NO_SECRET
                                         : check_mac(server, event->facts, message);

@@ -36,6 +36,7 @@
 struct rp_serve_facts {
     const struct rp_auth *auth; /* NULL: no secret configured */
     struct rp_view self_id;     /* addressee of the second MAC */
+    uint64_t process;           /* this process's number (wire.md 8.13); 0: none is checked */
     struct rp_view cluster;
     int64_t wall_unix_s;
     rp_time_ns serve_timeout_ns; /* the whole body, from the ok ack on */
@@ -113,7 +114,8 @@ enum rp_serve_action_kind {
     X(RP_SERVE_REFUSED_BACKEND_ERROR, "backend_error")                                             \
     X(RP_SERVE_REFUSED_NOT_FOUND, "not_found")                                                     \
     X(RP_SERVE_REFUSED_OFFSET, "offset")                                                           \
-    X(RP_SERVE_REFUSED_BUSY, "busy")
+    X(RP_SERVE_REFUSED_BUSY, "busy")                                                               \
+    X(RP_SERVE_REFUSED_PROCESS, "wrong_process")
 
 #define RP_SERVE_REFUSAL_ENUM(name, text) name,
 enum rp_serve_refusal { RP_SERVE_REFUSAL_TABLE(RP_SERVE_REFUSAL_ENUM) RP_SERVE_REFUSAL_COUNT };

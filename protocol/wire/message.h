@@ -24,7 +24,8 @@ enum rp_message_type {
     RP_MSG_FETCH_FILE = 0x20,
     RP_MSG_FETCH_FILE_ACK = 0x21,
     RP_MSG_FORWARD_APPLY = 0x30,
-    RP_MSG_FORWARD_APPLY_ACK = 0x31
+    RP_MSG_FORWARD_APPLY_ACK = 0x31,
+    RP_MSG_WRONG_PROCESS = 0x41
 };
 
 /* Of an answer, where the release signs answers (wire.md 8.9). */
@@ -70,6 +71,7 @@ struct rp_leader_info {
     struct rp_view leader_id, leader_coord_addr, leader_raft_addr;
     /* Ours, keys "folder" and "folder_hmac": why the asker's data folder is refused. Empty: it is not. */
     struct rp_view folder_verdict, folder_hmac;
+    uint64_t process; /* ours: the leader's process number, or 0 */
     struct rp_answer_proof proof;
 };
 
@@ -152,6 +154,7 @@ struct rp_fetch_file_ack {
     struct rp_view sha256;
     int64_t byte_offset;
     bool is_downloading; /* ours, key "downloading": the refused file may yet arrive there */
+    uint64_t process;    /* ours: the server's process number, if the request named another */
 };
 
 struct rp_forward_apply {
@@ -164,7 +167,15 @@ struct rp_forward_apply {
 
 struct rp_forward_apply_ack {
     struct rp_view status, code, error;
+    uint64_t process; /* ours: the server's process number, if the request named another */
     struct rp_answer_proof proof;
+};
+
+/* Ours: refuses a join, heartbeat or leave notice that names another process (wire.md 8.13). */
+struct rp_wrong_process {
+    uint64_t process;
+    struct rp_view coord_addr, zone;
+    bool is_formed; /* key "formed": the node belongs to a cluster */
 };
 
 struct rp_message {
@@ -182,6 +193,7 @@ struct rp_message {
         struct rp_fetch_file_ack fetch_file_ack;
         struct rp_forward_apply forward_apply;
         struct rp_forward_apply_ack forward_apply_ack;
+        struct rp_wrong_process wrong_process;
     } as;
 };
 

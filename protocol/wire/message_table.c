@@ -73,6 +73,7 @@ static const struct rp_json_field LEADER_INFO_FIELDS[] = {
      .needs = RP_HAS_JOIN_BINDING},
     {TEXT(struct rp_leader_info, folder_hmac, "folder_hmac"), .omit_zero = true,
      .needs = RP_HAS_JOIN_BINDING},
+    {UINT(struct rp_leader_info, process, "process"), .omit_zero = true, .needs = RP_HAS_BINDING},
     {INT(struct rp_leader_info, proof.timestamp, "auth_timestamp"), .omit_zero = true,
      .needs = RP_HAS_SIGNED_ANSWERS},
     {TEXT(struct rp_leader_info, proof.hmac, "auth_hmac"), .omit_zero = true,
@@ -186,6 +187,8 @@ static const struct rp_json_field FETCH_FILE_ACK_FIELDS[] = {
      .needs = RP_HAS_LATER_FIELDS},
     {BOOL(struct rp_fetch_file_ack, is_downloading, "downloading"), .omit_zero = true,
      .needs = RP_HAS_BINDING},
+    {UINT(struct rp_fetch_file_ack, process, "process"), .omit_zero = true,
+     .needs = RP_HAS_BINDING},
 };
 
 static const struct rp_json_field FORWARD_APPLY_FIELDS[] = {
@@ -202,10 +205,19 @@ static const struct rp_json_field FORWARD_APPLY_ACK_FIELDS[] = {
     {TEXT(struct rp_forward_apply_ack, status, "status")},
     {TEXT(struct rp_forward_apply_ack, code, "code"), .omit_zero = true},
     {TEXT(struct rp_forward_apply_ack, error, "error"), .omit_zero = true},
+    {UINT(struct rp_forward_apply_ack, process, "process"), .omit_zero = true,
+     .needs = RP_HAS_BINDING},
     {INT(struct rp_forward_apply_ack, proof.timestamp, "auth_timestamp"), .omit_zero = true,
      .needs = RP_HAS_SIGNED_ANSWERS},
     {TEXT(struct rp_forward_apply_ack, proof.hmac, "auth_hmac"), .omit_zero = true,
      .needs = RP_HAS_SIGNED_ANSWERS},
+};
+
+static const struct rp_json_field WRONG_PROCESS_FIELDS[] = {
+    {UINT(struct rp_wrong_process, process, "process")},
+    {TEXT(struct rp_wrong_process, coord_addr, "coord_addr")},
+    {TEXT(struct rp_wrong_process, zone, "zone"), .omit_zero = true},
+    {BOOL(struct rp_wrong_process, is_formed, "formed"), .omit_zero = true},
 };
 
 /* wire.md 2 */
@@ -231,6 +243,8 @@ static const struct rp_message_kind KINDS[] = {
      RP_JSON_SHAPE(struct rp_forward_apply, FORWARD_APPLY_FIELDS)},
     {RP_MSG_FORWARD_APPLY_ACK, "ForwardApplyAck", RP_HAS_LATER_FIELDS,
      RP_JSON_SHAPE(struct rp_forward_apply_ack, FORWARD_APPLY_ACK_FIELDS)},
+    {RP_MSG_WRONG_PROCESS, "WrongProcess", RP_HAS_BINDING,
+     RP_JSON_SHAPE(struct rp_wrong_process, WRONG_PROCESS_FIELDS)},
 };
 
 const struct rp_message_kind *rp_message_kind_find(uint8_t type)

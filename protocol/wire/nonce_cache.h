@@ -23,7 +23,6 @@
 #ifndef REPLISIM_PROTOCOL_WIRE_NONCE_CACHE_H
 #define REPLISIM_PROTOCOL_WIRE_NONCE_CACHE_H
 
-#include "protocol/base/buffer.h"
 #include "protocol/base/types.h"
 #include "protocol/release.h"
 #include "protocol/wire/auth.h"
@@ -51,21 +50,5 @@ enum rp_nonce_verdict rp_nonce_cache_track(struct rp_nonce_cache *cache, enum rp
 
 /* Nonces held, expired ones that were not swept yet included. */
 size_t rp_nonce_cache_count(const struct rp_nonce_cache *cache);
-
-/* ---- The file that outlives a process ("every kind" only) ------------------------------------- */
-
-/* The file has the text "nonces/1", the digest and the timestamp of each nonce, and a checksum. Each of these takes
- * 8 bytes, and numbers are little-endian. The highest forgotten timestamp is not stored. A name with a colon cannot be
- * registered (behaviour.md 1.4). */
-#define RP_NONCE_FILE_NAME         "nonces:accepted"
-#define RP_NONCE_RECORD_BYTES      ((size_t)16)
-#define RP_NONCE_FILE_BYTES(count) (RP_NONCE_RECORD_BYTES * ((count) + 1))
-
-/* Appends the file's contents. Errors: RP_ERR_NOMEM, RP_ERR_TOO_LARGE. */
-RP_MUST_USE int rp_nonce_cache_save(const struct rp_nonce_cache *cache, struct rp_buffer *file);
-/* Adds the file's unexpired nonces, even beyond `count_max`. Errors: RP_ERR_SYNTAX (nothing was added), RP_ERR_NOMEM
- * (another call adds the rest). */
-RP_MUST_USE int rp_nonce_cache_load(struct rp_nonce_cache *cache, struct rp_view file,
-                                    int64_t now_unix_s);
 
 #endif

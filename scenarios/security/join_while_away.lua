@@ -7,7 +7,7 @@ return {
   about = "An attacker forges the member record of a node that has left. The node corrects the record within seconds of rejoining.",
   phase = 4,
   params = {},
-  -- Joins go to a follower first, where they can be captured.
+  -- Joins go to a follower first, whose redirection names the leader's process.
   cluster = { writers = 2, readers = 3, seeds = { "writer-2", "writer-1" } },
   closing = "short",
   breaks = { arc = "no-replay" },
@@ -15,26 +15,25 @@ return {
   run = function(c)
     local leader, reader = c:node("writer-1"), c:node("reader-1")
     local a = c:attacker{ on_path = { leader, reader } }
-    local captured = {}
-    for _, node in ipairs(c:nodes{}) do
-      if node.id ~= reader.id and node.id ~= leader.id then
-        local listener = c:attacker{ on_path = { reader, node } }
-        c:go(function() captured[#captured + 1] = listener:capture{ type = "JoinRequest", from = reader, to = node } end)
-      end
-    end
     reader:stop{}
     c:sleep("3s")
-    a:drop{ type = "JoinRequest", from = reader, to = leader, for_ = "10s" }
+    local joins = {}
+    a:drop{ type = "JoinRequest", from = reader, to = leader, for_ = "10s", match = function(join)
+      join.type, join.coord_addr = "JoinRequest", "10.9.9.9:9100"
+      join.bound_fetch, join.bound_hmac = false, ""
+      joins[#joins + 1] = join
+      return true
+    end }
     reader:start()
-    c:wait(function() return #captured > 0 end, "30s", "a join was captured")
-    local lie = captured[1]
-    local fields = { bound_fetch = false, bound_hmac = "", coord_addr = "10.9.9.9:9100" }
-    local reply = a:replay(lie, { to = leader, fields = fields })
-    c:check(reply and reply.type == "JoinResponse" and reply.status == "ok", "the forged join was refused, so the run proves nothing")
+    c:wait(function() return #joins > 0 end, "30s", "a join was captured")
+    local function is_admitted(join)
+      local reply = a:send(leader, join)
+      return reply and reply.type == "JoinResponse" and reply.status == "ok"
+    end
+    c:check(is_admitted(joins[1]), "the forged join was refused, so the run proves nothing")
     c:sleep("20s")
-    for _, join in ipairs(captured) do
-      local later = a:replay(join, { to = leader, fields = fields })
-      c:check(not (later and later.type == "JoinResponse" and later.status == "ok"), "the forged join was accepted again")
+    for _, join in ipairs(joins) do
+      c:check(not is_admitted(join), "the forged join was accepted again")
     end
     c:flush{ files = 2 }
     c:settle("1m")

@@ -1,5 +1,5 @@
--- A writer is cut off from its leader and its disk is full when it is asked to stop. It can neither register its last
--- flush nor record that on disk. The next process has to discover the file itself.
+-- A writer is cut off from its leader and its disk is full when it is asked to stop. It can neither
+-- register its last flush nor write anything more. The next process has to register the file.
 return {
   name = "storage-no-room-for-the-list",
   about = "A writer stops with an unregistered file, no leader and a full disk. It registers the file "
@@ -15,6 +15,7 @@ return {
     c:sleep("3s")
     local path = writer:flush{ bytes = "10KiB" }[1]
     writer:disk{ full = true }
+    c:check(#writer:flush{ bytes = "10KiB" } == 0, "the disk is not full")
     writer:stop{}
     writer:disk{}
     writer:start{}

@@ -154,7 +154,7 @@ static bool is_cluster_reachable(struct sim_pod *pod)
 /* Both consensus libraries ignore raft_bootstrap on a volume that has a log. On an empty volume libraft leads a new
  * cluster at once. Arc's library first waits for a heartbeat timeout, during which the node joins through its seeds,
  * and later it still yields to a leader with a higher term. libraft can do neither, so a node of an Arc release
- * bootstraps only if it cannot reach a cluster that is able to elect a leader. */
+ * bootstraps only if it cannot reach a cluster that is able to elect a leader. `current` asks its seed addresses itself. */
 bool sim_pod_bootstraps(struct sim_pod *pod)
 {
     if (!pod->world->is_formed) {

@@ -145,9 +145,24 @@ static void route(void *state, uint64_t raft_id, struct rp_view raft_address)
     watch->consensus.route(watch->consensus.state, raft_id, raft_address);
 }
 
+static void warn_of_second_cluster(const struct sim_pod *pod)
+{
+    if (pod->world->is_formed && pod->raft != NULL && sim_raft_folder_is_empty(pod->folder)) {
+        pod->world->run->result.has_warned_of_cause = true;
+        sim_warnings_add_named(&pod->world->run->result.warnings, "", sim_pod_display_name(pod),
+                               " founded a second cluster, because it started on an empty volume "
+                               "with raft_bootstrap (ARC_CLUSTER_RAFT_BOOTSTRAP). Turn that off "
+                               "once the cluster has formed.",
+                               true);
+    }
+}
+
 static int start(void *state, bool is_bootstrap)
 {
     struct sim_port_watch *watch = state;
+    if (is_bootstrap) {
+        warn_of_second_cluster(watch->owner);
+    }
     return watch->consensus.start(watch->consensus.state, is_bootstrap);
 }
 

@@ -101,16 +101,13 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "request is not a violation. The checker recomputes MACs only for `current`, and not for "
         "JSON strings with escapes.",
     [SIM_PROP_NO_REPLAY] =
-        "A `request_id` must also take effect only once, and a forwarded command must come on a "
-        "connection that was opened in the leader's current term (3). The check remembers requests "
-        "by kind, sender and nonce for 10 to 20 minutes, so a scenario that reuses a nonce can "
-        "trigger it.\nFor `current`, the rule holds across graceful restarts, except in the cases "
-        "of wire.md 8.5. Arc's releases forget their nonces at every restart, and are judged "
-        "within "
-        "each process. In a simulation, a node of Arc must also refuse a fetch that another node "
-        "has accepted. A live run judges a restart only if the stop took under 3 s, the pod had no "
-        "disk "
-        "fault, and its clock was never set back.",
+        "A `request_id` must also take effect only once. A forwarded command must come on a "
+        "connection that was opened in the leader's current term, and be signed in that term (3). "
+        "The check remembers requests by kind, sender and nonce for 10 to 20 minutes, so a "
+        "scenario that reuses a nonce can trigger it.\nBetween nodes of `current`, the rule holds "
+        "across all restarts and all nodes (wire.md 8.13). Requests from or to Arc's releases, and "
+        "those that an attacker signs, are judged within each process. In a simulation, a node of "
+        "Arc must also refuse a fetch that another node has accepted.",
     [SIM_PROP_FAIL_CLOSED_START] =
         "A blank secret counts as no secret. Without a licence, clustering counts as turned off.",
     [SIM_PROP_HOSTILE_CONTAINED] =
@@ -118,7 +115,7 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "MiB, and last at most one fetch timeout.",
     [SIM_PROP_BOUNDED_ALLOCATION] =
         "A single allocation may be as large as 2 MiB, plus four times what the process has "
-        "received, plus 64 bytes for each registered file and saved nonce. An unfinished first "
+        "received, plus 64 bytes for each registered file. An unfinished first "
         "frame may take 4 KiB plus twice its received bytes.",
     [SIM_PROP_TRANSFER_BUDGET] =
         "A node may fetch bytes again if it changes to another peer, or has lost its partial file "

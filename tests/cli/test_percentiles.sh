@@ -58,7 +58,7 @@ done
 
 # One seed dominates the copies, and changes unlike the others.
 sweep one.lua --seeds 1..10 --db old.db
-sweep one.lua --seeds 1..10 --set odd_scale=3 --db odd.db
+sweep one.lua --seeds 1..10 --set odd_scale=4 --db odd.db
 run report odd.db --against old.db --gate lag.p50=5%
 expect 0 '' "one slow seed"
 grep -Eq '^lag.p50 .* unproven$' out.txt || fail "one slow seed: $(cat out.txt)"

@@ -141,11 +141,13 @@ read -r _ sha256 _ <registered.txt
 for node in writer-1 reader-1; do
     grep -q '"body_bytes":0' "$node.json" || fail "$node fetched stored files again: $(cat "$node.json")"
     until_true 30 has_stored_entries "$node" || fail "$node has another file manifest: $(grep registered "$node.jsonl")"
-    # The second request has the same timestamp, so its success shows that the first one had not expired.
-    answer=$(send_request "$node" "$node.sent")
-    [ "$answer" = auth ] || fail "$node does not refuse a request with a saved nonce: $answer"
-    answer=$(send_request "$node" "$node.unsent")
-    [ "$answer" = "$sha256" ] || fail "$node does not serve a request with a new nonce: $answer"
+    # The saved nonces are ignored. The requests name no process, so this process serves each once (wire.md 8.13).
+    for request in sent unsent; do
+        answer=$(send_request "$node" "$node.$request")
+        [ "$answer" = "$sha256" ] || fail "$node does not serve the request $request: $answer"
+        answer=$(send_request "$node" "$node.$request")
+        [ "$answer" = auth ] || fail "$node serves the request $request twice: $answer"
+    done
 done
 
 finish

@@ -332,7 +332,6 @@ struct seen {
     uint8_t node, nonce;
     int64_t timestamp;
     rp_time_ns seen_ns;
-    bool is_lost; /* it had expired before a restart */
 };
 
 /* A few names, one of them so long that its key is a digest. */
@@ -353,8 +352,7 @@ static void check_not_again(const struct rp_traits *traits, const struct seen *a
         bool is_same_key =
             all[i].kind == now->kind && all[i].node == now->node && all[i].nonce == now->nonce;
         if (is_same_key && traits->replay_memory == RP_REPLAY_EVERY_KIND) {
-            FUZZ_CHECK(all[i].timestamp != now->timestamp || all[i].is_lost,
-                       "a replayed message must be refused");
+            FUZZ_CHECK(all[i].timestamp != now->timestamp, "a replayed message must be refused");
         }
         if (is_same_key && traits->replay_memory == RP_REPLAY_FORWARD_ONLY &&
             now->kind == RP_AUTH_FORWARD) {
@@ -386,20 +384,6 @@ static void check_refusal(const struct seen *all, size_t count, const struct see
                "a nonce cache that is less than half full must have room");
 }
 
-/* Replaces the cache by one that has loaded its file, as a graceful restart does. */
-static void restart(struct rp_nonce_cache **cache, struct fuzz_memory *memory,
-                    const struct rp_traits *traits, int64_t wall)
-{
-    struct rp_buffer file;
-    rp_buffer_init(&file, &memory->alloc, SIGNED_BYTES_MAX);
-    FUZZ_CHECK(rp_nonce_cache_save(*cache, &file) == 0, "saving nonces must succeed");
-    rp_nonce_cache_free(*cache);
-    RP_ASSERT(rp_nonce_cache_new(traits, &memory->alloc, NONCE_COUNT_MAX, cache) == 0);
-    FUZZ_CHECK(rp_nonce_cache_load(*cache, rp_buffer_view(&file), wall) == 0,
-               "saved nonces must load");
-    rp_buffer_clear(&file);
-}
-
 static void check_nonces(struct fuzz_input *input, struct fuzz_memory *memory,
                          const struct rp_traits *traits)
 {
@@ -418,12 +402,6 @@ static void check_nonces(struct fuzz_input *input, struct fuzz_memory *memory,
         wall += (int64_t)fuzz_byte(input) * 8 - 512; /* also back */
         wall_max = wall > wall_max ? wall : wall_max;
         const uint8_t choice = fuzz_byte(input);
-        if (choice >= 192 && traits->replay_memory == RP_REPLAY_EVERY_KIND) {
-            restart(&cache, memory, traits, wall);
-            for (size_t i = 0; i < count; i++) {
-                all[i].is_lost |= all[i].timestamp < wall_max - RP_MAC_TOLERANCE_S;
-            }
-        }
         now.kind = choice % 2 == 1 ? RP_AUTH_FORWARD : RP_AUTH_FETCH;
         now.node = (uint8_t)fuzz_below(input, 16);
         now.nonce = (uint8_t)fuzz_below(input, 16);

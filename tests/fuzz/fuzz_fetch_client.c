@@ -298,6 +298,7 @@ static void narrate_action(const struct rp_fetch_action *action)
     const size_t length = action->chunk.length_bytes;
     switch (action->kind) {
     case RP_FETCH_DO_CONNECT: FUZZ_NARRATE("  the client connects"); break;
+    case RP_FETCH_DO_READDRESS: FUZZ_NARRATE("  the client connects again"); break;
     case RP_FETCH_DO_SEND:
         FUZZ_NARRATE("  the client sends %zu bytes: %s", length,
                      FUZZ_TEXT(rp_chunk_view(action->chunk)));
@@ -363,6 +364,9 @@ static void note_action(struct session *session, const struct rp_fetch_action *a
     case RP_FETCH_DO_CLOSE:
         FUZZ_CHECK(session->has_connected, "the client must not close before it connects");
         session->has_closed = true;
+        break;
+    case RP_FETCH_DO_READDRESS:
+        FUZZ_CHECK(action->process == 0, "a request that names no process must not be repeated");
         break;
     case RP_FETCH_DO_FINISH: note_finish(session, action); break;
     }

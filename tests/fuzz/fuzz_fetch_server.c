@@ -33,6 +33,11 @@ static const char *const OTHER_PATHS[OWN_PATH_COUNT - FILE_COUNT] = {"cpu/unknow
 static const char HASH[] = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
 static const char MARKED_NONCE[] =
     "00112233445566778899aabbccddeeff00000000000000007265706c6973696d";
+/* wire.md 8.13: the nonces name the server's process and another one. */
+#define PROCESS UINT64_C(0x0010000000000007)
+static const char OWN_NONCE[] = "0011223344556677000000000000000000100000000000077265706c6973696d";
+static const char STRAY_NONCE[] =
+    "0011223344556677000000000000000000100000000000087265706c6973696d";
 
 struct session {
     struct fuzz_memory *memory;
@@ -43,7 +48,8 @@ struct session {
     struct rp_file_entry entries[ENTRY_COUNT];
     struct rp_fetch_file message;
     bool is_authentic, is_replayed; /* as this side sees it */
-    bool is_node_ready;             /* it has consensus, a manifest and a store */
+    bool is_misaddressed;  /* authentic, but for another process, which counts as replayed */
+    bool is_node_ready;    /* it has consensus, a manifest and a store */
     bool is_disturbed;     /* by a fault of the store, a reset, a cancellation or a timeout */
     struct rp_buffer sent; /* the ack */
     uint64_t body_bytes;
@@ -65,6 +71,7 @@ static void print_members(const struct session *session, const char *condition)
 {
     FUZZ_PRINT_MEMBER(is_authentic);
     FUZZ_PRINT_MEMBER(is_replayed);
+    FUZZ_PRINT_MEMBER(is_misaddressed);
     FUZZ_PRINT_MEMBER(is_node_ready);
     FUZZ_PRINT_MEMBER(is_disturbed);
     FUZZ_PRINT_MEMBER(is_offered);
@@ -106,6 +113,7 @@ static bool remember_nonce(void *context, struct rp_view node_id, struct rp_view
     struct session *session = context;
     FUZZ_CHECK(session->is_authentic,
                "a request with a wrong MAC or an expired timestamp must not use up a nonce");
+    FUZZ_CHECK(!session->is_misaddressed, "a request for another process must be refused at once");
     FUZZ_EXPECT_TEXT(node_id, session->message.node_id, "the server must remember the sender");
     FUZZ_EXPECT_TEXT(nonce, session->message.nonce, "the server must remember the nonce");
     FUZZ_EXPECT(timestamp_unix_s, ==, session->message.timestamp,
@@ -162,7 +170,8 @@ static struct rp_fetch_file take_message(struct fuzz_input *input)
     }
     const uint8_t sender = fuzz_byte(input);
     message.node_id = sender % 2 == 1 ? fuzz_view(input, 20) : rp_view_text("reader");
-    message.nonce = rp_view_text(sender >= 192 ? MARKED_NONCE : "0011");
+    static const char *const MARKED_NONCES[] = {MARKED_NONCE, MARKED_NONCE, OWN_NONCE, STRAY_NONCE};
+    message.nonce = rp_view_text(sender >= 192 ? MARKED_NONCES[(sender - 192) / 16] : "0011");
     message.timestamp = NOW_UNIX_S;
     const uint8_t skew = fuzz_byte(input);
     if (skew % 2 == 1) {
@@ -639,6 +648,9 @@ static void check_ack(const struct session *session, const struct rp_fetch_file_
             check_code(session, ack->code);
         }
         FUZZ_EXPECT(ack->size_bytes, ==, 0, "a refusal must not reveal a size");
+        FUZZ_EXPECT(
+            ack->process, ==, session->is_misaddressed ? PROCESS : 0,
+            "a refusal must name the process exactly if an authentic request named another");
         FUZZ_EXPECT_TEXT(ack->sha256, rp_view_text(""), "a refusal must not reveal a hash");
         return;
     }
@@ -732,10 +744,10 @@ static void open_session(struct session *session)
     char macs[2][RP_SHA256_HEX];
     uint8_t flags = fuzz_byte(input); /* 0: all is there and signed */
     judge(session, flags, macs);
-    session->is_replayed =
-        (flags & 4) != 0 && session->traits->replay_memory == RP_REPLAY_EVERY_KIND;
+    const bool refuses_replays = session->traits->replay_memory == RP_REPLAY_EVERY_KIND;
     struct rp_serve_facts facts = {.auth = (flags & 8) != 0 ? NULL : session->auth,
                                    .self_id = rp_view_text("server"),
+                                   .process = refuses_replays ? PROCESS : 0,
                                    .cluster = rp_view_text("cluster"),
                                    .wall_unix_s = NOW_UNIX_S,
                                    .serve_timeout_ns = SERVE_TIMEOUT,
@@ -747,6 +759,9 @@ static void open_session(struct session *session)
                                    .remember_nonce = remember_nonce,
                                    .find_entry = find_entry};
     session->is_authentic = session->is_authentic && facts.auth != NULL;
+    session->is_misaddressed =
+        refuses_replays && session->is_authentic && rp_view_is(session->message.nonce, STRAY_NONCE);
+    session->is_replayed = session->is_misaddressed || (refuses_replays && (flags & 4) != 0);
     session->is_node_ready = facts.has_consensus && facts.has_fsm && facts.has_backend;
     const struct rp_file_entry *entry = listed_entry(session, session->message.path);
     FUZZ_NARRATE("the nonce is %s; the node has %s secret and is %s; the manifest lists %" PRId64

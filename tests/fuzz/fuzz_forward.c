@@ -87,8 +87,9 @@ static bool is_bound_sender(void *context, struct rp_view node_id)
     return (((struct world *)context)->flags & 128) == 0;
 }
 
-static void stamp(void *context, char nonce_hex_out[64], int64_t *unix_s_out)
+static void stamp(void *context, uint64_t process, char nonce_hex_out[64], int64_t *unix_s_out)
 {
+    (void)process;
     struct world *world = context;
     memset(nonce_hex_out, '0', 64);
     nonce_hex_out[0] = (char)('a' + world->nonce_counter % 16);

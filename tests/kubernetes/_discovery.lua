@@ -92,9 +92,9 @@ return function(t, rule)
     t.same(replace_founder(c, { volumeClaimTemplates = {} }), true)
   end, cluster{ seeds = WRITERS, bootstrap = { "writer-1" } })
 
-  rule("on an empty volume current founds a second cluster", PAGE, function(c)
-    t.same(replace_founder(c, {}), false)
-  end, broken{ seeds = WRITERS, bootstrap = { "writer-1" } })
+  rule("on an empty volume current joins the cluster of its seed addresses", PAGE, function(c)
+    t.same(replace_founder(c, {}), true)
+  end, cluster{ seeds = WRITERS, bootstrap = { "writer-1" } })
 
   for _, release in ipairs{ "arc", "arc-26.09" } do
     rule("on an empty volume " .. release .. " follows the leader of the others", PAGE, function(c)

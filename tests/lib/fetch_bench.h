@@ -4,10 +4,12 @@
 
 #include <check.h>
 
+#include "protocol/base/digits.h"
 #include "protocol/base/error.h"
 #include "protocol/replication/fetch_client.h"
 #include "protocol/replication/fetch_server.h"
 #include "protocol/wire/hasher.h"
+#include "protocol/wire/nonce.h"
 #include "tests/lib/hash_view.h"
 #include "tests/lib/test_alloc.h"
 
@@ -34,6 +36,13 @@ static inline void bench_hash(const struct rp_alloc *alloc, struct rp_view bytes
     rp_sha256_update(hash, bytes);
     rp_sha256_hex(hash, hex_out);
     rp_sha256_free(hash);
+}
+
+static inline void bench_nonce(uint64_t process, char hex_out[RP_NONCE_HEX])
+{
+    uint8_t bytes[RP_NONCE_BYTES] = {0};
+    rp_nonce_mark(bytes, process, 0);
+    rp_hex_write(bytes, hex_out);
 }
 
 /* A chunk of its own block; the caller releases the block after use. */
@@ -134,7 +143,14 @@ static inline void client_bench_act(struct client_bench *bench,
                                     const struct rp_fetch_action *action)
 {
     switch (action->kind) {
+    case RP_FETCH_DO_READDRESS:
     case RP_FETCH_DO_CONNECT:
+        if (action->kind == RP_FETCH_DO_READDRESS) {
+            char nonce[RP_NONCE_HEX];
+            bench_nonce(action->process, nonce);
+            rp_fetch_client_readdress(bench->client, nonce);
+            rp_buffer_reset(&bench->sent);
+        }
         bench->dial_count += 1;
         if (!bench->is_dial_silent) {
             client_bench_step(bench, (struct rp_fetch_event){.kind = RP_FETCH_EV_CONNECTED,

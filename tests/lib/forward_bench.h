@@ -26,6 +26,7 @@ static struct rp_forward_client *client;
 static struct rp_forward_server *server;
 static rp_time_ns now_ns;
 static int stamp_count;
+static uint64_t stamped_process;
 static const char *told_text;
 static char story[2048];        /* of the client: "connect addr ", "send ", "end 1=0 ", "close " */
 static char server_story[2048]; /* "judged 0 ", "propose ", "send ", "close " */
@@ -41,9 +42,11 @@ static struct {
     int tracked_count;
 } facts;
 
-static inline void stamp(void *context, char nonce_hex_out[64], int64_t *unix_s_out)
+static inline void stamp(void *context, uint64_t process, char nonce_hex_out[64],
+                         int64_t *unix_s_out)
 {
     (void)context;
+    stamped_process = process;
     stamp_count += 1;
     memset(nonce_hex_out, 'a' + stamp_count % 6, 64);
     *unix_s_out = UNIX_S;

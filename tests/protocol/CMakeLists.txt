@@ -34,8 +34,6 @@ replisim_add_test(protocol.node_known SOURCES node/test_node_known.c ../lib/node
 replisim_add_test(protocol.node_try SOURCES node/test_node_try.c ../lib/pull_bench.c LINK replisim_sim LABELS unit)
 replisim_add_test(protocol.nonce SOURCES wire/test_nonce.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.nonce_cache SOURCES wire/test_nonce_cache.c LINK replisim_protocol LABELS unit)
-set_source_files_properties(wire/test_nonce_cache.c PROPERTIES
-    COMPILE_DEFINITIONS STORED_NONCES="${CMAKE_SOURCE_DIR}/tests/data/stored/nonces-1.bin")
 replisim_add_test(protocol.observe SOURCES test_observe.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.partition SOURCES registration/test_partition.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.path SOURCES wire/test_path.c LINK replisim_protocol LABELS unit)

@@ -13,7 +13,7 @@ return {
     local resume_s = c:now() + 60
     copy:start()
     c:wait(function() return copy:ready() end, "59s", "the copy takes the place of the original")
-    c:sleep(resume_s + 0.01 - c:now())
+    c:sleep(resume_s + 0.003 - c:now())
     copy:kill{ host = false }
     copy:start()
     c:wait(function() return copy:ready() and not original:up() end, "1m", "the original exits")

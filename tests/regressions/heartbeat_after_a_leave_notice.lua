@@ -8,10 +8,16 @@ return {
   run = function(c)
     local reader, writer = c:node("reader-1"), c:node("writer-2")
     local attacker = c:attacker{ on_path = "all" }
-    local heartbeat = attacker:capture{ type = "Heartbeat", from = reader, to = "writer-3" }
+    local heartbeat
+    attacker:drop{ type = "Heartbeat", from = reader, to = writer, match = function(fields)
+      heartbeat = heartbeat or fields
+      return heartbeat == fields
+    end }
+    c:wait(function() return heartbeat ~= nil end, "10s", "a heartbeat is held back")
     reader:stop{ volume = "lost" }
     c:sleep("30s")
-    attacker:replay(heartbeat, { to = writer })
+    heartbeat.type = "Heartbeat"
+    attacker:send(writer, heartbeat)
     attacker:stop()
     c:check(writer:members()["reader-1"] == "healthy", "the heartbeat has had no effect")
   end,

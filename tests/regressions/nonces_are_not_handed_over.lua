@@ -1,4 +1,4 @@
--- A node without files restarts gracefully, finds no leader, and is stopped.
+-- A node without files has the saved nonces of a stored data folder, finds no leader, and is stopped.
 return {
   name = "nonces-are-not-handed-over",
   about = "A disk with saved nonces counts as empty, so the stop does not wait for a handover.",
@@ -8,7 +8,7 @@ return {
     local reader = c:node("reader-1")
     c:sleep("20s")
     reader:stop()
-    c:check(reader:sha256("nonces:accepted") ~= nil, "no nonces were saved")
+    c:check(reader:put("nonces:accepted", 32))
     c.net:isolate(reader)
     reader:start()
     c:sleep("1s")

@@ -14,16 +14,6 @@ extern const struct node_part NODE_STOP_PART;
 /* Tells the shutdown code that a deletion was applied. In the release `arc`, this makes a running shutdown hang. */
 void node_stop_deleted(struct rp_node *node);
 
-/* ---- Nonces across restarts (node_nonces.c) ---------------------------------------------------- */
-
-extern const struct node_part NODE_NONCES_PART;
-/* Starts reading the saved nonces. Inbound requests wait for that, but at most 5 s. */
-void node_nonces_load(struct rp_node *node);
-/* Starts writing the nonces. Call it once, when no further request can be accepted. */
-void node_nonces_save(struct rp_node *node);
-bool node_nonces_is_save_over(const struct rp_node *node);
-void node_nonces_warn_unsaved(struct rp_node *node);
-
 /* ---- The wait for copies of the last files (node_last_copy.c) ---------------------------------- */
 
 /* Returns NULL if memory is short. The other functions accept that, and the wait is then over. */

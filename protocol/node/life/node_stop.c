@@ -27,7 +27,6 @@ struct node_stop {
     size_t step_count, step;
     struct rp_stop_budget budget;
     rp_time_ns began_ns;
-    rp_time_ns save_deadline_ns; /* of the nonces */
     void (*done)(void *context);
     void *context;
     struct rp_timer timer;
@@ -62,9 +61,6 @@ static void stop_consensus(struct rp_node *node)
 
 _Static_assert(RP_REGISTRAR_DRAIN_NS + RP_STOP_LEAVE_NS + RP_NS_PER_S < RP_STOP_TOTAL_NS,
                "the limits of the steps fit a stop, besides the handing over");
-
-/* The nonces are saved concurrently with the steps that follow the end of service. */
-#define SAVE_WAIT_NS (3 * RP_NS_PER_S)
 
 /* Nothing comes in any more, and this node fetches nothing for itself. Others are served. */
 static void close_intake(struct rp_node *node)
@@ -147,8 +143,6 @@ static bool may_end_service(const struct rp_node *node)
 static void leave_consensus(struct rp_node *node)
 {
     end_service(node);
-    node_nonces_save(node);
-    node->stop->save_deadline_ns = node_now(node) + SAVE_WAIT_NS;
     node->stop->is_service_ended = true;
     /* The port keeps its deadline; this one is only for a port that does not. */
     node_arm_after(node, &node->stop->timer, RP_STOP_LEAVE_NS + RP_NS_PER_MS);
@@ -182,11 +176,6 @@ static void close_consensus(struct rp_node *node)
     }
 }
 
-static void await_saved_nonces(struct rp_node *node)
-{
-    node_arm_at(node, &node->stop->timer, node->stop->save_deadline_ns);
-}
-
 static const struct step DRAINS_FIRST[] = {
     /* Flushes end, and what was flushed is registered, if that does not take long. */
     {close_intake, is_drained},
@@ -199,8 +188,6 @@ static const struct step DRAINS_FIRST[] = {
     /* Cancelled store calls come back, and leave notices are out. */
     {end_calls, are_calls_over},
     {close_consensus, is_call_done},
-    /* This wait comes last, so that a slow disk does not keep a node that has left in consensus. */
-    {await_saved_nonces, node_nonces_is_save_over},
 };
 
 /* ---- The reference ------------------------------------------------------------------------------ */
@@ -412,9 +399,6 @@ static void on_timer(void *context)
         next_step(node);
         advance(node);
         return;
-    }
-    if (node->is_stopping && !node_nonces_is_save_over(node)) {
-        node_nonces_warn_unsaved(node);
     }
     node->phase = NODE_STOPPED;
     node_disarm(node, &node->repair_timer);

@@ -282,9 +282,11 @@ static void redirect_to_leader(struct node_inbound *inbound, struct rp_view nonc
     if (status->is_leader) {
         message.as.leader_info.leader_id = node_id(node);
         message.as.leader_info.leader_coord_addr = rp_view_text(node->config.advertise_addr);
+        message.as.leader_info.process = node->process;
     } else if (leader != NULL && !leader->is_self && leader->state != RP_PEER_LEAVING) {
         message.as.leader_info.leader_id = leader->id;
         message.as.leader_info.leader_coord_addr = leader->address;
+        message.as.leader_info.process = leader->process;
     }
     send_signed_join_answer(inbound, nonce, &message);
 }
@@ -415,8 +417,14 @@ void node_join_handle_request(struct node_inbound *inbound, const struct rp_mess
     enum node_join_proof proof = node_join_prove(node, request);
     bool is_proven = proof != NODE_JOIN_UNPROVEN || !status.is_leader;
     /* The MAC covers this cluster's name, so a join for any other cluster fails authentication. */
-    if (!node_authenticate(node, &tuple, request->auth_hmac, is_proven) ||
-        !rp_view_equal(request->cluster_name, node->cluster)) {
+    const enum node_request_verdict verdict =
+        node_authenticate(node, &tuple, request->auth_hmac, is_proven);
+    if (verdict == NODE_REQUEST_WRONG_PROCESS) {
+        node_wrong_process_answer(inbound);
+        node_inbound_end(inbound);
+        return;
+    }
+    if (verdict == NODE_REQUEST_REFUSED || !rp_view_equal(request->cluster_name, node->cluster)) {
         send_join_refusal(inbound, request->auth_nonce,
                           rp_view_text(auth_failure_message(node, request)));
         return;

@@ -13,12 +13,14 @@ static bool is_unwritable(const struct rp_node *node)
            node->membership->stalled_check_count >= UNWRITABLE_CHECKS;
 }
 
-struct heartbeat_target {
-    struct rp_node *node;
-    struct rp_view id, address; /* in `bytes` */
-    bool is_greeting;
-    uint8_t bytes[];
+enum heartbeat_kind {
+    HEARTBEAT_PERIODIC,
+    HEARTBEAT_GREETING, /* pulls wait for its first answer */
+    HEARTBEAT_REPEAT    /* after a WrongProcess */
 };
+
+static void send_heartbeat(struct rp_node *node, const struct rp_peer *peer,
+                           enum heartbeat_kind kind);
 
 /* wire.md 5.2: a peer that refuses a heartbeat closes without an answer. */
 static void note_refusal(struct rp_node *node, struct rp_view id)
@@ -40,17 +42,26 @@ static void note_refusal(struct rp_node *node, struct rp_view id)
 static bool is_of_own_zone(struct rp_node *node, const struct rp_frame *reply)
 {
     struct rp_message message;
-    return node->zone.length_bytes != 0 && node_decode(node, reply, &message) == 0 &&
-           message.type == RP_MSG_HEARTBEAT_ACK &&
-           rp_view_equal(message.as.heartbeat_ack.zone, node->zone);
+    if (node->zone.length_bytes == 0 || node_decode(node, reply, &message) != 0) {
+        return false;
+    }
+    switch (message.type) {
+    case RP_MSG_HEARTBEAT_ACK: return rp_view_equal(message.as.heartbeat_ack.zone, node->zone);
+    case RP_MSG_WRONG_PROCESS: return rp_view_equal(message.as.wrong_process.zone, node->zone);
+    default: return false;
+    }
 }
 
-/* wire.md 5.2: any frame shows that the peer can be reached; only the zone is read from it. */
+/* wire.md 5.2: any frame shows that the peer can be reached. */
 static void on_heartbeat_done(void *owner, int error, const struct rp_frame *reply)
 {
-    struct heartbeat_target *target = owner;
+    const struct node_peer_request *target = owner;
     struct rp_node *node = target->node;
     struct rp_view id = target->id;
+    const struct rp_peer *readdressed = node_peer_request_readdress(target, reply);
+    if (readdressed != NULL) {
+        send_heartbeat(node, readdressed, HEARTBEAT_REPEAT);
+    }
     node->membership->is_dial_answered = node->membership->is_dial_answered || error == 0;
     if (error == RP_ERR_CLOSED) {
         note_refusal(node, id);
@@ -62,13 +73,17 @@ static void on_heartbeat_done(void *owner, int error, const struct rp_frame *rep
     }
     NODE_SEE(node, .kind = RP_SEE_HEARTBEAT, .error = error, .peer_id = id,
              .peer_address = address);
-    if (target->is_greeting) {
-        node_greeting_answered(node);
-    }
+}
+
+static void on_greeting_done(void *owner, int error, const struct rp_frame *reply)
+{
+    const struct node_peer_request *target = owner;
+    on_heartbeat_done(owner, error, reply);
+    node_greeting_answered(target->node);
 }
 
 int node_heartbeat_encode(struct rp_node *node, const struct rp_heartbeat *question,
-                          struct rp_view *frame_out)
+                          uint64_t process, struct rp_view *frame_out)
 {
     char nonce[RP_NONCE_HEX];
     char mac[RP_SHA256_HEX];
@@ -81,7 +96,7 @@ int node_heartbeat_encode(struct rp_node *node, const struct rp_heartbeat *quest
     message.as.heartbeat.unfitness = node->membership->unfitness;
     message.as.heartbeat.timestamp = node_wall_time(node);
     if (node->traits->heartbeat_auth == RP_HEARTBEAT_SIGNED) {
-        int error = node_sign(node, RP_AUTH_HEARTBEAT, &message, nonce,
+        int error = node_sign(node, RP_AUTH_HEARTBEAT, process, &message, nonce,
                               &message.as.heartbeat.auth_timestamp, mac);
         if (error != 0) {
             return error;
@@ -92,33 +107,17 @@ int node_heartbeat_encode(struct rp_node *node, const struct rp_heartbeat *quest
     return node_encode(node, &message, frame_out);
 }
 
-static void send_heartbeat(struct rp_node *node, const struct rp_peer *peer, bool is_greeting)
+static void send_heartbeat(struct rp_node *node, const struct rp_peer *peer,
+                           enum heartbeat_kind kind)
 {
-    struct rp_view frame;
-    if (node_heartbeat_encode(node, &(struct rp_heartbeat){0}, &frame) != 0) {
-        return;
-    }
-    void *owner;
     struct node_exchange_spec spec = {
-        .address = peer->address,
-        .frame = frame,
         .dial_timeout_ns = RP_HEARTBEAT_TIMEOUT_NS,
         .reply_timeout_ns = RP_HEARTBEAT_TIMEOUT_NS,
-        .done = on_heartbeat_done,
-        .owner_bytes = offsetof(struct heartbeat_target, bytes) + peer->id.length_bytes +
-                       peer->address.length_bytes,
-        .owner_out = &owner,
+        .done = kind == HEARTBEAT_GREETING ? on_greeting_done : on_heartbeat_done,
     };
-    if (node_exchange_begin(node, &spec) != 0) {
-        return;
-    }
-    struct heartbeat_target *target = owner;
-    uint8_t *at = target->bytes;
-    target->node = node;
-    target->id = rp_view_place(&at, peer->id);
-    target->address = rp_view_place(&at, peer->address);
-    target->is_greeting = is_greeting;
-    if (is_greeting) {
+    if (node_heartbeat_encode(node, &(struct rp_heartbeat){0}, peer->process, &spec.frame) == 0 &&
+        node_peer_request_begin(node, peer, spec, kind == HEARTBEAT_REPEAT) &&
+        kind == HEARTBEAT_GREETING) {
         node_greeting_sent(node);
     }
 }
@@ -141,6 +140,7 @@ static bool repeat_heartbeat(struct rp_node *node, const struct rp_peer *peer)
     }
     struct rp_node *other = port->find(port->state, peer->address);
     if (other == NULL || other->peers == NULL || !rp_view_equal(node_id(other), peer->id) ||
+        (node->process != 0 && peer->process != other->process) ||
         !is_known_as_healthy(rp_peers_get(other->peers, node_id(node))) ||
         peer->is_near != (node->zone.length_bytes != 0 && rp_view_equal(node->zone, other->zone))) {
         return false;
@@ -158,7 +158,7 @@ static void send_heartbeats(struct rp_node *node)
     size_t cursor = 0;
     for (const struct rp_peer *peer; (peer = rp_peers_next(node->peers, &cursor)) != NULL;) {
         if (!peer->is_self && peer->address.length_bytes != 0 && !repeat_heartbeat(node, peer)) {
-            send_heartbeat(node, peer, false);
+            send_heartbeat(node, peer, HEARTBEAT_PERIODIC);
         }
     }
 }
@@ -173,7 +173,7 @@ void node_health_greet(struct rp_node *node)
     size_t count = rp_peers_strangers(node->peers, strangers);
     for (size_t index = 0; index < count; index += 1) {
         rp_peers_greeted(node->peers, strangers[index]->id);
-        send_heartbeat(node, strangers[index], true);
+        send_heartbeat(node, strangers[index], HEARTBEAT_GREETING);
     }
 }
 
@@ -210,7 +210,7 @@ void node_fitness_check(struct rp_node *node)
         const struct rp_peer *leader =
             rp_peers_get_by_raft_id(node->peers, node_consensus_status(node).leader_raft_id);
         if (leader != NULL && !leader->is_self) {
-            send_heartbeat(node, leader, false);
+            send_heartbeat(node, leader, HEARTBEAT_PERIODIC);
         }
     }
 }
@@ -381,11 +381,12 @@ void node_health_stop(struct rp_node *node)
 
 /* ---- Received --------------------------------------------------------------------------------- */
 
-static bool heartbeat_is_authentic(struct rp_node *node, const struct rp_message *message)
+static enum node_request_verdict authenticate(struct rp_node *node,
+                                              const struct rp_message *message)
 {
     const struct rp_heartbeat *heartbeat = &message->as.heartbeat;
     if (node->traits->heartbeat_auth == RP_HEARTBEAT_OPEN) {
-        return true;
+        return NODE_REQUEST_ACCEPTED;
     }
     struct rp_auth_tuple tuple = {
         .kind = RP_AUTH_HEARTBEAT,
@@ -414,7 +415,10 @@ void node_heartbeat_received(struct node_inbound *inbound, const struct rp_messa
     /* Even a heartbeat that is refused shows that this node can be reached. A forged one can keep a
      * leader in place, as it would stay without the check. */
     node->membership->is_dialled = true;
-    if (heartbeat_is_authentic(node, request)) {
+    const enum node_request_verdict verdict = authenticate(node, request);
+    if (verdict == NODE_REQUEST_WRONG_PROCESS) {
+        node_wrong_process_answer(inbound);
+    } else if (verdict == NODE_REQUEST_ACCEPTED) {
         /* The last question of a stopping node may arrive after its leave notice. */
         if (!heartbeat->is_leaving || rp_node_lists(node, heartbeat->node_id) != RP_PEER_LEAVING) {
             (void)rp_peers_heartbeat(node->peers, heartbeat->node_id,

@@ -237,7 +237,7 @@ void node_join_see(struct rp_node *node, enum rp_observation_kind kind,
 
 /* ---- Asking ----------------------------------------------------------------------------------- */
 
-static void ask(struct rp_node *node, struct rp_view address, struct rp_view id);
+static void ask(struct rp_node *node, struct rp_view address, struct rp_view id, uint64_t process);
 
 static void see_join(struct rp_node *node, enum rp_observation_kind kind, int error)
 {
@@ -245,8 +245,7 @@ static void see_join(struct rp_node *node, enum rp_observation_kind kind, int er
              .error = error);
 }
 
-/* The n-th of a comma list, blanks around it left out; empty when there is none. */
-static struct rp_view seed_at(const struct rp_node *node, size_t index)
+struct rp_view node_seed_at(const struct rp_node *node, size_t index)
 {
     const char *place = node->config.seeds;
     for (size_t passed = 0; passed < index && place != NULL; passed += 1) {
@@ -282,11 +281,11 @@ static struct rp_view leader_address(const struct rp_node *node)
 static struct rp_view address_at(struct rp_node *node, size_t index)
 {
     size_t count = 0;
-    while (count <= index && seed_at(node, count).length_bytes != 0) {
+    while (count <= index && node_seed_at(node, count).length_bytes != 0) {
         count += 1;
     }
     if (index < count) {
-        return seed_at(node, index);
+        return node_seed_at(node, index);
     }
     const bool asks_all = count == 0 || node->membership->folder.rounds_due != 0;
     const size_t member_count = asks_all ? RP_FOLDER_MEMBER_MAX : node_folder_is_on_hold(node);
@@ -311,7 +310,7 @@ static void ask_next_seed(struct rp_node *node)
     }
     node->membership->next_seed += 1;
     node->membership->redirect_count = 0;
-    ask(node, seed, rp_view_make(NULL, 0));
+    ask(node, seed, rp_view_make(NULL, 0), 0);
 }
 
 /* wire.md 5.1, behaviour.md 9.2: where no snapshot fills the registry, the answer does. */
@@ -389,7 +388,8 @@ static void on_redirect(struct rp_node *node, const struct rp_leader_info *info)
         return;
     }
     node->membership->redirect_count += 1;
-    ask(node, info->leader_coord_addr, info->leader_id);
+    ask(node, info->leader_coord_addr, info->leader_id,
+        rp_process_is_valid(info->process) ? info->process : 0);
 }
 
 static void on_reply(struct rp_node *node, const struct rp_frame *reply)
@@ -431,12 +431,33 @@ static void on_ask_gone(void *owner)
     node->membership->is_asking = false;
 }
 
+static void send_join(struct rp_node *node, struct rp_view address);
+
+/* wire.md 8.13: returns true after sending the join again. A seed address may stand for several nodes, so the join goes
+ * to the address of the one that has answered. */
+static bool repeat_join(struct rp_node *node, const struct rp_wrong_process *refusal)
+{
+    struct node_membership *membership = node->membership;
+    if (membership->is_join_repeat || node->phase != NODE_RUNNING || is_stopping_and_listed(node)) {
+        return false;
+    }
+    membership->is_join_repeat = true;
+    membership->asked_process = refusal->process;
+    send_join(node, refusal->coord_addr);
+    return true;
+}
+
 static void on_ask_done(void *owner, int error, const struct rp_frame *reply)
 {
     struct rp_node *node = owner;
+    struct rp_wrong_process refusal;
     node->membership->is_asking = false;
     see_join(node, RP_SEE_JOIN_END, error);
-    if (error == 0) {
+    if (node_wrong_process_read(node, reply, &refusal)) {
+        if (!repeat_join(node, &refusal)) {
+            ask_next_seed(node);
+        }
+    } else if (error == 0) {
         on_reply(node, reply);
     } else {
         ask_next_seed(node);
@@ -470,7 +491,8 @@ static int encode_request(struct rp_node *node, struct rp_view *frame_out)
         .can_stage = own.can_stage,
         .is_replica = own.is_replica,
     };
-    int error = node_sign(node, RP_AUTH_JOIN, &message, nonce, &request->auth_timestamp, mac);
+    int error = node_sign(node, RP_AUTH_JOIN, node->membership->asked_process, &message, nonce,
+                          &request->auth_timestamp, mac);
     if (error != 0) {
         return error;
     }
@@ -493,12 +515,13 @@ static rp_time_ns dial_timeout(const struct rp_node *node)
     return is_former ? FORMER_DIAL_TIMEOUT_NS : RP_JOIN_DIAL_TIMEOUT_NS;
 }
 
-/* Sends a join or a probe to the asked address. */
-static void send_frame(struct rp_node *node, struct rp_view frame, rp_time_ns reply_timeout_ns,
+/* Sends a join or a probe. */
+static void send_frame(struct rp_node *node, struct rp_view address, struct rp_view frame,
+                       rp_time_ns reply_timeout_ns,
                        void (*done)(void *owner, int error, const struct rp_frame *reply))
 {
     struct node_exchange_spec spec = {
-        .address = rp_buffer_view(&node->membership->asked_address),
+        .address = address,
         .frame = frame,
         .dial_timeout_ns = dial_timeout(node),
         .reply_timeout_ns = reply_timeout_ns,
@@ -509,12 +532,12 @@ static void send_frame(struct rp_node *node, struct rp_view frame, rp_time_ns re
     node->membership->is_asking = node_exchange_begin(node, &spec) == 0;
 }
 
-static void send_join(struct rp_node *node)
+static void send_join(struct rp_node *node, struct rp_view address)
 {
     struct rp_view frame;
     if (encode_request(node, &frame) == 0) {
         see_join(node, RP_SEE_JOIN_BEGIN, 0);
-        send_frame(node, frame, RP_JOIN_REPLY_TIMEOUT_NS, on_ask_done);
+        send_frame(node, address, frame, RP_JOIN_REPLY_TIMEOUT_NS, on_ask_done);
     }
 }
 
@@ -530,7 +553,7 @@ static void on_probe_done(void *owner, int error, const struct rp_frame *reply)
         error = node_decode(node, reply, &answer);
     }
     if (error == 0 && rp_probe_is_from_replisim(&answer)) {
-        send_join(node);
+        send_join(node, rp_buffer_view(&node->membership->asked_address));
         return;
     }
     see_join(node, RP_SEE_JOIN_BEGIN, 0);
@@ -541,12 +564,13 @@ static void send_probe(struct rp_node *node)
 {
     rp_buffer_reset(&node->frame);
     if (rp_probe_encode(node_wall_s(node), &node->frame) == 0) {
-        send_frame(node, rp_buffer_view(&node->frame), RP_PROBE_TIMEOUT_NS, on_probe_done);
+        send_frame(node, rp_buffer_view(&node->membership->asked_address),
+                   rp_buffer_view(&node->frame), RP_PROBE_TIMEOUT_NS, on_probe_done);
     }
 }
 
 /* `id`: whom the join is signed for; empty when a seed's name is not known. */
-static void ask(struct rp_node *node, struct rp_view address, struct rp_view id)
+static void ask(struct rp_node *node, struct rp_view address, struct rp_view id, uint64_t process)
 {
     if (node->phase != NODE_RUNNING) {
         return; /* a node that stops does not join again */
@@ -560,11 +584,13 @@ static void ask(struct rp_node *node, struct rp_view address, struct rp_view id)
         rp_buffer_append(&node->membership->asked_id, id) != 0) {
         return;
     }
+    node->membership->asked_process = process;
+    node->membership->is_join_repeat = false;
     /* No verdict is remembered, since another program may take over the address. */
     if (node->membership->guards_joins) {
         send_probe(node);
     } else {
-        send_join(node);
+        send_join(node, rp_buffer_view(&node->membership->asked_address));
     }
 }
 
@@ -591,7 +617,7 @@ static void ask_if_ignored(struct rp_node *node, const struct rp_consensus_statu
     }
     if (!is_active && reached != NULL) {
         node->membership->next_seed = SIZE_MAX; /* no other address follows */
-        ask(node, reached->address, rp_view_make(NULL, 0));
+        ask(node, reached->address, rp_view_make(NULL, 0), reached->process);
     } else if (folder->has_records && folder->members[1].raft_id == 0 &&
                !node->membership->is_asking) {
         node->membership->next_seed = 0;

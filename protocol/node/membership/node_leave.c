@@ -6,17 +6,29 @@
 
 /* ---- Sent ------------------------------------------------------------------------------------- */
 
+enum leave_kind {
+    LEAVE_UNAWAITED, /* no answer is read */
+    LEAVE_AWAITED,
+    LEAVE_REPEAT /* after a WrongProcess */
+};
+
+static void send_leave(struct rp_node *node, const struct rp_peer *peer, enum leave_kind kind);
+
 static void on_leave_gone(void *owner)
 {
-    struct rp_node *node = owner;
-    RP_ASSERT(node->membership->leave_count > 0);
-    node->membership->leave_count -= 1;
+    const struct node_peer_request *request = owner;
+    RP_ASSERT(request->node->membership->leave_count > 0);
+    request->node->membership->leave_count -= 1;
 }
 
 static void on_leave_sent(void *owner, int error, const struct rp_frame *reply)
 {
     (void)error; /* a peer that hears nothing finds out by silence */
-    (void)reply;
+    const struct node_peer_request *request = owner;
+    const struct rp_peer *readdressed = node_peer_request_readdress(request, reply);
+    if (readdressed != NULL) {
+        send_leave(request->node, readdressed, LEAVE_REPEAT);
+    }
     on_leave_gone(owner); /* the exchange itself advances the stop when it ends */
 }
 
@@ -35,7 +47,7 @@ static bool is_name_in_doubt(const struct rp_node *node, const struct rp_peer *p
     return record->raft_id != status.raft_id || (!status.has_leader && is_overdue);
 }
 
-static void send_leave(struct rp_node *node, const struct rp_peer *peer, bool is_awaited)
+static void send_leave(struct rp_node *node, const struct rp_peer *peer, enum leave_kind kind)
 {
     char nonce[RP_NONCE_HEX];
     char mac[RP_SHA256_HEX];
@@ -44,20 +56,20 @@ static void send_leave(struct rp_node *node, const struct rp_peer *peer, bool is
     leave->node_id = node_id(node);
     leave->reason = rp_view_text("shutdown");
     leave->raft_id = is_name_in_doubt(node, peer) ? node_consensus_status(node).raft_id : 0;
-    if (node_sign(node, RP_AUTH_LEAVE, &message, nonce, &leave->auth_timestamp, mac) != 0) {
+    if (node_sign(node, RP_AUTH_LEAVE, peer->process, &message, nonce, &leave->auth_timestamp,
+                  mac) != 0) {
         return;
     }
     leave->auth_nonce = node_mac_view(node, nonce, RP_NONCE_HEX);
     leave->auth_hmac = node_mac_view(node, mac, RP_SHA256_HEX);
     struct node_exchange_spec spec = {
-        .address = peer->address,
         .dial_timeout_ns = RP_LEAVE_TIMEOUT_NS,
-        .is_close_awaited = is_awaited,
+        .is_close_awaited = kind != LEAVE_UNAWAITED,
         .done = on_leave_sent,
         .let_go = on_leave_gone,
-        .owner = node,
     };
-    if (node_encode(node, &message, &spec.frame) == 0 && node_exchange_begin(node, &spec) == 0) {
+    if (node_encode(node, &message, &spec.frame) == 0 &&
+        node_peer_request_begin(node, peer, spec, kind == LEAVE_REPEAT)) {
         node->membership->leave_count += 1;
     }
 }
@@ -76,7 +88,7 @@ void node_leave_broadcast(struct rp_node *node, bool is_awaited)
     size_t cursor = 0;
     for (const struct rp_peer *peer; (peer = rp_peers_next(node->peers, &cursor)) != NULL;) {
         if (!peer->is_self && (is_there(peer) || !is_awaited) && peer->address.length_bytes != 0) {
-            send_leave(node, peer, is_awaited);
+            send_leave(node, peer, is_awaited ? LEAVE_AWAITED : LEAVE_UNAWAITED);
         }
     }
 }
@@ -97,7 +109,7 @@ static bool is_of_namesake(const struct rp_peer *peer, const struct rp_leave_not
 /* Returns true if the sender has joined again since the notice. The log decides that if the notice names a record. */
 static bool is_outdated(const struct rp_peer *peer, const struct rp_leave_notify *leave)
 {
-    const uint64_t index = rp_nonce_index(leave->auth_nonce);
+    const uint64_t index = rp_nonce_position(leave->auth_nonce);
     return peer != NULL && (index != 0 ? peer->recorded_index > index
                                        : peer->joined_unix_s > leave->auth_timestamp);
 }
@@ -193,7 +205,8 @@ static void remove_peer(struct rp_node *node, const struct rp_leave_notify *leav
 
 /* ---- The choice -------------------------------------------------------------------------------- */
 
-static bool is_authentic(struct rp_node *node, const struct rp_message *message)
+static enum node_request_verdict authenticate(struct rp_node *node,
+                                              const struct rp_message *message)
 {
     const struct rp_leave_notify *leave = &message->as.leave_notify;
     struct rp_auth_tuple tuple = {
@@ -207,11 +220,14 @@ static bool is_authentic(struct rp_node *node, const struct rp_message *message)
     return node_authenticate(node, &tuple, leave->auth_hmac, true);
 }
 
-void node_leave_received(struct rp_node *node, const struct rp_message *message)
+void node_leave_received(struct node_inbound *inbound, const struct rp_message *message)
 {
+    struct rp_node *node = inbound->node;
     const struct rp_leave_notify *leave = &message->as.leave_notify;
-    if (!is_authentic(node, message)) {
-        return;
+    switch (authenticate(node, message)) {
+    case NODE_REQUEST_WRONG_PROCESS: node_wrong_process_answer(inbound); return;
+    case NODE_REQUEST_REFUSED: return;
+    case NODE_REQUEST_ACCEPTED: break;
     }
     if (node->traits->leave_rule == RP_LEAVE_REMOVES) {
         remove_peer(node, leave);

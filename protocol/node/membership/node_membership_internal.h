@@ -35,7 +35,9 @@ struct node_membership {
     rp_time_ns discovery_pause_ns; /* delay before the next join attempt */
     struct rp_buffer asked_address;
     struct rp_buffer asked_id; /* the join's addressee; empty if it is for anybody */
+    uint64_t asked_process;    /* the number that the join names; 0 if it is unknown */
     size_t next_seed;
+    bool is_join_repeat;             /* the join under way follows a WrongProcess */
     struct membership_proposal self; /* proposes this node's own record */
     rp_time_ns began_ns;
     char asked_nonce[RP_NONCE_HEX];
@@ -52,6 +54,8 @@ struct node_membership {
     bool was_staging;          /* as last reported to observers */
     /* node_folder.c */
     struct rp_folder_check folder;
+    /* node_founding.c */
+    uint32_t founding_count; /* open questions to seed addresses */
     /* node_health.c */
     struct rp_timer health_timer;
     bool has_new_peer;
@@ -139,6 +143,8 @@ struct rp_view node_folder_version(struct rp_node *node, uint64_t session,
                                    char text[RP_FOLDER_VERSION_BYTES]);
 
 /* node_join.c */
+/* Returns the seed address with that index, or an empty view after the last. */
+struct rp_view node_seed_at(const struct rp_node *node, size_t index);
 /* Reports to observers a join that was sent or accepted. */
 void node_join_see(struct rp_node *node, enum rp_observation_kind kind,
                    const struct rp_join_request *request, struct rp_view peer_id, bool is_for_us);
@@ -175,13 +181,33 @@ bool node_had_name(const struct rp_node *node, struct rp_view name, uint64_t raf
 bool node_alias_is_recorded(const struct rp_node *node, struct rp_view name, uint64_t raft_id);
 
 /* node_leave.c */
-void node_leave_received(struct rp_node *node, const struct rp_message *message);
+void node_leave_received(struct node_inbound *inbound, const struct rp_message *message);
+
+/* node_peer_request.c */
+/* The owner of an exchange with a known peer. It lives as long as the exchange. */
+struct node_peer_request {
+    struct rp_node *node;
+    struct rp_view id, address; /* in `bytes` */
+    bool is_repeat;             /* it follows a WrongProcess, and is not repeated again */
+    uint8_t bytes[];
+};
+/* Begins the exchange; `spec` needs neither address nor owner. Returns false if memory is short. */
+bool node_peer_request_begin(struct rp_node *node, const struct rp_peer *peer,
+                             struct node_exchange_spec spec, bool is_repeat);
+/* Learns the peer's process number if the reply, which may be NULL, is a WrongProcess. Returns the peer if the request
+ * is to be repeated, and otherwise NULL. */
+const struct rp_peer *node_peer_request_readdress(const struct node_peer_request *request,
+                                                  const struct rp_frame *reply);
+/* Returns true if the reply, which may be NULL, is a valid WrongProcess. Decodes as node_decode does. */
+bool node_wrong_process_read(struct rp_node *node, const struct rp_frame *reply,
+                             struct rp_wrong_process *refusal_out);
+void node_wrong_process_answer(struct node_inbound *inbound);
 
 /* node_health.c */
 /* Encodes into node->frame. `question` has the fields of a stopping node (node_handover.c), or is zeroed.
  * Errors: as node_sign and node_encode. */
 RP_MUST_USE int node_heartbeat_encode(struct rp_node *node, const struct rp_heartbeat *question,
-                                      struct rp_view *frame_out);
+                                      uint64_t process, struct rp_view *frame_out);
 void node_heartbeat_received(struct node_inbound *inbound, const struct rp_message *request);
 /* Sends a heartbeat at once to newly discovered peers. */
 void node_health_greet(struct rp_node *node);

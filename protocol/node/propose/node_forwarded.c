@@ -109,6 +109,11 @@ static void destroy_session(void *context)
 
 static void see_judged(struct rp_node *node, const struct rp_forward_server_action *action)
 {
+    if (action->verdict == RP_FORWARD_WRONG_PROCESS) {
+        NODE_SEE(node, .kind = RP_SEE_WRONG_PROCESS, .code = rp_view_text("forward"),
+                 .peer_id = action->sender);
+        return;
+    }
     bool is_authentic =
         action->verdict == RP_FORWARD_PROPOSE || action->verdict > RP_FORWARD_REPLAY;
     NODE_SEE(node, .kind = is_authentic ? RP_SEE_REQUEST_ACCEPTED : RP_SEE_REQUEST_REFUSED,
@@ -183,6 +188,11 @@ bool node_find_sender(void *context, struct rp_view sender, struct rp_view *role
     return record != NULL || peer != NULL;
 }
 
+static uint64_t host_term(void *context)
+{
+    return node_consensus_status(context).term;
+}
+
 static bool host_is_leader(void *context)
 {
     const struct rp_node *node = context;
@@ -240,6 +250,7 @@ void node_forwarded_begin(struct node_inbound *inbound, struct rp_view payload, 
         .auth = node->auth,
         .cluster = node->cluster,
         .self_id = node_id(node),
+        .process = node->process,
         .alloc = node->ports.alloc,
         .context = node,
         .now_unix_s = node_propose_now_unix_s,
@@ -247,6 +258,7 @@ void node_forwarded_begin(struct node_inbound *inbound, struct rp_view payload, 
         .has_consensus = host_has_consensus,
         .find_sender = node_find_sender,
         .is_leader = host_is_leader,
+        .term = host_term,
         .is_bound_sender = node_is_bound_sender,
         .is_latest_connection = host_is_latest_connection,
         .connection = inbound->number,

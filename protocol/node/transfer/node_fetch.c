@@ -12,6 +12,17 @@ static void connect_peer(struct node_fetch *fetch, struct rp_view address)
     }
 }
 
+/* wire.md 8.13. The dial fails if the peer has been forgotten meanwhile. */
+static void readdress(struct node_fetch *fetch, const struct rp_fetch_action *action)
+{
+    struct rp_node *node = fetch->node;
+    const struct rp_peer *peer = rp_peers_get(node->peers, action->addressee);
+    rp_peers_set_process(node->peers, action->addressee, action->process);
+    node_nonce(node, action->process, 0, fetch->nonce);
+    rp_fetch_client_readdress(fetch->client, fetch->nonce);
+    connect_peer(fetch, peer != NULL ? peer->address : rp_view_text(""));
+}
+
 static void send_request(struct node_fetch *fetch, struct rp_chunk chunk)
 {
     struct rp_fetch_event event = {.kind = RP_FETCH_EV_SENT, .now_ns = node_now(fetch->node)};
@@ -25,6 +36,7 @@ static void run_fetch_client_actions(struct node_fetch *fetch, struct rp_view ad
     while (rp_fetch_client_next(fetch->client, &action)) {
         switch (action.kind) {
         case RP_FETCH_DO_CONNECT: connect_peer(fetch, address); break;
+        case RP_FETCH_DO_READDRESS: readdress(fetch, &action); break;
         case RP_FETCH_DO_SEND: send_request(fetch, action.chunk); break;
         case RP_FETCH_DO_RESUME: node_link_pause(&fetch->link, false); break;
         case RP_FETCH_DO_CLOSE: node_link_close(&fetch->link); break;
@@ -112,7 +124,7 @@ int node_fetch_prepare(struct node_fetch *fetch, struct rp_fetch_request *reques
                        struct rp_view peer_id)
 {
     struct rp_node *node = fetch->node;
-    node_nonce(node, fetch->nonce);
+    node_nonce(node, node_process_of(node, request->addressee), 0, fetch->nonce);
     request->traits = node->traits;
     request->auth = node->auth;
     request->observer = node->observer;

@@ -405,6 +405,7 @@ static int open_bridge(struct real_consensus *consensus, const struct real_conse
         .guard = real_raft_transport_replay_guard(consensus->transport),
         .raft_id = consensus->disk.folder.raft_id,
         .raft_address = rp_view_text(consensus->address),
+        .is_log_empty = real_raft_folder_is_empty(&consensus->disk.folder),
         .snapshot_timeout_ms = SNAPSHOT_TIMEOUT_MS,
         .force = {spec->forced_generation, spec->traits},
         .log = spec->log,

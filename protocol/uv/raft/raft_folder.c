@@ -148,6 +148,11 @@ static int parse_member_file(struct real_raft_folder *folder, int fd)
     return 0;
 }
 
+bool real_raft_folder_is_empty(const struct real_raft_folder *folder)
+{
+    return !may_have_entries(folder) && folder->synced_index == 0;
+}
+
 static int load_raft_id(struct real_raft_folder *folder)
 {
     int fd = open_file(folder, "member", O_RDONLY);
@@ -155,8 +160,7 @@ static int load_raft_id(struct real_raft_folder *folder)
         int error = parse_member_file(folder, fd);
         close(fd);
         /* A full volume may fail to store a new id. */
-        if (error != 0 || may_have_entries(folder) || folder->synced_index > 0 ||
-            folder->was_full) {
+        if (error != 0 || !real_raft_folder_is_empty(folder) || folder->was_full) {
             return error;
         }
         error = remove_metadata(folder);

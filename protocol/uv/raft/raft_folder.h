@@ -34,6 +34,8 @@ RP_MUST_USE int real_raft_folder_open(struct real_raft_folder *folder, const cha
                                       struct rp_random_port random);
 void real_raft_folder_close(struct real_raft_folder *folder);
 
+/* Returns true if the folder has neither log entries nor a snapshot. */
+bool real_raft_folder_is_empty(const struct real_raft_folder *folder);
 /* Returns true if the volume has no room for another file of the log. */
 bool real_raft_folder_is_full(const struct real_raft_folder *folder);
 /* Preallocates up to `size_bytes` in the file `reserve`. Opening the folder releases that space. */

@@ -21,7 +21,8 @@ enum check_frame_type {
     CHECK_FETCH = 0x20,
     CHECK_FETCH_ACK = 0x21,
     CHECK_FORWARD = 0x30,
-    CHECK_FORWARD_ACK = 0x31
+    CHECK_FORWARD_ACK = 0x31,
+    CHECK_WRONG_PROCESS = 0x41
 };
 
 struct check_frame {

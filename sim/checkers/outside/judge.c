@@ -210,7 +210,6 @@ static void life_ends(struct check_pod *handle, bool is_crash)
     if (pod->process.stop_ns != 0) {
         judge_stop_ends(pod, is_crash);
     }
-    judge_wire_process_ends(pod, is_crash);
     pod->judge->was_forced |= is_crash;
     pod->ended_ns = judge_now(pod);
     pod->killed_ns = is_crash ? pod->ended_ns : pod->killed_ns;
@@ -252,7 +251,6 @@ static void disk_moved(struct check_pod *handle, struct check_pod *successor)
     if (heir != NULL) {
         heir->killed_ns = pod->killed_ns;
     }
-    sim_hash_set_clear(&pod->remembered, &pod->judge->memory.alloc);
     pod->has_lost_log = true;
     rp_table_clear(&pod->copies); /* The records stay until the run ends. */
 }

@@ -72,8 +72,6 @@ struct judge_pod {
     rp_time_ns ended_ns;    /* when the last process ended, or 0 */
     int64_t skew_s;         /* of its wall clock at the last report, plus a constant */
     bool was_clock_set_back, had_disk_fault;
-    /* The requests accepted since the pod last had a reason to forget its nonces. */
-    struct sim_hash_set remembered;
     bool has_lost_log; /* a volume of this pod was lost or restored */
 };
 
@@ -108,6 +106,8 @@ struct judge {
     bool has_accepted_attacker; /* a node has accepted a request that no pod sent */
     uint64_t lsn_max;           /* the highest LSN that any report has shown */
     struct rp_table leaders;    /* term -> the pod that led in it */
+    /* The requests that nodes of `current` have accepted from each other. */
+    struct sim_hash_set accepted;
     struct sim_net_tap tap;
     struct rp_table exchanges; /* connection number -> the state of wire.c */
 };
@@ -181,8 +181,6 @@ bool judge_is_damage_unnoticed(const struct check_pod *handle, struct rp_view pa
 
 /* ---- wire.c ---- */
 
-/* Decides whether the next process must refuse the requests of the one that ends. */
-void judge_wire_process_ends(struct judge_pod *pod, bool is_crash);
 /* The callback of `judge->tap`. */
 void judge_passes(void *context, const struct sim_net_passage *passage, struct rp_chunk *chunk);
 

@@ -6,14 +6,11 @@
 #include <stdlib.h>
 
 #include "protocol/limits.h"
-#include "protocol/wire/nonce_cache.h"
+#include "protocol/wire/nonce.h"
 #include "sim/checkers/model/macs.h"
 #include "sim/checkers/outside/state.h"
-#include "sim/cluster/pod_memory.h"
 
 #define CLOCK_SLACK_S 3
-/* A stop that takes this long may have given up saving its nonces. */
-#define SAVE_WAIT_NS (3 * RP_NS_PER_S)
 
 /* One connection. */
 struct exchange {
@@ -195,44 +192,20 @@ static void on_request(struct exchange *exchange, const struct check_frame *fram
     }
 }
 
-/* ---- Restarts (wire.md 8.5) ------------------------------------------------------------------- */
-
-/* The judge cannot see whether a fault has hit the file of nonces, so any such fault of the pod counts. */
-static bool must_keep_nonces(const struct judge_pod *pod)
-{
-    const struct judge_copy *file = rp_table_get(&pod->copies, rp_view_text(RP_NONCE_FILE_NAME));
-    const bool had_fault = pod->had_disk_fault || !sim_store_is_healthy(sim_pod_store(pod->pod)) ||
-                           pod->was_clock_set_back ||
-                           sim_pod_lacked_memory_since(pod->pod, pod->process.began_ns);
-    return judge_traits(pod)->replay_memory == RP_REPLAY_EVERY_KIND && !had_fault &&
-           (file == NULL || file->tampered_ns == 0);
-}
-
-void judge_wire_process_ends(struct judge_pod *pod, bool is_crash)
-{
-    const struct sim_store *store = sim_pod_store(pod->pod);
-    const uint64_t needed_bytes =
-        sim_store_used_bytes(store) + RP_NONCE_FILE_BYTES(pod->remembered.used_count);
-    if (is_crash || !must_keep_nonces(pod) || needed_bytes > sim_store_capacity(store) ||
-        judge_now(pod) - pod->process.stop_ns >= SAVE_WAIT_NS) {
-        sim_hash_set_clear(&pod->remembered, &pod->judge->memory.alloc);
-    }
-}
-
-/* Records an accepted request. Returns false if the node should have refused it as a replay. */
-static bool record_acceptance(struct judge_pod *pod, uint64_t identity)
-{
-    if (!sim_hash_set_add(&pod->process.accepted, &pod->memory.alloc, identity)) {
-        return false;
-    }
-    if (!must_keep_nonces(pod)) {
-        sim_hash_set_clear(&pod->remembered, &pod->judge->memory.alloc);
-        return true;
-    }
-    return sim_hash_set_add(&pod->remembered, &pod->judge->memory.alloc, identity);
-}
-
 /* ---- Answers ---------------------------------------------------------------------------------- */
+
+/* Records an accepted request. Returns false if the node should have refused it as a replay. wire.md 8.13: among nodes
+ * of `current`, which mark their nonces, one process in the whole cluster accepts a request. */
+static bool record_acceptance(struct judge_pod *pod, const struct exchange *exchange)
+{
+    struct judge *judge = pod->judge;
+    const uint64_t identity = identity_of(exchange);
+    if (sim_pod_release(pod->pod) == RP_RELEASE_CURRENT &&
+        rp_nonce_is_marked(auth_field(exchange, "auth_nonce"))) {
+        return sim_hash_set_add(&judge->accepted, &judge->memory.alloc, identity);
+    }
+    return sim_hash_set_add(&pod->process.accepted, &pod->memory.alloc, identity);
+}
 
 /* A request without a MAC is accepted if it comes from a pod, since the first releases sign no heartbeats. */
 static void check_accepted(struct judge_pod *pod, const struct exchange *exchange)
@@ -265,7 +238,7 @@ static void check_accepted(struct judge_pod *pod, const struct exchange *exchang
                 "accepted",
                 "a request of type 0x%02x is accepted although its timestamp is %llu s off", type,
                 (unsigned long long)apart_s);
-    judge_check(pod, SIM_PROP_NO_REPLAY, record_acceptance(pod, identity_of(exchange)), "accepted",
+    judge_check(pod, SIM_PROP_NO_REPLAY, record_acceptance(pod, exchange), "accepted",
                 "a request of type 0x%02x from %.*s is accepted a second time", type,
                 CHECK_TEXT(sender));
 }
@@ -301,9 +274,13 @@ static void check_refused(struct judge_pod *pod, const struct exchange *exchange
     if (exchange->type == CHECK_FETCH && judge_traits(pod)->wire_fields != RP_WIRE_PLAIN) {
         judge_check(pod, SIM_PROP_ACK_CODE_FIXED, is_known_code(code), "ack/code",
                     "a fetch is refused with the unknown code \"%.*s\"", CHECK_TEXT(code));
+        /* wire.md 8.13: the refusal may name another process than the request did. */
+        const uint64_t process = (uint64_t)integer_of(check_members_get(answer, "process"));
         judge_check(pod, SIM_PROP_STAYS_AVAILABLE,
-                    !rp_view_is(code, "auth") || !must_accept(pod, exchange), "refused",
-                    "a correctly signed, fresh fetch request is refused");
+                    !rp_view_is(code, "auth") ||
+                        rp_nonce_is_misaddressed(field(exchange, "nonce"), process) ||
+                        !must_accept(pod, exchange),
+                    "refused", "a correctly signed, fresh fetch request is refused");
     }
     if (verify(pod, exchange, CHECK_MAC_FIRST) == CHECK_MAC_WRONG) {
         const uint64_t hash =
@@ -349,8 +326,10 @@ static void on_answer(struct exchange *exchange, const struct check_frame *frame
     struct judge_pod *pod = exchange->server;
     struct check_members answer;
     const bool is_redirect = exchange->type == CHECK_JOIN && frame->type == CHECK_LEADER_INFO;
-    judge_check(pod, SIM_PROP_EXACT_STREAM, frame->type == exchange->type + 1 || is_redirect,
-                "sent/type", "the node sends a frame of an unexpected type");
+    const bool is_readdress = exchange->type < CHECK_FETCH && frame->type == CHECK_WRONG_PROCESS;
+    judge_check(pod, SIM_PROP_EXACT_STREAM,
+                frame->type == exchange->type + 1 || is_redirect || is_readdress, "sent/type",
+                "the node sends a frame of an unexpected type");
     if (frame->type != exchange->type + 1 || !check_members_read(frame->json, &answer)) {
         exchange->is_ignored = true;
         return;

@@ -136,12 +136,6 @@ static void process_ends(struct check_pod *pod, bool is_crash)
     }
     struct rp_node_inspection inspection;
     rp_node_inspect(node, &inspection);
-    /* wire.md 8.5: a stop gives up saving its nonces to a slow disk. The next start removes that partial file. */
-    if (inspection.request_count != 0 &&
-        sim_store_is_staged(sim_pod_store(pod->pod), rp_view_text(RP_NONCE_FILE_NAME))) {
-        struct staging_file_counts *staging = pod->state[CHECK_LEAKS];
-        staging->leftover_count += 1;
-    }
     if (inspection.connection_count != 0) {
         check_violate(pod, SIM_PROP_NO_LEAKS, "stopped/connections",
                       "%zu connections are open after shutdown", inspection.connection_count);

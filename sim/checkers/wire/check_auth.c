@@ -84,7 +84,7 @@ static bool is_signed_with(const struct check_pod *pod, struct rp_view secret, u
            check_mac_judge(&signer, CHECK_MAC_SECOND, type, members) != CHECK_MAC_WRONG;
 }
 
-static bool is_fresh(const struct check_pod *pod, struct rp_view stamp, int64_t *stamp_s_out)
+static bool is_fresh(const struct check_pod *pod, struct rp_view stamp)
 {
     int64_t wall_s = sim_pod_wall_s(pod->pod);
     int64_t stamp_s = 0;
@@ -94,7 +94,6 @@ static bool is_fresh(const struct check_pod *pod, struct rp_view stamp, int64_t 
         }
         stamp_s = stamp_s * 10 + (stamp.bytes[at] - '0');
     }
-    *stamp_s_out = stamp_s;
     return stamp_s >= wall_s - check_tolerance_s(pod) && stamp_s <= wall_s + check_tolerance_s(pod);
 }
 
@@ -111,9 +110,8 @@ static bool is_faultless(struct check_pod *pod, struct rp_view kind,
         check_members_get(&members, has_plain_keys ? "timestamp" : "auth_timestamp");
     struct rp_view nonce = check_members_get(&members, has_plain_keys ? "nonce" : "auth_nonce");
     uint64_t hash = check_wire_request_hash(kind, check_members_get(&members, "node_id"), nonce);
-    int64_t stamp_s = 0;
-    return is_fresh(pod, stamp, &stamp_s) && !check_wire_was_accepted(pod, hash) &&
-           !check_nonce_may_know(pod, hash, stamp_s) &&
+    return is_fresh(pod, stamp) && !check_wire_was_accepted(pod, hash) &&
+           !check_nonce_may_know(pod, hash) &&
            (is_signed_with(pod, rp_view_text(pod->config->shared_secret), frame->type, &members) ||
             is_signed_with(pod, rp_config_second_secret(pod->config, check_traits(pod)),
                            frame->type, &members));

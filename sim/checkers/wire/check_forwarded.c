@@ -1,6 +1,8 @@
 /* Checks that a leader of `current` proposes no forwarded command that its sender may have given up (behaviour.md 3).
  * The connection must be newer than the leadership, the sender's process, and the sender's other connections that
- * have brought a command. A late command may undo a later change, so this counts under no-replay. */
+ * have brought a command. A command of `current` must also have been signed in the leader's term.
+ * A late command may undo a later change, so this counts under no-replay. */
+#include "protocol/wire/nonce.h"
 #include "sim/checkers/wire/wire.h"
 #include "sim/cluster/world_state.h"
 
@@ -18,6 +20,7 @@ struct sender {
 struct leadership {
     uint64_t term;
     rp_time_ns began_ns;
+    bool is_other_term;      /* the command accepted last names another term than the node's */
     struct rp_table senders; /* by node id -> struct sender */
 };
 
@@ -48,6 +51,9 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
     if (rp_view_is(seen->code, "forward") && !sim_pod_is_foreign(pod->pod)) {
         const struct rp_consensus_status status = sim_pod_consensus_status(pod->pod);
         note_leadership(pod, status.is_leader ? status.term : 0);
+        struct leadership *leadership = pod->process_state[CHECK_FORWARDED];
+        leadership->is_other_term =
+            rp_nonce_is_marked(seen->sha256) && rp_nonce_position(seen->sha256) != status.term;
     }
 }
 
@@ -65,6 +71,11 @@ static void on_forward_proposed(struct check_pod *pod, struct rp_view sender_id)
     if (check_traits(pod)->forward_order != RP_FORWARD_ORDER_LATEST_CONNECTION ||
         opened_ns == RP_TIME_NEVER) {
         return;
+    }
+    if (leadership->is_other_term) {
+        check_violate(pod, SIM_PROP_NO_REPLAY, "forwarded/term",
+                      "the leader proposes a command that %.*s signed in another term",
+                      CHECK_TEXT(sender_id));
     }
     struct sender *sender = sender_of(pod, sender_id);
     const char *newer = opened_ns + REPORT_NS < leadership->began_ns ? "its leadership"

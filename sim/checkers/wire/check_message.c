@@ -451,13 +451,12 @@ static void on_called(struct check_pod *pod, enum sim_store_call call, struct rp
 }
 
 /* While bytes from outside are taken in, nothing larger is asked for than a frame (twice, as buffers
- * grow), or what has truly come in, or is known from the log or the saved nonces. */
+ * grow), or what has truly come in, or is known from the log. */
 static uint64_t allocation_bound(struct check_pod *pod, uint64_t received_bytes)
 {
     const struct rp_manifest *manifest = check_manifest_of(pod);
     uint64_t files = manifest == NULL ? 0 : rp_manifest_file_count(manifest);
-    return UINT64_C(2) * RP_FRAME_LENGTH_MAX + 4 * received_bytes +
-           64 * (files + check_nonce_saved_count(pod));
+    return UINT64_C(2) * RP_FRAME_LENGTH_MAX + 4 * received_bytes + 64 * files;
 }
 
 static void on_allocated(struct check_pod *pod, size_t size_bytes)
@@ -520,6 +519,9 @@ static void on_judged(struct check_pod *pod, const struct rp_observation *seen)
     if (conn != NULL) {
         conn->has_request = true;
     }
+    if (seen->kind == RP_SEE_WRONG_PROCESS) {
+        return; /* It may have no effect, but its refusal differs on purpose (wire.md 8.13). */
+    }
     if (seen->kind == RP_SEE_REQUEST_ACCEPTED) {
         call->is_trusted = true;
         if (conn != NULL) {
@@ -560,6 +562,7 @@ const struct checker checker_message = {
     .process_bytes = sizeof(struct messages),
     .on[RP_SEE_REQUEST_ACCEPTED] = on_judged,
     .on[RP_SEE_REQUEST_REFUSED] = on_judged,
+    .on[RP_SEE_WRONG_PROCESS] = on_judged,
     .on[RP_SEE_PEER] = on_peer,
     .on[RP_SEE_PROPOSED] = on_proposed,
     .idle = rest,

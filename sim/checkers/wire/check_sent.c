@@ -28,6 +28,9 @@ static const struct kind {
      {"success", "leader_id", "leader_addr", "raft_leader", "nodes"}},
     {CHECK_LEADER_INFO, CHECK_JOIN, {"leader_id", "leader_coord_addr", "leader_raft_addr"}},
     {CHECK_LEAVE, 0, {"node_id"}},
+    {CHECK_WRONG_PROCESS, CHECK_JOIN, {"process", "coord_addr"}},
+    {CHECK_WRONG_PROCESS, CHECK_HEARTBEAT, {"process", "coord_addr"}},
+    {CHECK_WRONG_PROCESS, CHECK_LEAVE, {"process", "coord_addr"}},
 };
 
 /* State for one process: the recipient of the last request that had one, because the frame itself does not name it.
@@ -89,11 +92,11 @@ static void report_malformed_stream(struct check_pod *pod, struct check_stream *
     check_violate(pod, SIM_PROP_EXACT_STREAM, what, "the node sends %s", detail);
 }
 
-/* Returns NULL for an unknown type. */
-static const struct kind *find_frame_kind(uint8_t type)
+/* Returns NULL unless the type answers that request, or is a request if `request` is 0. */
+static const struct kind *find_frame_kind(uint8_t type, uint8_t request)
 {
     for (size_t row = 0; row < sizeof KINDS / sizeof KINDS[0]; row += 1) {
-        if (KINDS[row].type == type) {
+        if (KINDS[row].type == type && KINDS[row].request == request) {
             return &KINDS[row];
         }
     }
@@ -135,13 +138,12 @@ static void check_frame_keys_and_macs(struct check_pod *pod, struct check_stream
 static void check_complete_frame(struct check_pod *pod, struct check_stream *stream,
                                  const struct check_frame *frame)
 {
-    const struct kind *kind = find_frame_kind(frame->type);
+    const struct kind *kind = find_frame_kind(frame->type, stream->request);
     bool is_repeated = stream->last_type != 0;
     bool may_repeat = frame->type == stream->last_type &&
                       (frame->type == CHECK_FORWARD || frame->type == CHECK_FORWARD_ACK);
     check_reached(pod, SIM_PROP_EXACT_STREAM);
-    if (kind == NULL || stream->is_answer != (kind->request != 0) ||
-        kind->request != stream->request || (is_repeated && !may_repeat)) {
+    if (kind == NULL || stream->is_answer != (kind->request != 0) || (is_repeated && !may_repeat)) {
         report_malformed_stream(pod, stream, "sent/type", "a frame of an unexpected type");
         return;
     }

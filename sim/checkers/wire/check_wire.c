@@ -94,6 +94,31 @@ bool check_wire_was_accepted(const struct check_pod *pod, uint64_t hash)
     return is_remembered(&server->accepted, hash);
 }
 
+/* Heartbeats of a large cluster are too many to be kept; it is never smaller again. */
+static bool is_kept(struct sim_checks *checks, const struct rp_observation *seen)
+{
+    return sim_world_pod_count(checks->world) <= SIGNED_HEARTBEAT_PODS ||
+           !rp_view_is(seen->code, "heartbeat");
+}
+
+/* wire.md 8.13: among nodes of `current`, one process in the whole cluster accepts a request. Only they mark nonces. */
+static void check_replay_to_other_process(struct check_pod *pod, const struct rp_observation *seen,
+                                          uint64_t hash)
+{
+    struct requests *requests = pod->checks->state[CHECK_WIRE];
+    if (!check_is_current(pod) || !is_kept(pod->checks, seen) ||
+        !rp_nonce_is_marked(seen->sha256)) {
+        return;
+    }
+    const uint64_t by_current = mix(CHECK_KEY(hash), RP_RELEASE_CURRENT);
+    check_require(pod, SIM_PROP_NO_REPLAY,
+                  !sim_hash_set_contains(&requests->signatures.before, by_current) &&
+                      sim_hash_set_add(&requests->signatures.now, pod->checks->alloc, by_current),
+                  "accepted/process",
+                  "a %.*s request from %.*s is accepted, although another process has accepted it",
+                  CHECK_TEXT(seen->code), CHECK_TEXT(seen->peer_id));
+}
+
 static void check_replay(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct requests *requests = pod->checks->state[CHECK_WIRE];
@@ -106,6 +131,9 @@ static void check_replay(struct check_pod *pod, const struct rp_observation *see
     check_require(pod, SIM_PROP_NO_REPLAY, is_new, "accepted",
                   "a %.*s request from %.*s is accepted a second time", CHECK_TEXT(seen->code),
                   CHECK_TEXT(seen->peer_id));
+    if (is_new) {
+        check_replay_to_other_process(pod, seen, hash);
+    }
 }
 
 /* Arc's MAC of a fetch does not name its addressee, so any node would serve it. For `current`, check_binding applies the
@@ -168,13 +196,6 @@ static uint64_t whole_of(uint64_t hash, const struct rp_observation *seen, struc
 {
     uint64_t numbers[2] = {mix(addressee, 0), seen->value2};
     return hash ^ ((mix(rp_view_make(numbers, sizeof numbers), hash) | 2) << 32);
-}
-
-/* Heartbeats of a large cluster are too many to be kept; it is never smaller again. */
-static bool is_kept(struct sim_checks *checks, const struct rp_observation *seen)
-{
-    return sim_world_pod_count(checks->world) <= SIGNED_HEARTBEAT_PODS ||
-           !rp_view_is(seen->code, "heartbeat");
 }
 
 static bool binds_addressee(const struct check_pod *pod, const struct rp_observation *seen)
@@ -256,7 +277,7 @@ static void note_leave(struct check_pod *pod, const struct rp_observation *seen)
     goodbye->left_unix_s = (int64_t)seen->value;
     /* Just after a join, a node cannot tell its record from an earlier one of the same second. */
     const int64_t age_s = goodbye->left_unix_s - server->joined_unix_s;
-    const bool is_known = rp_nonce_index(seen->sha256) != 0 || age_s < 0 || age_s > 1;
+    const bool is_known = rp_nonce_position(seen->sha256) != 0 || age_s < 0 || age_s > 1;
     if (check_is_current(pod) && own != NULL && own->joined_unix_s == server->joined_unix_s &&
         is_known) {
         goodbye->record_index =
@@ -335,7 +356,7 @@ static bool is_newer_than_notice(struct check_pod *pod, const struct rp_node_rec
         }
         return record->index > index;
     }
-    return rp_nonce_index(seen->sha256) == 0 && record->joined_unix_s > (int64_t)seen->value;
+    return rp_nonce_position(seen->sha256) == 0 && record->joined_unix_s > (int64_t)seen->value;
 }
 
 /* properties.md, mac-binds-all: a leave notice acts only on the process that sent it. Whether this one acts shows when

@@ -42,10 +42,8 @@ struct check_signer check_auth_signer(const struct check_pod *pod);
 /* wire.md 8.5: returns true if the node may refuse a valid request, because its nonce cache may be full or its clock
  * was set back. */
 bool check_nonce_may_refuse(const struct check_pod *pod, bool is_fetch);
-/* Returns true if the node may have this request's nonce, perhaps from an earlier process. */
-bool check_nonce_may_know(const struct check_pod *pod, uint64_t hash, int64_t stamp_s);
-/* Returns how many nonces the pod's volume may hold. */
-size_t check_nonce_saved_count(const struct check_pod *pod);
+/* Returns true if the node may still have this request's nonce. */
+bool check_nonce_may_know(const struct check_pod *pod, uint64_t hash);
 /* Returns the hash that identifies a request. `kind` is its type as in rp_observation.code, such as "forward". */
 uint64_t check_wire_request_hash(struct rp_view kind, struct rp_view sender, struct rp_view nonce);
 /* Returns true if the current process has recently accepted this request. */

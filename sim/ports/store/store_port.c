@@ -220,21 +220,10 @@ static bool is_cached_lookup(const struct store_op *op)
     return is_cached;
 }
 
-/* Every start looks for saved nonces. If there are none, that takes no time and draws no latency, so that it does not
- * shift the timing of runs without a graceful restart. Injected faults still apply. */
-static bool is_lookup_of_absent_nonces(const struct store_op *op)
-{
-    return op->call.kind == FAULT_CALL_READ_OPEN && rp_view_is(op->call.path, RP_NONCE_FILE_NAME) &&
-           store_find(op->store, op->call.path) == NULL;
-}
-
 /* Queues the work of a call, and returns when it is done. A read costs the bytes that it will return. */
 static rp_time_ns queue_work(const struct store_op *op, rp_time_ns now_ns)
 {
     struct sim_store *store = op->store;
-    if (is_lookup_of_absent_nonces(op)) {
-        return now_ns;
-    }
     if (is_cached_lookup(op)) {
         return store_read_cached(store, now_ns);
     }

@@ -44,6 +44,12 @@ static int collect_exchange(lua_State *lua)
     return 0;
 }
 
+static uint8_t request_type(const struct exchange *exchange)
+{
+    const struct rp_view frame = rp_chunk_view(rp_chunk_of(exchange->request));
+    return frame.length_bytes > 4 ? frame.bytes[4] : 0; /* wire.md 1.1 */
+}
+
 /* nil when no frame came; else the fields of the answer, and what they come to. */
 static int push_reply(lua_State *lua)
 {
@@ -64,7 +70,8 @@ static int push_reply(lua_State *lua)
     const bool is_success = script_get(lua, fields, "success") && lua_toboolean(lua, -1);
     const bool has_status = script_get(lua, fields, "status");
     lua_pop(lua, 2);
-    if (exchange->type == RP_MSG_JOIN_RESPONSE) {
+    const bool is_wrong_process = exchange->type == RP_MSG_WRONG_PROCESS;
+    if (exchange->type == RP_MSG_JOIN_RESPONSE || is_wrong_process) {
         script_set_text(lua, "status", is_success ? "ok" : "error");
     } else if (!has_status) {
         script_set_text(lua, "status", rp_message_type_name(exchange->type));
@@ -80,6 +87,10 @@ static int push_reply(lua_State *lua)
     lua_pushvalue(lua, fields);
     lua_setfield(lua, -2, "fields");
     script_set_integer(lua, "body_bytes", exchange->body_bytes);
+    /* Scenarios get nil for every refusal of a heartbeat or a leave notice. */
+    if (is_wrong_process && request_type(exchange) != RP_MSG_JOIN_REQUEST) {
+        lua_pushnil(lua);
+    }
     return 1;
 }
 

@@ -80,6 +80,7 @@ local ITEMS = {
   { "code-backend", "12.6", "after any other status or code, the peer is asked again later",
     cases = cases("answer hold|" .. refusal("backend", "the disk is unavailable"),
       'ack {"status":"error",' .. answer.FIELDS .. "}",
+      NO_BODY .. '|ack {"status":"error","code":"auth","process":4503599627370497}',
       'ack {"status":"busy","code":"unheard_of",' .. answer.FIELDS .. "}") },
   { "body-hash", "12.1", "wrong bytes are discarded, also in a resumed file",
     weak = { "trusts_full_part_files",

@@ -10,6 +10,9 @@ local FIELDS, SIGNED, ENCODED, SENT = 1, 2, 3, 4
 local BYTES_MAX = 4 * native.FRAME_LENGTH_MAX
 local SLOW_NS = 2000000000
 
+--- The end of a marked nonce, and the process number that no process has (wire.md 8.3, 8.13).
+request.MARK, request.UNKNOWN_PROCESS = "7265706c6973696d", 1 << 52
+
 --- The names of the request types by their numbers, and their keys by their names.
 request.TYPES, request.KEYS = {}, {}
 for _, number in ipairs({ 0x01, 0x04, 0x06, 0x20, 0x30 }) do
@@ -85,6 +88,11 @@ end
 local function backdate(state, age_s)
   state.signing.unix_s = state.unix_s - age_s
   return age_s >= 0 or state.signing.unix_s > state.unix_s
+end
+
+-- wire.md 8.3: a marked nonce ends with a process number and the mark.
+local function name_process(state, number)
+  state.signing.nonce = ("%s%016x%s"):format(state.signing.nonce:sub(1, 32), number, request.MARK)
 end
 
 local SIGNINGS = {
@@ -191,6 +199,8 @@ request.STEPS = {
   { "age SECONDS", "backdates the request", phase = FIELDS, apply = backdate },
   { "reuse-nonce", "takes the nonce of the previous request", phase = FIELDS,
     apply = function(state) state.signing.nonce = (state.previous or state.signing).nonce end },
+  { "process NUMBER", "marks the nonce, and names this process of the node in it",
+    phase = FIELDS, apply = name_process, max = math.maxinteger },
   { "sign HOW", "signs `with another secret`, `with an empty secret`, `nothing`, "
     .. "`for another cluster`, `for another node`, "
     .. "`without the second MAC`, or as the release of that name", phase = FIELDS, apply = sign },

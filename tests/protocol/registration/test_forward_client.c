@@ -1,4 +1,5 @@
 /* protocol/registration/forward_client.c: behaviour.md 3, wire.md 5.5 and 7 */
+#include "protocol/wire/nonce.h"
 #include "tests/lib/forward_bench.h"
 #include "tests/lib/test.h"
 
@@ -52,6 +53,30 @@ TEST(failed_authentication_dials_again)
     client_ack("error", "auth");
     submit(2, DELETE_COMMAND);
     snprintf(expected, sizeof expected, "close end 1=%d:auth connect l:1 ", RP_ERR_AUTH);
+    ck_assert_str_eq(story, expected);
+}
+
+static void refuse_for_process(uint64_t process)
+{
+    const struct rp_message message = {.type = RP_MSG_FORWARD_APPLY_ACK,
+                                       .as.forward_apply_ack = {.status = rp_view_text("error"),
+                                                                .code = rp_view_text("auth"),
+                                                                .process = process}};
+    rp_buffer_reset(&acks);
+    ck_assert_int_eq(rp_message_encode(traits, &message, &acks), 0);
+    client_receive(rp_buffer_view(&acks));
+}
+
+/* wire.md 8.13 */
+TEST(request_is_signed_again_once_for_the_named_process)
+{
+    char expected[128];
+    request(DELETE_COMMAND);
+    story[0] = '\0';
+    refuse_for_process(RP_PROCESS_UNKNOWN + 7);
+    ck_assert_uint_eq(stamped_process, RP_PROCESS_UNKNOWN + 7);
+    refuse_for_process(RP_PROCESS_UNKNOWN + 8);
+    snprintf(expected, sizeof expected, "send close end 1=%d:auth ", RP_ERR_AUTH);
     ck_assert_str_eq(story, expected);
 }
 

@@ -82,6 +82,64 @@ TEST(body_arrives_whatever_the_segmentation, .end = 36)
     teardown();
 }
 
+#define PROCESS (RP_PROCESS_UNKNOWN + 7) /* wire.md 8.13 */
+
+static void start_without_process(void)
+{
+    char nonce[RP_NONCE_HEX];
+    struct rp_fetch_request request = make_request(RP_RELEASE_CURRENT);
+    bench_nonce(RP_PROCESS_UNKNOWN, nonce);
+    request.nonce = rp_view_make(nonce, sizeof nonce);
+    client_bench_start(&bench, &request);
+}
+
+static void refuse_for_process(uint64_t process)
+{
+    const size_t length_bytes = answer.length_bytes;
+    append_ack((struct rp_fetch_file_ack){
+        .status = rp_view_text("error"), .code = rp_view_text("auth"), .process = process});
+    client_bench_receive(
+        &bench, rp_view_make(answer.bytes + length_bytes, answer.length_bytes - length_bytes), 0);
+    rp_buffer_truncate(&answer, length_bytes);
+}
+
+TEST(request_is_repeated_for_the_named_process)
+{
+    setup(RP_RELEASE_CURRENT);
+    start_without_process();
+    refuse_for_process(PROCESS);
+    ck_assert_uint_eq(bench.dial_count, 2);
+    ck_assert_int_eq(rp_buffer_append(&bench.sent, rp_view_make("", 1)), 0);
+    ck_assert_ptr_nonnull(strstr((const char *)bench.sent.bytes + 5, "00100000000000077265706c"));
+    client_bench_receive(&bench, rp_buffer_view(&answer), 0);
+    ck_assert_int_eq(bench.finish.outcome, RP_FETCH_OK);
+    ck_assert_uint_eq(bench.close_count, 2);
+    teardown();
+}
+
+TEST(request_is_repeated_only_once)
+{
+    setup(RP_RELEASE_CURRENT);
+    start_without_process();
+    refuse_for_process(PROCESS);
+    refuse_for_process(PROCESS + 1);
+    ck_assert_uint_eq(bench.dial_count, 2);
+    ck_assert_int_eq(bench.finish.class, RP_FETCH_CLASS_REJECTED);
+    teardown();
+}
+
+/* A forged refusal must not obtain a request that names no process, which any later process would accept. */
+TEST(invalid_process_number_is_a_plain_refusal, .end = 3)
+{
+    static const uint64_t NUMBERS[] = {1, RP_PROCESS_UNKNOWN - 1, 2 * RP_PROCESS_UNKNOWN};
+    setup(RP_RELEASE_CURRENT);
+    start_without_process();
+    refuse_for_process(NUMBERS[_i]);
+    ck_assert_uint_eq(bench.dial_count, 1);
+    ck_assert_int_eq(bench.finish.class, RP_FETCH_CLASS_REJECTED);
+    teardown();
+}
+
 /* TestFetchClientBodyHashMismatch: right header, one wrong byte. */
 TEST(wrong_body_is_a_checksum_mismatch)
 {

@@ -13,18 +13,15 @@
 
 static struct test_alloc memory;
 static struct rp_nonce_cache *cache;
-static struct rp_buffer file;
 
 static void setup(void)
 {
     test_alloc_init(&memory);
     cache = NULL;
-    rp_buffer_init(&file, &memory.alloc, RP_NONCE_FILE_BYTES(RP_NONCE_COUNT_MAX));
 }
 
 static void teardown(void)
 {
-    rp_buffer_clear(&file);
     rp_nonce_cache_free(cache);
     ck_assert_uint_eq(memory.live_count, 0);
 }
@@ -362,129 +359,6 @@ TEST(verdicts_agree_with_a_plain_list)
     }
     for (int verdict = 0; verdict <= RP_NONCE_FULL; verdict += 1) {
         ck_assert_uint_gt(verdict_counts[verdict], 100);
-    }
-}
-
-/* ---- The file -------------------------------------------------------------------------------- */
-
-/* Saves the cache, and replaces it by an empty one. */
-static void restart(size_t count_max)
-{
-    rp_buffer_reset(&file);
-    ck_assert_int_eq(rp_nonce_cache_save(cache, &file), 0);
-    use(RP_RELEASE_CURRENT, count_max);
-}
-
-static int load_at(int64_t wall)
-{
-    return rp_nonce_cache_load(cache, rp_buffer_view(&file), WALL + wall);
-}
-
-static void expect_fetches(int count, enum rp_nonce_verdict verdict)
-{
-    int matching_count = 0;
-    for (int number = 0; number < count; number += 1) {
-        char text[16];
-        (void)snprintf(text, sizeof text, "%d", number);
-        matching_count += fetch_at(text, number % 100, 0) == verdict;
-    }
-    ck_assert_int_eq(matching_count, count);
-}
-
-/* Neither a nonce that was forgotten before the restart, nor one that expired during it, locks out a slow clock. */
-TEST(file_keeps_unexpired_nonces_and_no_floor)
-{
-    use(RP_RELEASE_CURRENT, 100);
-    ck_assert_int_eq(fetch_at("forgotten", -400, -400), RP_NONCE_FRESH);
-    ck_assert_int_eq(fetch_at("expires", -1, 0), RP_NONCE_FRESH);
-    ck_assert_int_eq(fetch_at("stays", 0, 0), RP_NONCE_FRESH);
-    restart(100);
-    ck_assert_int_eq(load_at(300), 0);
-    ck_assert_uint_eq(rp_nonce_cache_count(cache), 1);
-    ck_assert_int_eq(fetch_at("stays", 0, 300), RP_NONCE_REPLAY);
-    ck_assert_int_eq(fetch_at("slow", -500, -500), RP_NONCE_FRESH);
-}
-
-TEST(start_with_a_slow_clock_keeps_nonces_from_its_future)
-{
-    use(RP_RELEASE_CURRENT, 100);
-    expect_fetches(3, RP_NONCE_FRESH);
-    restart(100);
-    ck_assert_int_eq(load_at(-86400), 0);
-    expect_fetches(3, RP_NONCE_REPLAY);
-}
-
-TEST(smaller_cache_loads_all_nonces_and_is_full_until_they_expire)
-{
-    use(RP_RELEASE_CURRENT, RP_NONCE_COUNT_MAX);
-    expect_fetches(30000, RP_NONCE_FRESH);
-    restart(10);
-    ck_assert_int_eq(load_at(0), 0);
-    expect_fetches(30000, RP_NONCE_REPLAY);
-    ck_assert_int_eq(fetch_at("new", 0, 0), RP_NONCE_FULL);
-    ck_assert_int_eq(fetch_at("new", 400, 400), RP_NONCE_FRESH);
-}
-
-TEST(late_load_skips_what_the_cache_has_forgotten)
-{
-    use(RP_RELEASE_CURRENT, 100);
-    expect_fetches(3, RP_NONCE_FRESH);
-    restart(100);
-    expect_fetches(2, RP_NONCE_FRESH);
-    ck_assert_int_eq(fetch_at("new", 301, 301), RP_NONCE_FRESH);
-    ck_assert_int_eq(load_at(0), 0);
-    ck_assert_uint_eq(rp_nonce_cache_count(cache), 3);
-}
-
-TEST(damaged_or_truncated_file_adds_nothing)
-{
-    use(RP_RELEASE_CURRENT, 100);
-    expect_fetches(3, RP_NONCE_FRESH);
-    restart(100);
-    for (size_t at = 0; at < file.length_bytes; at += 1) {
-        ck_assert_int_eq(rp_nonce_cache_load(cache, rp_view_make(file.bytes, at), WALL),
-                         RP_ERR_SYNTAX);
-        file.bytes[at] ^= 1;
-        ck_assert_int_eq(load_at(0), RP_ERR_SYNTAX);
-        file.bytes[at] ^= 1;
-    }
-    ck_assert_uint_eq(rp_nonce_cache_count(cache), 0);
-}
-
-TEST(load_can_be_repeated_after_each_failed_allocation)
-{
-    use(RP_RELEASE_CURRENT, 100);
-    expect_fetches(70, RP_NONCE_FRESH);
-    int error = RP_ERR_NOMEM;
-    for (size_t failing = 1; error == RP_ERR_NOMEM; failing += 1) {
-        restart(100);
-        memory.fail_at = memory.call_count + failing;
-        error = load_at(0);
-        memory.fail_at = 0;
-        ck_assert_int_eq(load_at(0), 0);
-        ck_assert_uint_eq(rp_nonce_cache_count(cache), 70);
-        expect_fetches(70, RP_NONCE_REPLAY);
-    }
-    ck_assert_int_eq(error, 0);
-}
-
-/* The sample fixes the layout, the digest, and the number of each request type. */
-TEST(stored_sample_has_a_nonce_of_each_request_type)
-{
-    static const enum rp_auth_kind KINDS[] = {RP_AUTH_JOIN, RP_AUTH_LEAVE, RP_AUTH_HEARTBEAT,
-                                              RP_AUTH_FETCH, RP_AUTH_FORWARD};
-    uint8_t bytes[256];
-    FILE *sample = fopen(STORED_NONCES, "rb");
-    ck_assert_ptr_nonnull(sample);
-    const size_t length_bytes = fread(bytes, 1, sizeof bytes, sample);
-    (void)fclose(sample);
-    use(RP_RELEASE_CURRENT, 100);
-    ck_assert_int_eq(rp_nonce_cache_load(cache, rp_view_make(bytes, length_bytes), WALL + 301), 0);
-    ck_assert_uint_eq(rp_nonce_cache_count(cache), 0);
-    ck_assert_int_eq(rp_nonce_cache_load(cache, rp_view_make(bytes, length_bytes), WALL + 300), 0);
-    for (size_t row = 0; row < sizeof KINDS / sizeof KINDS[0]; row += 1) {
-        ck_assert_int_eq(track(KINDS[row], rp_view_text("reader-1"), rp_view_text("0123456789")),
-                         RP_NONCE_REPLAY);
     }
 }
 

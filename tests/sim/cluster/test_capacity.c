@@ -34,7 +34,6 @@ static const struct {
     {"kept volume", "n:resize(1) n = n:replace{ identity = 'new', volume = 'keep' }", 2},
     {"lost volume", "n:resize(15000) n = n:replace{ identity = 'stable' }", 1},
     {"lost volume, new name", "n = n:replace{ volume = 'lost', identity = 'new' }", 2},
-    /* After a graceful stop, the volume also holds the saved nonces. */
     {"given to the successor", "n = n:replace{ identity = 'new', volume = 'keep' } n:resize(31000)",
      3},
     {"given to the pod that stops",

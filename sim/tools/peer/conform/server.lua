@@ -222,6 +222,20 @@ local function check_fetch_replay()
   expect_refusal("auth", node:exchange(sent))
 end
 
+-- wire.md 8.13 is optional. A server that names its process must accept that number, and no other.
+local function check_process()
+  demand(node.peer_id ~= "", "this item needs the node's id", "skipped")
+  local answer = expect("FetchFileAck", fetch(ABSENT, "process " .. request.UNKNOWN_PROCESS))
+  local process_number = answer.process or 0
+  if process_number == 0 then
+    expect_refusal("manifest", answer, "valid-refused")
+    demand(false, "the node has no process number, which is optional", "skipped")
+  end
+  expect_refusal("auth", answer)
+  expect_refusal("manifest", fetch(ABSENT, "process " .. process_number), "valid-refused")
+  expect_refusal("auth", fetch(ABSENT, "process " .. (process_number ~ 1)))
+end
+
 -- Sends each request on its own connection. The last bytes follow together, so that the node works on all at once.
 -- The pause lets the node accept the connections and read the rest first, even if it shares a CPU with this process.
 local function send_together(crowd, requests)
@@ -482,6 +496,8 @@ local ITEMS = {
     needs_file = true, check = check_concurrent_bodies },
   { "fetch-unlisted", "5.8", "a stored file that is not in the manifest is refused",
     check = check_unregistered },
+  { "replay-process", "8.13", "a node that names its process serves only fetches for that process",
+    check = check_process },
 }
 
 local function run_item(item, crowd)
@@ -496,7 +512,7 @@ local RULES_OF_SECTIONS = {
   ["1.3"] = "extra-answer", ["2.1"] = "frame-type", ["5.1"] = "disclosure", ["5.7"] = "wrong-body",
   ["5.8"] = "unregistered", ["5.9"] = "invalid-offset", ["6.1"] = "time-limit", ["6.2"] = "blocked",
   ["7.5"] = "disclosure", ["8.1"] = "forgery", ["8.2"] = "stale", ["8.5"] = "replay",
-  ["8.7"] = "second-mac",
+  ["8.7"] = "second-mac", ["8.13"] = "replay",
 }
 
 ---@return table[]

@@ -2,6 +2,7 @@
 local client = require("sim.tools.peer.client")
 local disclosure = require("sim.tools.peer.disclosure")
 local native = require("sim.tools.peer.native")
+local MARK = require("sim.tools.peer.request").MARK
 local judge = {}
 
 local TOLERANCE_S, FETCH_FILE = native.MAC_TOLERANCE_S, 0x20
@@ -78,6 +79,8 @@ local function find_flaw(case, fetch)
     and case.unix_s + ahead_s <= used.fetch.timestamp + TOLERANCE_S then
     return "replay"
   end
+  -- wire.md 8.7, 8.13: a server may refuse a marked nonce for its process number, or ignore the mark.
+  if fetch.nonce:sub(49) == MARK then return nil, true end
   return nil, age_s + ahead_s > TOLERANCE_S or age_s - case.skew_s < -TOLERANCE_S or used ~= nil
     or (case.racing_counts[fetch.nonce] or 0) > 0 or #fetch.nonce ~= 64 or fetch.node_id == ""
     or (fetch.nonce .. fetch.hmac .. fetch.bound_hmac):find("[^0-9a-f]") ~= nil

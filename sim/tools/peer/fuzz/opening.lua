@@ -56,6 +56,8 @@ local function add_replays(size)
     "flip hmac 0", "sign for another node", "age 400", "set node_id replisim-fuzz-2" })
   add("<long>|stall 5|abandon|connect|<short>|reuse-nonce")
   add("<long>|stall 0|concurrently|<short>|reuse-nonce|split 0 20000")
+  -- The numbers are no process number, the one that no process has, the highest, and one too high (wire.md 8.13).
+  add("<short>|process @|connect|<short>|reuse-nonce", { 7, 1 << 52, (1 << 53) - 1, 1 << 53 })
   -- The pause lets a slow node accept all the connections first.
   add("<medium>|@", { "copies 2", "copies 8", "split 5 10000|copies 2", "split 5 10000|copies 8",
     "split 5 30000|copies 16" })

@@ -167,12 +167,15 @@ words.KINDS = {
     { fetch = "on_start fetch_server.c",
     forward = "judge_request forward_server.c", [""] = "node_authenticate node_context.c" },
     by = "request" },
+  ["wrong-process"] = { "routine", "refuses a $request request of $peer for another process",
+    "rp_nonce_is_misaddressed nonce.c" },
 }
 
 words.FETCH_REFUSALS = {
   auth = "check_mac fetch_server.c", auth_expired = "check_mac fetch_server.c, is_fresh auth.c",
   auth_binding = "check_mac fetch_server.c, needs_binding fetch_server.c",
   auth_replay = "is_replay fetch_server.c, rp_nonce_cache_track nonce_cache.c",
+  wrong_process = "check_mac fetch_server.c, rp_nonce_is_misaddressed nonce.c",
   manifest = "check_manifest fetch_server.c", offset = "is_offset_fine fetch_server.c",
   not_found = "on_opened_before_ack fetch_server.c",
   backend_error = "on_opened_before_ack fetch_server.c",

@@ -3,6 +3,8 @@
 #include <jansson.h>
 #include <stdio.h>
 
+#include "protocol/node/node_context.h"
+#include "protocol/wire/nonce.h"
 #include "sim/cluster/world_state.h"
 #include "sim/checkers/outside/judge.h"
 #include "sim/checkers/outside/state.h"
@@ -243,29 +245,35 @@ static const char REPLAY_AFTER_KILL[] =
     "  local attacker = c:attacker{ on_path = { writer, 'reader-1' } }"
     "  c:go(function() writer:flush() end) local request = attacker:capture{ type = 'FetchFile' }"
     "  c:settle() writer:kill() writer:start() c:settle()"
-    "  c:check(attacker:replay(request).status == 'ok') end }";
+    "  c:check(attacker:replay(request).code == 'auth') end }";
 
 static const struct sim_check_port *honest_port;
+static struct sim_world *replayed_world;
 
-static void end_as_if_graceful(struct check_pod *pod, bool is_crash)
+static void step_with_fixed_number(struct check_pod *pod)
 {
-    if (is_crash) {
-        honest_port->stop_begins(pod);
+    for (size_t index = 0; index < replayed_world->pod_count; index += 1) {
+        struct rp_node *node = sim_pod_node(replayed_world->pods[index]);
+        if (node != NULL && node->process != 0) {
+            node->process = RP_PROCESS_UNKNOWN + 1;
+        }
     }
-    honest_port->life_ends(pod, false);
+    honest_port->step(pod);
 }
 
-static void hide_crashes(void *context, struct sim_world *world)
+/* Gives every process the same number. */
+static void fix_process_numbers(void *context, struct sim_world *world)
 {
     (void)context;
+    replayed_world = world;
     honest_port = world->check;
     lying_port = *honest_port;
-    lying_port.life_ends = end_as_if_graceful;
+    lying_port.step = step_with_fixed_number;
     world->check = &lying_port;
 }
 
 /* Runs with the simulator's checkers, and then with the outside judge. */
-TEST(replay_is_excused_by_a_crash_but_not_by_a_graceful_stop, .end = 2)
+TEST(replay_after_a_crash_is_a_violation, .end = 2)
 {
     const char *const sets[] = {"judge=outside"};
     struct script_options options = {"replay.lua", REPLAY_AFTER_KILL, .sets = sets,
@@ -273,9 +281,9 @@ TEST(replay_is_excused_by_a_crash_but_not_by_a_graceful_stop, .end = 2)
     ck_assert_int_eq(script_run_file(&options, &outcome), 0);
     ck_assert_int_eq(outcome.end, SCRIPT_END_PASS);
     script_outcome_clear(&outcome);
-    options.world_begins = hide_crashes;
+    options.world_begins = fix_process_numbers;
     ck_assert_int_eq(script_run_file(&options, &outcome), 0);
-    assert_violated("no-replay", _i == 0 ? "accepted/restart" : "accepted");
+    assert_violated("no-replay", _i == 0 ? "accepted/process" : "accepted");
     script_outcome_clear(&outcome);
 }
 
