@@ -326,6 +326,7 @@ struct rp_member {
     enum rp_vote vote;  /* describe_member: by its role (trait `suffrage`) */
     bool is_unwritable; /* describe_member: the node reports that it cannot write to its volume */
     bool has_left;      /* describe_member: the node has sent a leave notice */
+    bool is_refusing;   /* describe_member: the node has refused our last heartbeat */
 };
 
 struct rp_consensus_request {
@@ -427,12 +428,14 @@ struct rp_consensus_port {
     /* No more apply, restore or snapshot once this returned; `done` when everything is closed. */
     void (*stop)(void *state, struct rp_consensus_request *request);
     /* Returns the latest session of that member that a message or `fence` has named, or 0. The member is active if a
-     * message came within an election timeout. Only ports with a `session` have this call and the next two. */
+     * message came within an election timeout. Only ports with a `session` have this call and the next three. */
     uint64_t (*peer_session)(void *state, uint64_t raft_id, bool *is_active_out);
     /* Ignores all further messages from earlier sessions of that member. */
     void (*fence)(void *state, uint64_t raft_id, uint64_t session);
     /* Returns the time since the last message of that member, or RP_TIME_NEVER if none is remembered. */
     rp_time_ns (*peer_silence)(void *state, uint64_t raft_id);
+    /* Returns true if a majority of the voters `is_refusing`. `transfer` then chooses one of them. */
+    bool (*is_refused_by_majority)(void *state);
 };
 
 /* ---- Log ------------------------------------------------------------------------------------- */

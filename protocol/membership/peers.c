@@ -375,6 +375,14 @@ void rp_peers_reached(struct rp_peers *peers, struct rp_view id, struct rp_view 
     }
 }
 
+void rp_peers_set_refusing(struct rp_peers *peers, struct rp_view id, bool is_refusing)
+{
+    struct slot *slot = slot_of(peers, id);
+    if (slot != NULL) {
+        slot->peer.is_refusing = is_refusing;
+    }
+}
+
 void rp_peers_located(struct rp_peers *peers, struct rp_view id, struct rp_view address,
                       bool is_near)
 {

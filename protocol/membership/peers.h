@@ -92,9 +92,10 @@ struct rp_peer {
     bool is_bound_fetch;
     bool is_leave_marked; /* its leave notice had a marked nonce (wire/nonce.h) */
     bool is_self;
-    bool is_greeted; /* this life, at this address (node_health.c) */
-    bool is_reached; /* we talked with it at its present address, and the last dial was answered */
-    bool is_near;    /* in our own zone, as its present address says */
+    bool is_greeted;  /* this life, at this address (node_health.c) */
+    bool is_reached;  /* we talked with it at its present address, and the last dial was answered */
+    bool is_near;     /* in our own zone, as its present address says */
+    bool is_refusing; /* it has closed the connection of our last heartbeat without an answer */
     bool has_heartbeat;
     bool is_unwritable; /* the node cannot write to its volume, according to its last heartbeat */
     enum rp_unfitness unfitness; /* likewise */
@@ -162,6 +163,8 @@ uint64_t rp_peers_heard_count(const struct rp_peers *peers);
  * as not. Unknown id, or an address that it has no more: nothing. */
 void rp_peers_reached(struct rp_peers *peers, struct rp_view id, struct rp_view address,
                       bool is_reached);
+/* Records whether the peer has refused our last heartbeat (behaviour.md 9.5). An unknown id is ignored. */
+void rp_peers_set_refusing(struct rp_peers *peers, struct rp_view id, bool is_refusing);
 /* Records what the node says of its volume and its fitness (behaviour.md 4, 9.6). An unknown id is ignored, and so is a
  * report that one on a later connection has overtaken. */
 void rp_peers_set_fitness(struct rp_peers *peers, struct rp_view id, bool is_unwritable,

@@ -653,6 +653,13 @@ static uint64_t port_peer_session(void *state, uint64_t raft_id, bool *is_active
     return rp_raft_guard_peer_session(bridge->params.guard, raft_id);
 }
 
+static bool port_is_refused_by_majority(void *state)
+{
+    const struct rp_bridge *bridge = state;
+    return bridge->is_started && !bridge->is_close_called &&
+           rp_members_is_refused_by_majority(bridge->members);
+}
+
 static void port_fence(void *state, uint64_t raft_id, uint64_t session)
 {
     const struct rp_bridge *bridge = state;
@@ -679,6 +686,7 @@ struct rp_consensus_port rp_bridge_port(struct rp_bridge *bridge)
         .peer_session = port_peer_session,
         .fence = port_fence,
         .peer_silence = port_peer_silence,
+        .is_refused_by_majority = port_is_refused_by_majority,
     };
 }
 

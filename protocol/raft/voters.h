@@ -66,6 +66,8 @@ void rp_members_returned(struct rp_members *members, uint64_t raft_id);
 /* RP_TIME_NEVER: not in this life. */
 rp_time_ns rp_members_last_heard(const struct rp_members *members, uint64_t raft_id);
 unsigned rp_members_voter_count(const struct rp_members *members);
+/* Returns true if a majority of the voters have refused this node's last heartbeat. */
+bool rp_members_is_refused_by_majority(const struct rp_members *members);
 void rp_members_leader_changed(struct rp_members *members);
 /* Ends every request with RP_ERR_STOPPED and makes no change any more. */
 void rp_members_stop(struct rp_members *members);

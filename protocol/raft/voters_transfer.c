@@ -15,9 +15,27 @@ static void on_transferred(struct raft_transfer *transfer)
     members_run_soon(members);
 }
 
+static bool is_refusing(const struct rp_members *members, uint64_t raft_id)
+{
+    struct rp_member member;
+    uint64_t born_index;
+    return members_describe(members, raft_id, &member, &born_index) && member.is_refusing;
+}
+
+bool rp_members_is_refused_by_majority(const struct rp_members *members)
+{
+    const struct raft_configuration *configuration = &members->raft->configuration;
+    unsigned count = 0;
+    for (unsigned i = 0; i < configuration->n; i++) {
+        const struct raft_server *server = &configuration->servers[i];
+        count += server->role == RAFT_VOTER && is_refusing(members, server->id);
+    }
+    return 2 * count > rp_members_voter_count(members);
+}
+
 struct heir {
     uint64_t raft_id; /* 0: nobody */
-    bool is_usable;   /* the node can write, and its peer channel answers */
+    bool is_usable;   /* the node can write, and its peer channel responds */
     uint64_t match_index;
 };
 
@@ -31,13 +49,19 @@ static bool is_fitter(const struct heir *left, const struct heir *right)
 
 /* A reachable voter that stays: one whose peer channel answers, since joins go there; then the one with the
  * longest log, which needs the least before it may lead. A voter that cannot write succeeds only a leader that stops,
- * or leadership would circle among such voters. */
+ * or leadership would circle among such voters.
+ *
+ * A leader that the majority refuses prefers a refusing voter, since the others share its fault. It cannot know which
+ * of them are sound, so ties go to the next one after itself, and leadership reaches each in turn. */
 static uint64_t heir_of(const struct rp_members *members)
 {
     const struct raft_configuration *configuration = &members->raft->configuration;
+    const bool is_refused = rp_members_is_refused_by_majority(members);
+    const struct raft_server *self = rp_guards_server(members->raft, members->raft->id);
+    const size_t first = is_refused && self != NULL ? (size_t)(self - configuration->servers) : 0;
     struct heir heir = {0};
     for (unsigned i = 0; i < configuration->n; i++) {
-        const struct raft_server *server = &configuration->servers[i];
+        const struct raft_server *server = &configuration->servers[(first + i) % configuration->n];
         if (server->role != RAFT_VOTER || server->id == members->raft->id ||
             !members_is_reachable(members, server->id) || members_is_leaving(members, server->id)) {
             continue;
@@ -48,8 +72,9 @@ static uint64_t heir_of(const struct rp_members *members)
         }
         raft_index match_index = 0;
         (void)raft_match_index(members->raft, server->id, &match_index);
-        struct heir other = {server->id, can_write && members_answers_dials(members, server->id),
-                             match_index};
+        const bool is_preferred = is_refused ? is_refusing(members, server->id)
+                                             : members_answers_dials(members, server->id);
+        struct heir other = {server->id, can_write && is_preferred, match_index};
         heir = is_fitter(&other, &heir) ? other : heir;
     }
     return heir.raft_id;

@@ -119,6 +119,12 @@ static rp_time_ns peer_silence(void *state, uint64_t raft_id)
     return watch->consensus.peer_silence(watch->consensus.state, raft_id);
 }
 
+static bool is_refused_by_majority(void *state)
+{
+    struct sim_port_watch *watch = state;
+    return watch->consensus.is_refused_by_majority(watch->consensus.state);
+}
+
 static void fence(void *state, uint64_t raft_id, uint64_t session)
 {
     struct sim_port_watch *watch = state;
@@ -335,9 +341,9 @@ void sim_pod_watch_ports(struct sim_pod *pod)
     ports->net = (struct rp_net_port){watch,     net_listen, net_listen_stop, net_dial,  net_send,
                                       net_pause, net_close,  net_abort,       net_unsent};
     ports->consensus = (struct rp_consensus_port){
-        watch,      start, status,       is_member, awaits_vote, propose,
-        read_index, admit, expel,        route,     departed,    transfer,
-        leave,      stop,  peer_session, fence,     peer_silence};
+        watch,      start, status,       is_member, awaits_vote,  propose,
+        read_index, admit, expel,        route,     departed,     transfer,
+        leave,      stop,  peer_session, fence,     peer_silence, is_refused_by_majority};
 }
 
 void sim_pod_watch_node(struct sim_pod *pod)

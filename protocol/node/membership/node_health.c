@@ -22,21 +22,6 @@ enum heartbeat_kind {
 static void send_heartbeat(struct rp_node *node, const struct rp_peer *peer,
                            enum heartbeat_kind kind);
 
-/* wire.md 5.2: a peer that refuses a heartbeat closes without an answer. */
-static void note_refusal(struct rp_node *node, struct rp_view id)
-{
-    struct node_membership *membership = node->membership;
-    const struct rp_peer *peer = rp_peers_get(node->peers, id);
-    if (peer == NULL) {
-        return;
-    }
-    if (membership->first_refuser == 0) {
-        membership->first_refuser = peer->born_sequence;
-    }
-    membership->has_two_refusers =
-        membership->has_two_refusers || membership->first_refuser != peer->born_sequence;
-}
-
 /* No MAC covers the answer. A false zone changes the order in which peers are asked for files, and no
  * more. */
 static bool is_of_own_zone(struct rp_node *node, const struct rp_frame *reply)
@@ -63,9 +48,8 @@ static void on_heartbeat_done(void *owner, int error, const struct rp_frame *rep
         send_heartbeat(node, readdressed, HEARTBEAT_REPEAT);
     }
     node->membership->is_dial_answered = node->membership->is_dial_answered || error == 0;
-    if (error == RP_ERR_CLOSED) {
-        note_refusal(node, id);
-    }
+    /* wire.md 5.2: a peer that refuses a heartbeat closes without an answer. */
+    rp_peers_set_refusing(node->peers, id, error == RP_ERR_CLOSED);
     struct rp_view address = target->address;
     rp_peers_reached(node->peers, id, address, error == 0);
     if (error == 0) {
@@ -125,7 +109,7 @@ static void send_heartbeat(struct rp_node *node, const struct rp_peer *peer,
 static bool is_known_as_healthy(const struct rp_peer *peer)
 {
     return peer != NULL && peer->state == RP_PEER_HEALTHY && peer->has_heartbeat &&
-           peer->is_reached && peer->unfitness == RP_FIT;
+           peer->is_reached && !peer->is_refusing && peer->unfitness == RP_FIT;
 }
 
 /* A heartbeat between two nodes that know each other as healthy changes only the time of the last one. Where the network
@@ -303,12 +287,30 @@ static void on_handed_over(void *owner, int error)
     (void)error; /* later checks try again */
 }
 
-/* No peer reaches this leader, though it reaches others; if it reached none, the fault could be
- * anywhere. Or several peers refuse its heartbeats and none answers, which a wrong clock of its own
- * would explain. A single one may have the wrong clock itself, and would hand leadership back. */
-static bool is_shut_out(const struct node_membership *membership)
+/* Returns true if the refusals of our heartbeats suggest that our own clock is wrong. A single refusing peer may have
+ * the wrong clock itself, and would hand leadership back. Peers that answer may share our host and its clock, so they
+ * do not outweigh a majority of the voters. */
+static bool is_refused(const struct rp_node *node)
 {
-    return membership->is_dial_answered ? !membership->is_dialled : membership->has_two_refusers;
+    const struct rp_consensus_port *consensus = &node->ports.consensus;
+    size_t cursor = 0, refusing_count = 0;
+    for (const struct rp_peer *peer; (peer = rp_peers_next(node->peers, &cursor)) != NULL;) {
+        refusing_count += peer->is_refusing;
+    }
+    if (refusing_count < 2) {
+        return false;
+    }
+    return !node->membership->is_dial_answered ||
+           (node_consensus_status(node).session != 0 &&
+            consensus->is_refused_by_majority(consensus->state));
+}
+
+/* Returns true if no peer reaches this node although it reaches others, or if peers refuse it. If it reached none, the
+ * fault could be anywhere. */
+static bool is_shut_out(const struct rp_node *node)
+{
+    return (node->membership->is_dial_answered && !node->membership->is_dialled) ||
+           is_refused(node);
 }
 
 /* Intervals are counted, not time: after a pause of the process the timers are overdue, and what came
@@ -317,11 +319,11 @@ static bool is_shut_out_for_long(struct rp_node *node)
 {
     struct rp_consensus_status status = node_consensus_status(node);
     struct node_membership *membership = node->membership;
-    membership->undialled_count = is_shut_out(membership) ? membership->undialled_count + 1 : 0;
-    bool counts = status.is_leader && is_shut_out(membership);
+    const bool is_now = is_shut_out(node);
+    membership->undialled_count = is_now ? membership->undialled_count + 1 : 0;
+    bool counts = status.is_leader && is_now;
     membership->shut_out_count = counts ? membership->shut_out_count + 1 : 0;
-    membership->is_dial_answered = membership->is_dialled = membership->has_two_refusers = false;
-    membership->first_refuser = 0;
+    membership->is_dial_answered = membership->is_dialled = false;
     return membership->shut_out_count >= RP_HEARTBEAT_INTERVALS;
 }
 
@@ -340,7 +342,7 @@ static void check_leadership(struct rp_node *node)
     if (is_unreachable) {
         node->membership->shut_out_count = 0;
         node_log(node, RP_LOG_WARN,
-                 "no peer reaches this leader, or all refuse it (is its clock right?): leadership "
+                 "no peer reaches this leader, or most refuse it (is its clock right?): leadership "
                  "is handed over");
     }
     NODE_CONSENSUS(transfer, &node->membership->hand_over_call,

@@ -62,11 +62,7 @@ struct node_membership {
     /* Whether a peer has answered our heartbeat since the last health check, and whether a peer has sent us a
      * heartbeat. */
     bool is_dial_answered, is_dialled;
-    /* `first_refuser` is the born_sequence (join order) of the first peer since the last health check that closed the
-     * connection without answering our heartbeat, or 0. `has_two_refusers` is true if a second peer did too. */
-    uint64_t first_refuser;
-    bool has_two_refusers;
-    /* Consecutive health checks in which this node led, but no peer reached it or all peers refused its heartbeats. */
+    /* Consecutive health checks in which this node led, but no peer reached it or peers refused its heartbeats. */
     uint32_t shut_out_count;
     uint32_t undialled_count;    /* likewise, whether or not it led */
     enum rp_unfitness unfitness; /* as this node reports it */

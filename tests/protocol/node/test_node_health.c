@@ -207,6 +207,7 @@ TEST(leader_that_all_turn_away_hands_over, .end = ROWS(refusals))
 {
     char marks[16] = "";
     begin(refusals[_i].release, refusals[_i].is_leader);
+    await_check(); /* The greetings time out, so that each peer has one open heartbeat. */
     for (int check = 0; check < 8; check += 1) {
         for (int row = 0; row < ROWS(peers); row += 1) {
             if (refusals[_i].replies[row] == 'x') {
