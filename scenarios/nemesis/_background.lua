@@ -111,4 +111,14 @@ function background.stop(c)
   for _, node in ipairs(c:nodes()) do node:disk{} end
 end
 
+--- Waits for the end of the faults and actions of all nemeses, and then heals the disks, links and clocks.
+---@param c replisim.Cluster
+function background.end_all_faults(c)
+  driver.ensure_started(c)
+  while driver.is_active() do c:sleep("1s") end
+  background.stop(c)
+  c.net:heal()
+  for _, node in ipairs(c:nodes()) do node:clock{} end
+end
+
 return background

@@ -209,6 +209,17 @@ function driver.is_active()
   return action_count > 0 or latest ~= nil and latest.native.has_faults()
 end
 
+--- Returns the time that the final checks would allow for copying all files, in seconds. A nemesis must have started.
+---@return number
+function driver.convergence_limit_s() return assert(latest).native.convergence_limit_s() end
+
+--- Returns the keys that the actions of the latest nemesis have changed for all nodes, or nil. A new node needs them.
+---@return table<string, any>?
+function driver.changed_config()
+  local config = assert(latest).config
+  return next(config) and config or nil
+end
+
 --- Counts a fault that the scenario has injected itself as one of the latest nemesis.
 function driver.note_fault() assert(latest).native.note_action() end
 
@@ -222,6 +233,12 @@ function driver.start_manual(c, options)
     within_model = options.within_model }
   local self = assert(latest)
   return function(kind, target) perform(self, kind, target) end
+end
+
+--- Starts a nemesis that injects nothing, unless this module has started one. Those without actions and events bypass it.
+---@param c replisim.Cluster
+function driver.ensure_started(c)
+  if latest == nil then driver.start_manual(c, {}) end
 end
 
 --- Starts the nemesis. script_nemesis.c has validated the options.

@@ -27,6 +27,8 @@ void sim_world_story_done(struct sim_world *world);
 /* Records a violation of the `liveness` property. Takes the fields of the wait (sim/result/failure.h), and adds the
  * state of the cluster to them. */
 void sim_world_fail_liveness(struct sim_world *world, const char *place, json_t *fields);
+/* Returns the limit of the cluster's wait for quiescence in a simulated run. */
+rp_time_ns sim_run_rest_limit_ns(struct sim_world *world);
 
 /* Ends the run at its next event. This function, sim_world_abandon and sim_world_progress are signal-safe. */
 void sim_world_interrupt(struct sim_world *world);

@@ -42,9 +42,6 @@ bool sim_run_needs_assistance(const struct sim_run *run);
 /* Runs the final checks that follow the scenario. */
 void sim_run_close(struct sim_run *run);
 
-/* Returns the limit of the cluster's wait for quiescence in a simulated run. */
-rp_time_ns sim_run_rest_limit_ns(struct sim_world *world);
-
 /* Each depth includes the earlier ones. With the first, no node counts as running. */
 enum sim_probe_depth { SIM_PROBE_DISKS, SIM_PROBE_QUERIES, SIM_PROBE_WRITES };
 /* The caller frees `*nodes_out`, which is in the order of the world's pods. */

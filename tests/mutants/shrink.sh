@@ -11,7 +11,7 @@ set -eu
 sources=$1
 shift
 is_recorded=false
-shares="--set siege=0"
+shares="--set siege=0 --set core=0"
 if [ "$*" = --recorded ]; then
     is_recorded=true
     shares="$shares --set busy=0 --set short_limits=0.2"

@@ -30,6 +30,8 @@ mixed: a parameter of nemesis/everything.lua: the share of the seeds in which so
 tiny, siege, busy, short_limits: parameters of nemesis/everything.lua: the shares of the seeds with
   actions a few protocol steps apart, with one long fault, with full links while pods are replaced,
   and with most limits of size and time lowered
+core: a parameter of nemesis/everything.lua: the share of the suitable seeds that end with faults
+  that stay outside a healthy majority
 ]] },
   { "result.json", [[
 version, closing: 2; `full` or `short`

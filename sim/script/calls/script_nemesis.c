@@ -6,6 +6,7 @@
 #include "sim/kubernetes/kubernetes.h"
 #include "sim/nemesis/nemesis.h"
 #include "sim/nemesis/within_model.h"
+#include "sim/run/run.h"
 #include "sim/script/calls/calls.h"
 
 /* ---- The driver. The upvalue of each native function is its nemesis. ---- */
@@ -131,6 +132,12 @@ static int native_has_faults(lua_State *lua)
     return 1;
 }
 
+static int native_convergence_limit(lua_State *lua)
+{
+    lua_pushnumber(lua, (double)sim_run_rest_limit_ns(script_world(lua)) / RP_NS_PER_S);
+    return 1;
+}
+
 static void push_driver_function(lua_State *lua, const char *name)
 {
     (void)lua_getglobal(lua, "require");
@@ -158,6 +165,7 @@ static void start_driver(lua_State *lua, struct sim_nemesis *nemesis,
                                        {"controllers", native_controllers},
                                        {"has_returned", native_has_returned},
                                        {"has_faults", native_has_faults},
+                                       {"convergence_limit_s", native_convergence_limit},
                                        {"warn", native_warn},
                                        {NULL, NULL}};
     push_driver_function(lua, "start");
