@@ -235,7 +235,8 @@ function driver.start_manual(c, options)
   return function(kind, target) perform(self, kind, target) end
 end
 
---- Starts a nemesis that injects nothing, unless this module has started one. Those without actions and events bypass it.
+--- Starts a nemesis that injects nothing, unless this module has started one.
+--- A nemesis without actions and events does not use this module.
 ---@param c replisim.Cluster
 function driver.ensure_started(c)
   if latest == nil then driver.start_manual(c, {}) end
