@@ -8,7 +8,8 @@ return {
   run = function(c)
     local voter = c:node("writer-2")
     voter:restart{ down = "5s" }
-    c:sleep("1s") -- The demotion is due at about this moment.
+    c:check(c:wait_event("leader-changed", { node = voter }), "the voter finds no leader")
+    c:sleep("1ms") -- The leader demotes the third node when the voter's answer arrives.
     voter:replace{ identity = "stable", volume = "lost", grace = "0s" }
   end,
 }
