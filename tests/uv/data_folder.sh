@@ -61,7 +61,10 @@ expect_voters 3 "$writer"
 await_ready
 give "$writer" new.parquet
 
-# This node is a seed that has lost its volume and still has --bootstrap.
+# This node is a seed that lost its volume, and formed a cluster of its own while no member answered.
+start lone --role writer
+await_ready
+end "$pid"
 start lone --role writer --bootstrap --seeds "$seed"
 lone_peers=$peers
 

@@ -55,8 +55,7 @@ const struct cli_command cli_merge_command = {
              "If a sweep was interrupted, copy its IN.db-wal along with IN.db.\n",
     .examples = "example, which also prints the summary and verdict of the whole sweep:\n"
                 "  replisim merge all.db shard-*.db\n"
-                "  replisim sweep scenarios --seeds 1..1000 --resume --budget 0 --require-shards "
-                "--db all.db\n",
+                "  replisim sweep scenarios --seeds 1..1000 --resume --budget 0 --db all.db\n",
     .options = option_rows,
     .common_options = "--force",
     .epilogue = "exit codes:\n"

@@ -156,8 +156,8 @@ static const struct cli_option option_rows[] = {
     {"--seeds", "HOST:PORT,..", .settings = &given.settings, .key = "seeds",
      .help = "seed addresses of the cluster to join"},
     {"--bootstrap", .settings = &given.settings, .key = "raft_bootstrap",
-     .help = "forms a new cluster if the data folder has none. Use it only for the first start of "
-             "the first node"},
+     .help = "forms a new cluster if the data folder has none, and no seed address leads to one. "
+             "Use it only for the first start of the first node"},
     {"--force-new-cluster", .flag = &given.is_forced,
      .help = "recovers from the permanent loss of the majority. The node continues from its own "
              "log as the only voter, so changes that only other nodes had are lost. Ignored once "
