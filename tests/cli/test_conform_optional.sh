@@ -38,7 +38,7 @@ says()
 # ---- A fetch server that refuses with not_found where replisim has manifest ----
 proxy 01,04,06,30 '"code":"manifest","error":"file' '"code":"not_found","error":"a  '
 conform 0
-says '^PASS  29 held, 0 failed, 1 differ, .* 6 skipped; .*not tested: Heartbeat, JoinRequest, ForwardApply$'
+says '^PASS  29 held, 0 failed, 1 differ, .* 7 skipped; .*not tested: Heartbeat, JoinRequest, ForwardApply$'
 says 'refuses with not_found instead of manifest'
 says 'give --node-id'
 for item in frame-pieces json-depth bound-mac-length replay-together fetch-together fetch-unlisted; do

@@ -1,9 +1,10 @@
--- Both nodes are stopped and lose their volumes. The first stop costs the quorum, so no new node can join, and the
--- second node waits in vain to hand over its files. Both stops were graceful, so losing the files must fail the run.
+-- Both nodes are stopped and lose their volumes. The first runs Arc and keeps its vote, so no new
+-- node can join, and the second waits in vain to hand over its files. Both stops were graceful, so
+-- losing the files must fail the run.
 return {
   name = "successors-without-a-majority",
   about = "Rows that are lost because graceful stops cost the majority violate last-copy.",
-  cluster = { writers = 1, readers = 1 },
+  cluster = { writers = 1, readers = 1, releases = { ["reader-1"] = "arc" } },
   closing = "short",
   expect = { violates = "last-copy", lost = 2 },
   run = function(c)
