@@ -19,6 +19,7 @@ struct rp_config {
     uint32_t unhealthy_threshold;
     char *raft_data_dir, *raft_bind_addr, *raft_advertise_addr;
     bool is_raft_bootstrap;
+    bool is_cluster_new; /* has no key: a harness knows that no seed address leads to a cluster */
     rp_time_ns raft_election_timeout_ns, raft_heartbeat_timeout_ns;
     rp_time_ns raft_snapshot_interval_ns;
     uint32_t raft_snapshot_threshold;

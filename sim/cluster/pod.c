@@ -226,6 +226,7 @@ void sim_pod_place_config(struct sim_pod *pod)
     }
     free(seeds);
     config->is_raft_bootstrap = sim_pod_bootstraps(pod);
+    config->is_cluster_new = config->is_raft_bootstrap && !pod->world->is_formed;
     config->voter_max = pod->world->spec.cluster.voter_max;
     rp_defects_fix_config(pod->world->spec.cluster.without, pod->release, config);
     sim_world_note_macs(pod->world, pod);

@@ -53,6 +53,18 @@ tar -xzf "$sources/tests/data/stored/cluster.tar.gz" --strip-components 1
 
 start writer --role writer --config "$quick"
 writer=$control seed=$peers writer_pid=$pid
+
+# This node is a seed that has lost its volume, and has formed a cluster of its own while no member answered.
+start lone --role writer
+await_ready
+end "$pid"
+end "$writer_pid"
+start lone --role writer --bootstrap --seeds "$seed"
+lone_peers=$peers
+await_ready
+start writer --role writer --config "$quick" --config "coordinator_addr=$seed"
+writer=$control writer_pid=$pid
+
 start second --role reader --seeds "$seed" --config "$quick"
 second=$control second_pid=$pid
 start third --role reader --seeds "$seed" --config "$quick"
@@ -60,13 +72,6 @@ third=$control third_pid=$pid
 expect_voters 3 "$writer"
 await_ready
 give "$writer" new.parquet
-
-# This node is a seed that lost its volume, and formed a cluster of its own while no member answered.
-start lone --role writer
-await_ready
-end "$pid"
-start lone --role writer --bootstrap --seeds "$seed"
-lone_peers=$peers
 
 # Try a sole voter with the leader's name, a folder without a cluster id, and copies of a leader and a follower.
 cp -R writer copied-leader

@@ -377,6 +377,7 @@ void node_health_start(struct rp_node *node)
 void node_health_stop(struct rp_node *node)
 {
     node_disarm(node, &node->membership->health_timer);
+    node_disarm(node, &node->membership->founding.timer);
     node_disarm(node, &node->membership->failover.timer);
     node_barrier_cancel(&node->membership->failover.barrier);
 }

@@ -18,8 +18,8 @@ void node_health_start(struct rp_node *node); /* heartbeats and health checks */
 void node_fitness_check(struct rp_node *node);
 /* Returns true if the node must ask its seed addresses before it may form a cluster (node_founding.c). */
 bool node_founding_is_due(const struct rp_node *node);
-/* Asks them, and starts consensus later. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int node_founding_begin(struct rp_node *node);
+/* Asks them, and starts consensus later. */
+void node_founding_begin(struct rp_node *node);
 void node_discovery_start(struct rp_node *node); /* asks seeds until a leader is known */
 /* Returns true while a join request addressed to the leader is in flight. Only such a request can be admitted. */
 bool node_join_is_with_leader(const struct rp_node *node);

@@ -29,6 +29,15 @@ struct node_failover {
     uint64_t barrier_round, passed_round; /* see rp_node_pass_barrier; 0 means none */
 };
 
+struct node_founding {
+    struct rp_timer timer;  /* the pause between two rounds */
+    rp_time_ns deadline_ns; /* from then on, silence means that there is no cluster */
+    uint32_t open_count;    /* the questions of this round that have not ended */
+    bool is_asking;
+    bool is_in_doubt; /* some address of this round may still lead to a cluster */
+    bool was_refused;
+};
+
 struct node_membership {
     /* node_join.c */
     struct rp_timer discovery_timer;
@@ -55,7 +64,7 @@ struct node_membership {
     /* node_folder.c */
     struct rp_folder_check folder;
     /* node_founding.c */
-    uint32_t founding_count; /* open questions to seed addresses */
+    struct node_founding founding;
     /* node_health.c */
     struct rp_timer health_timer;
     bool has_new_peer;

@@ -133,6 +133,8 @@ json_t *driver_describe_node(struct live_driver *driver, struct sim_pod *pod,
         (void)snprintf(note_out, 160, "cannot write a certificate to %s", driver->folder.path);
         return NULL;
     }
+    /* With seed addresses, the first node would wait a minute before it formed the cluster. */
+    const bool has_seeds = !config->is_cluster_new || sim_pod_release(pod) != RP_RELEASE_CURRENT;
     const struct sim_json_member fields[] = {
         {"id", string(config->node_id)},
         {"role", string(config->role)},
@@ -143,7 +145,7 @@ json_t *driver_describe_node(struct live_driver *driver, struct sim_pod *pod,
         {"control", string(addresses->control)},
         {"advertised_peer", string(addresses->advertised_peer)},
         {"advertised_raft", string(addresses->advertised_raft)},
-        {"seeds", string(addresses->seeds)},
+        {"seeds", string(has_seeds ? addresses->seeds : "")},
         {"bootstrap", json_boolean(config->is_raft_bootstrap)},
         {"secret", string(config->shared_secret)},
         {"second_secret", string(config->second_shared_secret)},
