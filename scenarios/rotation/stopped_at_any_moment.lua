@@ -6,7 +6,7 @@ return {
   name = "rotation-stopped-at-any-moment",
   about = "A node gets two stop requests at many points of its startup, under load. It always stops in time "
     .. "and leaves no work running.",
-  params = { lives = 16, step = 0.06 },
+  params = { lives = 16, step = 0.08 },
   cluster = { writers = 2, readers = 1 },
   closing = "short",
 

@@ -24,5 +24,6 @@ return {
     assert(loser:rewrite(merged, { bytes = 50 }))
     c:check(loser:has(source), "the removal has ended before the rewrite")
     c:wait(function() return not loser:has(source) end, "100ms", "the source is removed")
+    c:sleep("1s") -- The reader tries to fetch the winner's version.
   end,
 }
