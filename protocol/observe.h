@@ -115,7 +115,8 @@
     X(RP_SEE_STAGING_ENABLED, "staging-enabled", "The file manifest enabled staged compaction", NONE) \
     X(RP_SEE_JOIN_REFUSED, "join-refused", "The leader refused a node that cannot stage compaction", PEER, ADDRESS) \
     X(RP_SEE_WRONG_PROCESS, "wrong-process", \
-      "A request was refused because it names another process; its sender may repeat it", CODE("request"), PEER)
+      "A request was refused because it names another process; its sender may repeat it", CODE("request"), PEER) \
+    X(RP_SEE_REDIAL, "redial", "A fetch connects again, because the peer has named another process", PATH, PEER)
 /* clang-format on */
 
 #define RP_OBSERVATION_ENUM(kind, ...) kind,

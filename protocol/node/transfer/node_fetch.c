@@ -20,6 +20,7 @@ static void readdress(struct node_fetch *fetch, const struct rp_fetch_action *ac
     rp_peers_set_process(node->peers, action->addressee, action->process);
     node_nonce(node, action->process, 0, fetch->nonce);
     rp_fetch_client_readdress(fetch->client, fetch->nonce);
+    NODE_SEE(node, .kind = RP_SEE_REDIAL, .path = fetch->path, .peer_id = fetch->peer_id);
     connect_peer(fetch, peer != NULL ? peer->address : rp_view_text(""));
 }
 

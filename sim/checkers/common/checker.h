@@ -224,7 +224,8 @@ struct check_pull {
     /* When the node began to look for the file on its own disk before the next attempt, or 0. */
     rp_time_ns look_began_ns;
     rp_time_ns look_took_ns;
-    rp_time_ns dialed_ns; /* start of the current fetch, as a check_clock() time */
+    rp_time_ns dialed_ns;     /* start of the current fetch, as a check_clock() time */
+    rp_time_ns connecting_ns; /* start of its latest connection, likewise */
     rp_time_ns dialed_frozen_ns;
     rp_time_ns staged_ns; /* the check_clock() time of its last write, once a peer has left */
     rp_time_ns asked_ns;  /* the check_clock() time at which the wait for an ack began, or 0 */

@@ -161,7 +161,8 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
     pull->dialed_ns = 0;
     check_not_longer(pod, "fetch", "a fetch from one peer", took_ns, fetch_timeout(pod));
     if (rp_view_is(seen->code, "dial")) {
-        check_not_longer(pod, "dial", "connecting for a fetch", took_ns, DIAL_TIMEOUT_NS);
+        check_not_longer(pod, "dial", "connecting for a fetch",
+                         check_elapsed(pod, pull->connecting_ns), DIAL_TIMEOUT_NS);
     }
     if (seen->error == RP_ERR_TIMEOUT) {
         check_not_shorter(pod, "fetch", "a fetch from one peer",
@@ -175,8 +176,19 @@ static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
     struct check_pull *pull = check_pull_of(pod, seen->path);
     if (pull != NULL) {
         pull->asked_ns = 0;
-        pull->dialed_ns = check_clock(pod);
+        pull->dialed_ns = pull->connecting_ns = check_clock(pod);
         pull->dialed_frozen_ns = sim_pod_frozen_ns(pod->pod);
+    }
+}
+
+/* wire.md 8.13: the repeated request has its own limits for connecting and for the ack. */
+static void on_redial(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct check_pull *pull =
+        seen->peer_id.length_bytes != 0 ? check_pull_of(pod, seen->path) : NULL;
+    if (pull != NULL) {
+        end_ack_wait(pod, pull);
+        pull->connecting_ns = check_clock(pod);
     }
 }
 
@@ -334,6 +346,7 @@ static void rest(struct check_pod *pod, struct check_idle *rest)
 const struct checker checker_wait = {
     .process_bytes = sizeof(struct waits),
     .on[RP_SEE_DIAL] = on_dial,
+    .on[RP_SEE_REDIAL] = on_redial,
     .on[RP_SEE_SIGNED] = on_signed,
     .on[RP_SEE_ACK] = on_ack,
     .on[RP_SEE_FETCH_END] = on_fetch_end,

@@ -43,6 +43,8 @@ words.KINDS = {
     "list_candidates node_pull.c, rp_peers_candidates peers.c", is_minor = true },
   dial = { "files", either("offset", "resumes $file from $peer at offset $offset",
     "connects to $peer for $file"), "node_try_begin node_pull_try.c", is_minor = true },
+  redial = { "files", "connects again to $peer for $file, which has named its process",
+    "readdress node_fetch.c", is_minor = true },
   ack = { "files", function(seen)
     return seen.is_ok and "is offered $bytes bytes of $file by $peer"
       or "is refused $file by $peer" .. (seen.refusal and ": $refusal" or "")
