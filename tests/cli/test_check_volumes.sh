@@ -72,11 +72,14 @@ mounted()
     edit 's|^      containers:|      volumes: [{name: s, configMap: {name: s}}]\n&|'
     echo "--- {apiVersion: v1, kind: ConfigMap, metadata: {name: s}, data: {start: 'case \$POD in *-0) $1 ;; esac; exec replisim node --data /data'}}" >>in.yaml
 }
-try --only node-loss --volumes local --data 20MiB --fail-on manifests <<'END'
+# The first pod joins the cluster of its seed addresses, unless its own address is the only one.
+sole_seed() { claim && edit 's/,db-1.peers:9100,db-2.peers:9100//'; }
+try --only node-loss --volumes local --data 20MiB --fail-on manifests --without-fix seeds <<'END'
 0@^PASS@claim
-1@Turn raft_bootstrap off@claim; script 'export ARC_CLUSTER_RAFT_BOOTSTRAP=true'
-1@Turn raft_bootstrap off@claim; script 'exec replisim node --bootstrap --data /data'
-1@Turn raft_bootstrap off@claim; mounted 'export ARC_CLUSTER_RAFT_BOOTSTRAP="1"'
+0@^PASS@claim; script 'export ARC_CLUSTER_RAFT_BOOTSTRAP=true'
+1@Turn raft_bootstrap off@sole_seed; script 'export ARC_CLUSTER_RAFT_BOOTSTRAP=true'
+1@Turn raft_bootstrap off@sole_seed; script 'exec replisim node --bootstrap --data /data'
+1@Turn raft_bootstrap off@sole_seed; mounted 'export ARC_CLUSTER_RAFT_BOOTSTRAP="1"'
 END
 
 # warns_of_votes WRITERS CHANGE: succeeds if the answer warns of the votes of three readers, whose manifest has CHANGE.
