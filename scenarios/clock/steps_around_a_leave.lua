@@ -19,6 +19,7 @@ return {
 
     local attacker, notice = c:attacker{ on_path = { returning, "writer-2" } }, nil
     c:go(function() notice = attacker:capture{ type = "LeaveNotify", from = returning } end)
+    attacker:drop{ type = "LeaveNotify", from = returning }
     returning:stop{}
     returning:clock(step)
     returning:start()
@@ -26,8 +27,10 @@ return {
     leaving:clock{}
     leaving:start()
     c:wait(function() return leaving:ready() end, "1m", "reader-1 is ready again")
-    attacker:replay(notice, { to = leaving })
-    c:check(leaving:members()[returning.id] == "healthy", "a leave notice that seems newer than the next join is accepted")
+    attacker:stop()
+    attacker:replay(notice)
+    c:check(c:node("writer-2"):members()[returning.id] == "healthy",
+      "a leave notice that seems newer than the next join is accepted")
 
     downgraded:stop{}
     downgraded:clock(step)

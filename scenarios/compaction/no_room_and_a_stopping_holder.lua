@@ -4,7 +4,9 @@
 return {
   name = "compaction-no-room-and-a-stopping-holder",
   about = "A node has no room for both a merged file and its sources, and the only holder of that file is stopping. The node keeps the sources.",
-  cluster = { writers = 1, compactors = 1, readers = 0, voters = 1, capacities = { ["writer-1"] = "1MiB" } },
+  -- Without retries, the writer tries to make room early in the stop, whatever the seed.
+  cluster = { writers = 1, compactors = 1, readers = 0, voters = 1, capacities = { ["writer-1"] = "1MiB" },
+    config = { replication_retry_max_attempts = 1 } },
   network = { bandwidth = "70KiB/s" },
 
   run = function(c)

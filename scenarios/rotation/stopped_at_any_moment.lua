@@ -6,7 +6,7 @@ return {
   name = "rotation-stopped-at-any-moment",
   about = "A node gets two stop requests at many points of its startup, under load. It always stops in time "
     .. "and leaves no work running.",
-  params = { lives = 16, step = 0.08 },
+  params = { lives = 16, step = 0.06 },
   cluster = { writers = 2, readers = 1 },
   closing = "short",
 
@@ -27,6 +27,7 @@ return {
       c:sleep("0ms..100ms")
       reader:stop{}
       reader:disk{ full = life % 3 == 0 }
+      if life % 3 == 0 then c:flush{ bytes = "1KiB" } end -- This file stays, so its pull fails.
       reader:start{}
       c:sleep(life * c.params.step)
     end

@@ -1,6 +1,7 @@
 -- No MAC covers what a heartbeat says about its sender's disk and fitness. An attacker without the
--- secret taps the link between the primary writer and the leader. It holds a heartbeat back, and
--- delivers it with a bad report just after the next one. So the leader's latest report is false.
+-- secret taps the link between the primary writer and the leader. It holds back every third
+-- heartbeat. Later it delivers one with a bad report just after each true one, so that the leader's
+-- latest report is nearly always false.
 return {
   name = "security-heartbeat-made-unfit",
   about = "An attacker relays heartbeats that call the primary writer unfit or unable to write. The writer keeps its role.",
@@ -10,21 +11,19 @@ return {
   run = function(c)
     c:sleep("20s")
     local writer, leader = c:primary(), c:leader()
-    local attacker, held = c:attacker{ on_path = { writer, leader } }, nil
-    attacker:drop{ type = "Heartbeat", from = writer, to = leader, match = function(beat)
-      held = held or beat
-      return held == beat
-    end }
+    local attacker = c:attacker{ on_path = { writer, leader } }
+    local heartbeats = { type = "Heartbeat", from = writer, to = leader }
     for _, fields in ipairs{ { unfit = 2 }, { unwritable = true } } do
-      for _ = 1, 3 do
-        held = nil
-        attacker:capture{ type = "Heartbeat", from = writer, to = leader }
-        c:sleep("20ms")
-        local key, value = next(fields)
-        held.type, held[key] = "Heartbeat", value
-        local reply = attacker:send(leader, held)
+      local held = {}
+      for index = 1, 6 do
+        c:go(function() held[index] = attacker:capture(heartbeats) end)
+        attacker:drop{ type = "Heartbeat", from = writer, to = leader, for_ = "5s" }
+        c:sleep("15s")
+      end
+      for _, beat in ipairs(held) do
+        attacker:capture(heartbeats)
+        local reply = attacker:replay(beat, { after = "20ms", fields = fields })
         c:check(reply ~= nil, "the leader refused the heartbeat, so the run proves nothing")
-        c:sleep("11s")
       end
       c:check(c:primary() == writer, "relayed heartbeats with " .. next(fields) .. " moved the role")
     end

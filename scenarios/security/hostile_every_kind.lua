@@ -1,5 +1,9 @@
 -- A hostile member answers fetches in every wrong way, one after another, while an honest peer has the same files. Each
 -- new reader must get every file, whatever answer it got first; nothing may stay open or staged at the end.
+
+-- Such a request is repeated whatever the peer is like (wire.md 8.13).
+local function names_no_process(nonce) return nonce:sub(33, 48) == "0010000000000000" end
+
 return {
   name = "security-hostile-every-kind",
   about = "A hostile member sends every kind of invalid response in turn. Each new reader still "
@@ -14,7 +18,9 @@ return {
     local kinds = { "corrupt-body", "self-consistent-forgery", "short-body", "long-body", "wrong-hash", "wrong-size",
       "negative-size", "huge-size", "wrong-offset", "stall", "slow-drip", "garbage-frame", "huge-frame", "zero-frame",
       "wrong-type", "malformed-json", "not-found-lie", "manifest-lie", "auth-lie", "bad-offset-lie",
-      "legacy-error-near-miss", "close-early", "reset", "never-ack" }
+      "close-early", "reset", "never-ack" }
+    -- This kind draws one of several texts.
+    for _ = 1, 3 do kinds[#kinds + 1] = "legacy-error-near-miss" end
     local writer = c:node("writer-1")
     for _, kind in ipairs(kinds) do
       writer:hostile(nil)
@@ -29,8 +35,8 @@ return {
           local a = c:attacker{ on_path = { fresh, peer } }
           c:go(function()
             while true do
-              a:capture{ type = "FetchFile", from = fresh, to = peer }
-              asked = asked + 1
+              local request = a:capture{ type = "FetchFile", from = fresh, to = peer }
+              if not names_no_process(request.fields.nonce) then asked = asked + 1 end
             end
           end)
         end

@@ -13,14 +13,23 @@ return {
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")
     local a = c:attacker{ on_path = { writer, reader } }
-    local cap
-    c:go(function() cap = a:capture{ type = "FetchFile", from = reader, to = writer } end)
-    a:drop{ type = "FetchFile", from = reader, to = writer, for_ = "5s" }
-    c:flush{ files = 1, bytes = "100KiB" }
-    c:sleep("1s")
-    c:check(cap ~= nil, "no fetch was captured")
-    c:check(#reader:files() == 0, "the request was not held back")
-    if not cap then return end
+    local function intercept()
+      local request
+      c:go(function() request = a:capture{ type = "FetchFile", from = reader, to = writer } end)
+      a:drop{ type = "FetchFile", from = reader, to = writer, for_ = "5s" }
+      local path = c:flush{ files = 1, bytes = "100KiB" }[1]
+      c:sleep("1s")
+      c:check(request and not reader:has(path), "no fetch was held back")
+      return request
+    end
+    local cap = intercept()
+    c:settle("5m")
+
+    -- A slow clock makes a request expire before the server has forgotten any nonce, so only its age refuses it. The
+    -- clock is right again before the reader signs a heartbeat.
+    reader:clock{ skew = -295, for_ = "100ms" }
+    local early = a:replay(intercept(), { to = writer, after = "10s" })
+    c:check(early and early.status == "error", "a request of a slow clock was served too late")
     c:settle("5m")
     c:sleep(302 - c:now())
     local late = a:replay(cap, { to = writer })

@@ -12,6 +12,6 @@ return {
       nodes = { "compactor-1", "reader-1", "reader-2", "writer-1", "writer-2" } }
     c:flush{ files = 8, bytes = 1 }
     c:settle()
-    for _ = 1, 3 do set:rollout{} end
+    for _ = 1, 40 do set:rollout{} end
   end,
 }
