@@ -277,3 +277,19 @@ int rp_arc_read_config_file(struct rp_view text, const struct rp_alloc *alloc, r
     struct arc_config_reader reader = {take, context};
     return rp_toml_read(text, alloc, forward_setting, &reader, note_out);
 }
+
+const char *rp_arc_image_value(const char *key)
+{
+    static const struct {
+        const char *key, *value;
+    } SETTINGS[] = {
+        {"ingest.max_buffer_age_ms", "100"},
+        {"ingest.max_buffer_size", "5000000"},
+    };
+    for (size_t row = 0; row < sizeof SETTINGS / sizeof SETTINGS[0]; row += 1) {
+        if (strcmp(key, SETTINGS[row].key) == 0) {
+            return SETTINGS[row].value;
+        }
+    }
+    return NULL;
+}

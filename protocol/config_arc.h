@@ -27,6 +27,10 @@ struct rp_arc_setting {
     char number[32];
 };
 
+/* Returns the value that the arc.toml of Arc's image gives a key of config.h, or NULL if the image leaves the key at its
+ * default. All modelled versions have the same values. The text is constant. */
+const char *rp_arc_image_value(const char *key);
+
 /* Reads one assignment of a file. Returns false if it concerns neither replication nor the three keys above. */
 bool rp_arc_read_toml_entry(const struct rp_toml_entry *entry, struct rp_arc_setting *setting_out);
 /* Reads an environment variable. Also returns false for an empty value, which Arc treats as unset. */

@@ -217,9 +217,15 @@ enum rp_leave_rule { RP_LEAVE_REMOVES, RP_LEAVE_MARKS };
 enum rp_join_order { RP_JOIN_AT_ONCE, RP_JOIN_AFTER_REMOVALS };
 /* A change of the primary writer leaves the registry as it is, or registers the node again like any other change. */
 enum rp_promotion { RP_PROMOTION_KEEPS_HEALTH, RP_PROMOTION_REGISTERS };
-/* How the primary writer is chosen: like the active compactor, or as in node_failover.c. With HANDED_OVER, a primary
- * that leads also promotes another writer before it stops. */
-enum rp_failover { RP_FAILOVER_AT_HEALTH_CHECK, RP_FAILOVER_COUNTED, RP_FAILOVER_HANDED_OVER };
+/* How the primary writer is chosen: like the active compactor, or as in node_failover.c. IF_ENABLED is the first way,
+ * but replaces a failed primary only with `failover_enabled`. With HANDED_OVER, a primary that leads also promotes
+ * another writer before it stops. */
+enum rp_failover {
+    RP_FAILOVER_AT_HEALTH_CHECK,
+    RP_FAILOVER_IF_ENABLED,
+    RP_FAILOVER_COUNTED,
+    RP_FAILOVER_HANDED_OVER
+};
 /* behaviour.md 4: a role may be held by any healthy node, or belongs to the fittest according to its heartbeats. */
 enum rp_role_holder { RP_ROLE_HOLDER_HEALTHY, RP_ROLE_HOLDER_FITTEST };
 /* behaviour.md 9.3: heartbeats carry and need a MAC. */

@@ -4,7 +4,7 @@
 #
 #   scenarios/    the scenarios
 #   arc-release   one line with the release to simulate, such as 26.09.4
-#   arc.toml      the configuration of the nodes; for Arc's image, set ingest.max_buffer_age_ms = 100
+#   arc.toml      the configuration of the nodes; keys that it omits have the values of Arc's image
 #
 # Copy this file to .github/workflows/ once the base branch has these, and replace OWNER and CHECKSUM.
 name: lag

@@ -108,7 +108,7 @@ static void on_timer(void *context)
 void node_failover_start(struct rp_node *node)
 {
     node_timer_init(&node->membership->failover.timer, on_timer, node);
-    if (node->traits->failover != RP_FAILOVER_AT_HEALTH_CHECK) {
+    if (node->traits->failover >= RP_FAILOVER_COUNTED) {
         node_arm_after(node, &node->membership->failover.timer, CHECK_INTERVAL_NS);
     }
 }

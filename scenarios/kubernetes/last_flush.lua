@@ -19,6 +19,8 @@ return {
   cluster = {
     writers = 3, readers = 2, advertise = "name",
     seeds = { "writer-1", "writer-2", "writer-3" }, bootstrap = { "writer-1" },
+    -- With the 100 ms of Arc's image, a buffer would rarely have rows at this rate.
+    config = { ["ingest.max_buffer_age_ms"] = 5000, failover_enabled = true },
   },
   closing = "short",
   expect = { lost = 0, at_most = { incomplete = "10s" } },

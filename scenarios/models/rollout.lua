@@ -3,7 +3,7 @@ return {
   name = "model-rollout",
   about = "StatefulSets are rolled under load. No write is lost, and each is visible within 10 s.",
   params = { files = 20 },
-  cluster = { writers = 3, readers = 2 },
+  cluster = { writers = 3, readers = 2, config = { failover_enabled = true } },
   expect = { lost = 0, at_most = { ["visible.max"] = "10s" } },
 
   run = function(c)

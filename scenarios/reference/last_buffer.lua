@@ -13,7 +13,7 @@ return {
   run = function(c)
     local writer, clients = c:node("writer-1"), c:clients{ rate = 1 }
     clients:stop()
-    signal_stop(c, writer, 1)
+    signal_stop(c, writer, 0.05)
     clients:write()
     c:wait(function() return not writer:up() end, "1m", "the writer has stopped")
     c:check(#c:manifest() == 1, "the last file is not registered")

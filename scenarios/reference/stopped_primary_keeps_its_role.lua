@@ -4,7 +4,7 @@ return {
   name = "reference-stopped-primary-keeps-its-role",
   about = "A primary writer that leads does not hand over at a stop, so Arc 27.01 refuses all writes for 10 to 15 s.",
   params = {},
-  cluster = { writers = 3, readers = 1 },
+  cluster = { writers = 3, readers = 1, config = { failover_enabled = true } },
   closing = "short",
   expect = { at_most = { no_writer = "5s" } },
   breaks = { ["arc-27.01.."] = "scenario-check" },

@@ -13,7 +13,7 @@ return {
     local writer, clients = c:node("writer-1"), c:clients{ rate = 1 }
     clients:stop()
     clients:write()
-    c:sleep("1s")
+    c:sleep("50ms") -- Arc's image flushes after 100 ms.
     writer:kill{ host = false }
     writer:start{}
     c:sleep("1m")

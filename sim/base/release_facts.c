@@ -68,6 +68,7 @@ static json_t *facts_of(enum rp_release release)
         {"merges_atomically", traits->merges != RP_MERGES_UNKNOWN},
         {"stages_compaction", rp_release_can_stage(traits)},
         {"divides_shutdown_timeout", traits->stop_time == RP_STOP_TIME_DIVIDED},
+        {"has_failover_switch", traits->failover != RP_FAILOVER_AT_HEALTH_CHECK},
         {"rescans", traits->rescan == RP_RESCAN_INTERVAL},
         {"renews_idle_connections", traits->forward_idle == RP_FORWARD_IDLE_RENEWED},
     };

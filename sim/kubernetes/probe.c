@@ -170,21 +170,21 @@ static void record_probe_failure(struct kube_pod *pod, enum sim_probe_kind kind)
     }
 }
 
-/* A writer with a fence goes by its own manifest, so it stays the primary while there is no leader. The role
- * `standalone` needs no election. */
+/* A writer goes by its own manifest, so it stays the primary while there is no leader. The role `standalone` needs no
+ * election, nor does a single writer in the models without a fence. */
 static bool takes_writes_as_primary(struct sim_pod *node)
 {
+    const struct rp_manifest *manifest = sim_pod_manifest(node);
+    const struct rp_node_record *primary =
+        manifest == NULL ? NULL : rp_manifest_primary_writer(manifest);
+    const bool is_named = primary != NULL && rp_view_equal(primary->id, sim_pod_goes_by(node));
     if (!sim_pod_ingest_rules(node)->fences_writes) {
-        return sim_world_primary_writer(sim_pod_world(node)) == node;
+        return primary != NULL ? is_named : sim_world_primary_writer(sim_pod_world(node)) == node;
     }
     if (strcmp(node->config.role, "standalone") == 0) {
         return sim_pod_passes_ready_probe(node);
     }
-    const struct rp_manifest *manifest = sim_pod_manifest(node);
-    const struct rp_node_record *primary =
-        manifest == NULL ? NULL : rp_manifest_primary_writer(manifest);
-    return primary != NULL && rp_view_equal(primary->id, sim_pod_goes_by(node)) &&
-           !node->is_fenced && sim_pod_passes_ready_probe(node);
+    return is_named && !node->is_fenced && sim_pod_passes_ready_probe(node);
 }
 
 bool sim_probe_passes(struct sim_pod *node, enum sim_probe_test test)

@@ -273,7 +273,6 @@ static void judge(struct script_outcome *outcome)
     result->manifests = json_incref(json_object_get(outcome->script->manifests, "record"));
     sim_expect_apply(&outcome->expect, result, outcome->world, release_of);
     judge_faults(outcome->script, result);
-    script_manifests_check_failover(outcome->script, result);
     const char *refusal = outcome->script->live_refusal != NULL ? outcome->script->live_refusal
                                                                 : outcome->script->room_error;
     if (refusal != NULL && result->verdict != SIM_VERDICT_ERROR) {
@@ -324,10 +323,6 @@ static void warn_of_ignored_keys(const struct script *script, const struct scrip
     const unsigned releases = sim_world_result(world)->releases;
     const bool has_arc_clients =
         (releases & ~(1U << RP_RELEASE_CURRENT)) != 0 && world->clients != NULL;
-    if (has_arc_clients && !script->has_buffer_age && script->manifests == NULL) {
-        sim_world_warn(world, "Arc's image flushes after 100 ms, but this run assumes 5 s. Use "
-                              "--manifests, or set ingest.max_buffer_age_ms.");
-    }
     struct sim_builder texts[2] = {{0}};
     for (size_t index = 0; index < options->set_count; index += 1) {
         const size_t key = script_config_key_index(options->sets[index]);

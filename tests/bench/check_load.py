@@ -15,8 +15,8 @@ AGE = "ingest.max_buffer_age_ms"
 
 def write_sample(scratch: Path, name: str) -> str:
     """Writes a sample with the image's buffer age, in which a writer merges."""
-    text = (SAMPLES / name).read_text().replace('ARC_INGEST_MAX_BUFFER_AGE_MS, value: "5000"',
-                                                'ARC_CLUSTER_FAILOVER_ENABLED, value: "true"')
+    lines = (SAMPLES / name).read_text().splitlines(keepends=True)
+    text = "".join(line for line in lines if "ARC_INGEST_MAX_BUFFER_AGE_MS" not in line)
     (scratch / name).write_text(text)
     return str(scratch / name)
 

@@ -11,6 +11,8 @@ sys.dont_write_bytecode = True
 from cost import Cost, measure, print_metric, print_seconds
 
 SCENARIO = str(Path(__file__).with_name("steady_load.lua"))
+# The recorded metrics are those of this buffer age.
+ARC = ("--release", "arc-26.09", "--config", "ingest.max_buffer_age_ms=5000")
 
 
 def run(name: str, *arguments: str) -> Cost:
@@ -21,9 +23,9 @@ def run(name: str, *arguments: str) -> Cost:
 
 
 def main() -> None:
-    run("sweep", "sweep", "model-rollout", "--release", "arc-26.09",
+    run("sweep", "sweep", "model-rollout", *ARC,
         "--vary", "replication_reconciliation_interval_seconds=300,30")
-    run("arc", "run", SCENARIO, "--release", "arc-26.09")
+    run("arc", "run", SCENARIO, *ARC)
     short = run("short", "run", SCENARIO, "--measure-only")
     hour = run("hour", "run", SCENARIO, "--measure-only", "--set", "seconds=3600")
     # The speed of a shared host drifts, so the short run is timed on both sides of the long one.

@@ -130,7 +130,7 @@ return {
   params = { case = "crash", voters = 5, wal = false },
   cluster = function(params)
     return { writers = 3, readers = 2, voters = params.voters,
-      config = { ["wal.enabled"] = params.wal or nil } }
+      config = { ["wal.enabled"] = params.wal or nil, ["ingest.max_buffer_age_ms"] = 5000 } }
   end,
   closing = "short",
   run = function(c) cases[c.params.case](c) end,

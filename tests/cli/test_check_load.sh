@@ -12,7 +12,7 @@ set -eu
 # manifests VERSION [VARIABLE=VALUE...]: writes three writers and two readers with the settings of the image.
 manifests()
 {
-    grep -vE 'MAX_BUFFER_AGE|RECONCILIATION_INTERVAL' "$sources/tests/data/check/arc-no-query-gate.yaml" |
+    grep -vE 'MAX_BUFFER_AGE|FAILOVER_ENABLED|RECONCILIATION_INTERVAL' "$sources/tests/data/check/arc-no-query-gate.yaml" |
         sed "s/arc:26.09.4/arc:$1/" >in.yaml
     shift
     for pair; do
@@ -96,6 +96,12 @@ json out/check.json '__import__("json").dumps({**report, "findings": [], "operat
 cut_off --baseline old.json
 expect 1 '' "$title"
 cmp -s true_load.lua out/partition.lua || fail "$title: $(diff true_load.lua out/partition.lua)"
+
+title="failover is the fix for files that nobody merges"
+manifests 26.09.4
+run check in.yaml --only rolling-restart --seeds 1 --data 20MiB --at-most unregistered=9999 --at-most incomplete=1h --out out
+expect 1 '' "$title"
+has out.txt '1 finding in your manifests' 'fix 1: Set ARC_CLUSTER_FAILOVER_ENABLED=true'
 
 title="capacity takes the same description"
 run run capacity --set release=arc-26.09 --set ingest=86.4GB/day --set measurements=2 --set duration=25s --json

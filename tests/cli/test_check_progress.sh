@@ -60,7 +60,7 @@ for release in 26.06.3 26.09.4; do
 done
 
 title='a known remedy costs few runs beyond the two tables'
-sed '/^apiVersion: policy/,/^---/d' arc.yaml >unguarded.yaml
+sed -e '/^apiVersion: policy/,/^---/d' -e /FAILOVER_ENABLED/d arc.yaml >unguarded.yaml
 check unguarded.yaml --only node-drain
 holds '.work.runs <= 40 and [.findings[].fix.changes // empty] == [["disruption-budget"]]'
 holds '.operations[0].contrast.no_reader == "smaller"'

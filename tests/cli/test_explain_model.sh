@@ -97,7 +97,7 @@ set -- causes.lua --set case=failover --release 27.01.1 --at-most no_writer=10s
 explain "$@" --config failover_enabled=false
 has out.txt 'failover_enabled (ARC_CLUSTER_FAILOVER_ENABLED) is off' 'A warning names' '  at 22.000 s'
 lacks out.txt 'may be wrong'
-run run "$@" --quiet --json
+run run "$@" --quiet --json --config failover_enabled=true
 lacks out.txt ARC_CLUSTER_FAILOVER_ENABLED
 
 cat >cluster.lua <<'LUA'

@@ -63,7 +63,8 @@ has out.txt 'held up by   slow calls to the disk of reader-1'
 
 # The worst violation is a known one that no client notices. All views lead with the exceeded limit instead.
 title="one leading cause"
-run sweep model-rollout --release arc-26.09 --seeds 1 --db r.db --junit r.xml --json
+run sweep model-rollout --release arc-26.09 --config ingest.max_buffer_age_ms=5000 --seeds 1 \
+    --db r.db --junit r.xml --json
 has r.xml 'type="scenario-check">seed 1: scenario-check' 'also last-copy'
 run report r.db --at-most no_leader=1h --markdown
 has out.txt '**FAIL: visible max: over the limit' 'violated: scenario-check'

@@ -188,7 +188,8 @@ head -n 1 out.txt | grep -q '^MEASURED  more runs have no result: 10 of 30, agai
 sed 's/if fault == "error".*/if fault == "stop" then c:node("writer-1"):stop() c:node("writer-1"):start() end/' a.lua >stop.lua
 for side in old:none new:stop; do
     rm "${side%:*}.db"
-    run sweep stop.lua --release arc-26.09 --set "fault=${side#*:}" --seeds 1..10 --no-verdict --db "${side%:*}.db"
+    run sweep stop.lua --release arc-26.09 --config ingest.max_buffer_age_ms=5000 --set "fault=${side#*:}" \
+        --seeds 1..10 --no-verdict --db "${side%:*}.db"
 done
 
 # ---- A property that the baseline never violates is a row

@@ -145,7 +145,7 @@ refused 'unknown release' --release newest
 begin "replication is off by default"
 env='' data=/srv
 imports
-has s.lua 'config = { replication_enabled = false }' 'no volume is mounted at storage.local_path'
+has s.lua 'config = { replication_enabled = false, ' 'no volume is mounted at storage.local_path'
 lacks s.lua 'volumeClaimTemplates = '
 run run s.lua
 expect 1 '' "$title"
@@ -179,7 +179,7 @@ while IFS='|' read -r mount volume more; do
     mounts="{name: files, $mount}" volumes="{name: files, $volume}" container=$more
     env="$env $(variables REPLICATION_QUEUE_SIZE=9 ARC_STORAGE_LOCAL_PATH=/app/data/arc)"
     imports
-    has s.lua 'config = { replication_pull_workers = "8" }' 'replication_queue_size = "9"'
+    has s.lua 'config = { replication_pull_workers = "8", ' 'replication_queue_size = "9"'
 done <<'END'
 mountPath: /app/arc.toml, subPath: arc.toml|configMap: {name: files}|
 mountPath: /app/arc.toml, subPath: prod.conf|configMap: {name: files}|

@@ -154,7 +154,7 @@ return { name = "two-ways", shortcuts = true, cluster = { writers = 3, readers =
     c:sleep("30s")
   end }
 END
-summarize run two_ways.lua --release 26.09.4
+summarize run two_ways.lua --release 26.09.4 --config ingest.max_buffer_age_ms=5000
 has said.txt 'was lost' 'defect last-flush-stays-behind (' 'explains the reason, but not all'
 lacks said.txt registration-not-retried
 

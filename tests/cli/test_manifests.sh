@@ -217,9 +217,9 @@ expect 1 '' 'a token that the new release rejects'
 has out.txt manifests/mistake 'ARC_AUTH_BOOTSTRAP_TOKEN is at least 32 bytes'
 upgrade token.yaml ''
 expect 0 '' 'a token that the old release accepts'
-has out.txt 'failover_enabled is off, which is not simulated'
+with_variable ARC_CLUSTER_FAILOVER_COOLDOWN 30 <on.yaml >cooldown.yaml # Only 27.01 is simulated with it.
 for call in restart replace; do
-    upgrade off.yaml "set:pod(0):$call{ release = '27.01.1' }"
+    upgrade cooldown.yaml "set:pod(0):$call{ release = '27.01.1' }"
     expect 2 'change it with set:rollout' "$title"
 done
 
@@ -252,15 +252,10 @@ says 'that loss was avoidable. The first loss: arc-writer-1 was stopped graceful
 
 # ---- Without manifests ----
 scenario '' 'c:clients{ rate = "1/s" } c:sleep("5s")'
-title='the assumed buffer age'
+title='a file without a buffer age'
 : >empty.toml
 run run s.lua --release 26.09.4 --config empty.toml
-says "Arc's image flushes after 100 ms"
-for options in '--release 26.09.4 --config arc.toml' '--release 26.09.4 --config ingest.max_buffer_age_ms=5000' \
-    '--release current' '--manifests image.yaml'; do
-    # shellcheck disable=SC2086
-    run run s.lua $options
-    expect 0 '' "$options"
-    lacks out.txt "Arc's image flushes"
-done
+has err.txt 'ingest.max_buffer_age_ms is 5000 with this file, but 100 in the simulation'
+run run s.lua --release current --config empty.toml
+lacks err.txt ingest.max_buffer
 finish

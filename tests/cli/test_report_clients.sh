@@ -177,7 +177,8 @@ return {
   name = "wrong",
   params = { wal = false },
   cluster = function(params)
-    return { writers = 1, readers = 1, release = "arc-26.09", config = { ["wal.enabled"] = params.wal } }
+    return { writers = 1, readers = 1, release = "arc-26.09",
+      config = { ["wal.enabled"] = params.wal, ["ingest.max_buffer_age_ms"] = 5000 } }
   end,
   closing = "short",
   run = function(c)

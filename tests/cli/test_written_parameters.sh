@@ -94,7 +94,7 @@ effect combine=4 "$copy_bytes > 1024" --set data=0 --set merge=0
 
 # The others concern Arc's buffers and walks.
 run check "$sources/tests/data/check/arc-reader-empty-dir.yaml" --data 16KiB --file-size 1KiB --seeds 1 --only scale \
-    --no-fixes --out arc
+    --no-fixes --config failover_enabled=false --out arc
 scenario=arc/scale.lua
 effect buffer_age=20s "r['files'] - 16 < $writes / 20"
 effect file_rows=120000000 "r['files'] - 16 > $writes / 2"

@@ -27,7 +27,7 @@ return { name = "load", about = "Clients write steadily.", closing = "short", pa
 
 # The rollout has failed runs, writes that never become visible, events and a warning.
 INTERVAL = "replication_reconciliation_interval_seconds"
-ROLLOUT = "sweep model-rollout --release arc-26.09 --seeds 1..6 --no-verdict"
+ROLLOUT = "sweep model-rollout --release arc-26.09 --config ingest.max_buffer_age_ms=5000 --seeds 1..6 --no-verdict"
 COMMANDS = (
     f"{ROLLOUT} --db before.db",
     f"{ROLLOUT} --config {INTERVAL}=30 --db after.db",

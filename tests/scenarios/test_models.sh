@@ -40,7 +40,7 @@ passes_without()
     expect 0 '' "$1 on $2, without its fault"
 }
 
-violates "$models/rollout.lua" arc-26.09 last-copy scenario-check
+violates "$models/rollout.lua" arc-26.09 registers-all scenario-check
 holds out.txt 'the limit' "any(v['detail'].startswith('visible.max ') for v in r['violations'])"
 passes_without "$models/rollout.lua" arc-26.09 's/[a-z]*:rollout{}/c:sleep("30s")/'
 

@@ -31,6 +31,7 @@ local releases = {}
 ---@field merges_atomically boolean a merged file replaces its sources in one step
 ---@field stages_compaction boolean once all nodes can stage compaction, the cluster refuses nodes that cannot
 ---@field divides_shutdown_timeout boolean the pause after SIGTERM is at most a fifth of `shutdown_timeout`
+---@field has_failover_switch boolean only `failover_enabled` replaces a failed primary writer
 ---@field rescans boolean a node looks for missing files every `replication_reconciliation_interval_seconds`
 ---@field renews_idle_connections boolean a follower dials the leader again after an idle period
 

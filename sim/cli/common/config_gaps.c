@@ -101,7 +101,8 @@ void cli_config_gaps_compare(struct cli_config_gaps *gaps, const struct sim_clus
         const char *key = rp_config_key_at(index)->name;
         char default_room[32], simulated_room[32];
         if (!gaps->is_settled[index] && !cluster->is_env_key[index] &&
-            !rp_config_is_of_one_node(rp_view_text(key)) && strcmp(key, "failover_enabled") != 0) {
+            !rp_config_is_of_one_node(rp_view_text(key)) &&
+            !rp_release_key_use(cluster->release, key).is_ignored) {
             gaps->is_settled[index] =
                 warn_if_different(gaps, key, rp_config_format(&defaults, index, default_room),
                                   rp_config_format(&cluster->config, index, simulated_room),
@@ -114,8 +115,7 @@ void cli_config_gaps_compare(struct cli_config_gaps *gaps, const struct sim_clus
         warn_if_different(gaps, "tls_enabled", flag_text(gaps->has_tls), flag_text(cluster->is_tls),
                           gaps->has_tls ? "; add --set cluster.tls=true" : "");
     if (!gaps->is_failover_reported &&
-        (cluster->config.is_failover_enabled ||
-         rp_release_key_use(cluster->release, "failover_enabled").is_ignored) &&
+        rp_release_key_use(cluster->release, "failover_enabled").is_ignored &&
         (cluster->writer_count > 1 || cluster->compactor_count > 1)) {
         gaps->is_failover_reported =
             warn_if_different(gaps, "failover_enabled", flag_text(gaps->has_failover), "true",

@@ -318,7 +318,8 @@ function reference.config(out, tables)
   calls.begin_page(out, "config", "Configuration keys", [[
 A [real node](node.md) reads these keys from its TOML file, its environment and `--config`.
 A scenario sets them in `cluster.config`. `replisim node` turns `enabled` and `replication_enabled`
-on by default. A key applies to all releases unless a list under it says otherwise.
+on by default. A simulation of Arc has the [settings of Arc's image](arc-models.md#settings).
+A key applies to all releases unless a list under it says otherwise.
 
 ## Keys
 ]])

@@ -42,8 +42,6 @@ void script_manifests_join(lua_State *lua, const char *section);
 int script_manifests_set_up(lua_State *lua);
 /* Replaces the changes of a controller at stack index 2, as `change` in manifests.lua does. It may grow the stack. */
 void script_manifests_change(lua_State *lua, const char *controller);
-/* Warns if a model that ignores `failover_enabled` may have replaced the primary writer against the manifests. */
-void script_manifests_check_failover(const struct script *script, struct sim_result *result);
 /* Sets `script->room_error` if the data does not fit the smallest volume: that of `cluster.files` before the world
  * exists, and afterwards what the cluster holds. */
 void script_manifests_check_room(struct script *script);

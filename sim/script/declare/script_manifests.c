@@ -69,25 +69,6 @@ void script_manifests_change(lua_State *lua, const char *controller)
     lua_replace(lua, 2);
 }
 
-void script_manifests_check_failover(const struct script *script, struct sim_result *result)
-{
-    const json_t *spans = json_object_get(result->availability, "primaries");
-    bool is_replaced = false, is_ignored = false;
-    for (size_t index = 1; index < json_array_size(spans); index += 1) {
-        is_replaced |= !json_equal(json_object_get(json_array_get(spans, index), "node"),
-                                   json_object_get(json_array_get(spans, 0), "node"));
-    }
-    RP_FOR_EACH_RELEASE (release) {
-        is_ignored |= (result->releases >> release & 1) != 0 &&
-                      rp_release_key_use(release, "failover_enabled").is_ignored;
-    }
-    if (is_replaced && is_ignored &&
-        json_is_true(json_object_get(script->manifests, "lacks_failover"))) {
-        sim_world_warn(script->world, "failover_enabled is off, which is not simulated before Arc "
-                                      "27.01: the model replaced the primary writer.");
-    }
-}
-
 /* Returns the room that a node needs for all files and one more. A full writer refuses further data, so that only its
  * own volume shows the need. */
 static uint64_t needed_bytes(struct sim_world *world)

@@ -53,7 +53,6 @@ struct script {
     struct sim_world_spec further_spec; /* owned; of the latest c:cluster */
     lua_Integer named_count;            /* tables and functions that `tostring` has numbered */
     bool has_hinted_at_identity;
-    bool has_buffer_age; /* the declaration or the command line sets ingest.max_buffer_age_ms */
     struct json_t *manifests; /* borrowed; see struct script_options */
     bool is_setting_up;       /* the running calls are those of the manifests, not the scenario's */
     bool uses_operations;     /* the module replisim.operations has been loaded */

@@ -68,8 +68,6 @@ static void set_config_key(lua_State *lua, int key, const char *prefix, struct r
         luaL_error(lua, "%s%s: cannot be set: %s", prefix, text, refusal);
     }
     int error = rp_config_set(config, name, &value, note);
-    script_of(lua)->has_buffer_age |=
-        script_of(lua)->world == NULL && rp_view_is(name, "ingest.max_buffer_age_ms");
     if (error == RP_ERR_NOT_FOUND) {
         raise_unknown_config_key(lua, prefix, lua_tostring(lua, key));
     } else if (error != 0) {

@@ -45,6 +45,8 @@
 ---@field parse_flag fun(text: string): boolean?
 --- Returns the name of a configuration key or alias, whether it is a boolean, and whether it concerns only one node.
 ---@field config_key_at fun(index: integer): string?, boolean, boolean
+--- Returns the values of the keys that Arc's image sets: the image's if Arc reads its arc.toml, or else the defaults.
+---@field image_settings fun(reads_image_config: boolean?): table<string, string>
 ---@field parse_duration fun(key: string, text: string): integer? rounds up to the key's unit, seconds or milliseconds
 ---@field config_variable fun(key: string): string
 ---@field is_config_value fun(key: string, text: string): boolean

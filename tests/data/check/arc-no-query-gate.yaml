@@ -64,6 +64,7 @@ spec:
             - name: ARC_LICENSE_KEY
               valueFrom: {secretKeyRef: {name: arc, key: license}}
             - {name: ARC_CLUSTER_ENABLED, value: "true"}
+            - {name: ARC_CLUSTER_FAILOVER_ENABLED, value: "true"}
             - {name: ARC_CLUSTER_NODE_ID, value: "$(POD_NAME)"}
             - {name: ARC_CLUSTER_ROLE, value: "writer"}
             - {name: ARC_WAL_ENABLED, value: "true"}
@@ -114,6 +115,7 @@ spec:
             - name: ARC_LICENSE_KEY
               valueFrom: {secretKeyRef: {name: arc, key: license}}
             - {name: ARC_CLUSTER_ENABLED, value: "true"}
+            - {name: ARC_CLUSTER_FAILOVER_ENABLED, value: "true"}
             - {name: ARC_CLUSTER_NODE_ID, value: "$(POD_NAME)"}
             - {name: ARC_CLUSTER_ROLE, value: "reader"}
             - name: ARC_CLUSTER_SHARED_SECRET

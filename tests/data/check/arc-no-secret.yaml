@@ -64,6 +64,7 @@ spec:
             - name: ARC_LICENSE_KEY
               valueFrom: {secretKeyRef: {name: arc, key: license}}
             - {name: ARC_CLUSTER_ENABLED, value: "true"}
+            - {name: ARC_CLUSTER_FAILOVER_ENABLED, value: "true"}
             - {name: ARC_CLUSTER_NODE_ID, value: "$(POD_NAME)"}
             - {name: ARC_CLUSTER_ROLE, value: "writer"}
             - {name: ARC_WAL_ENABLED, value: "true"}
@@ -112,6 +113,7 @@ spec:
             - name: ARC_LICENSE_KEY
               valueFrom: {secretKeyRef: {name: arc, key: license}}
             - {name: ARC_CLUSTER_ENABLED, value: "true"}
+            - {name: ARC_CLUSTER_FAILOVER_ENABLED, value: "true"}
             - {name: ARC_CLUSTER_NODE_ID, value: "$(POD_NAME)"}
             - {name: ARC_CLUSTER_ROLE, value: "reader"}
             - {name: ARC_CLUSTER_ADVERTISE_ADDR, value: "$(POD_NAME).arc-reader:9100"}

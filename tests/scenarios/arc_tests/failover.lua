@@ -6,6 +6,8 @@ local suite = require("_suite")()
 ---@param config? Config
 ---@return table cluster
 local function three_writers(config)
+  config = config or {}
+  config.failover_enabled = config.failover_enabled ~= false
   return { writers = 3, readers = 0, config = config }
 end
 

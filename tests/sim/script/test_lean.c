@@ -11,7 +11,8 @@ static const struct {
     const char *harm; /* occurs in the members that a gate reads */
 } CASES[] = {
     {"lost writes", "arc-26.09", "expect = { judge = 'clients', at_most = { lost = 0 } },",
-     WRITES "c:node('writer-1'):kill() c:sleep('5s') c:node('writer-1'):start()",
+     WRITES
+     "c:clients{}:write() c:node('writer-1'):kill() c:sleep('5s') c:node('writer-1'):start()",
      .harm = "expect/lost-"},
     {"avoidable loss", "arc-26.09", "expect = { at_most = { avoidable_loss = 0 } },",
      "c:node('reader-1'):stop() " WRITES "c:node('writer-1'):replace{ volume = 'lost' }",

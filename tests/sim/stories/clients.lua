@@ -327,6 +327,8 @@ return {
     end
     return {
       writers = 3, readers = 1, configs = configs, advertise = "name",
+      -- The cases act on rows that are still in a buffer.
+      config = { ["ingest.max_buffer_age_ms"] = 5000, failover_enabled = true },
       capacities = params.case == "capacity" and { ["writer-1"] = "1MiB" } or nil,
       seeds = { "writer-1", "writer-2", "writer-3" },
     }

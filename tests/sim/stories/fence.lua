@@ -157,6 +157,7 @@ return {
   params = { case = "standbys_forward", old = "none", silence = 7.5, acknowledged = 1, rest = 54 },
   cluster = function(params)
     return { writers = 3, readers = 0, release = "arc-27.01",
+      config = { failover_enabled = true, ["ingest.max_buffer_age_ms"] = 5000 },
       releases = params.old ~= "none" and { [params.old] = "arc-26.09" } or nil }
   end,
   closing = "short",

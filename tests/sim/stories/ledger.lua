@@ -358,7 +358,8 @@ return {
   cluster = function(params)
     return {
       writers = params.writers, readers = params.readers, compactors = params.compactors,
-      config = { query_gate_on_catchup = params.gate, ["wal.enabled"] = params.wal },
+      config = { query_gate_on_catchup = params.gate, ["wal.enabled"] = params.wal,
+        ["ingest.max_buffer_age_ms"] = 5000, failover_enabled = true },
     }
   end,
   closing = "short",

@@ -83,9 +83,7 @@ tuning(2, "seeds", "cannot_start unregistered stuck no_leader", settings.seeds,
   { is_for_all = true })
 row(2, "grace-period", "lost unregistered stuck incomplete no_leader", pods.enough_grace)
 row(2, "probe-patience", "stuck no_reader no_writer no_leader", pods.probe_patience)
-row(2, "failover", "no_writer", settings.switch_on("FAILOVER_ENABLED",
-  "Failover is off in @, so all writes are refused until a failed primary writer returns.",
-  "Your licence must include failover. Without a compactor, a writer then also merges files."))
+row(2, "failover", "no_writer stuck incomplete", many_files.failover)
 -- This precedes the query gate, so it is tried only if the user's manifests have one.
 row(2, "await-hashing", "no_reader", pods.await_hashing)
 row(2, "query-gate", "incomplete", settings.query_gate)

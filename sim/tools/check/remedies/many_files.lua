@@ -47,6 +47,26 @@ function many_files.burst_queue(site)
   return proposal
 end
 
+--- Failover replaces a failed primary writer. It also lets a writer merge files if there is no compactor.
+---@param site preflight.Site
+---@return preflight.Proposal?
+function many_files.failover(site)
+  local model, workload = site.load.fixed_model, site.workload
+  local plan = flushes.of(model, site.load)
+  local lacks_merges = plan.merges.obstacle and plan.walk_s > RESCAN_STEP_S
+    and model.counts.compactors == 0
+  local refuses_writes = releases.ingest(workload.exact_release).fences_writes
+  if edit.setting(site, "FAILOVER_ENABLED").flag or not (lacks_merges or refuses_writes) then
+    return nil
+  end
+  local proposal = edit.set(site, "FAILOVER_ENABLED", true, refuses_writes
+    and "Failover is off in @, so all writes are refused until a failed primary writer returns."
+    or "Failover is off in @, and there is no compactor, so no pod merges files.")
+  proposal.caution =
+    "Your licence must include failover. Without a compactor, a writer then also merges files."
+  return proposal
+end
+
 --- Returns about the most files that a pod walks in this time, with two significant digits.
 local function count_walkable(model, seconds, files_per_s)
   local count, step = 1000, 100

@@ -125,6 +125,20 @@ static int config_key_at(lua_State *lua)
     return 3;
 }
 
+static int image_settings(lua_State *lua)
+{
+    lua_newtable(lua);
+    for (size_t index = 0; index < rp_config_key_count(); index += 1) {
+        const struct rp_config_key *key = rp_config_key_at(index);
+        const char *value = rp_arc_image_value(key->name);
+        if (value != NULL) {
+            lua_pushstring(lua, lua_toboolean(lua, 1) ? value : key->default_text);
+            lua_setfield(lua, -2, key->name);
+        }
+    }
+    return 1;
+}
+
 static int config_variable(lua_State *lua)
 {
     char variable[RP_CONFIG_VARIABLE_BYTES];
@@ -196,6 +210,7 @@ const luaL_Reg import_native_functions[] = {
     {"parse_flag", parse_flag},
     {"config_key_at", config_key_at},
     {"config_variable", config_variable},
+    {"image_settings", image_settings},
     {"is_config_value", is_config_value},
     {"parse_duration", parse_duration},
     {"read_toml", read_toml},

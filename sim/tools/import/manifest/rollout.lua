@@ -57,7 +57,7 @@ function rollout.import()
   local heading = { application = application, purpose = "rollout", span_s = span_s,
     about = ("The pods of %s are replaced under load."):format(application),
     load = ("every = %d, bytes = %d, pieces = %d"):format(every_s, FILE_BYTES,
-      steps.pieces(workloads, every_s)),
+      steps.pieces(workloads, every_s, every_s)),
     more_params = (", patience = %d"):format(steps.LONGEST_RETRY_S + replacement_s) }
   return {
     summary = ("%s: %s\n"):format(job.input_name, job.count(#documents, "object"))

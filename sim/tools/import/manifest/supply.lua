@@ -21,7 +21,6 @@ local supply = {}
 ---@field overrides table<string, true> the sets of the run that the import has applied
 ---@field record table the member `manifests` of a result
 ---@field settings table<string, table> the configuration keys of each workload
----@field lacks_failover boolean writers of Arc have failover off
 ---@field releases table<string, import.Rollout|string> by the name of another release; host.c adds it
 ---@field digest_with_releases string unlike the digest in `record`, it covers those; host.c adds it
 
@@ -156,11 +155,6 @@ local function list_settings(workloads)
   return settings
 end
 
-local function lacks_failover(workload)
-  return workload.role == "writer" and workload.release ~= "current" and not workload.is_standalone
-    and not setting.of(workload, "ARC_CLUSTER_FAILOVER_ENABLED").flag
-end
-
 ---@return import.Supply
 function supply.import()
   local applied, options = overrides.apply(), native.options
@@ -180,7 +174,6 @@ function supply.import()
   local simulated = simulate(described)
   return { simulated = simulated, overrides = applied, warnings = list_warnings(),
     settings = list_settings(described.workloads),
-    lacks_failover = #list.filter(described.workloads, lacks_failover) > 0,
     record = { digest = ("%016x"):format(native.hash(native.encode(simulated))),
       fields = describe_fields(described.workloads, simulated), mistakes = simulated.mistakes,
       not_simulated = list.map(job.unjudged, function(item) return item.name end) } }

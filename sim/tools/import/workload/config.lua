@@ -18,6 +18,7 @@ local config = {}
 
 local FILES_MAX = 32 -- the most mounts that are searched for a configuration file
 local IGNORED_SHOWN_MAX = 20
+local IMAGE_CONFIG = Setup.ARC_DIRECTORY .. "/arc.toml"
 
 local contains, printable = value.contains, native.printable
 
@@ -176,14 +177,13 @@ local function mounted_config_paths(setup)
   end)
 end
 
---- Arc reads the first arc.toml in its working directory, /etc/arc and ~/.arc. Returns its path if it is mounted, and
---- otherwise nil and whether it is the one in Arc's image.
+--- Arc reads the first arc.toml in its working directory, /etc/arc and ~/.arc. Returns its path if it is mounted.
 local function find_arc_toml(setup)
   local is_official = image.program(value.text(setup.container, "image")) == "arc"
   local paths = { setup:absolute_path("arc.toml"), "/etc/arc/arc.toml", "/home/arc/.arc/arc.toml" }
   for _, path in ipairs(paths) do
     if container.read_file(setup, path) then return path end
-    if is_official and path == Setup.ARC_DIRECTORY .. "/arc.toml" then return nil, true end
+    if is_official and path == IMAGE_CONFIG then return nil end
   end
 end
 
@@ -197,8 +197,7 @@ local function may_read(setup, path)
 end
 
 local function read_config_file(setup, mounted)
-  local path, is_in_image
-  if setup.program == "arc" then path, is_in_image = find_arc_toml(setup) end
+  local path = setup.program == "arc" and find_arc_toml(setup) or nil
   for _, other in ipairs(mounted) do
     if not path and may_read(setup, other) then
       path = other
@@ -210,7 +209,9 @@ local function read_config_file(setup, mounted)
         path and "" or ", so mount the file there")
     end
   end
-  setup.reads_image_config = is_in_image and not path
+  -- Any other image that is simulated as Arc is assumed to have the arc.toml of the official image.
+  setup.reads_image_config = not path and setup.release ~= "current"
+    and (setup.program ~= "arc" or setup:absolute_path("arc.toml") == IMAGE_CONFIG)
   if not path then return end
   local text = container.read_file(setup, path) or ""
   if contains(text, Setup.UNKNOWN) then
@@ -296,8 +297,7 @@ local function apply_defaults(setup)
   if setup.is_standalone or is_arc and not setup:nonempty(replication.variable) then
     store(setup, replication)
   end
-  local no_failover = failover.default_setting(setup)
-  if no_failover then store(setup, no_failover) end
+  failover.note_license(setup)
 end
 
 --- Arc's default role, standalone, accepts writes and votes, whatever labels and names say.

@@ -1,6 +1,4 @@
--- Decides how the settings of Arc's writer failover are simulated. They matter from the version on in which only the
--- primary writer takes writes. The models of earlier versions always replace a failed primary.
-local native = require "sim.tools.import.native"
+-- Decides how the settings of Arc's writer failover are simulated.
 local releases = require "sim.base.lua.releases"
 local roles = require "sim.tools.import.workload.roles"
 
@@ -9,7 +7,7 @@ local failover = {}
 local ENABLED = "ARC_CLUSTER_FAILOVER_ENABLED"
 local ROLE = "ARC_CLUSTER_ROLE"
 
-local function is_simulated(setup)
+local function fences_writes(setup)
   return setup.release ~= nil and releases.ingest(setup.release).fences_writes
 end
 
@@ -18,22 +16,15 @@ end
 ---@param variable string
 ---@return boolean
 function failover.is_ignored(setup, variable)
-  return variable:find("^ARC_CLUSTER_FAILOVER_") ~= nil and not is_simulated(setup)
+  if variable == ENABLED then
+    return not (setup.release and releases.by_name[setup.release].has_failover_switch)
+  end
+  return variable:find("^ARC_CLUSTER_FAILOVER_") ~= nil and not fences_writes(setup)
 end
 
---- Failover is on by default in the simulator, but off in Arc. Returns the setting that says so, if one is needed.
 ---@param setup import.Setup
----@return table?
-function failover.default_setting(setup)
-  if setup.is_standalone then return nil end
-  if not is_simulated(setup) then
-    if setup.program == "arc" and native.options.is_strict and not setup:is_on(ENABLED) then
-      setup:note("assumed", "a failed primary writer is replaced: failover_enabled is off, which \z
-        is not simulated before Arc 27.01")
-    end
-  elseif not setup:nonempty(ENABLED) then
-    return { variable = ENABLED, key = "failover_enabled", text = "false", is_bool = true }
-  elseif setup:is_on(ENABLED) then
+function failover.note_license(setup)
+  if setup:is_on(ENABLED) and not (setup.is_standalone or failover.is_ignored(setup, ENABLED)) then
     setup:note("assumed", "the license includes writer_failover")
   end
 end
@@ -45,7 +36,7 @@ end
 function failover.role_setting(setup)
   local name = setup.workload.name
   local is_writer = roles.choose(name .. "-0", name, setup.role) == "writer"
-  if is_simulated(setup) and setup.role == "writer" and is_writer
+  if fences_writes(setup) and setup.role == "writer" and is_writer
     and (setup.is_standalone or setup:value(ROLE, "standalone") == "standalone") then
     return { variable = ROLE, key = "role", text = "standalone", is_own = true }
   end

@@ -9,14 +9,9 @@ local value = require "sim.tools.import.value"
 
 local ingest = {}
 
-local WAL, BUFFER_AGE = "ARC_WAL_ENABLED", "ARC_INGEST_MAX_BUFFER_AGE_MS"
+local WAL = "ARC_WAL_ENABLED"
 local WAL_DIRECTORY, SYNC_MODE = "ARC_WAL_DIRECTORY", "ARC_WAL_SYNC_MODE"
 local SYNC_MODES = value.set_of "fsync fdatasync async"
---- The scenarios of import-k8s write at one rate throughout, so a shorter interval would multiply their cost.
-local BUFFER_AGE_MIN_MS = 1000
---- These values are in the arc.toml of Arc's image.
-local IMAGE_SETTINGS =
-  { ["ingest.max_buffer_age_ms"] = "100", ["ingest.max_buffer_size"] = "5000000" }
 
 --- The setting keeps its value for messages and fixes, but the scenario does not get it.
 local function turn_wal_off(setup) setup.settings[WAL].key = nil end
@@ -121,34 +116,14 @@ local function check_sync_mode(setup)
   end
 end
 
+--- A simulated node has the settings of Arc's image, so a pod that reads another arc.toml needs the defaults stated.
 local function apply_image_settings(setup)
-  for key, text in pairs(IMAGE_SETTINGS) do
+  for key, text in pairs(native.image_settings(setup.reads_image_config)) do
     local variable = native.config_variable(key)
     if not setup:nonempty(variable) then
       value.put(setup.settings, variable,
         { variable = variable, key = key, text = text, is_from_image = true })
     end
-  end
-end
-
-local function check_buffer_age(setup)
-  local is_check = native.options.is_strict
-  if is_check and setup.reads_image_config then apply_image_settings(setup) end
-  local age_ms = tonumber(setup:value(BUFFER_AGE, ""))
-  if age_ms and age_ms > 0 and age_ms < BUFFER_AGE_MIN_MS and not is_check then
-    setup:doubt("setting", BUFFER_AGE,
-      "ingest.max_buffer_age_ms is simulated as %d, the least that is \z
-      supported. This overstates the time until rows are visible, and the rows that a crash \z
-      loses.", BUFFER_AGE_MIN_MS)
-    setup.settings[BUFFER_AGE].text = tostring(BUFFER_AGE_MIN_MS)
-  elseif not age_ms and setup.reads_image_config then
-    setup:note("assumed", "Arc's image sets \z
-      ingest.max_buffer_age_ms to 100, but 5000 is simulated. This overstates the time until \z
-      rows are visible, and can hide failures that come with many files. `replisim check` \z
-      simulates the image's value.")
-  elseif not age_ms then
-    setup:note("assumed", "rows stay in the write buffer for 5 s, which is Arc's default; give \z
-      --config ingest.max_buffer_age_ms=MS if your pods have another value")
   end
 end
 
@@ -190,8 +165,8 @@ function ingest.check(controllers)
   end
   for _, controller in ipairs(controllers) do
     local setup, role = controller.setup, controller.new_pod.role
+    if role == "writer" and setup.release ~= "current" then apply_image_settings(setup) end
     if role == "writer" and setup.program == "arc" then
-      check_buffer_age(setup)
       if setup:is_on(WAL) then check_sync_mode(setup) end
       controller.wal = controller.replicas > 0 and find_misplaced_log(controller) or nil
       if controller.wal and controller.wal.is_enabled then discount_log(setup, controller.wal) end

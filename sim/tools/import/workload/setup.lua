@@ -42,7 +42,7 @@ local value = require "sim.tools.import.value"
 ---@field tag string that of the image, or ""
 ---@field settings table<string, import.Setting> by variable
 ---@field ignored import.Setting[] the settings that are not simulated
----@field reads_image_config? boolean Arc reads the arc.toml of its official image, which is not simulated
+---@field reads_image_config? boolean Arc reads the arc.toml of its image
 ---@field is_standalone? boolean clustering is off
 ---@field role? string the role in the configuration
 ---@field nodes table[] the nodes that run at the beginning, in the order of ordinals

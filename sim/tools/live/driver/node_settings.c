@@ -6,6 +6,7 @@
 
 #include "protocol/base/digits.h"
 #include "protocol/config_file.h"
+#include "protocol/config_arc.h"
 #include "sim/base/json_value.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/world_state.h"
@@ -26,8 +27,9 @@ static bool may_pass(const struct rp_config_key *key)
                : !rp_config_is_of_one_node(rp_view_text(key->name));
 }
 
-static json_t *changed_keys(const struct rp_config *config)
+static json_t *changed_keys(const struct sim_pod *pod)
 {
+    const struct rp_config *config = sim_pod_config(pod);
     json_t *keys = json_object();
     for (size_t index = 0; index < rp_config_key_count(); index += 1) {
         char room[32];
@@ -36,7 +38,10 @@ static json_t *changed_keys(const struct rp_config *config)
         /* The defaults of these two keys differ between programs. */
         const bool is_switch =
             strcmp(key->name, "enabled") == 0 || strcmp(key->name, "replication_enabled") == 0;
-        if (may_pass(key) && (is_switch || strcmp(value, key->default_text) != 0)) {
+        const bool is_for_arc_only =
+            rp_arc_image_value(key->name) != NULL && sim_pod_release(pod) == RP_RELEASE_CURRENT;
+        if (may_pass(key) && !is_for_arc_only &&
+            (is_switch || strcmp(value, key->default_text) != 0)) {
             (void)json_object_set_new(keys, key->name, string(value));
         }
     }
@@ -150,7 +155,7 @@ json_t *driver_describe_node(struct live_driver *driver, struct sim_pod *pod,
         {"secret", string(config->shared_secret)},
         {"second_secret", string(config->second_shared_secret)},
         {"tls", tls},
-        {"config", changed_keys(config)},
+        {"config", changed_keys(pod)},
         {NULL, NULL},
     };
     return sim_json_set(json_object(), fields);
