@@ -212,6 +212,8 @@ const char *sim_machine_name(const struct sim_machine *machine);
 struct sim_world *sim_machine_world(const struct sim_machine *machine);
 
 bool sim_machine_has_power(const struct sim_machine *machine); /* false for NULL */
+/* Returns true if the node has a local volume on this Node, whether or not a pod uses it. */
+bool sim_machine_has_volume_of(const struct sim_machine *machine, const struct sim_pod *node);
 
 /* Cordons or uncordons the Node. Uncordoning also ends a drain. */
 void sim_machine_cordon(struct sim_machine *machine, bool is_cordoned);

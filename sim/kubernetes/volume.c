@@ -59,6 +59,19 @@ bool sim_kubernetes_is_scaled_in(const struct sim_pod *node)
     return false;
 }
 
+bool sim_machine_has_volume_of(const struct sim_machine *machine, const struct sim_pod *node)
+{
+    const struct sim_controller *controller = machine->kube->controllers;
+    for (; controller != NULL; controller = controller->next) {
+        for (size_t ordinal = 0; ordinal < controller->member_count; ordinal += 1) {
+            if (controller->members[ordinal]->node == node) {
+                return controller->members[ordinal]->machine == machine;
+            }
+        }
+    }
+    return false;
+}
+
 static bool loses_claim_on_scale_down(const struct kube_pod *pod)
 {
     const struct sim_controller_spec *spec = &pod->controller->spec;

@@ -62,6 +62,9 @@ pair n:corrupt_snapshot corrupt_snapshot 'if not is_idle then c:snapshot(r) end 
     '' 'local is_idle = true'
 pair m:power_off machine 'c:statefulset{ name = "r", nodes = { r }, machines = { "a", "b" } }'\
 ' c:machine(is_idle and "b" or "a"):power_off()' '' 'local is_idle = true'
+# A drained machine has no pod, but still has a local volume unless the claim is remote.
+pair m:destroy machine 'c:statefulset{ name = "r", nodes = { r }, volumeClaimTemplates = { pinned = not is_idle } }'\
+' local m = c:machine(r) m:drain{} m:destroy()' '' 'local is_idle = true'
 pair c:fault_at trigger 'c:fault_at("download-verified", { node = "reader-1", kind = "pause", for_ = 1 })' "$copy"
 pair c:at trigger 'c:at(c:now() + 2, function() r:pause(1) end)' "$copy"
 pair c:every trigger 'c:every(2, function() end) c:sleep(1)' "$copy"

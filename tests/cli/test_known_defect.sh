@@ -183,6 +183,26 @@ for scenario in security-replay-other-node security-forward-at-new-leader; do
     has said.txt 'defect replay-accepted'
 done
 
+# A restart does not change the defect of a replay, even if the pod loses all that it has stored.
+for restart in 'writer:kill{ host = false } writer:start()' 'writer:restart()' \
+    'writer:replace{ identity = "stable", volume = "lost" }'; do
+    cat >restart.lua <<END
+return { name = "restart", shortcuts = true, cluster = { writers = 3, readers = 1 }, closing = "short",
+  run = function(c)
+    local writer, reader = c:node("writer-2"), c:node("reader-1")
+    local attacker = c:attacker{ on_path = { writer, reader } }
+    c:go(function() writer:flush{} end)
+    local request = attacker:capture{ type = "FetchFile", from = reader, to = writer }
+    c:settle("1m")
+    $restart
+    c:sleep("30s")
+    c:check(attacker:replay(request).code == "auth", "the replay was served")
+  end }
+END
+    summarize run restart.lua --release 26.09.4
+    has said.txt 'defect replay-accepted'
+done
+
 # A defect is named if it ends the reason, but not if it ends only a later failure of the same check or changes its text.
 cat >replays.lua <<'END'
 return { name = "replays", shortcuts = true, cluster = { writers = 1, readers = 1 }, closing = "short",

@@ -241,13 +241,6 @@ static void on_observation(const struct witness *witness, const struct sim_trace
     lua_State *lua = begin_call_with(witness, "observation", now_s, seen);
     set_text(lua, "node", record->node_id);
     set_peer_by_raft_id(witness, seen->kind == RP_SEE_LEADER ? seen->value : 0);
-    /* The node's own count includes files that it only suspects to be missing. */
-    const struct sim_pod *pod =
-        seen->kind == RP_SEE_RESCAN ? sim_world_labelled(witness->world, record->node_id) : NULL;
-    if (pod != NULL && !sim_pod_is_foreign(pod)) {
-        set_integer(lua, "missing_count",
-                    (lua_Integer)sim_truth_missing_count(sim_world_truth(witness->world), pod));
-    }
     end_call(lua);
 }
 
