@@ -93,6 +93,11 @@ static void record_container_exit(struct kube_pod *pod)
     pod->term_at_ns = pod->kill_at_ns = RP_TIME_NEVER;
     kube_record_event(pod, "Exited",
                       pod->node->boot_note[0] != '\0' ? "the node refused to start" : "");
+    /* The next container gets a new writable layer. A pod that ends loses its files in kube_unmount_volume. */
+    if (pod->revision->template.is_in_container && !pod->is_ending &&
+        pod->node->replace_count == 0 && !pod->node->is_gone) {
+        sim_pod_lose_volume(pod->node);
+    }
     if (!pod->is_ending && sim_machine_has_power(pod->machine) && pod->node->replace_count == 0) {
         schedule_container_restart(pod);
     }

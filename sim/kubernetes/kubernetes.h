@@ -74,6 +74,7 @@ struct sim_pod_template {
     rp_time_ns grace_ns, pre_stop_ns, toleration_ns;
     uint64_t size_limit_bytes; /* the emptyDir's sizeLimit, or 0 */
     bool is_in_memory;         /* the emptyDir has medium: Memory */
+    bool is_in_container;      /* there is no volume, so each container starts without files */
     bool has_anti_affinity;
     rp_time_ns crash_after_ns; /* RP_TIME_NEVER if the containers do not crash */
 };

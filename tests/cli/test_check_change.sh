@@ -249,7 +249,7 @@ try --only node-loss --budget 1us <<'END'
 1@volumes of main hold 1.00 KiB@object v1 PersistentVolumeClaim data-main-1 'accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Ki}}'
 3@autoscaled-voters@scaled; edit 's/replicas: 3/replicas: 5/; s/maxReplicas: 3/maxReplicas: 5/'
 3@compaction is switched off@variable CLUSTER_FAILOVER_ENABLED true; variable COMPACTION_HOURLY_ENABLED false; variable COMPACTION_DAILY_ENABLED false
-3@files, so they are deleted with the pod@variable STORAGE_LOCAL_PATH /app/data-arc/files
+3@files, so they are deleted with the container@variable STORAGE_LOCAL_PATH /app/data-arc/files
 3@suggests local volumes@edit 's/accessModes/storageClassName: gp3, &/'; object v1 PersistentVolumeClaim data-main-0 'storageClassName: local-path, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}'
 1@ResourceQuota q@edit 's/^        ports:/        resources: {requests: {memory: 2Gi}}\n&/'; pod 'initContainers: [{name: s, image: s, restartPolicy: Always, resources: {requests: {memory: 1Gi}}}]'; object v1 ResourceQuota q 'hard: {requests.memory: 8Gi}'
 1@cluster.role is not writer@sed 's/value: "*reader"*}/value: raeder}/' "$sources/tests/data/check/sound-writer-and-readers.yaml" >new.yaml

@@ -65,6 +65,14 @@ try --only pod-crash --data 300MiB <<'END'
 0@^PASS@limit 'memory: 256Mi'
 END
 
+# A crash of the only pod takes the files that are on no volume.
+try --only pod-crash --data 20MiB <<'END'
+0@^PASS@edit 's/replicas: 3/replicas: 1/'; claim
+1@lost|loses@edit 's/replicas: 3/replicas: 1/; /volumes:/d; /volumeMounts:/d'
+END
+run import-k8s in.yaml
+grep -q 'in_container = true' out.txt || fail "the imported scenario keeps files that are on no volume"
+
 script() { edit "s|args: .*|command: [sh, -c, 'case \$POD in *-0) $1 ;; esac; exec replisim node --data /data']|"; }
 mounted()
 {

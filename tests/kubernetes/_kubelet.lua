@@ -102,6 +102,21 @@ return function(t, rule)
     end, PAIR)
   end
 
+  for name, in_container in pairs { ["an emptyDir survive"] = false, ["no volume end with"] = true } do
+    for _, exit in ipairs { "kill", "stop" } do
+      rule(("files on %s a container's %s"):format(name, exit), VOLUMES, function(c)
+        local _, node = one(c, { emptyDir = { in_container = in_container } })
+        local path = c:flush {}[1]
+        c:sleep(15)
+        c.net:isolate(node, { for_ = 100 })
+        node[exit](node, exit == "kill" and { host = false } or { grace = 5 })
+        c:sleep(15)
+        t.same(node:pod().restarts, 1)
+        t.same(node:has(path), not in_container)
+      end, PAIR)
+    end
+  end
+
   rule("SIGKILL comes when the grace is over, 30 s by default", LIFE .. "#pod-termination", function(c)
     local set = c:statefulset{ name = "web", role = "reader" }
     set:pod(0):pause(100)

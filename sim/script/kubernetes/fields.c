@@ -95,6 +95,8 @@ static const struct script_option empty_dir_options[] = {
      .summary = "above it the pod is evicted"},
     {"medium", SCRIPT_WORD, .to = SPEC(template.is_in_memory), .words = SCRIPT_WORDS("", "Memory"),
      .summary = "a volume in memory is lost when its Node loses power"},
+    {"in_container", SCRIPT_FLAG, .to = SPEC(template.is_in_container),
+     .summary = "stands for files on no volume, which are lost whenever their container exits"},
     {0},
 };
 
@@ -107,6 +109,7 @@ static void read_empty_dir(const struct script_value *value)
     }
     controller_spec_of(value)->template.size_limit_bytes = 0;
     controller_spec_of(value)->template.is_in_memory = false;
+    controller_spec_of(value)->template.is_in_container = false;
     script_read_table(&nested);
 }
 

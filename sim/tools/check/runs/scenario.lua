@@ -52,7 +52,8 @@ return {
 ---@return table<string, string?>
 function scenario.fields(workload)
   local fields = steps.fields(workload)
-  fields.emptyDir = fields.emptyDir and "{}"
+  fields.emptyDir = fields.emptyDir
+    and (workload.volume.kind == "none" and "{ in_container = true }" or "{}")
   fields.persistentVolumeClaim = fields.persistentVolumeClaim and "{}"
   fields.volumeClaimTemplates = fields.volumeClaimTemplates
     and (workload.volume.is_pinned and "{ pinned = true }" or "{}")

@@ -122,8 +122,8 @@ local function find_storage_limit(pod)
   return most_bytes > 0 and most_bytes or nil
 end
 
---- Reads a volume that is deleted with its pod. `field` is its size. If its files count against a smaller limit on
---- `resource`, that is simulated as the sizeLimit.
+--- Reads a volume that is deleted with its pod. `field` is its size, or nil if the files are on no volume. If
+--- they count against a smaller limit on `resource`, that is simulated as the sizeLimit.
 local function read_empty_dir(controller, field, resource, limit_bytes)
   local arguments, bytes, size = {}, nil, nil
   if field then bytes, size = field:size() end
@@ -134,7 +134,8 @@ local function read_empty_dir(controller, field, resource, limit_bytes)
   controller.volume.bytes = bytes
   add(arguments, "sizeLimit", size)
   add(arguments, "medium", resource == "memory" and '"Memory"' or nil)
-  add(controller.arguments, "emptyDir", scenario.table(arguments) or field and "{}")
+  add(arguments, "in_container", not field and "true" or nil)
+  add(controller.arguments, "emptyDir", scenario.table(arguments) or "{}")
 end
 
 --- Returns the kind of an entry of `volumes`, or nil if it cannot be simulated. One with only a name is an emptyDir.
@@ -205,8 +206,8 @@ function volume.read(controller)
     controller.volume.name = value.shown(claim.value, "metadata.name")
     read_claim(controller, claim, find_smallest_claim(controller, claim))
   elseif not volume_index then
-    job.note("assumed", "%s: it mounts no volume for files, so they are deleted with the pod",
-      controller.name)
+    job.note("assumed",
+      "%s: it mounts no volume for files, so they are deleted with the container", controller.name)
     read_empty_dir(controller, nil, STORAGE,
       limit_of(setup.container, STORAGE) or find_storage_limit(setup.pod))
   elseif not read_pod_volume(controller, volume_index) then

@@ -122,7 +122,7 @@ local function check_volumes(setup)
   if not mount then
     setup:doubt("data-directory", nil,
       "no volume is mounted at storage.local_path (%s%s), so the files are "
-      .. "deleted with the pod.", path and "" or "default: ",
+      .. "deleted with the container.", path and "" or "default: ",
       setup:may_show("ARC_STORAGE_LOCAL_PATH") and native.printable(setup:data_directory())
         or "hidden")
   elseif mount.readOnly == true then
