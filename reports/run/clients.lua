@@ -67,8 +67,8 @@ end
 
 local function describe_outage(text, outage)
   local total, longest = format.seconds(outage.seconds), format.seconds(outage.longest_s)
-  return ("%s for %s%s%s, from %.3f s%s"):format(text,
-    clients.is_open(outage) and "at least " or "", total,
+  return ("%s for %s%s, from %.3f s%s"):format(text,
+    format.bounded(total, outage.seconds, clients.is_open(outage)),
     longest == total and "" or (" in total (longest: %s)"):format(longest), outage.first_s,
     outage.at_end and "; this had not ended when the scenario did" or "")
 end

@@ -30,8 +30,8 @@ end
 ---@return string
 function lag_sections.quantile(totals, key)
   if totals.count <= 0 then return "none" end
-  return (totals.is_lower_bound[key] and "at least " or "")
-    .. format.seconds(totals.unbounded >= totals.count and math.huge or totals[key])
+  local seconds = totals.unbounded >= totals.count and math.huge or totals[key]
+  return format.bounded(format.seconds(seconds), seconds, totals.is_lower_bound[key])
 end
 
 local function describe_refills(refills)

@@ -330,7 +330,7 @@ local function describe_recovery(recovery)
   if recovery.load_ended_s then
     time = "was not over when the load ended, after " .. format.seconds(recovery.load_ended_s)
   elseif recovery.at_least_s then
-    time = "took at least " .. format.seconds(recovery.at_least_s)
+    time = "took " .. format.bounded(format.seconds(recovery.at_least_s), recovery.at_least_s, true)
   end
   return ("%s had to fetch %s; the recovery %s")
     :format(recovery.node, format.bytes(recovery.bytes), time)

@@ -121,8 +121,8 @@ end
 
 local function show_value(key, value, is_lower_bound)
   if (value or math.huge) == math.huge then return "never" end
-  return (is_lower_bound and "at least " or "")
-    .. (key:find("_s$") and format.seconds(value) or ("%.0f"):format(value))
+  local text = key:find("_s$") and format.seconds(value) or ("%.0f"):format(value)
+  return format.bounded(text, value, is_lower_bound)
 end
 
 local function is_shown(definition, figures)

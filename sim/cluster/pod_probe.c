@@ -21,5 +21,6 @@ bool sim_pod_passes_own_probe(const struct sim_pod *pod)
 
 bool sim_pod_is_in_service(const struct sim_pod *pod)
 {
-    return pod->keeper != NULL ? pod->is_in_service : sim_pod_passes_own_probe(pod);
+    return pod->keeper != NULL ? pod->is_in_service
+                               : !pod->awaits_probe && sim_pod_passes_own_probe(pod);
 }

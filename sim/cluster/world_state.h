@@ -104,6 +104,7 @@ struct sim_pod {
     bool has_led;        /* one of its processes has been the leader */
     bool has_failed;     /* the last process ended, and the scenario had not killed or stopped it */
     bool is_in_service;  /* the pod's supervisor routes queries to it */
+    bool awaits_probe;   /* the final checks have taken over its pod, which is not ready yet */
     bool is_draining;    /* the process is terminating, and was in service when that began */
     bool is_http_closed; /* the process answers neither clients nor probes; only with c:clients */
     bool is_in_pre_stop; /* its pod is deleted but still ready, and SIGTERM is yet to come */
@@ -115,7 +116,7 @@ struct sim_pod {
     struct sim_ingest *ingest; /* the buffers and the write-ahead log, or NULL */
     struct sim_service_pod *service_pod; /* borrowed: the record of its Kubernetes pod, or NULL */
     uint64_t restart_count;              /* the starts after `has_failed`, during the scenario */
-    uint64_t final_service_life; /* the process that was in service when the scenario returned */
+    uint64_t final_service_life;         /* the process that a Service lists in the final checks */
     struct sim_pod_answers answers;
     rp_time_ns refusing_until_ns; /* see sim_ledger_refused */
     /* Borrowed: the pod that replaced this one under a new identity, or NULL. */
@@ -521,6 +522,8 @@ bool sim_pod_read_source(struct sim_pod *pod, sim_body_key key, uint64_t size_by
 void sim_pod_keep(struct sim_pod *pod, const struct sim_pod_keeper *keeper);
 /* Records whether the pod is ready in Kubernetes and not terminating. */
 void sim_pod_set_in_service(struct sim_pod *pod, bool is_in_service);
+/* Ends `awaits_probe`, and puts the process into service. If none runs, that is the next one. */
+void sim_pod_pass_probe(struct sim_pod *pod);
 /* Records that the process is about to terminate. Call this before it leaves the service. */
 void sim_pod_begin_draining(struct sim_pod *pod);
 /* Adds a named event (a mark) for this node to the trace. `text` may be empty. */

@@ -138,6 +138,14 @@ static void detect_container_changes(struct kube_pod *pod)
 
 /* ---- Starting and stopping -------------------------------------------------------------------- */
 
+/* The kubelet starts the probes' timers after mounting the volumes, and before pulling the image. */
+static void start_probe_timers(struct kube_pod *pod)
+{
+    for (int kind = 0; kind < SIM_PROBE_COUNT; kind += 1) {
+        pod->probes[kind] = (struct kube_probe){.due_ns = kube_now(pod->kube)};
+    }
+}
+
 static void start_container(struct kube_pod *pod)
 {
     struct sim_kubernetes *kube = pod->kube;
@@ -145,10 +153,7 @@ static void start_container(struct kube_pod *pod)
         return;
     }
     if (pod->start_at_ns == RP_TIME_NEVER) {
-        /* The kubelet starts the probes' timers after mounting the volumes, and before pulling the image. */
-        for (int kind = 0; kind < SIM_PROBE_COUNT; kind += 1) {
-            pod->probes[kind] = (struct kube_probe){.due_ns = kube_now(kube)};
-        }
+        start_probe_timers(pod);
         pod->start_at_ns =
             kube_now(kube) + sim_rng_range(&kube->rng, pod->controller->spec.start_delay_ns);
     }
@@ -273,7 +278,8 @@ static void warn_if_unready_at_end(const struct kube_pod *pod)
     }
 }
 
-/* Takes the node out of the kubelet's control for the final checks. It then behaves as if it had never had a pod. */
+/* Takes the node out of the kubelet's control for the final checks. It then behaves as if it had never had a pod,
+ * except that it gets no requests until it has passed its probes. */
 static void release_node_from_kubelet(struct kube_pod *pod)
 {
     if (pod->is_released || pod->node->replace_count != 0 || !kube_mount_volume(pod)) {
@@ -283,10 +289,18 @@ static void release_node_from_kubelet(struct kube_pod *pod)
         return; /* the container must restart before it is released */
     }
     pod->is_released = true;
+    pod->kill_at_ns = RP_TIME_NEVER;
+    pod->node->awaits_probe = !pod->is_running || !pod->node->is_in_service;
+    if (!pod->is_running) {
+        start_probe_timers(pod);
+        pod->began_ns = kube_now(pod->kube);
+        kube_probes_begin(pod, false);
+    }
     sim_pod_keep(pod->node, NULL);
     sim_pod_publish(pod->node, pod->is_running ? pod->node->host : "");
     sim_pod_cancel_boot(pod->node);
     sim_pod_start(pod->node);
+    kube_probes_sync_released(pod);
 }
 
 /* Only the pod's kubelet can confirm that the process is gone. A forced deletion does not wait for confirmation. */
@@ -312,6 +326,7 @@ static void sync_pod_from_api_server(struct kube_pod *pod)
 bool kube_kubelet_sync(struct kube_pod *pod)
 {
     if (pod->is_released) {
+        kube_probes_sync_released(pod);
         return true;
     }
     if (reaches_control_plane(pod)) {

@@ -25,8 +25,11 @@ struct sim_machine;
 /* Returns the world's Kubernetes, and creates it at the first call. */
 struct sim_kubernetes *sim_kubernetes_get_or_create(struct sim_world *world);
 /* Ends Kubernetes' control when the scenario is over. Nodes recover, wanted pods start at once, and their processes
- * are released so that the final checks can restart them. Nothing is probed or updated afterwards. */
+ * are released so that the final checks can restart them. Nothing is updated afterwards, and a pod is probed only until
+ * it is ready. */
 void sim_kubernetes_end(struct sim_world *world);
+/* Returns true if a released pod is unready only because its probes have yet to run. */
+bool sim_kubernetes_awaits_probe(const struct sim_world *world);
 /* Returns true if the node runs in a pod without a volume claim. */
 bool sim_kubernetes_has_empty_dir(const struct sim_pod *node);
 /* Sets `is_volume_disowned` if the node's deleted pod is still stopping, and will come back on a new emptyDir. */

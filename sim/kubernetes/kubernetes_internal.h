@@ -195,6 +195,8 @@ void kube_set_ready(struct kube_pod *pod, bool is_ready);
 void kube_stop_container(struct kube_pod *pod, rp_time_ns grace_ns, const char *why);
 void kube_probes_begin(struct kube_pod *pod, bool has_started);
 void kube_probes_sync(struct kube_pod *pod);
+/* Probes a released pod until it is ready for the first time, and then puts its process into service. */
+void kube_probes_sync_released(struct kube_pod *pod);
 
 /* ---- volume.c, endpoints.c -------------------------------------------------------------------- */
 

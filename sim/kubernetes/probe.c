@@ -152,6 +152,9 @@ static void record_probe_failure(struct kube_pod *pod, enum sim_probe_kind kind)
     };
     struct kube_probe *probe = &pod->probes[kind];
     probe->success_count = 0;
+    if (pod->is_released) { /* The final checks restart no container. */
+        return;
+    }
     probe->failure_count += 1;
     kube_record_event(pod, "Unhealthy", FAILED[kind]);
     if (probe->failure_count < pod_probe_spec(pod, kind)->failure_threshold) {
@@ -231,7 +234,8 @@ static void sync_probe(struct kube_pod *pod, enum sim_probe_kind kind)
     if (probe->due_ns < kube_now(kube)) {
         probe->due_ns = kube_now(kube);
     }
-    if (answers && !pod->node->is_http_closed && node_passes_probe(pod->node, spec->test)) {
+    if (answers && sim_pod_is_up(pod->node) && !pod->node->is_http_closed &&
+        node_passes_probe(pod->node, spec->test)) {
         record_probe_success(pod, kind);
     } else {
         record_probe_failure(pod, kind);
@@ -253,4 +257,33 @@ void kube_probes_sync(struct kube_pod *pod)
             sync_probe(pod, kind);
         }
     }
+}
+
+void kube_probes_sync_released(struct kube_pod *pod)
+{
+    if (!pod->node->awaits_probe) {
+        return;
+    }
+    kube_probes_sync(pod);
+    if (pod->passes_readiness) {
+        sim_pod_pass_probe(pod->node);
+    }
+}
+
+static bool would_pass(const struct kube_pod *pod, enum sim_probe_kind kind)
+{
+    const struct sim_probe_spec *spec = pod_probe_spec(pod, kind);
+    return !spec->is_set || sim_probe_passes(pod->node, spec->test);
+}
+
+bool sim_kubernetes_awaits_probe(const struct sim_world *world)
+{
+    const struct kube_pod *pod = world->kubernetes == NULL ? NULL : world->kubernetes->pods;
+    for (; pod != NULL; pod = pod->next) {
+        if (pod->node->awaits_probe && sim_pod_is_up(pod->node) &&
+            would_pass(pod, SIM_PROBE_STARTUP) && would_pass(pod, SIM_PROBE_READINESS)) {
+            return true;
+        }
+    }
+    return false;
 }

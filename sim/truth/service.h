@@ -66,8 +66,8 @@ void sim_service_promised(struct sim_world *world, struct sim_rows *rows);
 void sim_service_advance(struct sim_service *service, rp_time_ns now_ns);
 /* Stores `service` in the result when the scenario returns. Sampling continues until `world->service` is cleared. */
 void sim_service_end(struct sim_world *world);
-/* Returns true if a Service sends requests to the node. The final checks run no probes, so there a process stays in
- * service if it was when the scenario returned, and any other enters once it passes its own probe. */
+/* Returns true if a Service sends requests to the node. In the final checks, a process stays in service if it was
+ * when the scenario returned. Any other enters once it has passed the probes of its pod. */
 bool sim_service_is_routed_to(const struct sim_pod *node);
 /* Returns true if the node is in service and its pod is not terminating. */
 bool sim_service_is_ready_endpoint(const struct sim_pod *node);

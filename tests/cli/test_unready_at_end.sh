@@ -49,4 +49,47 @@ simulate "$published" 'set:patch{ replicas = 1 }'
 expect 0 '' "a pod is scaled in"
 ! grep -q "$WARNING" out.txt || fail "a pod that is scaled in need not be ready: $(cat out.txt)"
 
+# A drained reader is Pending at the end, unless the scenario waits for it. Its probe decides what clients see of it.
+cat >pending.lua <<'END'
+return { name = "pending", closing = "short", shortcuts = true,
+  params = { returns = false, readers = 2, delay = 0, probe = "readinessProbe" },
+  cluster = function(p)
+    return { release = "26.09.4", writers = 1, readers = p.readers, config = { ["ingest.max_buffer_age_ms"] = 1000 } }
+  end,
+  run = function(c)
+    local readers = c:statefulset{ name = "r", role = "reader", volumeClaimTemplates = { pinned = true },
+      [c.params.probe] = { initialDelaySeconds = c.params.delay } }
+    c:clients{ rate = "60/min", queries = readers }
+    local machine = c:machine(readers:pod(0))
+    c:check(machine:drain{})
+    c:sleep("100s")
+    if c.params.returns then
+      machine:uncordon()
+      readers:wait("20m")
+    end
+  end }
+END
+
+# outcome_has FILTER OPTION...: the outcome of pending.lua satisfies the jq filter.
+outcome_has()
+{
+    filter=$1
+    shift
+    run run pending.lua --json "$@"
+    jq -e ".outcome | $filter" out.txt >/dev/null || fail "$*: not $filter: $(jq -c .outcome out.txt)"
+}
+
+for returns in true false; do
+    for probe in readinessProbe startupProbe; do
+        outcome_has '.max_s < 2 and .never_visible == 0' --set returns=$returns --set probe=$probe
+    done
+    # The only reader returns the writes once its probe has passed, even if that is long after the cluster is idle.
+    outcome_has '.max_s > 690 and .max_s < 750 and .never_visible == 0 and .no_reader_s > 699' \
+        --set returns=$returns --set readers=1 --set delay=600
+done
+
+run run pending.lua
+grep -q 'incomplete answers 0 s so far' out.txt || fail "an outage that has not begun: $(cat out.txt)"
+! grep -q 'at least 0 s' out.txt || fail "a lower bound of 0 s: $(cat out.txt)"
+
 finish

@@ -16,6 +16,16 @@ function format.seconds(s)
   return ("%.0f days %.0f h"):format(s // 86400, s % 86400 // 3600)
 end
 
+--- Marks the text of a value that is only a lower bound: "at least 5 s", or "0 s so far".
+---@param text string
+---@param value number?
+---@param is_lower_bound any
+---@return string
+function format.bounded(text, value, is_lower_bound)
+  if not is_lower_bound or not value or value == math.huge then return text end
+  return value > 0 and "at least " .. text or text .. " so far"
+end
+
 --- Returns a number of seconds to the nanosecond, without trailing zeros: "12" or "0.25".
 ---@param s number
 ---@return string

@@ -27,9 +27,8 @@ local function describe_totals(out, delay, totals, is_lower_bound)
   if totals.arrived + totals.after_story > 0 then
     local quantiles = terminal.map({ "p50", "p90", "p99", "max" }, function(key)
       local seconds = totals[key]
-      return key .. (is_lower_bound[key] and " at least " or " ")
-        .. (seconds and format.seconds(seconds)
-        or out.paint("red", format.seconds(math.huge)))
+      if not seconds then return key .. " " .. out.paint("red", format.seconds(math.huge)) end
+      return key .. " " .. format.bounded(format.seconds(seconds), seconds, is_lower_bound[key])
     end)
     text = table.concat(quantiles, ", ") .. "; " .. counted
   end

@@ -41,11 +41,10 @@ local function print_delay(out, delay, sweep)
   print_rows(out, shown, function(row)
     local function percentile(rank)
       local value = row["pooled_p" .. rank]
-      return (value and rank >= (row.lower_bound_from or 100) and "at least " or "")
-        .. seconds(value)
+      return format.bounded(seconds(value), value, rank >= (row.lower_bound_from or 100))
     end
     return ("p50 %s, p99 %s, max %s%s%s"):format(percentile(50), percentile(99),
-      (row.max and row.lower_bound and "at least " or "") .. seconds(row.max),
+      format.bounded(seconds(row.max), row.max, row.lower_bound),
       sweep.each_step and "" or (" (seed %s)"):format(row.worst_seed),
       row.missing > 0 and ", " .. out.paint("red", row.missing .. " missing") or "")
   end)

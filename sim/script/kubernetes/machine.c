@@ -49,7 +49,8 @@ static struct sim_machine *read_options_and_get_k8s_node(lua_State *lua, void *t
     return script_self(lua);
 }
 
-static void count_disrupted_pods(lua_State *lua, const struct sim_machine *machine, bool destroys_volumes)
+static void count_disrupted_pods(lua_State *lua, const struct sim_machine *machine,
+                                 bool destroys_volumes)
 {
     struct sim_world *world = sim_machine_world(machine);
     (void)script_expect_effect(lua, "machine", NULL);

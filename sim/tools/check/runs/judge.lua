@@ -200,7 +200,7 @@ local function workload_of_role(run, role)
 end
 
 local function duration_text(seconds, is_lasting)
-  return (is_lasting and "at least " or "") .. format.rough_seconds(seconds)
+  return format.bounded(format.rough_seconds(seconds), seconds, is_lasting)
 end
 
 --- Returns true if the lost buffers were all in a deleted first log file, and a later file would have survived.
