@@ -34,10 +34,20 @@ static void register_files_found_at_start(struct rp_traits *traits)
     }
 }
 
+/* 3. A release with a journal sends a rewrite in a batch, which the leader accepts. */
+static void forward_rewrites(struct rp_traits *traits)
+{
+    if (traits->follower_proposals == RP_FOLLOWER_FORWARDS &&
+        traits->registration != RP_REGISTER_FROM_JOURNAL) {
+        traits->forwarded_commands |= RP_FORWARDED(11); /* UpdateFile */
+    }
+}
+
 static void register_files_outside_journal(struct rp_traits *traits)
 {
     if (traits->registration == RP_REGISTER_FROM_JOURNAL) {
         recover_from_disk(traits);
+        forward_rewrites(traits);
     }
 }
 
@@ -370,6 +380,9 @@ static const struct rp_defect DEFECTS[] = {
     {"missed-deletion-stays",
      "a pod that misses the deletion of a file, for example while it is down, keeps its copy and reads it in queries",
      "compaction-deletion-slept-through", "", .fix_traits = sweep_missed_deletions},
+    {"rewrite-not-forwarded",
+     "the leader refuses the rewrite of a file by a primary writer that does not lead, so the deleted rows come back",
+     "reference-update-not-forwarded", "", .fix_traits = forward_rewrites},
     {"query-gate-off",
      "a starting pod answers queries before it has its files, unless cluster.query_gate_on_catchup is set",
      "reference-query-gate-off", "", .fix_config = enable_query_gate},

@@ -185,6 +185,7 @@
 ---@field every? replisim.Duration # the time between two writes, in place of `rate` and `arrivals`
 ---@field bytes? replisim.Size # what one write adds to a file
 ---@field rows? replisim.Count # of one write; see `ingest.max_buffer_size`. With 4294967295, each write is a file, and at most 256 are in progress
+---@field deletes? replisim.Probability # the share of writes that delete rows. The primary writer rewrites a random file without 1 % of its bytes, or adds rows if it has no file. Without a primary, such a write is refused
 ---@field measurement? string # each has its own buffer and files
 ---@field measurements? replisim.Count # divides the bytes of each write among this many measurements. Each part has `rows`, and counts as a write
 ---@field buffer_age? replisim.Duration # overrides any shorter `ingest.max_buffer_age_ms`, in all nodes
@@ -303,6 +304,7 @@
 ---@class (exact) replisim.Cluster.statefulset.emptyDir
 ---@field sizeLimit? replisim.Size # above it the pod is evicted
 ---@field medium? ""|"Memory" # a volume in memory is lost when its Node loses power
+---@field in_container? boolean # stands for files on no volume, which are lost whenever their container exits
 
 ---@class (exact) replisim.Cluster.statefulset.startupProbe
 ---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write"|"/ready/read" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, as does "/ready/read" from Arc 27.01 on; "/ready/write" needs a primary writer that takes writes, and Arc 26.09.2 or later
@@ -377,6 +379,7 @@
 ---@class (exact) replisim.Cluster.deployment.emptyDir
 ---@field sizeLimit? replisim.Size # above it the pod is evicted
 ---@field medium? ""|"Memory" # a volume in memory is lost when its Node loses power
+---@field in_container? boolean # stands for files on no volume, which are lost whenever their container exits
 
 ---@class (exact) replisim.Cluster.deployment.startupProbe
 ---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write"|"/ready/read" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, as does "/ready/read" from Arc 27.01 on; "/ready/write" needs a primary writer that takes writes, and Arc 26.09.2 or later
@@ -709,7 +712,7 @@
 ---@field flush fun(self: replisim.Node, options?: replisim.Node.flush): string[], string
 --- Proposes any command, as a member could.
 ---@field propose fun(self: replisim.Node, command: table): { status: string, code: string, error: string }
---- Gives a registered file new content.
+--- Gives a registered file new content, as a deletion of rows does.
 ---@field rewrite fun(self: replisim.Node, path: string, options?: replisim.Node.rewrite): true, string
 --- Reports what a query on the node would see.
 ---@field query fun(self: replisim.Node, options?: replisim.Node.query): { gated: boolean, complete: boolean, missing: integer, duplicated: integer }
@@ -892,6 +895,7 @@
 ---@class (exact) replisim.Controller.rollout.emptyDir
 ---@field sizeLimit? replisim.Size # above it the pod is evicted
 ---@field medium? ""|"Memory" # a volume in memory is lost when its Node loses power
+---@field in_container? boolean # stands for files on no volume, which are lost whenever their container exits
 
 ---@class (exact) replisim.Controller.rollout.startupProbe
 ---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write"|"/ready/read" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, as does "/ready/read" from Arc 27.01 on; "/ready/write" needs a primary writer that takes writes, and Arc 26.09.2 or later
@@ -982,6 +986,7 @@
 ---@class (exact) replisim.Controller.patch.emptyDir
 ---@field sizeLimit? replisim.Size # above it the pod is evicted
 ---@field medium? ""|"Memory" # a volume in memory is lost when its Node loses power
+---@field in_container? boolean # stands for files on no volume, which are lost whenever their container exits
 
 ---@class (exact) replisim.Controller.patch.startupProbe
 ---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write"|"/ready/read" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, as does "/ready/read" from Arc 27.01 on; "/ready/write" needs a primary writer that takes writes, and Arc 26.09.2 or later
@@ -1115,4 +1120,4 @@
 --- Ends the regular writes.
 ---@field stop fun(self: replisim.Clients)
 --- Counts the writes so far, and the files that were made of them.
----@field status fun(self: replisim.Clients): { writes: integer, acknowledged: integer, refused: integer, files: integer }
+---@field status fun(self: replisim.Clients): { writes: integer, acknowledged: integer, refused: integer, files: integer, deletes: integer }

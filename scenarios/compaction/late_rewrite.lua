@@ -7,6 +7,7 @@ return {
     .. "so no row is duplicated or restored.",
   params = { dies = false },
   cluster = { writers = 2, readers = 1, compactors = 1 },
+  expect = { lost = 1 }, -- the rewrite of the merged file
 
   run = function(c)
     local late = c:node("writer-2")

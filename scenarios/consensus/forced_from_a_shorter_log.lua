@@ -8,7 +8,7 @@ return {
   phase = 3,
   params = { restart = false },
   cluster = { writers = 3, readers = 2, release = "current" },
-  expect = { lost = 0 },
+  expect = { lost = 1 }, -- the deletion
 
   run = function(c)
     local chosen, ahead = c:node("writer-2"), c:node("writer-3")

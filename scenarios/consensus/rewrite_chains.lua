@@ -61,6 +61,7 @@ return {
   about = "An isolated writer rewrites a file repeatedly, with and without crashes. Its last version replaces only a version that it was derived from.",
   cluster = { writers = 3, readers = 0 },
   closing = "short",
+  expect = { lost = 5 }, -- the stale rewrites
 
   run = function(c)
     for number, case in ipairs(CASES) do

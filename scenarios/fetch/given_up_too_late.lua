@@ -27,6 +27,7 @@ return {
   about = "A write or rename takes effect after its pull was cancelled. The disk still ends up matching the manifest.",
   cluster = { writers = 1, readers = 1, consensus = "ideal", config = { replication_fetch_timeout_ms = 2000 } },
   closing = "short",
+  expect = { lost = STEPS }, -- the deletions of the files that are registered again
 
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")

@@ -7,6 +7,7 @@ return {
   -- The ideal consensus keeps no log on the disk, so the server learns of the rewrite although its disk is stuck.
   cluster = { writers = 2, readers = 1, consensus = "ideal" },
   closing = "short",
+  expect = { lost = 1 }, -- the server's own rewrite
 
   run = function(c)
     local server, other, reader = c:node("writer-2"), c:node("writer-1"), c:node("reader-1")

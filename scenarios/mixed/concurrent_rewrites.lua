@@ -5,7 +5,7 @@ return {
   about = "Two writers rewrite a file concurrently. The `current` leader keeps the stale rewrite out of the log, because an `arc` reader would apply it.",
   cluster = { writers = 3, readers = 1, releases = { ["reader-1"] = "arc" } },
   closing = "short",
-  expect = { accept = { "arc" } },
+  expect = { accept = { "arc" }, lost = 1 }, -- The stale rewrite is lost.
 
   run = function(c)
     local path = c:flush{ bytes = "1KiB" }[1]

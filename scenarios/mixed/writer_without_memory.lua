@@ -7,7 +7,7 @@ return {
     .. "The writer does not retry forever.",
   cluster = { writers = 2, readers = 3, voters = 5, releases = { ["writer-1"] = "arc" } },
   closing = "short",
-  expect = { accept = { "arc" } },
+  expect = { accept = { "arc" }, lost = 1 }, -- The deleted file can come back.
 
   run = function(c)
     local old, writer, leader = c:node("writer-1"), c:node("writer-2"), c:node("reader-1")

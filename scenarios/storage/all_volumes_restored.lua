@@ -6,7 +6,7 @@ return {
   about = "All volumes are restored from snapshots. The cluster continues from that state, and only the newer files are lost.",
   phase = 3,
   cluster = { writers = 1, readers = 2 },
-  expect = { lost = 3 },
+  expect = { lost = 4 }, -- three files and one deletion
 
   run = function(c)
     local paths = c:flush{ files = 5, bytes = "10KiB" }

@@ -6,6 +6,7 @@ return {
   cluster = { writers = 3, readers = 0 },
   storage = { write = "1MiB/s" },
   closing = "short",
+  expect = { lost = 1 }, -- the stale rewrite
 
   run = function(c)
     local slow, fast = c:node("writer-2"), c:node("writer-3")

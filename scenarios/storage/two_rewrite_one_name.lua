@@ -6,6 +6,7 @@ return {
   params = { other = "30KiB" },
   cluster = { writers = 2, readers = 3, voters = 5 },
   closing = "short",
+  expect = { lost = 1 }, -- the stale rewrite
 
   run = function(c)
     local writer, other = c:node("writer-2"), c:node("writer-1")

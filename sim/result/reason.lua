@@ -21,6 +21,10 @@ local function describe_loss(lost, write_count)
     local subject, is_singular = clients.lost_subject(lost.count, 0)
     return ("%s %s stranded on retained claims"):format(subject, is_singular and "is" or "are")
   end
+  local reverted = list.filter(lost.files, function(entry) return entry.cause == "reverted" end)
+  if #reverted == lost.count and #reverted == write_count then
+    return #reverted == 1 and "1 write was lost" or #reverted .. " writes were lost"
+  end
   local files, writes = lost.count, 0
   for _, entry in ipairs(lost.files) do
     if entry.writes then files, writes = files - 1, writes + entry.writes end
@@ -89,7 +93,7 @@ local function explain_failure(result, worst)
   local damage, text = describe_damage(result), describe_violation(worst)
   local is_loss = worst.place:find("^expect/lost%-")
   local why = first and excerpt(first.reason)
-  if is_loss and first.writes then
+  if is_loss and (first.writes or first.cause == "reverted") then
     text = ("%s%s %s"):format(damage, result.lost.count == 1 and ":" or ". At first,", why)
   elseif is_loss then
     text = ("%s. The %sfile is %s because %s"):format(damage,

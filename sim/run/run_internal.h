@@ -19,6 +19,8 @@ void sim_run_sum_up(struct sim_run *run); /* fills in the result's totals */
 void sim_run_note_lost(struct sim_run *run);
 /* Returns true if the result counts the write as lost. */
 bool sim_run_is_lost(const struct sim_account_write *write, struct sim_account_loss *loss_out);
+/* The same for a write of the ledger. It ignores lost deletions of rows that the account does not count. */
+bool sim_run_is_lost_in_account(const struct sim_write *write);
 
 /* Stop measuring staleness when the scenario is over, and record it in the result before the final restarts. */
 void sim_run_end_staleness(struct sim_run *run);

@@ -7,6 +7,7 @@
 #include "sim/base/json_value.h"
 #include "sim/base/memory.h"
 #include "sim/run/run_internal.h"
+#include "sim/truth/ledger_state.h"
 
 #define TIMES_LISTED_MAX 100
 
@@ -19,6 +20,7 @@ struct lost_file {
         *file; /* NULL if it was never registered, or if that was rolled back */
     const struct sim_version *version;    /* NULL if no flush made the file */
     const struct sim_lost_buffer *buffer; /* set if the rows never reached a file */
+    const struct sim_write *deletion;     /* set if deleted rows are back */
     bool is_on_claim; /* the retained claim of a pod that was scaled in has the rows */
 };
 
@@ -84,7 +86,7 @@ static void add_lost_file(struct lost_file_list *losses, struct sim_world *world
     *SIM_APPEND(*losses) = lost;
 }
 
-/* An unregistered rewrite does not count, since the file that it was to replace still has all its rows. */
+/* An unregistered rewrite is left to collect_lost_deletions. */
 bool sim_run_is_lost(const struct sim_account_write *write, struct sim_account_loss *loss_out)
 {
     return (write->origin == NULL || write->origin->kind == SIM_ACCOUNT_FLUSH ||
@@ -119,6 +121,36 @@ static void collect_lost_files(struct lost_file_list *losses, struct sim_world *
     }
 }
 
+static void add_lost_deletion(struct lost_file_list *losses, const struct sim_write *write,
+                              const struct sim_truth_file *listed)
+{
+    struct sim_world *world = write->writer->world;
+    const struct sim_version *result = write->deletion->result;
+    struct sim_copies *copies = sim_world_hold(world, sizeof *copies);
+    *copies = result != NULL
+                  ? result->copies
+                  : (struct sim_copies){.lost_ns = listed->commit_ns, .pod = write->writer};
+    copies->cause = SIM_LOSS_REVERTED;
+    *SIM_APPEND(*losses) = (struct lost_file){world, copies, write->deletion->source->path,
+                                              write->size_bytes, .deletion = write};
+}
+
+static void collect_lost_deletions(struct lost_file_list *losses, struct sim_run *run)
+{
+    for (size_t index = 0; index < run->ledger->deletions.count; index += 1) {
+        const struct sim_write *write = run->ledger->deletions.items[index];
+        const struct sim_truth_file *listed = sim_ledger_find_reverted(write);
+        if (listed == NULL || sim_run_is_lost_in_account(write)) {
+            continue;
+        }
+        run->result.lost_write_count += 1;
+        /* If the listed file is lost itself, its own entry says why. */
+        if (!has_lost_rows(listed->version->account, &(struct sim_account_loss){0})) {
+            add_lost_deletion(losses, write, listed);
+        }
+    }
+}
+
 static void collect_lost_buffers(struct lost_file_list *losses, const struct sim_ledger *ledger)
 {
     const struct sim_lost_buffer *buffer;
@@ -143,6 +175,11 @@ static int compare_losses(const void *left_pointer, const void *right_pointer)
     if (order == 0 && left->buffer != NULL && right->buffer != NULL) {
         return (left->buffer > right->buffer) - (left->buffer < right->buffer);
     }
+    if (order == 0 && left->deletion != NULL && right->deletion != NULL) {
+        left_ns = left->deletion->acknowledged_ns;
+        right_ns = right->deletion->acknowledged_ns;
+        return (left_ns > right_ns) - (left_ns < right_ns);
+    }
     if (order == 0 && left->version != NULL && right->version != NULL) {
         order = rp_view_compare(left->version->sha256, right->version->sha256);
     }
@@ -163,6 +200,9 @@ static bool had_time_to_be_copied(const struct lost_file *lost)
     const struct sim_version *version = lost->version;
     if (lost->buffer != NULL) {
         return had_time_before(lost, lost->copies->fault_ns, lost->buffer->acknowledged_ns);
+    }
+    if (lost->deletion != NULL) {
+        return had_time_before(lost, lost->copies->fault_ns, lost->deletion->acknowledged_ns);
     }
     if (version == NULL || version->source_count > 0 || lost->copies->count_max > 1) {
         return true;
@@ -276,6 +316,10 @@ static struct sim_lost describe_loss(const struct lost_file *lost)
     if (lost->buffer != NULL) {
         described.write_count = lost->buffer->write_count;
         described.reason = sim_loss_explain_buffer(copies, described.write_count);
+    } else if (lost->deletion != NULL) {
+        described.reason = sim_format("%s acknowledged a deletion of rows, but no disk has that "
+                                      "change, and the cluster still lists the deleted rows",
+                                      sim_pod_display_name(lost->deletion->writer));
     } else if (lost->file != NULL) {
         described.committed_s = sim_world_seconds(lost->world, lost->file->commit_ns);
         described.reason = sim_loss_explain(lost->file);
@@ -310,6 +354,7 @@ void sim_run_note_lost(struct sim_run *run)
     for (size_t row = 0; row < run->world_count; row += 1) {
         collect_lost_files(&losses, run->worlds[row]);
     }
+    collect_lost_deletions(&losses, run);
     collect_lost_buffers(&losses, run->ledger);
     if (losses.count > 0) {
         qsort(losses.items, losses.count, sizeof *losses.items, compare_losses);

@@ -14,7 +14,8 @@ rp_time_ns sim_visible_last_answer_ns(const struct sim_pod *pod, rp_time_ns befo
 /* Returns true if the node first had the write at `at_ns` and got queries then, even if it stopped at that instant. */
 bool sim_visible_is_first_answer(const struct sim_ledger *ledger, const struct sim_write *write,
                                  const struct sim_pod *pod, rp_time_ns at_ns);
-/* Returns when the node could first return the write, whether or not it got queries then. */
+/* Returns when the node could first return the write, whether or not it got queries then. For a deletion of rows,
+ * it returns when the node last returned them to clients, or 0. */
 rp_time_ns sim_visible_sighting_ns(const struct sim_ledger *ledger, const struct sim_write *write,
                                    const struct sim_pod *pod);
 /* Returns the newest queried node that had started before the write, or else its writer. If any such node is a reader,

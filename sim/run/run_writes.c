@@ -1,8 +1,8 @@
 /* Measures `visible`, which has one sample for each write (docs/reference/results.md, "Visibility").
  *
  * The wait ends when some pod answers with the write, and no node that existed at its acknowledgement will still answer
- * before it first has it. A write that no writer ever acknowledged counts as never visible, so that a limit cannot pass
- * because the worst writes have no samples. */
+ * before it first has it. For a deletion of rows, it ends with the last answer that has them. A write that no writer
+ * ever acknowledged counts as never visible, so that a limit cannot pass because the worst writes have no samples. */
 #include "sim/run/run_visible.h"
 
 /* The node that decides when a write is visible. */
@@ -78,11 +78,27 @@ static struct wait_end find_end(const struct sim_ledger *ledger, const struct si
     return first.at_ns == last.at_ns && last.pod != NULL ? last : first;
 }
 
+static struct wait_end find_last_deleted_rows(const struct sim_ledger *ledger,
+                                              const struct sim_write *write)
+{
+    struct wait_end last = {write->writer, .at_ns = write->acknowledged_ns};
+    for (size_t index = 0; index < write->world->pod_count; index += 1) {
+        const struct sim_pod *pod = write->world->pods[index];
+        const struct ledger_node *node = sim_dense_get(&ledger->nodes, pod->number);
+        const rp_time_ns until_ns = sim_visible_sighting_ns(ledger, write, pod);
+        if (node->is_queried && until_ns > last.at_ns) {
+            last = (struct wait_end){pod, .at_ns = until_ns};
+        }
+    }
+    return last;
+}
+
 static void take_sample(const struct sim_ledger *ledger, const struct sim_write *write,
                         struct sim_visible_sample *sample_out)
 {
     const rp_time_ns removed_ns = sim_visible_removal_ns(ledger, write);
-    const struct wait_end end = find_end(ledger, write, removed_ns);
+    const struct wait_end end = write->deletion != NULL ? find_last_deleted_rows(ledger, write)
+                                                        : find_end(ledger, write, removed_ns);
     const rp_time_ns end_ns = later(earlier(end.at_ns, removed_ns), write->acknowledged_ns);
     const rp_time_ns wait_ns = end_ns - write->acknowledged_ns;
     const bool is_removed = removed_ns <= end.at_ns;
@@ -168,12 +184,22 @@ void sim_run_note_visible(struct sim_run *run)
     }
 }
 
-/* A plain write is the one that its file added to the account. */
+/* A plain write or a rewrite is the one that its file added to the account. */
+bool sim_run_is_lost_in_account(const struct sim_write *write)
+{
+    const struct sim_version *version = write->is_plain ? write->places->rows->holders[0] : NULL;
+    if (write->deletion != NULL) {
+        version = write->deletion->result;
+    }
+    const struct sim_account_write *account =
+        version != NULL ? version->account->own : write->account;
+    return account != NULL && sim_run_is_lost(account, &(struct sim_account_loss){0});
+}
+
 static bool is_lost(const struct sim_write *write)
 {
-    const struct sim_account_write *account =
-        write->is_plain ? write->places->rows->holders[0]->account->own : write->account;
-    return account != NULL && sim_run_is_lost(account, &(struct sim_account_loss){0});
+    return sim_run_is_lost_in_account(write) ||
+           (write->deletion != NULL && sim_ledger_find_reverted(write) != NULL);
 }
 
 void sim_run_count_invisible(struct sim_run *run)
@@ -185,9 +211,13 @@ void sim_run_count_invisible(struct sim_run *run)
     for (size_t index = 0; index < ledger->writes.count; index += 1) {
         const struct sim_write *write = ledger->writes.items[index];
         struct sim_visible_sample sample;
-        if (!write->is_void && write->writer != NULL && !is_lost(write)) {
-            take_sample(ledger, write, &sample);
-            run->result.invisible_write_count += sample.end == SIM_LAG_MISSING;
+        if (write->is_void || write->writer == NULL) {
+            continue;
+        }
+        take_sample(ledger, write, &sample);
+        if (sample.end == SIM_LAG_MISSING) {
+            run->result.invisible_write_count += !is_lost(write);
+            run->result.invisible_deletion_count += write->deletion != NULL;
         }
     }
     RP_ASSERT(run->result.invisible_write_count <= run->result.visible.all.ends[SIM_LAG_MISSING]);

@@ -31,6 +31,7 @@ void sim_ledger_free(struct sim_ledger *ledger)
     }
     rp_release(alloc, (void *)ledger->nodes.items);
     free((void *)ledger->writes.items);
+    free((void *)ledger->deletions.items);
     free(ledger->waiting_since.items);
     free(ledger->lost_buffers.items);
     free((void *)ledger->rows.items);
@@ -74,7 +75,7 @@ void sim_ledger_unanswered(struct sim_world *world)
     world->run->ledger->unanswered_count += 1;
 }
 
-static struct sim_write *add_write(struct sim_pod *pod, uint64_t size_bytes)
+static struct sim_write *new_write(struct sim_pod *pod, uint64_t size_bytes)
 {
     struct sim_ledger *ledger = pod->world->run->ledger;
     struct sim_write *write = sim_arena_allocate(&ledger->arena, sizeof *write);
@@ -85,11 +86,17 @@ static struct sim_write *add_write(struct sim_pod *pod, uint64_t size_bytes)
     write->size_bytes = size_bytes;
     write->has_clients = sim_service_has_clients(pod->world);
     *SIM_APPEND(ledger->writes) = write;
+    return write;
+}
+
+/* Adds a write that the pod has stored or buffered, which shows that it takes writes. */
+static struct sim_write *add_write(struct sim_pod *pod, uint64_t size_bytes)
+{
     if (sim_world_is_first(pod->world)) {
-        ledger->waiting_since.count = 0;
+        pod->world->run->ledger->waiting_since.count = 0;
     }
     set_refusing(pod, false);
-    return write;
+    return new_write(pod, size_bytes);
 }
 
 struct sim_write *sim_ledger_acknowledged(struct sim_pod *pod, uint64_t size_bytes)
@@ -168,6 +175,36 @@ void sim_ledger_add_rows(struct sim_world *world, struct sim_rows *rows)
     }
 }
 
+static bool measures_deletions(const struct sim_run *run)
+{
+    return run->phase == SIM_PHASE_STORY && run->live == NULL;
+}
+
+static void delete_rows(struct sim_world *world, struct sim_write *write,
+                        struct row_deletion deletion)
+{
+    struct sim_ledger *ledger = world->run->ledger;
+    write->deletion = sim_arena_allocate(&ledger->arena, sizeof deletion);
+    *write->deletion = deletion;
+    *SIM_APPEND(ledger->deletions) = write;
+    for (size_t part = 0; part < deletion.source->part_count; part += 1) {
+        struct sim_rows *rows = deletion.source->parts[part];
+        struct sim_deleting_write *added = sim_arena_allocate(&ledger->arena, sizeof *added);
+        *added = (struct sim_deleting_write){write, rows->deletions};
+        rows->deletions = added;
+    }
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        sim_ledger_path_changed(world, world->pods[index], deletion.source->path, 0);
+    }
+}
+
+void sim_ledger_deleted(struct sim_pod *pod, const struct sim_version *version)
+{
+    if (measures_deletions(pod->world->run)) {
+        delete_rows(pod->world, new_write(pod, 0), (struct row_deletion){.source = version});
+    }
+}
+
 void sim_ledger_stored(struct sim_world *world, const struct sim_version *version)
 {
     struct sim_run *run = world->run;
@@ -179,6 +216,10 @@ void sim_ledger_stored(struct sim_world *world, const struct sim_version *versio
         struct sim_write *write = add_write(writer, version->length_bytes);
         write->is_plain = true;
         put_into_rows(run->ledger, rows, &write, 1);
+    } else if (measures_deletions(run) && version->source_count > 0 &&
+               !sim_version_is_merge(version)) {
+        delete_rows(world, add_write(writer, version->length_bytes),
+                    (struct row_deletion){.source = version->sources[0], .result = version});
     }
 }
 
@@ -334,7 +375,7 @@ json_t *sim_ledger_writes_json(const struct sim_ledger *ledger)
         if (write->writer != NULL && !write->is_void) {
             acknowledged_count += 1;
             lost_count += write->is_lost;
-            unflushed_count += !write->is_lost && !is_flushed(write);
+            unflushed_count += write->deletion == NULL && !write->is_lost && !is_flushed(write);
         }
     }
     json_t *by_cause = json_object();

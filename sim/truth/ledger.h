@@ -6,9 +6,9 @@
  *                        |
  *                        +--> lost
  *
- * A plain flush is a write that is acknowledged when its file is stored. A rewrite adds no rows, so it is not a write.
- * Only writes during the scenario count. The ledger creates no event and draws no random number. Every function takes
- * effect at the current time, and a write lives as long as the run. */
+ * A plain flush is a write that is acknowledged when its file is stored. A rewrite and the deletion of a file are writes
+ * that delete rows. Only writes during the scenario count. The ledger creates no event and draws no random number. Every
+ * function takes effect at the current time, and a write lives as long as the run. */
 #ifndef REPLISIM_SIM_TRUTH_LEDGER_H
 #define REPLISIM_SIM_TRUTH_LEDGER_H
 
@@ -51,15 +51,17 @@ void sim_ledger_lost(struct sim_pod *pod, const char *name, struct sim_write *co
 
 /* Enters the rows of a new file. */
 void sim_ledger_add_rows(struct sim_world *world, struct sim_rows *rows);
-/* Records a plain write, unless the version's rows have writes already. */
+/* Records a rewrite, or a plain write unless the version's rows have writes already. */
 void sim_ledger_stored(struct sim_world *world, const struct sim_version *version);
+/* Records that the pod has acknowledged the deletion of this version's file. */
+void sim_ledger_deleted(struct sim_pod *pod, const struct sim_version *version);
 /* Notes the time if the version's rows have just been committed or deleted. The version may be NULL. */
 void sim_ledger_manifest_changed(struct sim_world *world, const struct sim_version *version);
 /* Reports a change at an interned path, on the pod's disk or in its manifest. With a NULL pod, the committed manifest
  * has changed. `arrival` is the result of sim_lag_arrives, or 0. */
 void sim_ledger_path_changed(struct sim_world *world, struct sim_pod *pod, struct rp_view path,
                              size_t arrival);
-/* Reports that the pod may have begun to answer queries. */
+/* Reports that the pod may have begun or ceased to answer queries. */
 void sim_ledger_pod_changed(struct sim_pod *pod);
 void sim_ledger_volume_changed(struct sim_pod *pod);
 void sim_ledger_observe(struct sim_pod *pod, const struct rp_observation *seen);

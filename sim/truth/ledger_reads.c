@@ -26,6 +26,19 @@ struct sim_account_write *sim_ledger_next_private(const struct sim_pod *pod, siz
     return NULL;
 }
 
+bool sim_ledger_has_private_copy(const struct sim_pod *pod, const struct sim_rows *rows)
+{
+    for (size_t index = 0; rows->is_repeated && index < rows->write_count; index += 1) {
+        const struct write_place *place = rows->writes[index]->places;
+        for (; place != NULL; place = place->older) {
+            if (is_private_copy_of(pod, place)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 uint64_t sim_ledger_private_version(const struct sim_pod *pod)
 {
     return pod->world->run->ledger->private_count + pod->volume_lost_ns; /* Both only grow. */
@@ -178,6 +191,9 @@ static void apply_change(struct sim_ledger *ledger, const struct ledger_change *
     if (change->pod == NULL || ledger->closed_ns != 0) {
         return;
     }
+    if (ledger->deletions.count != 0) {
+        sim_ledger_examine_deletions(ledger, change);
+    }
     switch (change->kind) {
     case CHANGED_PATH: examine_path(ledger, change); break;
     case CHANGED_POD: examine_waiting(ledger, change->pod); break;
@@ -205,7 +221,14 @@ void sim_ledger_catch_up(struct sim_world *world)
 
 static bool is_measuring(const struct sim_ledger *ledger)
 {
-    return ledger->rows.count != 0 && ledger->closed_ns == 0;
+    return ledger->rows.count + ledger->deletions.count != 0 && ledger->closed_ns == 0;
+}
+
+/* Returns true if a change of the pod's state or manifest can end or prolong the wait of a write. */
+static bool affects_waits(const struct sim_pod *pod)
+{
+    struct sim_ledger *ledger = pod->world->run->ledger;
+    return ledger->deletions.count != 0 || sim_ledger_node(ledger, pod)->waiting_count != 0;
 }
 
 static bool is_same_change(const struct ledger_change *left, const struct ledger_change *right)
@@ -245,7 +268,7 @@ void sim_ledger_pod_changed(struct sim_pod *pod)
     if (node->first_start_ns == RP_TIME_NEVER && pod->life != 0) {
         node->first_start_ns = pod->life_began_ns;
     }
-    if (node->waiting_count != 0) {
+    if (affects_waits(pod)) {
         report_change((struct ledger_change){CHANGED_POD, .world = pod->world, .pod = pod});
     }
 }
@@ -266,7 +289,7 @@ void sim_ledger_observe(struct sim_pod *pod, const struct rp_observation *seen)
     case RP_SEE_PUBLISHED:
     case RP_SEE_PRESENT:
         if ((pod->answers.follows_manifest && pod->answers.life == pod->life) ||
-            sim_ledger_node(pod->world->run->ledger, pod)->waiting_count != 0) {
+            affects_waits(pod)) {
             sim_ledger_path_changed(pod->world, pod, seen->path, 0);
         }
         break;

@@ -1,5 +1,5 @@
-/* The state of the ledger (ledger.h). ledger.c records the writes, ledger_reads.c what nodes can return, and
- * sim/run/run_writes.c computes `visible` from both. All times are true virtual time. */
+/* The state of the ledger (ledger.h). ledger.c records the writes, ledger_reads.c and ledger_deletions.c what nodes
+ * return, and sim/run/run_writes.c computes `visible` from both. All times are true virtual time. */
 #ifndef REPLISIM_SIM_TRUTH_LEDGER_STATE_H
 #define REPLISIM_SIM_TRUTH_LEDGER_STATE_H
 
@@ -22,6 +22,7 @@ struct sim_write {
     uint64_t size_bytes;
     struct sim_account_write *account; /* borrowed; NULL for a plain write */
     struct write_place *places;        /* newest first */
+    struct row_deletion *deletion;     /* NULL if the write adds rows */
     bool is_plain;
     bool has_clients; /* the cluster had clients at the acknowledgement */
     bool is_void;     /* a plain write whose file turned out to be the flush of a buffer */
@@ -35,6 +36,17 @@ struct first_read {
     bool is_waiting;  /* the rows have reached the node's disk, and it has not returned them yet */
     bool was_refused; /* the node answered no queries at some time while they waited */
     bool got_queries; /* the node got queries when it first had them, even if it stopped at once */
+};
+
+/* What a rewrite or the deletion of a file has changed. */
+struct row_deletion {
+    const struct sim_version *source; /* has the deleted rows */
+    const struct sim_version *result; /* NULL if the whole file was deleted */
+    /* Held by the world; by pod number. `at_ns` is when the node last ceased to return the deleted rows. It is
+     * RP_TIME_NEVER while the node returns them, and 0 if it never did. */
+    struct first_read *reads;
+    size_t read_max;
+    uint64_t examined_number; /* the ledger's `examined_count` at the last examination */
 };
 
 struct ledger_node {
@@ -59,7 +71,9 @@ struct ledger_change {
 struct sim_ledger {
     struct sim_run *run;
     struct rp_arena arena; /* owns writes, places, nodes, names, and the arrays in rows */
-    SIM_ARRAY(struct sim_write *) writes; /* in order of acknowledgement */
+    SIM_ARRAY(struct sim_write *) writes;          /* in order of acknowledgement */
+    SIM_ARRAY(const struct sim_write *) deletions; /* those of them that delete rows */
+    uint64_t examined_count;                       /* changes for which these were examined */
     uint64_t refused_count, unanswered_count;
     /* The number of places that are private copies. */
     uint64_t private_count;
@@ -80,5 +94,12 @@ struct sim_ledger {
 
 /* Returns the pod's record, and creates it if it is new. */
 struct ledger_node *sim_ledger_node(struct sim_ledger *ledger, const struct sim_pod *pod);
+/* Returns true if the node returns any write in the rows from a private copy. */
+bool sim_ledger_has_private_copy(const struct sim_pod *pod, const struct sim_rows *rows);
+/* Updates the `reads` of the deletions that a change on a pod can affect. */
+void sim_ledger_examine_deletions(struct sim_ledger *ledger, const struct ledger_change *change);
+/* Returns NULL unless a deletion of rows is lost: no disk has its result, and the cluster lists a file that has the
+ * flushes from which it deleted. The function then returns that file. */
+const struct sim_truth_file *sim_ledger_find_reverted(const struct sim_write *write);
 
 #endif

@@ -20,6 +20,7 @@
     X(SIM_LOSS_UNDONE, "undone")             /* its registration was undone (history.h) */         \
     X(SIM_LOSS_UNREGISTERED, "unregistered") /* it was lost before any registration */             \
     X(SIM_LOSS_STRANDED, "stranded")         /* a disk has it, but no query will return it */      \
+    X(SIM_LOSS_REVERTED, "reverted")         /* rows that a client deleted are back */             \
     /* The remaining causes concern writes that were acknowledged and never reached a file. */     \
     X(SIM_LOSS_BUFFER, "buffer")               /* the process died without a write-ahead log */    \
     X(SIM_LOSS_SHUTDOWN, "shutdown")           /* a graceful stop omitted the last flush */        \

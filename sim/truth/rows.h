@@ -72,6 +72,12 @@ struct sim_related_rows {
     const struct sim_related_rows *next;
 };
 
+/* A list of the writes that have deleted rows of one flush. */
+struct sim_deleting_write {
+    const struct sim_write *write;
+    const struct sim_deleting_write *next;
+};
+
 /* The ledger's entry for one flush (ledger.h). */
 struct sim_rows {
     const struct sim_version **holders; /* oldest first */
@@ -89,6 +95,7 @@ struct sim_rows {
     size_t write_count;
     bool is_repeated; /* another file or a private copy has one of the writes too */
     const struct sim_related_rows *related;
+    const struct sim_deleting_write *deletions;
     /* The remaining members belong to service.c. */
     size_t slot;     /* from 1; 0 until the rows are counted */
     bool is_overdue; /* the lag tolerance has passed */

@@ -10,7 +10,7 @@
 void sim_witness_sent(const struct sim_flushed *request, struct sim_version *version);
 /* These two functions record a command that the scenario has sent, and the answer that it has succeeded. */
 void sim_witness_proposed(struct sim_world *world, struct rp_view command);
-void sim_witness_accepted(struct sim_world *world, struct rp_view command, rp_time_ns sent_ns);
+void sim_witness_accepted(struct sim_pod *pod, struct rp_view command, rp_time_ns sent_ns);
 
 /* Probes the paths that the command names, if the pod is the first to have applied it. */
 void sim_witness_applied(struct sim_pod *pod, uint64_t index, struct rp_view command);

@@ -5,6 +5,7 @@
  * (sim/truth/ledger.h) records each one. The cluster also counts as having no writer while a write to any pod of a
  * Service would fail at a fence or on its way to the primary, and while a write has waited for its answer for longer
  * than the lag tolerance.
+ * A deletion of rows goes directly to the primary writer, as Arc requires, and rewrites one of its files.
  * Queries are not sent: the ledger knows at every instant what each pod would return.
  *
  * Not modelled: the network between clients and pods, timeouts, and retries of refused writes. */
@@ -39,7 +40,8 @@ struct sim_clients_spec {
         every_ns; /* unless it is zero, each time between two writes is drawn from it */
     struct sim_range size_bytes;
     uint64_t row_count;
-    const char *measurement; /* is copied */
+    sim_chance deletion_chance; /* that a regular write deletes rows instead of adding some */
+    const char *measurement;    /* is copied */
     uint64_t
         measurement_count; /* each write is divided among this many, whose names are numbered */
     rp_time_ns buffer_age_min_ns; /* overrides any shorter `ingest.max_buffer_age_ms` */
@@ -53,6 +55,7 @@ struct sim_clients_status {
     /* A write that is neither acknowledged nor refused is still being flushed or forwarded. */
     uint64_t write_count, acknowledged_count, refused_count;
     uint64_t file_count;
+    uint64_t deletion_count; /* the acknowledged writes that have deleted rows */
 };
 
 /* Starts clients in the scenario's own cluster. They live as long as the world, and write until the scenario ends. */

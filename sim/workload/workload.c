@@ -109,7 +109,7 @@ static rp_time_ns patience_of(const struct sim_flush *flush, int error)
 static void offer_later(struct sim_flush *flush, int error)
 {
     rp_time_ns now_ns = sim_world_true_now(flush->world);
-    if (!flush->spec.is_update) { /* A rewrite is not a write (ledger.h). */
+    if (!flush->spec.is_update) { /* A rewrite is a write only once it is acknowledged. */
         sim_ledger_refused(flush->world, sim_pod_has_process(flush->pod) ? flush->pod : NULL,
                            flush->failed_ns != 0 || flush->spec.is_retry);
     }
@@ -585,7 +585,7 @@ static void on_proposed(struct rp_node_proposal *proposal, int error)
 {
     struct sim_deletion *deletion = proposal->context;
     if (error == 0) {
-        sim_witness_accepted(deletion->pod->world,
+        sim_witness_accepted(deletion->pod,
                              rp_view_make(deletion->command, deletion->command_bytes),
                              deletion->sent_ns);
     }
@@ -738,6 +738,15 @@ void sim_workload_end(struct sim_world *world)
             sim_ledger_waiting(world, flush->offered_ns);
         }
     }
+}
+
+bool sim_workload_is_changing(const struct sim_world *world, struct rp_view path)
+{
+    const struct sim_flush *flush = world->flushes;
+    while (flush != NULL && !rp_view_equal(flush->spec.path, path)) {
+        flush = flush->next;
+    }
+    return flush != NULL;
 }
 
 bool sim_workload_is_busy(const struct sim_pod *pod)

@@ -108,6 +108,8 @@ void sim_workload_reconcile(struct sim_pod *pod, bool is_act,
 /* Enters the writes that have no acknowledgement into the ledger. Call it when the scenario ends. */
 void sim_workload_end(struct sim_world *world);
 
+/* Returns true if a flush or rewrite that names this path has not ended. */
+bool sim_workload_is_changing(const struct sim_world *world, struct rp_view path);
 /* Is a file of a flush or rewrite with the node right now? */
 bool sim_workload_is_busy(const struct sim_pod *pod);
 

@@ -55,6 +55,9 @@ def main() -> int:
                                    for key in keys))
     needed = [name + "_s" for name in OUTAGES] if is_of_outages else ["late", "never_visible"]
     harmed = {key: sum(run["outcome"].get(key, 0) >= 1 for run in runs) for key in needed}
+    if any(run["metrics"].get("deletions", {}).get("last") for run in runs):
+        for key in ("late_deletions", "invisible_deletions", "lost_deletions"):
+            harmed[key] = sum(run["metrics"][key]["last"] >= 1 for run in runs)
     print(f"{len(runs) - wrong} of {len(runs)} runs agree; runs with harm: {harmed}")
     return 0 if wrong == 0 and all(harmed.values()) else 1
 

@@ -52,7 +52,7 @@ has out.txt 'held in the end: readable' 'incomplete answers at least 10'
 try uncommitted 0
 has out.txt 'held in the end: readable' '1 not within 10 s'
 try deleted 0
-has out.txt 'held in the end: nothing-else' 'deleted or damaged rows at least 25 s'
+has out.txt 'held in the end: readable, nothing-else' 'deleted or damaged rows at least 25 s'
 try one_writer_refuses 0
 has out.txt 'held in the end: readable, available' '5 refused'
 try full 0

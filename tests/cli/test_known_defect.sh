@@ -229,6 +229,28 @@ for order in other-first reworded; do
     has said.txt 'no named defect explains'
 done
 
+# A lost deletion of rows has its own defect. Neither retries nor atomic merges bring a reader the rewritten file.
+for release in 26.06.3 26.09.4; do
+    summarize run reference-update-not-forwarded --release $release
+    has said.txt 'defect rewrite-not-forwarded ('
+    lacks said.txt registration-not-retried compaction-not-atomic
+done
+cat >rewrite.lua <<'END'
+return { name = "rewrite", shortcuts = true, closing = "short", params = { leader = "writer-1" },
+  cluster = function(p) return { writers = 2, readers = 1, leader = p.leader, files = { count = 3 } } end,
+  expect = { judge = "clients", at_most = { wrong_rows = "0s" } },
+  run = function(c)
+    assert(c:node("writer-1"):rewrite(c:manifest()[1].path))
+    c:sleep("1m")
+  end }
+END
+summarize run rewrite.lua --release 26.09.4
+has said.txt 'wrong_rows is' 'no named defect explains'
+sed -i 's/path))/path, { bytes = 100 }))/' rewrite.lua
+summarize run rewrite.lua --release 26.09.4 --set leader=writer-2
+has said.txt '1 write was lost' 'defect rewrite-not-forwarded'
+lacks said.txt registration-not-retried
+
 # Harmful settings are named with the key that ends the harm.
 summarize run reference-query-gate-off --release arc-26.09
 has said.txt 'defect query-gate-off' query_gate_on_catchup

@@ -11,6 +11,11 @@ run sweep "$sources/tests/cli/naive_account.lua" --seeds "${4:-1..30}" --vary re
 expect 0 '' "the sweep"
 python3 "$sources/tests/cli/naive_account.py" <out.txt || fail "the accounts differ"
 
+run sweep "$sources/tests/cli/naive_account.lua" --seeds "${4:-1..15}" --vary release=current,arc-26.09 \
+    --set deletes=0.4 --set shortcuts=true --no-verdict --db deletions.db --json
+expect 0 '' "the sweep with deletions"
+python3 "$sources/tests/cli/naive_account.py" <out.txt || fail "the accounts of deletions differ"
+
 run sweep "$sources/tests/cli/naive_outages.lua" --seeds "${4:-1..20}" --vary release=current,arc-26.09 \
     --no-verdict --db outages.db --json
 expect 0 '' "the sweep of outages"

@@ -4,7 +4,7 @@ return {
   about = "A flush that differs from what was acknowledged is not registered by any later process.",
   cluster = { writers = 2, readers = 1, leader = "writer-1" },
   closing = "short",
-  expect = { lost = 8 },
+  expect = { lost = 10 }, -- The two rewrites count too.
   run = function(c)
     local writer = c:node("writer-2")
     local listed = writer:flush{ bytes = 1000 }[1]

@@ -6,6 +6,7 @@ return {
   about = "A node may remove the source of a merged file that it is rewriting.",
   cluster = { writers = 2, readers = 1, leader = "writer-1" },
   closing = "short",
+  expect = { lost = 1 }, -- the stale rewrite
   run = function(c)
     local winner, loser = c:node("writer-1"), c:node("writer-2")
     local source = c:flush{ bytes = 100 }[1]

@@ -5,6 +5,7 @@ return {
   about = "A starting node's unregistered rewrite may hide rows that were just merged.",
   cluster = { writers = 3, readers = 0, compactors = 1, leader = "writer-1" },
   closing = "short",
+  expect = { lost = 1 }, -- the stale rewrite
   run = function(c)
     local writer = c:node("writer-2")
     local sources = c:flush{ files = 2, bytes = 100 }

@@ -81,6 +81,8 @@ reader-wal-doubles-rows 26.09.4 readable
 failed-flush-not-replayed 26.09.4 kept
 missed-deletion-stays 26.09.4 no-resurrection
 missed-deletion-stays 26.06.3 no-resurrection
+rewrite-not-forwarded 26.09.4 registers-all
+rewrite-not-forwarded 26.06.3 registers-all
 query-gate-off 26.09.4 scenario-check
 wal-off 27.01.1 kept
 END

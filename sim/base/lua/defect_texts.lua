@@ -286,6 +286,16 @@ return {
     source = "raft/fsm.go, Restore; in 27.01 stale_local.go, staleLocalPass",
     notes = "the draft release notes of 27.01.1 (issue 1071)",
   },
+  ["rewrite-not-forwarded"] = {
+    harm = "A deletion of rows reports success, but queries keep returning the deleted rows.",
+    meanwhile = "Delete rows only while the primary writer is also the Raft leader, and check on \z
+      a reader that they are gone. Deletions of whole files are not affected.",
+    signs = 'The writer logs "Failed to update manifest after partial rewrite", and the leader \z
+      "ForwardApply rejected: command type not allowed via forwarding".',
+    source = "forward_apply.go, handleForwardApply; internal/api/delete.go, \z
+      updateManifestAfterRewrite",
+    notes = false,
+  },
   ["query-gate-off"] = {
     harm = "A new or restarted pod returns incomplete results until it has pulled its files.",
     meanwhile = "From 26.06.1 on, set cluster.query_gate_on_catchup to true, and make clients \z

@@ -217,8 +217,8 @@ lost: acknowledged, undeleted files that no disk has, or that no query will retu
   size_bytes, committed_s, time_s, node, cause, reason, cluster}`, and with controllers `{pod,
   had_time}`. `cause` is `volume`, `restored`, `power`, `damaged`, `removed` (by the scenario),
   `deleted` (by the node), `overwritten`, `absent` (gone before the commit), `undone` (by a forced
-  or restored cluster), `unregistered`, or `stranded` (a disk has it; `time_s` is the end of the
-  scenario)
+  or restored cluster), `unregistered`, `stranded` (a disk has it; `time_s` is the end of the
+  scenario), or `reverted` (a deletion of its rows is lost)
 lost.files.on_claim, lost.on_claims: present if the claim of a pod that was scaled in has the rows,
   in which case `time_s` is when that pod ended; `{count, bytes}` of all such entries
 lost.files.shutdown_timeout_s: present if that limit ended the handover of `current` although a peer

@@ -77,11 +77,13 @@ end
 --- Returns the number of acknowledged writes that were lost from buffers. Live runs do not record it.
 local function lost_writes(result) return result.writes and result.writes.lost or 0 end
 
+local MAY_BE_ON_DISK = { undone = true, stranded = true, reverted = true }
+
 local function print_lost_files(out, result)
   local lost = result.lost
   if lost.count == 0 then return end
   local may_be_on_disk = #lost.files < lost.count or map(lost.files,
-    function(file) return file.cause == "undone" or file.cause == "stranded" end)[1]
+    function(file) return MAY_BE_ON_DISK[file.cause] end)[1]
   local buffers = map(lost.files, function(file) return file.writes end)
   out.item("verbose")
   if lost_writes(result) > 0 then

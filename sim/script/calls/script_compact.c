@@ -204,11 +204,13 @@ const struct script_call script_compact_calls[] = {
                            "the inputs within a minute. The call returns after the commit, which "
                            "in `current` needs a second copy. On failure or timeout it returns nil "
                            "and the reason, and the merge may still complete."),
-    SCRIPT_CALL("n:rewrite", node_rewrite, WORK, SLEEPS, "Gives a registered file new content.",
+    SCRIPT_CALL("n:rewrite", node_rewrite, WORK, SLEEPS,
+                "Gives a registered file new content, as a deletion of rows does.",
                 SCRIPT_PARAMETERS({"path", SCRIPT_PATH}), .options = rewrite_options,
                 .result = SCRIPT_SUCCESS,
                 .details = "`current` drops the rewrite if the version on the node's disk is "
-                           "replaced, merged or deleted first."),
+                           "replaced, merged or deleted first. An acknowledged rewrite is a write, "
+                           "so it counts as lost if the old rows stay."),
     SCRIPT_CALL("n:query", node_query, LOOK, UNGUARDED,
                 "Reports what a query on the node would see.", .options = query_options,
                 .result =

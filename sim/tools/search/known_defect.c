@@ -63,13 +63,29 @@ static bool is_same_cause(const struct search *search, const struct sim_violatio
                 sim_json_get_count(search->violation, "line"));
 }
 
+/* Returns true if the examined violation can be the sign of a deletion of rows that had no effect. */
+static bool may_show_deleted_rows(const struct search *search)
+{
+    const char *limit = sim_limit_at(search->place);
+    if (limit != NULL) {
+        return strcmp(limit, "wrong_rows") == 0 || strcmp(limit, "never_visible") == 0;
+    }
+    return sim_is_loss(search->place) ||
+           (!is_property(search->property, SIM_PROP_SCENARIO_CHECK) &&
+            sim_violation_rank(search->property, search->place) <= SIM_RANK_WRONG_RESULTS);
+}
+
 /* A broken guarantee can vanish while clients fare no better, as when a node without its files merely stays unready. It
- * is no help either if the missing copies only arrive after the final checks have ended the faults. */
+ * is no help either if the missing copies only arrive after the final checks have ended the faults, or if queries
+ * still return deleted rows. */
 static bool has_same_harm(const struct search *search, const struct sim_result *rerun)
 {
     const uint64_t lost_count = sim_json_get_count(json_object_get(search->run, "lost"), "count");
     const uint64_t missing_count =
         sim_json_get_count(json_object_get(search->run, "lag_seconds"), "missing");
+    if (rerun->invisible_deletion_count > 0 && may_show_deleted_rows(search)) {
+        return true;
+    }
     if (is_property(search->property, SIM_PROP_KEPT)) {
         return lost_count > 0 && rerun->lost_count >= (search->is_reason_only ? lost_count : 1);
     }

@@ -101,6 +101,57 @@ function stories.rewritten(c)
   c:sleep(40)
 end
 
+local function delete_rows(c, path)
+  if c.params.how == "delete" then return c:delete(path) end
+  assert(c:node("writer-1"):rewrite(path, { bytes = c.params.how == "rewrite" and 100 or nil }))
+end
+
+function stories.rows_deleted(c)
+  local path = c:flush { bytes = "1KiB" }[1]
+  c:settle()
+  c.net:isolate(c:node("reader-1"), { for_ = "20s" })
+  delete_rows(c, path)
+  c:sleep(60)
+end
+
+function stories.merged_rows_deleted(c)
+  c:flush { files = 2, bytes = "1KiB" }
+  c:settle()
+  c.net:isolate(c:node("reader-1"), { for_ = "35s" })
+  delete_rows(c, assert(c:compact { inputs = 2 }))
+  c:sleep(60)
+end
+
+function stories.rows_deleted_while_down(c)
+  local path = c:flush { bytes = "1KiB" }[1]
+  c:settle()
+  c:node("reader-1"):kill { host = false }
+  delete_rows(c, path)
+  c:sleep(20)
+  c:node("reader-1"):start()
+  c:sleep(60)
+end
+
+-- The rewrite is acknowledged, and its only copy is destroyed before it is registered.
+function stories.rewrite_lost(c)
+  local writer, path = c:node("writer-2"), c:flush { bytes = "1KiB" }[1]
+  c:settle()
+  c.net:isolate(writer, { for_ = "1s" })
+  assert(writer:rewrite(path, { bytes = 100 }))
+  writer:replace { grace = 0 }
+  c:sleep(60)
+end
+
+-- `after` is the share of deletions.
+function stories.deleting_clients(c)
+  if c.params.stops then c:node("writer-1"):stop() end
+  local clients = c:clients { rate = "2/s", bytes = "1KiB", deletes = c.params.after }
+  c:wait(function() return clients:status().writes == 60 end)
+  clients:stop()
+  c:sleep(1)
+  c:metric("deletes", clients:status().deletes)
+end
+
 function stories.lost(c)
   local writer = c:node("writer-1")
   c.net:isolate(writer)
@@ -354,6 +405,7 @@ return {
   params = {
     story = "quiet", writers = 1, readers = 2, compactors = 0, gate = false, after = 1,
     wal = false, queried = "reader", clients = false, down = 30, returns = false, stops = false,
+    how = "rewrite",
   },
   cluster = function(params)
     return {

@@ -198,8 +198,10 @@ function cases.listed_file_counts_as_registered(c, writer)
   expect_registered(c, 2)
 end
 
--- These cases remove a file, or leave files unregistered.
+-- These cases remove a file, leave files unregistered, or make a rewrite stale.
 local LIMITS = {
+  stale_rewrite_is_refused = { lost = 1 },
+  journal_keeps_base_of_rewrite = { lost = 1 },
   missing_file_is_dropped = { lost = 1 },
   vanished_file_is_deleted = { lost = 1 },
   upgrade_ignores_older_files = { never_visible = 2 },

@@ -110,8 +110,10 @@ function stories.overflow(c)
 end
 local small = { replication_queue_size = 4, replication_pull_workers = 1 }
 
--- These limits allow each case's harm: two names for one file overwrite each other, and an overflow drops pulls.
+-- These limits allow each case's harm: a rewrite of the same size is not pulled, two names for one file overwrite each
+-- other, and an overflow drops pulls.
 local LIMITS = {
+  same_size = { never_visible = 1 },
   two_names = { lost = 1, never_visible = 2 },
   two_names_turned = { lost = 1, never_visible = 2 },
   two_odd_names = { lost = 1 },
