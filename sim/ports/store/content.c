@@ -283,8 +283,10 @@ static bool bytes_are(const struct sim_content *content, const struct sim_extent
     uint8_t expected[4096];
     uint8_t found[4096];
     for (uint64_t within = 0; within < extent->length_bytes;) {
+        /* Two bodies nearly always differ in their first word. */
+        const size_t part_max = within == 0 ? sizeof(uint64_t) : sizeof expected;
         uint64_t rest = extent->length_bytes - within;
-        size_t part = rest < sizeof expected ? (size_t)rest : sizeof expected;
+        size_t part = rest < part_max ? (size_t)rest : part_max;
         sim_body_fill(content->bodies, key, offset_bytes + within, expected, part);
         extent_fill(content, extent, within, found, part);
         if (memcmp(expected, found, part) != 0) {
