@@ -62,6 +62,7 @@ struct sim_interruption {
 struct sim_suspect_path {
     struct rp_view path;
     rp_time_ns since_ns;
+    const struct sim_account_file *replaced; /* borrowed; NULL after damage */
 };
 
 /* Reports the processes and volumes of a cluster to the model of ingest (sim/workload/ingest.h). */
