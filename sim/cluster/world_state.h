@@ -105,7 +105,6 @@ struct sim_pod {
     bool has_led;        /* one of its processes has been the leader */
     bool has_failed;     /* the last process ended, and the scenario had not killed or stopped it */
     bool is_in_service;  /* the pod's supervisor routes queries to it */
-    bool awaits_probe;   /* the final checks have taken over its pod, which is not ready yet */
     bool is_draining;    /* the process is terminating, and was in service when that began */
     bool is_http_closed; /* the process answers neither clients nor probes; only with c:clients */
     bool is_in_pre_stop; /* its pod is deleted but still ready, and SIGTERM is yet to come */
@@ -147,6 +146,7 @@ struct sim_pod {
     struct sim_volume_snapshot *snapshots; /* owned; newest first */
     /* The volume was restored from a snapshot, and the node has not seen a leader since. */
     bool is_restored;
+    bool awaits_probe; /* the final checks have taken over its pod, which is not ready yet */
     /* The generation for --force-new-cluster at the next start; 0 for a normal start. */
     uint32_t forced_generation;
     struct sim_clock *clock;
