@@ -45,14 +45,13 @@ static void check_member_and_print_rank(FILE *stream, struct sim_pod *pod,
     (void)fprintf(stream, " %d", member_rank_seen_by(pod, other));
 }
 
+/* The timing of the first heartbeats decides which compactor is active, so that differs between seeds too. */
 static void print_role_holders(FILE *stream, const struct rp_manifest *manifest)
 {
-    const struct rp_node_record *holders[] = {rp_manifest_primary_writer(manifest),
-                                              rp_manifest_active_compactor(manifest)};
-    for (size_t row = 0; row < 2; row += 1) {
-        const struct rp_view id = holders[row] == NULL ? rp_view_text("nobody") : holders[row]->id;
-        (void)fprintf(stream, " %.*s,", (int)id.length_bytes, (const char *)id.bytes);
-    }
+    const struct rp_node_record *primary = rp_manifest_primary_writer(manifest);
+    const struct rp_view id = primary == NULL ? rp_view_text("nobody") : primary->id;
+    (void)fprintf(stream, " %.*s, has compactor %d,", (int)id.length_bytes, (const char *)id.bytes,
+                  rp_manifest_active_compactor(manifest) != NULL);
 }
 
 static void print_peer_counts(FILE *stream, struct sim_pod *pod)
