@@ -37,7 +37,7 @@ function load.compact(c)
   pcall(c.compact, c, { inputs = c.rng:int(2, 4) })
 end
 
--- Runs all kinds of load until `until_s`. `rates` overrides the default intervals.
+-- Runs all kinds of load until `until_s`. `rates` overrides the default intervals; its `rewrite` may be false.
 function load.begin(c, until_s, rates)
   rates = rates or {}
   local function often(every, what)
@@ -48,7 +48,7 @@ function load.begin(c, until_s, rates)
     end)
   end
   often(c.params.flush_every, load.flush)
-  often(rates.rewrite or "7s", load.rewrite)
+  if rates.rewrite ~= false then often(rates.rewrite or "7s", load.rewrite) end
   often(rates.delete or "5s", load.delete)
   often(rates.compact or "11s", load.compact)
 end

@@ -1,9 +1,9 @@
 -- Routine operations on an unreliable network. A StatefulSet on volume claims and a Deployment on emptyDir are rolled
--- out and drained, concurrently and repeatedly, while files are flushed, merged, rewritten and deleted. Meanwhile
+-- out and drained, concurrently and repeatedly, while files are flushed, merged and deleted. Meanwhile
 -- partitions last up to 80 s, and disks become slow. The seed chooses the roles and numbers of the pods.
 --
 -- Nothing is killed, and the grace period is longer than any partition. So no file may be lost, and the cluster must
--- end with a leader.
+-- end with a leader. There are no rewrites, because a merge can overtake that of an isolated writer (limits.md).
 local load = require "_load"
 
 local function running(c)
@@ -53,7 +53,7 @@ end
 
 return {
   name = "nemesis-operations",
-  about = "A StatefulSet and a Deployment are rolled out and drained during merges, deletions, rewrites, "
+  about = "A StatefulSet and a Deployment are rolled out and drained during merges, deletions, "
     .. "partitions and slow disks. No file is lost, and the cluster ends with a leader.",
   params = { bytes = "1KiB..20KiB", flush_every = "6s", seconds = 240 },
   limit = "3h",
@@ -86,7 +86,7 @@ return {
         busy = busy - 1
       end)
     end
-    load.begin(c, end_s, { rewrite = "9s", delete = "13s", compact = "17s" })
+    load.begin(c, end_s, { rewrite = false, delete = "13s", compact = "17s" })
     keep_doing(operate, set)
     keep_doing(operate, deployment)
     keep_doing(partition)

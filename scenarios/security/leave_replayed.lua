@@ -29,7 +29,7 @@ return {
     a:replay(cap, { to = writer })
     a:replay(cap, { to = other, after = "1s" })
     thief:stop()
-    thief:replay(held)
+    thief:replay(assert(held, "no leave notice was held back"))
     c:flush{ files = 2 }
     c:sleep("30s")
     c:check(reader:holds_all(), "the reader was removed by a replay of its old leave notice")

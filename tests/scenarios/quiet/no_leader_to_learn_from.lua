@@ -4,6 +4,7 @@ return {
   name = "no-leader-to-learn-from",
   cluster = { writers = 1, readers = 3 },
   limit = "1h",
+  expect = { at_most = { never_visible = 2 } }, -- the deletion and the rewrite
 
   run = function(c)
     local paths = c:flush{ files = 2, bytes = "10KiB" }
