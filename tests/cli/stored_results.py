@@ -13,6 +13,7 @@ import json
 import os
 import re
 import sqlite3
+import math
 import sys
 from collections.abc import Callable
 from typing import Any
@@ -59,6 +60,10 @@ def compare(old: Any, new: Any, path: str) -> None:
     elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
         for index, item in enumerate(old):
             compare(item, new[index], f"{path}[{index}]")
+    elif isinstance(old, float) and isinstance(new, float):
+        # JSON has 12 digits. If the 13th is a 5, the order of a sum decides how it is rounded.
+        if not math.isclose(old, new, rel_tol=1e-11):
+            sys.exit(f"{path} is {new}, not {old}")
     elif old != new:
         sys.exit(f"{path} is {new}, not {old}")
 

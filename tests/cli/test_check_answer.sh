@@ -51,9 +51,7 @@ run check arc.yaml "$@" --at-most lost=9
 expect 0 '' "$title, with --at-most"
 sed 's/"measure": "lost"/"measure": "unregistered"/; s/"amount": 9[.0]*,/"amount": 99,/' out/check.json >tolerant.json
 run check arc.yaml "$@" --baseline tolerant.json
-expect 0 '' "$title, with a baseline that tolerated it"
-run check arc.yaml "$@" --baseline tolerant.json --strict --no-fixes
-expect 1 '' "$title, with such a baseline and --strict"
+expect 1 '' "$title, with a baseline that tolerated it but does not list it"
 
 title='an upgrade removes no safeguard that was never there'
 sed /ARC_WAL_ENABLED/d arc.yaml >new.yaml

@@ -20,7 +20,7 @@ return { name = "split", cluster = { writers = 3, readers = 3 }, closing = "shor
     c.net:link(writer, c:node("writer-3"), { bandwidth = "1MiB/s" })
     c.net:link(c:node("writer-2"), c:node("writer-3"), { bandwidth = "1MiB/s" })
     writer:flush{ path = "db/cpu/\27big.parquet", bytes = "8MiB" }
-    c:sleep("2.000000123s")
+    c:sleep("2.500000123s")
     c:check(false, "look here")
   end }
 LUA

@@ -40,8 +40,8 @@ class Case:
     has_messages: bool = True
 
 
-def check(name: str, arguments: str, exit_code: int, shows: str) -> Case:
-    return Case(f"check-{name}", f"check --data 64KiB --seeds 1 -j 1 --json --out {name} {arguments}", exit_code, shows)
+def check(name: str, arguments: str, exit_code: int, shows: str, data: str = "64KiB") -> Case:
+    return Case(f"check-{name}", f"check --data {data} --seeds 1 -j 1 --json --out {name} {arguments}", exit_code, shows)
 
 
 def run(ending: str, exit_code: int, shows: str, options: str = "") -> Case:
@@ -51,7 +51,7 @@ def run(ending: str, exit_code: int, shows: str, options: str = "") -> Case:
 MISTAKES = "--only pod-crash --no-fixes"
 CASES = [
     check("mistakes", f"stored/arc.yaml {MISTAKES}", 1, "cannot_start/arc-volumes/networkpolicy-no-raft"),
-    check("baseline", f"stored/arc.yaml {MISTAKES} --baseline stored/arc.json --strict", 1, '"is_accepted": true'),
+    check("baseline", f"stored/arc.yaml {MISTAKES} --baseline stored/arc.json", 1, '"is_accepted": true', "1MiB"),
     check("accepted", f"stored/replisim.yaml {MISTAKES} --baseline stored/replisim.json", 0, '"accepted"'),
     check("replisim", "stored/replisim.yaml --only scale", 1, '"changes"'),
     check("standalone", f"stored/standalone.yaml {MISTAKES}", 1, "cannot_start/arc/clustering-is-off"),
