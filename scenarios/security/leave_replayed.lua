@@ -24,12 +24,12 @@ return {
     c:settle("1m")
     reader:restart{ down = "3s" }
     c:wait(function() return reader:ready() end, "1m", "the reader is ready again")
-    c:check(cap ~= nil, "no leave notice was captured")
-    if not cap then return end
+    c:check(cap ~= nil and held ~= nil, "no leave notice was captured")
+    if not (cap and held) then return end
     a:replay(cap, { to = writer })
     a:replay(cap, { to = other, after = "1s" })
     thief:stop()
-    thief:replay(assert(held, "no leave notice was held back"))
+    thief:replay(held)
     c:flush{ files = 2 }
     c:sleep("30s")
     c:check(reader:holds_all(), "the reader was removed by a replay of its old leave notice")
