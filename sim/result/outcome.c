@@ -125,6 +125,7 @@ json_t *sim_outcome_json(const struct sim_result *result)
     if (result->guarantees.is_complete && !result->is_judged_from_outside) {
         const rp_time_ns wrong_ns = result->guarantees.wrong_rows_ns;
         const bool is_open = result->guarantees.are_wrong_rows_open ||
+                             result->invisible_deletion_count > 0 ||
                              sim_guarantee_violation(result, SIM_NOTHING_ELSE) != NULL;
         add_seconds(outcome, "wrong_rows_s",
                     wrong_ns < SIM_ACCOUNT_NOTICE_NS ? 0 : (double)wrong_ns / 1e9,

@@ -96,6 +96,21 @@ void sim_ledger_examine_deletions(struct sim_ledger *ledger, const struct ledger
     }
 }
 
+rp_time_ns sim_ledger_age_of_deleted_rows(const struct sim_ledger *ledger)
+{
+    for (size_t index = 0; ledger->closed_ns == 0 && index < ledger->deletions.count; index += 1) {
+        const struct sim_write *write = ledger->deletions.items[index];
+        for (size_t number = 0; number < write->world->pod_count; number += 1) {
+            const struct sim_pod *pod = write->world->pods[number];
+            if (pod->number < write->deletion->read_max && !pod->is_frozen &&
+                write->deletion->reads[pod->number].at_ns == RP_TIME_NEVER) {
+                return sim_world_true_now(write->world) - write->acknowledged_ns;
+            }
+        }
+    }
+    return 0;
+}
+
 /* ---- Loss ------------------------------------------------------------------------------------- */
 
 static bool is_result_on_any_disk(const struct sim_write *write)

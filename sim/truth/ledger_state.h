@@ -98,6 +98,8 @@ struct ledger_node *sim_ledger_node(struct sim_ledger *ledger, const struct sim_
 bool sim_ledger_has_private_copy(const struct sim_pod *pod, const struct sim_rows *rows);
 /* Updates the `reads` of the deletions that a change on a pod can affect. */
 void sim_ledger_examine_deletions(struct sim_ledger *ledger, const struct ledger_change *change);
+/* Returns the age of the oldest deletion whose rows a ready node returns now, or 0 if there is none. */
+rp_time_ns sim_ledger_age_of_deleted_rows(const struct sim_ledger *ledger);
 /* Returns NULL unless a deletion of rows is lost: no disk has its result, and the cluster lists a file that has the
  * flushes from which it deleted. The function then returns that file. */
 const struct sim_truth_file *sim_ledger_find_reverted(const struct sim_write *write);

@@ -250,6 +250,9 @@ sed -i 's/path))/path, { bytes = 100 }))/' rewrite.lua
 summarize run rewrite.lua --release 26.09.4 --set leader=writer-2
 has said.txt '1 write was lost' 'defect rewrite-not-forwarded'
 lacks said.txt registration-not-retried
+# The rows of a lost deletion are wrong rows, and stay so.
+summarize run rewrite.lua --release 26.09.4 --set leader=writer-2 --at-most lost=1 --verbose
+has said.txt 'wrong_rows is at least' 'is returned with rows that were deleted'
 
 # Harmful settings are named with the key that ends the harm.
 summarize run reference-query-gate-off --release arc-26.09

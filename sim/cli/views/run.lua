@@ -79,11 +79,19 @@ local function lost_writes(result) return result.writes and result.writes.lost o
 
 local MAY_BE_ON_DISK = { undone = true, stranded = true, reverted = true }
 
+--- Says what has become of the lost files.
+local function describe_fate(lost)
+  if #map(lost.files, function(file) return file.cause == "reverted" end) == lost.count then
+    return "returned with rows that were deleted"
+  end
+  local may_be_on_disk = #lost.files < lost.count or map(lost.files,
+    function(file) return MAY_BE_ON_DISK[file.cause] end)[1]
+  return may_be_on_disk and "not returned by any query" or "on no disk any more"
+end
+
 local function print_lost_files(out, result)
   local lost = result.lost
   if lost.count == 0 then return end
-  local may_be_on_disk = #lost.files < lost.count or map(lost.files,
-    function(file) return MAY_BE_ON_DISK[file.cause] end)[1]
   local buffers = map(lost.files, function(file) return file.writes end)
   out.item("verbose")
   if lost_writes(result) > 0 then
@@ -92,8 +100,7 @@ local function print_lost_files(out, result)
   if #buffers < lost.count then
     out.raw("  %s         %d %s (%s) %s %s", out.paint("red", "lost"),
       lost.count, clients.lost_noun(lost.count, lost_writes(result)), format.bytes(lost.bytes),
-      lost.count == 1 and "is" or "are",
-      may_be_on_disk and "not returned by any query" or "on no disk any more")
+      lost.count == 1 and "is" or "are", describe_fate(lost))
   end
   for _, file in ipairs((head(lost.files, SAMPLES_SHOWN))) do
     out.line("    %10.3f s  %s%s", file.time_s, label_prefix(file.cluster), file.path)
