@@ -4,6 +4,7 @@ local guarantees = require "reports.run.guarantees"
 local list = require "sim.base.lua.list"
 local native = require "reports.lag.native"
 local rule = require "reports.lag.rule"
+local settings = require "reports.lag.settings"
 
 local comparison = {}
 
@@ -19,11 +20,16 @@ local comparison = {}
 ---@field is_suspect boolean? a rise is not proven but deserves a look, or the figure is no longer measured
 ---@field closed boolean the row fails its gate
 ---@field is_undecided boolean? the row keeps its gate from passing
+---@field is_close boolean? the means differ by no more than the allowance
+---@field is_proven_alone boolean? the rise would be proven if the row shared its risk with no other
+---@field is_provisional boolean? only a few runs with new harm make the row worse
 ---@field [string] any
 
 local LOWER_QUANTILES = { max = "p99", p99 = "p90", p90 = "p50" }
 local GATE_SEEDS_MAX = 120
 local LOSS_GATES = list.set_of("lost lost_files never_visible missing visible.missing")
+
+local TYPICAL_DELAYS = list.set_of("visible.p50 visible.p90")
 
 local function count_runs(runs, applies) return #list.filter(runs, applies) end
 local function is_former(run) return run.has_former_visible end
@@ -111,7 +117,13 @@ local function test_match(match, used, sides)
     return LOSS_GATES[figure.name] and figure.gate and not figure.gate.is_implied
   end)
   sides.gates_new_loss = is_gated and not loss_gates[1]
+  -- A run that ends when a refill does has fewer quick writes if that refill is faster.
+  local ends_on_recovery = settings.value(match.new, "ends_on_recovery") == "true"
   local function add(figure)
+    if ends_on_recovery and TYPICAL_DELAYS[figure.name] and not figure.gate then
+      figure = list.copy(figure)
+      figure.family = nil
+    end
     if figure.needs_full_run and sides.is_measure_only then
       return figure.family and native.refuse(("--gate: %s ran with --measure-only, which does not \z
         measure %s; run the sweep without that option"):format(match.new.scenario, figure.label))
@@ -181,6 +193,8 @@ local function new_row(test, sides)
     is_gated = figure.family ~= nil, closed = figure.family ~= nil and test.is_exceeded == true,
     is_sum = test.is_sum, allowance = test.allowed, is_weak = test.is_weak,
     probability = test.probability, seeds_needed = test.seeds_needed,
+    is_close = test.is_close, is_provisional = test.is_provisional,
+    deserves_seeds = test.deserves_seeds, is_proven_alone = test.is_proven_alone,
     is_suspect = test.is_suspect, is_named = is_named, least_change = figure.least.amount }
   local example
   example, row.risen_count = find_rises(test)
@@ -213,7 +227,20 @@ end
 
 --- Returns whether further seeds could decide the gate on a row.
 local function needs_seeds(row)
-  return row.is_gated and row.verdict ~= "not compared" and (row.is_suspect or row.is_weak)
+  return row.is_gated and row.verdict ~= "not compared"
+    and (row.is_suspect or row.is_weak or row.deserves_seeds)
+end
+
+--- Returns whether a few seeds give a reason to run more: a gated value exceeds its allowance in every pair, or only
+--- new runs lose writes, strand them or are stuck.
+local function fails_screen(test)
+  if not (test.figure.family and test.allowed) then return false end
+  if test.is_new_loss then return true end
+  if test.part == "waits" and test.old.greatest == 0 then return test.new.greatest > 0 end
+  for index, value in ipairs(test.new.values) do
+    if value <= (test.old.values[index] or 0) + test.allowed then return false end
+  end
+  return true
 end
 
 --- Returns one table for each match, those with the gravest row first. `repeat` reproduces the harm of that row.
@@ -231,6 +258,9 @@ function comparison.tables(judged, is_gated)
       index = match.new.index, seeds = math.min(#sides.old, #sides.new), gravity = rank,
       ended_early = sides.early_count, has_former_visible = sides.has_former_visible,
       needs_seeds = list.filter(rows, needs_seeds)[1] ~= nil,
+      is_almost_worse = list.filter(rows,
+        function(row) return row.is_gated and row.is_proven_alone end)[1] ~= nil,
+      fails_screen = list.filter(sides.tests, fails_screen)[1] ~= nil,
       ["repeat"] = rank < 4 and lead["repeat"] or nil }
   end), function(each) return each.gravity end)
 end
@@ -241,8 +271,21 @@ end
 ---@param seed_count integer
 ---@return integer?
 function comparison.next_seed_count(compared, seed_count)
-  return compared.needs_seeds and seed_count < GATE_SEEDS_MAX
-    and math.min(2 * seed_count, GATE_SEEDS_MAX) or nil
+  local count_max = compared.is_almost_worse and 2 * GATE_SEEDS_MAX or GATE_SEEDS_MAX
+  return compared.needs_seeds and seed_count < count_max and math.min(2 * seed_count, count_max)
+    or nil
+end
+
+--- Returns true if a report fails for a reason that further seeds need not confirm.
+---@param report lag.Report
+---@return boolean
+function comparison.has_final_failure(report)
+  for _, compared in ipairs(report.comparisons) do
+    for _, row in ipairs(compared.rows) do
+      if row.closed and not row.is_provisional then return true end
+    end
+  end
+  return report.problems[1] ~= nil
 end
 
 --- Returns the rows that a comparison would have for a group. `tested_now` has its means.

@@ -129,6 +129,15 @@ local function is_nearly_proven(test)
   return test.new_harm > expected_runs or test.direction > 0 and test.own_probability < NEAR_RISK
 end
 
+--- Returns true if more new runs than old ones exceed the usual old run by more than is allowed.
+local function has_more_harmed_runs(test)
+  local level = statistics.sorted(test.old.values)[(#test.old.values + 1) // 2] + test.allowed
+  local function count(sample)
+    return #list.filter(sample.values, function(value) return value > level end)
+  end
+  return count(test.new) > count(test.old)
+end
+
 local function set_verdict(test, family_size)
   local old, new, direction = test.old, test.new, proven_direction(test)
   local allowance = test.figure.allowance or test.figure.least
@@ -142,7 +151,8 @@ local function set_verdict(test, family_size)
   test.is_exceeded, test.is_relieved = is_exceeded, is_relieved and may_gain
   test.is_weak = has_few and not (test.is_sum or is_exceeded)
   local is_unknown = test.may_be_understated or test.is_weak and test.differing > 0
-  test.is_within = not (is_up or is_down or is_unknown)
+  test.is_close = not (is_up or is_down)
+  test.is_within = test.is_close and not is_unknown
   if is_worse then
     test.verdict = "worse"
   elseif is_better and may_gain then
@@ -151,6 +161,13 @@ local function set_verdict(test, family_size)
     test.verdict = test.is_within and "same" or "cannot tell"
   end
   test.is_suspect = is_up and not is_exceeded and (is_nearly_proven(test) or test.is_weak)
+  -- A few runs with new harm are often luck if there are many rows, so further seeds must confirm them.
+  test.is_provisional = is_exceeded and not (test.probability < RISK and test.direction > 0)
+    and not test.is_sum
+  test.deserves_seeds = test.is_provisional
+    or is_up and not is_exceeded and has_more_harmed_runs(test)
+  test.is_proven_alone = is_up and not is_exceeded and test.direction > 0
+    and test.own_probability < RISK
   if test.is_weak then
     test.seeds_needed = SEEDS_ADVISED
   elseif test.is_suspect then

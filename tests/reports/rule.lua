@@ -391,4 +391,20 @@ function tests.further_seeds_seldom_fail_equal_rare_harm()
   assert(count <= 24, text)
 end
 
+function tests.further_seeds_find_a_rise_of_rare_harm()
+  local count, text = count_failures(14603, { { 0.1, 0.3 } })
+  assert(count >= 180, text)
+end
+
+--- The rows are in twelve scenarios, because each gets its further seeds by itself.
+function tests.further_seeds_seldom_fail_twelve_rows_of_equal_harm()
+  local _, uniform = draws(14604)
+  local function rare() return uniform() < 0.07 and 2 or 0 end
+  local scenarios, count = column(12, function() return { lost = { rare, rare } } end), 0
+  for _ = 1, 200 do
+    count = count + (select(2, judge_with_further_seeds(scenarios)) == "fail" and 1 or 0)
+  end
+  assert(count <= 16, count .. " of 200 fail")
+end
+
 return tests

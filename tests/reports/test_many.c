@@ -124,6 +124,8 @@ RULE_TEST(rare_harm_on_both_sides_seldom_fails)
 RULE_TEST(further_seeds_seldom_fail_without_a_change)
 RULE_TEST(further_seeds_find_a_rare_new_loss)
 RULE_TEST(further_seeds_seldom_fail_equal_rare_harm)
+RULE_TEST(further_seeds_find_a_rise_of_rare_harm)
+RULE_TEST(further_seeds_seldom_fail_twelve_rows_of_equal_harm)
 
 /* ---- Options ----------------------------------------------------------------------------------- */
 
