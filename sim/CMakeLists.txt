@@ -1,5 +1,5 @@
 # These libraries are deterministic: they use no clock, randomness or environment (layering.symbols).
-replisim_library(replisim_base FOLDERS base DEPENDS replisim_protocol PkgConfig::JANSSON m)
+replisim_library(replisim_base FOLDERS base DEPENDS replisim_protocol PkgConfig::JANSSON PkgConfig::XXHASH m)
 replisim_library(replisim_lua FOLDERS base/lua DEPENDS replisim_base PkgConfig::LUA m)
 replisim_library(replisim_sim
     FOLDERS guarantees engine lag result ports/* cluster truth workload attack checkers checkers/*
@@ -18,7 +18,7 @@ replisim_library(replisim_sweep FOLDERS tools/search/sweep tools/search/sweep/lo
     DEPENDS replisim_live replisim_lag_reports replisim_lua
     PRIVATE PkgConfig::SQLITE3)
 replisim_library(replisim_search FOLDERS tools/search DEPENDS replisim_sweep replisim_lag_reports replisim_lua)
-replisim_library(replisim_preflight FOLDERS tools/check DEPENDS replisim_sweep replisim_import replisim_lua)
+replisim_library(replisim_preflight FOLDERS tools/check DEPENDS replisim_search replisim_import replisim_lua)
 replisim_library(replisim_node FOLDERS tools/node tools/node/calibrate
     DEPENDS replisim_script replisim_process replisim_uv)
 replisim_library(replisim_peer FOLDERS tools/peer DEPENDS replisim_sim replisim_lua replisim_process replisim_uv)

@@ -1,8 +1,7 @@
-# Checks a Helm chart on each pull request, runs the scenarios in scenarios/ on it, and keeps one comment with the result
-# up to date. Copy this file to .github/workflows/ in the chart's repository, and replace OWNER/replisim and COMMIT with
-# your copy of replisim. Set LOAD, and correct the paths `chart` and `prod.yaml` in both jobs.
-# The base branch must already have the chart. Without scenarios, remove the inputs `scenarios`.
-# .github/actions/check/action.yml describes all inputs.
+# Checks a Helm chart on each pull request, and keeps one comment with the result up to date. Copy this file to
+# .github/workflows/ in the chart's repository, and replace OWNER/replisim and COMMIT with your copy of replisim. Set
+# LOAD, and correct the paths `chart` and `prod.yaml` in both jobs. The base branch must already have the chart.
+# To run your own scenarios too, add the input `scenarios`. .github/actions/check/action.yml describes all inputs.
 name: replisim check
 on:
   pull_request:
@@ -11,10 +10,10 @@ on:
   # A merge queue waits for each required check. The job is skipped there, which counts as a success, because the queue
   # does not know what a description has accepted.
   merge_group:
-  # The action caches replisim and the scenarios' runs. Pull requests share only a cache that their base branch has saved.
+  # The action caches replisim and its runs. Pull requests share only a cache that their base branch has saved.
   push:
     branches: [main]
-  # Pull requests get a light check and shortened scenarios, which can miss harm. Both run in full each night.
+  # A pull request is judged only for what it makes worse, and partly at a lower load. Each night judges the whole chart.
   schedule:
     - cron: "17 3 * * *"
 
@@ -28,7 +27,7 @@ concurrency:
   cancel-in-progress: true
 
 env:
-  # Set this to the load of your cluster. Copies of the templates get it too.
+  # Set this to the load of your cluster.
   LOAD: --data 100GiB --ingest 30GB/day --writes 10/s --measurements 4
 
 jobs:
@@ -55,8 +54,7 @@ jobs:
         with:
           manifests: rendered.yaml
           from: base.yaml
-          scenarios: scenarios
-          options: ${{ env.LOAD }} --fail-on manifests --strict --light
+          options: ${{ env.LOAD }}
           budget: 60m
           # To skip the build, name the tarball of the same release:
           # tarball: https://github.com/OWNER/replisim/releases/download/v0.5.0/replisim-0.5.0-linux-x86_64.tar.gz
@@ -65,28 +63,13 @@ jobs:
   nightly:
     if: github.event_name == 'schedule'
     runs-on: ubuntu-latest
-    timeout-minutes: 300
+    timeout-minutes: 200
     steps:
       - uses: actions/checkout@v7
-        with:
-          fetch-depth: 0
-      - run: |
-          yesterday=$(git rev-list -1 --first-parent --before='25 hours ago' HEAD)
-          git worktree add --detach "$RUNNER_TEMP/base" "${yesterday:-HEAD}"
-          helm template arc "$RUNNER_TEMP/base/chart" --values "$RUNNER_TEMP/base/prod.yaml" >base.yaml
-          helm template arc chart --values prod.yaml >rendered.yaml
+      - run: helm template arc chart --values prod.yaml >rendered.yaml
       - uses: OWNER/replisim/.github/actions/check@COMMIT
         with:
           manifests: rendered.yaml
-          options: ${{ env.LOAD }} --fail-on manifests
-          budget: 100m
-      # This judges the changes of the last day again, without shortcuts. It also finds harm that was accepted.
-      - uses: OWNER/replisim/.github/actions/check@COMMIT
-        if: ${{ !cancelled() }}
-        with:
-          name: day
-          manifests: rendered.yaml
-          from: base.yaml
-          scenarios: scenarios
+          # Defects of Arc that no setting avoids do not fail this job. Add --accept for what you have reviewed.
           options: ${{ env.LOAD }} --fail-on manifests
           budget: 180m

@@ -1,4 +1,4 @@
-# Three nodes: replisim-0 writes, the others read. The image is that of docs/ci/Dockerfile.
+# Three pods on three Nodes: replisim-0 writes, the others read. The image is that of docs/ci/Dockerfile.
 #
 #   kubectl create secret generic replisim --from-literal=secret="$(openssl rand -hex 32)"
 #   kubectl create configmap replisim-form --from-literal=node=replisim-0
@@ -8,6 +8,9 @@
 #
 # The ConfigMap lets replisim-0 form the cluster, once. Without it a node that has lost its volume joins the others
 # again; with it replisim-0 would form a second cluster if the others did not answer.
+#
+# `replisim check` cannot judge the start script, the optional references and the single writer. Review them, and give
+# the --accept option that it prints.
 apiVersion: v1
 kind: Service
 metadata:
@@ -45,6 +48,12 @@ spec:
       labels: {app: replisim}
     spec:
       terminationGracePeriodSeconds: 45 # above shutdown_timeout (25 s) and the 9 s that the rest of a stop may take
+      affinity: # the loss of one Node must not cost the majority
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {app: replisim}
       securityContext: # with that of the container, this meets the Pod Security Standard "restricted"
         runAsNonRoot: true
         runAsUser: 10001 # the user of the image

@@ -90,11 +90,18 @@ function answer.name(group)
   return answer.also(group) ~= "" and group[1].shared.name or group[1].name or group[1].id
 end
 
---- Returns true if a change has done no harm, and fails only because --strict wants a review of what was not judged.
+--- Returns true if the check fails only because something was not judged.
 local function needs_only_review(check)
-  local has_harm = filter(check.findings, function(finding) return not finding.is_accepted end)[1]
+  local has_harm = filter(check.findings, function(finding) return finding.is_failing end)[1]
     or filter(answer.open_items(check), function(item) return item.is_known_harm end)[1]
-  return check.change and check.verdict == "fail" and not (has_harm or check.stopped_by)
+  return check.verdict == "fail" and not has_harm and (check.scenarios or {}).verdict ~= "fail"
+end
+
+--- Returns true if all runs were made and judged, and every finding is accepted.
+local function has_found_no_harm(check)
+  local open = filter(check.operations, function(each) return each.verdict == "undecided" end)[1]
+    or filter(check.findings, function(each) return not each.is_accepted end)[1]
+  return not (open or check.stopped_by)
     and (check.scenarios or { verdict = "pass" }).verdict == "pass"
 end
 
@@ -109,10 +116,12 @@ end
 ---@param check table
 ---@return string
 function answer.counts(check)
-  if needs_only_review(check) then
+  local way_back = upgrade.one_way(check) and "; the upgrade is one-way" or ""
+  if needs_only_review(check) and has_found_no_harm(check) then
     local count = #answer.group(answer.open_items(check))
-    return ("no harm was found, but %s a review"):format(counted(count, "edit")
-      .. (count == 1 and " needs" or " need"))
+    return ("no harm was found, but %s a review%s"):format(
+      counted(count, check.change and "edit" or "item") .. (count == 1 and " needs" or " need"),
+      way_back)
   end
   local _, parts = answer.parts(check)
   local undecided, accepted = #parts.undecided.numbers, #parts.accepted.numbers
@@ -127,7 +136,7 @@ function answer.counts(check)
     local is_last = check.verdict ~= "pass" and check.scenarios.verdict ~= check.verdict
     table.insert(texts, is_last and #texts + 1 or 1, scenarios.count(check))
   end
-  return table.concat(texts, ", ") .. (upgrade.one_way(check) and "; the upgrade is one-way" or "")
+  return table.concat(texts, ", ") .. way_back
 end
 
 --- Returns the set of what fails the check: the names of parts, "strict", "scenarios", and "change" for what a change
@@ -179,7 +188,8 @@ function answer.reason(check)
   elseif fails.release then
     return not fails.strict and "The check fails only because of the release." or nil
   end
-  return not needs_only_review(check) and "The check fails only because of --strict." or nil
+  return not (needs_only_review(check) and has_found_no_harm(check))
+    and "The check fails only because of what was not judged." or nil
 end
 
 --- Returns the names of the defects of all findings, each once.
@@ -222,8 +232,8 @@ end
 ---@param items table[]
 ---@return html.Row
 function answer.accept_all(check, items)
-  local is_gate = check.change or check.baseline or check.is_strict or check.is_action
-    or check.scenarios
+  local is_gate = check.change or check.baseline or check.is_action or check.scenarios
+    or items[1]
   local failing = list.filter(check.findings, function(each) return is_gate and each.is_failing end)
   local rows = list.map(check.scenarios and check.scenarios.failing or {},
     function(id) return { id = id } end)
@@ -247,7 +257,7 @@ local function advise_after_pass(check)
   elseif check.load.defaults.data then
     return "Give the real amount of data, as in --data 500GiB."
   elseif not check.is_strict and answer.open_items(check)[1] then
-    return "Review and accept what was not judged, and add --strict to fail on any new item."
+    return "Review and accept what was not judged, and then omit --no-strict."
   end
   return "Check each change in CI (docs/reference/check.md)."
 end

@@ -45,7 +45,7 @@ end
 function brief.of(check)
   local short = summary.build(check, math.huge)
   local head = { join_rows(short, "changed"), join_rows(short, "if merged"),
-    join_rows(short, "improves"), join_rows(short, "accepted") }
+    join_rows(short, "improves"), join_rows(short, "accepted"), wording.cap(check) }
   local failures = list.map(short.entries,
     function(entry) return entry.finding.is_failing and describe_failure(check, entry) end)
   local made = { head = list.extend(head, scenarios.rows(check)), tail = {}, accept = { "", {} },

@@ -8,8 +8,6 @@ local change = {}
 
 local EDITS_MAX, UNDONE_MAX, IMPROVEMENTS_MAX = 8, 3, 8
 local UNAFFECTED = "The change affects nothing that is simulated."
-local LIGHT = "Only the rollout had the whole load. The other operations had less data and fewer \z
-  new files, which can hide harm, so also check regularly without --light."
 local WAYS_BACK = { one_way = "There is no way back.",
   locked_out = "The cluster refuses the older release.",
   reversible = "Nothing known prevents a roll-back; --only rollback simulates one." }
@@ -104,7 +102,6 @@ function change.rows(check)
       or "The verdict follows from the manifests alone.") or nil } },
     { "if merged", { describe_merging(check) } }, { "improves", { list_improvements(check) } },
     { "sidecar", { summary.alters_sidecar and "A changed sidecar is assumed to start." or nil } },
-    { "light", { check.is_light and summary.is_simulated and LIGHT or nil } },
     { "version", { way_back and ("%s replaces %s. %s%s%s"):format(check.release_title,
       summary.release_title, way_back, list_defects("it fixes", summary.defects_gone),
       list_defects("it adds", summary.defects_added)) } } }

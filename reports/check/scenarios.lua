@@ -1,4 +1,4 @@
--- What all views of a check say about the scenarios of --scenarios: the member `scenarios` of the document.
+-- What all views of a check say about its scenarios: the member `scenarios` of the document.
 local defect_texts = require "sim.base.lua.defect_texts"
 local format = require "sim.base.lua.format"
 local list = require "sim.base.lua.list"
@@ -6,7 +6,7 @@ local words = require "reports.lag.words"
 
 local scenarios = {}
 
-scenarios.TITLE = "Your scenarios"
+scenarios.TITLE = "Scenarios"
 local NAMES_MAX = 3
 local NOT_JUDGED = { error = true, incomplete = true }
 local NOT_COMPARED = {
@@ -21,6 +21,14 @@ local NOT_COMPARED = {
 function scenarios.with_verdict(check, verdict)
   return list.filter(check.scenarios and check.scenarios.each or {},
     function(each) return each.verdict == verdict end)
+end
+
+--- Returns true if the check has scenarios of --scenarios.
+---@param check table
+---@return boolean
+function scenarios.has_own(check)
+  return list.filter(check.scenarios and check.scenarios.each or {},
+    function(each) return not each.is_built_in end)[1] ~= nil
 end
 
 --- Returns the part of the first line, such as "1 of 3 scenarios worse".

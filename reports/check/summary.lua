@@ -233,7 +233,7 @@ end
 local function list_head(check, entries)
   local steps = list_steps(check, entries)
   local excess = filter(check.not_judged, function(item) return item.name == "true-load" end)[1]
-  local rows = list.extend({ { "load", { excess and excess.text } },
+  local rows = list.extend({ { "load", { excess and excess.text } }, wording.cap(check),
     { "cluster", { check.is_standalone and NO_CLUSTER or nil } },
     { "worst", { describe_worst(check, entries) } } }, change.rows(check))
   return list.extend(rows, {
@@ -313,8 +313,8 @@ local function list_notes(check, level)
   rows[#rows + 1] = describe_items(check, level)
   list.extend(rows, scenarios.rows(check))
   for _, finding in ipairs(scenarios.findings(check)) do
-    list.extend(rows,
-      { { "scenario", { finding.text } }, { "reproduce", { finding.command }, is_command = true } })
+    list.extend(rows, { { "scenario", { finding.text } }, { "defect", { finding.remedy } },
+      { "reproduce", { finding.command }, is_command = true } })
   end
   for _, records in ipairs { check.findings, check.not_judged } do
     local groups = answer.group(filter(records, function(each) return each.is_reviewed end))

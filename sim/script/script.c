@@ -150,6 +150,7 @@ static struct script *new_run(const struct script_options *options, FILE *log, F
     struct script *script = script_new(options->path, options->seed, log);
     script->text = options->text;
     script->manifests = options->manifests;
+    script->reads = options->reads;
     script->live = options->live;
     script->steps = options->lists_steps ? json_array() : NULL;
     script->push_tables = script_push_tables;

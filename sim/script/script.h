@@ -43,7 +43,8 @@ struct script_options {
     const char *driver;         /* the value of --live, or NULL; see sim/tools/live/run/run.h */
     bool is_compared;           /* --compare */
     const struct script_live *live; /* or NULL */
-    bool lists_steps;               /* fills `steps` of the outcome */
+    struct json_t *reads; /* NULL, or the record of sim/script/sandbox/script_reads.h to fill */
+    bool lists_steps;     /* fills `steps` of the outcome */
     FILE *
         record; /* what the story does (sim/script/record/script_record.h); borrowed; NULL: nowhere */
     FILE *log; /* `print` and the world's log lines; NULL: dropped */

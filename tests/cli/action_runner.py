@@ -103,8 +103,8 @@ def find_in_cache(ref: str, keys: list[str]) -> CacheEntry | None:
 
 
 def use_cache(step: dict[str, Any], values: dict[str, str]) -> None:
-    """Restores or saves the runs of the scenarios. As at GitHub, an entry is never replaced."""
-    if not holds(step["if"], values):
+    """Restores or saves the runs. As at GitHub, an entry is never replaced."""
+    if "if" in step and not holds(step["if"], values):
         return
     given = {name: expand(text, values) for name, text in step["with"].items()}
     ref, key = values["github.ref"], given["key"]
@@ -137,10 +137,10 @@ def run_action(skipped: tuple[str, ...] = ("build",), **inputs: str) -> dict[str
     codes = {}
     pathlib.Path(os.environ["GITHUB_OUTPUT"]).write_text("", encoding="utf-8")
     for step in action["runs"]["steps"]:
-        if "runs-prefix" in step.get("with", {}).get("key", ""):
+        if "runs-prefix" in step.get("with", {}).get("key", "") and "steps.prepare.outputs.runs" in values:
             use_cache(step, values)
         name = step.get("run", "").rpartition(" ")[2]
-        is_wanted = name not in ("unpack", "set-aside") or holds(step["if"], values)
+        is_wanted = name != "unpack" or holds(step["if"], values)
         if name and name not in skipped and is_wanted:
             assert "${{" not in step["run"], "a shell would read an input as code"
             env = {key: expand(text, values) for key, text in step.get("env", {}).items()}
@@ -184,13 +184,13 @@ def main() -> None:
     prepare(program, sources)
     odd = "-a $(touch hacked) *.yaml"
     shutil.copy(f"{sources}/tests/data/check/ordered-ready.yaml", odd)
-    options = "--data 1MiB --seeds 1\n--only delete-all --no-fixes --accept $(touch${IFS}hacked)"
+    options = "--data 1MiB --seeds 1\n--only delete-all --no-fixes --no-strict --accept $(touch${IFS}hacked)"
     others = [("mallory", "<!-- replisim-check -->\nPASS"), (BOT, "Another action quotes <!-- replisim-check -->"), ("ann", "")]
     for author, body in others:
         add_comment(author, body)
 
     codes = run_action(manifests=odd + "\n", options=options, baseline="known.json")
-    assert codes == {"prepare": 0, "check": 1, "comment": 0}, codes
+    assert codes == {"prepare": 0, "set-aside": 0, "check": 1, "comment": 0}, codes
     assert len(comments) == 4 and "replisim check: FAIL" in comments[3]["body"], comments
     assert "\nreplisim-accept: delete-all/" in comments[3]["body"], comments
     assert sorted(os.listdir("replisim-check")) == [".replisim-files", "check.json", "delete-all.lua", "index.html", "junit.xml"]
@@ -217,7 +217,7 @@ def main() -> None:
     run_action(("build", "check", "comment"), manifests=odd)
     assert "NO VERDICT" in comments[3]["body"] and "FAIL" not in comments[3]["body"], comments
 
-    assert run_action(manifests=odd, options="--seeds 1000", budget="1ms")["check"] == 3
+    assert run_action(manifests=odd, options="--seeds 1000 --no-strict", budget="1ms")["check"] == 3
     assert len(comments) == 4 and "replisim check: INCOMPLETE" in comments[3]["body"], comments
 
     assert run_action(manifests=odd, options=options, baseline="known.json")["check"] == 0
@@ -246,9 +246,9 @@ def main() -> None:
     with open("-release.tar.gz", "rb") as packed:
         checksum = hashlib.sha256(packed.read()).hexdigest()
     codes = run_action(("build", "comment"), manifests=odd, options="--help", tarball=packed.name, sha256=checksum)
-    assert codes == {"prepare": 0, "unpack": 0, "check": 0}, codes
+    assert codes == {"prepare": 0, "unpack": 0, "set-aside": 0, "check": 0}, codes
     for wrong in ("", "0" * 64):
-        assert run_action(("prepare", "build", "check", "comment"), tarball=packed.name, sha256=wrong) == {"unpack": 2}
+        assert run_action(("prepare", "build", "set-aside", "check", "comment"), tarball=packed.name, sha256=wrong) == {"unpack": 2}
         assert not os.path.exists("temp/replisim-program-unpacked")
 
     assert run_action(manifests=odd, name="a --> b")["prepare"] == 2

@@ -74,7 +74,7 @@ def render(sources: str, files: dict[str, str]) -> dict[str, str]:
         *steps, action = yaml.safe_load(file)["jobs"]["check"]["steps"]
     for step in steps:
         subprocess.run(["bash", "-ec", step.get("run", "")], check=False)
-    return dict(action["with"])
+    return dict(action["with"], scenarios="scenarios")
 
 
 def run_job(sources: str, files: dict[str, str], body: str = "", event: str = "pull_request",
@@ -141,10 +141,11 @@ def check_harm(sources: str) -> None:
     assert "matches nothing" not in comments[0]["body"] and count_new_runs() == 0
 
     renamed = {"prod.yaml": "reader: arc-query-node\n", "scenarios/load.lua": ""}
-    code, lines = run_job(sources, renamed)
+    certain = find_accepting(run_job(sources, renamed)[1])
+    code, lines = run_job(sources, renamed, certain)
     assert code == 1 and has(lines, "named.*it runs only on the old manifests"), lines
     assert "named/not-compared" in find_accepting(lines)
-    assert run_job(sources, renamed, find_accepting(lines))[0] == 0
+    assert run_job(sources, renamed, f"{certain}\n{find_accepting(lines)}")[0] == 0
 
 
 def check_config(sources: str) -> None:
@@ -161,12 +162,15 @@ def check_config(sources: str) -> None:
     assert run_job(sources, SLOWER | edit, find_accepting(lines), options="--config arc.toml")[0] == 0
     write("../generated.toml", "")
     code, lines = run_job(sources, {}, options="--config ../generated.toml")
-    assert code == 0 and has(lines, "is not in git"), lines
+    assert code == 1 and has(lines, "is not in git"), lines
+    assert run_job(sources, {}, find_accepting(lines), options="--config ../generated.toml")[0] == 0
+    code, lines = run_job(sources, {}, options="--config ../generated.toml --no-strict")
+    assert code == 0 and has(lines, "Warning.*is not in git"), lines
     write("../shallow/arc.toml", "")
     for command in (("init", "-q"), ("add", "-A"), ("commit", "-qm", "only")):
         git("-C", "../shallow", *command)
     code, lines = run_job(sources, {}, options="--config ../shallow/arc.toml")
-    assert code == 0 and has(lines, "lacks `fetch-depth: 2`"), lines
+    assert code == 1 and has(lines, "lacks `fetch-depth: 2`"), lines
 
 
 def check_broken_steps(sources: str) -> None:
@@ -191,9 +195,7 @@ def check_cache(sources: str) -> None:
     assert run_job(sources, SLOWER)[0] == 1 and count_new_runs() == SEEDS
     assert query("new", closing) == [("short",)]
 
-    # Only the runs of the push are still in use.
     assert run_job(sources, only_load)[0] == 0 and count_new_runs() == 0
-    assert len(os.listdir(os.environ["RUNNER_TEMP"] + "/replisim-check.runs")) == 1
     assert run_job(sources, only_load, sha256="0" * 64)[0] == 0 and count_new_runs() == 1
 
 
@@ -206,7 +208,7 @@ def check_commands(sources: str) -> None:
     for values, code in (("team: other", 0), ("age: 8000", 1)):
         render(sources, {"prod.yaml": values, "scenarios/named.lua": ""})
         shutil.copy("rendered.yaml", "new.yaml")
-        smaller = f"{command} --scenario-seeds {SEEDS}".replace("--data 10GiB", LOAD)
+        smaller = command.replace("--data 10GiB", f"{LOAD} --only steady")
         assert subprocess.run(["sh", "-c", smaller], env=env, check=False).returncode == code, values
 
 

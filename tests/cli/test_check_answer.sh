@@ -47,7 +47,7 @@ for has_log in true false; do
     grep -q '^worst .* are destroyed' out.txt || fail "$title: $(cat out.txt)"
     has out.txt 'do first   Upgrade to Arc 26.09.' 'defect: wal-deleted-at-start: fixed in Arc 26.09.1.'
 done
-run check arc.yaml "$@" --at-most lost=9
+run check arc.yaml "$@" --at-most lost=9 --no-strict
 expect 0 '' "$title, with --at-most"
 sed 's/"measure": "lost"/"measure": "unregistered"/; s/"amount": 9[.0]*,/"amount": 99,/' out/check.json >tolerant.json
 run check arc.yaml "$@" --baseline tolerant.json
@@ -57,7 +57,8 @@ title='an upgrade removes no safeguard that was never there'
 sed /ARC_WAL_ENABLED/d arc.yaml >new.yaml
 sed 's/arc:26.09.4/arc:26.06.3/' new.yaml >old.yaml
 run check new.yaml --from old.yaml --data 20MiB --ingest 1/10s --seeds 1 --only upgrade --fail-on manifests --out out \
-    --at-most unregistered=999 --at-most incomplete=1h --at-most no_reader=1h --at-most no_leader=1h
+    --at-most unregistered=999 --at-most incomplete=1h --at-most no_reader=1h --at-most no_leader=1h --at-most no_writer=1h \
+    --accept upgrade/other # Any name of a finding lets a certain failure be simulated.
 lacks out.txt 'lack a safeguard'
 title='an upgrade that gets stuck for no known reason'
 expect 1 '' "$title"
@@ -87,7 +88,7 @@ has out.txt '(scaling arc-writer, 1 of 1 run)'
 
 title='rows on the claim of a writer that was scaled in are not destroyed'
 sed 's|\(image: .*\):.*|\1:26.09.2|' arc.yaml >older.yaml
-set -- check older.yaml --data 20MiB --seeds 2..2 --only scale --no-fixes --out out
+set -- check older.yaml --data 20MiB --seeds 2..2 --only scale --no-fixes --no-strict --out out
 run "$@"
 expect 1 '' "$title"
 has out/check.json scale/unregistered/arc-writer

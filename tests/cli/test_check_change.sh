@@ -216,7 +216,7 @@ try --from base.yaml --strict --only pod-crash --fail-fast <<'END'
 1@accept change/main @base 'edit s/26.09.4/26.09.3/'; edit 's|basekick/arc:26.09.3|basekik/arc:26.09.4|'
 1@accept change/main @base 'edit s/26.09.4/26.09.3/'; edit 's|26.09.3|26.09.4-arm64|'
 END
-try --from base.yaml --only pod-crash <<'END'
+try --from base.yaml --no-strict --only pod-crash <<'END'
 1@ConfigMap mail is removed@base mounted; edit '$s/name: mail/name: post/'
 0@affects nothing@base mounted; edit 's/name: mail/name: post/g'
 0@^PASS@base "mounted; edit 's/configMap: {/&optional: true, /'"; edit '$d'
@@ -227,12 +227,12 @@ END
 try --from old.yaml --strict --only pod-crash --accept change/Backup/b <<'END'
 1@To accept the removal, name change/Backup/b/removed@edit /Backup/d
 END
-try --from old.yaml --only pod-crash --light <<'END'
-0@Only the rollout had the whole load@pod 'terminationGracePeriodSeconds: 50'
+try --from old.yaml --only pod-crash --light --measurements 2 <<'END'
+0@Apart from the rollout, the operations had at most 64.0 KiB, 1 measurement@pod 'terminationGracePeriodSeconds: 50'
 END
 mv out/check.json light.json
 try --baseline light.json <<'END'
-2@its check had --light@:
+2@had less than the true load@:
 END
 try --light <<'END'
 2@needs --from@:
@@ -244,7 +244,7 @@ try --from old.yaml --strict --only upgrade --accept upgrade/refused/main --fail
 END
 
 # These checks are stopped before any run.
-try --only node-loss --budget 1us <<'END'
+try --only node-loss --budget 1us --no-strict <<'END'
 3@--cache 2048MiB@edit 's/^        ports:/        resources: {limits: {memory: 2Gi}}\n&/'
 1@volumes of main hold 1.00 KiB@object v1 PersistentVolumeClaim data-main-1 'accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Ki}}'
 3@autoscaled-voters@scaled; edit 's/replicas: 3/replicas: 5/; s/maxReplicas: 3/maxReplicas: 5/'
@@ -302,14 +302,14 @@ run check new.yaml --data 20MiB --only rolling-restart --seeds 1 --jobs 1 --out 
 grep -q terminationGracePeriodSeconds out.txt || fail "a short grace period gets no advice: $(cat out.txt)"
 ! grep SHUTDOWN_TIMEOUT= out.txt || fail "a duration in minutes counts as unset"
 
-try --only zone-loss --at-most lost=9 --at-most unregistered=9 --at-most incomplete=1h <<'END'
+try --only zone-loss --no-strict --at-most lost=9 --at-most unregistered=9 --at-most incomplete=1h <<'END'
 0@zone loss ok@edit /Backup/d; spread 1 db
 0@zone loss open.*shared-zone/main could overturn.*2 pods of main may run in one zone@edit /Backup/d; spread 2 db
 0@shared-zone/main@spread 1 db; job
 0@\(app=bd\) matches no pod@spread 1 bd
 0@zone loss@spread 1 db; entry 'ARC_WAL_SYNC_MODE, valueFrom: {secretKeyRef: {name: db, key: secret}}'
 END
-try --only node-drain <<'END'
+try --only node-drain --no-strict <<'END'
 1@cause 2 PodDisruptionBudgets select@object policy/v1 PodDisruptionBudget two 'minAvailable: 1, selector: {}'
 END
 

@@ -63,7 +63,7 @@ check()
     shift 2
     rm -rf out
     run check in.yaml --verbose --only "$operation" --seeds "$seed..$seed" --data "$size" --file-size "$size" \
-        --at-most unregistered=99 --out out "$@"
+        --at-most unregistered=99 --no-strict --out out "$@"
     expect "$wanted" '' "$title: $(cat out.txt)"
 }
 
@@ -357,12 +357,12 @@ others='--at-most incomplete=1h --at-most lost=9'
     check 0 node-loss --no-fixes $others
     has out/node-loss.lua 'role = "standalone"'
 
-    title="an older version has neither a limit on no_writer nor /ready/read" version=26.09.4
+    title="an older version has the limit on no_writer too, but no /ready/read" version=26.09.4
     workload in writer 3 WAL_ENABLED=true CLUSTER_FAILOVER_ENABLED=false | sed 's,/ready,/ready/read,' >in.yaml
     check 1 node-loss --no-fixes $others
     failures cannot_start/in/the-readinessprobe-would-always-fail-because-arc-has-no-suc
     has out/check.json 'cluster.failover_enabled is off'
-    ! grep -q no_writer out/node-loss.lua || fail "$title"
+    has out/node-loss.lua 'no_writer = "5s"'
 }
 
 finish

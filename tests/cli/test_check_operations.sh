@@ -47,7 +47,8 @@ check()
     shift 2
     title="$operation of $*"
     rm -rf out
-    run check --only "$operation" --seeds 1 --data 2500MiB --file-size 20MiB --no-fixes --json --out out "$@"
+    run check --only "$operation" --seeds 1 --data 2500MiB --file-size 20MiB --no-fixes --no-strict --json \
+        --out out "$@"
     expect "$wanted" "" "$title"
     cp out.txt check.json
     if [ -f "out/$operation.lua" ] && ! grep -Eq '"name": "start"|"kind": "refused"' check.json; then
@@ -129,7 +130,7 @@ expect 2 "stale.max" "a measure that check does not judge"
 # A refill of 17 min is not stuck, although a wait gives up after 7 min without progress.
 edit two.yaml 's/3Gi/300Gi/'
 run check edited.yaml --only scale --seeds 1 --data 40GiB --file-size 256MiB --disk 40MB/s --ingest 1/5min \
-    --at-most incomplete=1h --no-fixes --out out
+    --at-most incomplete=1h --no-fixes --no-strict --out out
 expect 0 "" "a long refill"
 
 # Rollouts that Kubernetes holds back are completed: the pod with ordinal 0 is replaced.

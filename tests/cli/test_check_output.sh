@@ -47,7 +47,7 @@ has out.txt 'FAIL  1 finding in your manifests, 0 in the release, ' 'fix 1: Set 
     'simulated  replisim: 3 writers, 100 MiB in 10 files; 3 seeds' '(db.yaml:23)' 'Set podManagementPolicy: Parallel in db.' \
     '--patch-file out/fix-1-statefulset-db.yaml' 'replisim run out/delete-all.lua --seed 1' 'sh out/try-fixes.sh db.yaml'
 sh out/try-fixes.sh db.yaml >fixed.yaml
-check fixed.yaml
+check fixed.yaml --no-strict
 expect 0 '' "$title: the fixed manifests"
 cp out/check.json baseline.json
 check db.yaml --baseline baseline.json --verbose
@@ -68,22 +68,22 @@ paste_command reproduce
 has pasted.txt 'FAIL  delete-all  seed 1'
 sed "s/\\bdb\\b/$long/g" sound.yaml >long.yaml
 run check long.yaml --data 256KiB --file-size 64KiB --seeds 1 --only partition --out o
-grep -q '^partition .* s, \.\.\..*-reader-0\* ' out.txt || fail "$title: the pod in the table: $(cat out.txt)"
+grep -q '^partition .* s, \.\.\..*reader-0\* ' out.txt || fail "$title: the pod in the table: $(cat out.txt)"
 has out.txt '* tolerated: '
 has o/index.html '-reader-0 (tolerated)'
-! grep '.\{101\}' out.txt || fail "$title: a line is wider than 100 columns"
+! grep -v '^accept ' out.txt | grep '.\{101\}' || fail "$title: a line is wider than 100 columns"
 
 title='a passing check'
 rm -r tmp/*
-check sound.yaml --json
+check sound.yaml --json --no-strict
 expect 0 '' "$title"
 has out.txt '"verdict": "pass"' '"release": "current"' '"name": "delete-all"' '"lost_files": 0' '"findings": []'
 [ -z "$(ls tmp)" ] || fail "$title left $(ls tmp)"
 
-title='--strict'
-check sound.yaml --strict --junit junit.xml
+title='an item that is not judged'
+check sound.yaml --junit junit.xml
 expect 1 '' "$title"
-has out.txt 'fails only because of --strict' 'not judged ' '(sound.yaml:'
+has out.txt 'REVIEW  no harm was found, but 1 item needs a review' 'not judged ' '(sound.yaml:'
 has junit.xml 'type="not_judged"'
 # shellcheck disable=SC2046 # the option and its value
 check sound.yaml --strict --junit junit.xml $(sed -n 's/^accept  *//p' out.txt)
@@ -107,7 +107,7 @@ lacks out.txt '"pass"'
 title='a defect of the release'
 cp "$sources/tests/data/check/arc-reader-empty-dir.yaml" arc.yaml
 GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=release.md run check arc.yaml --data 10MiB --seeds 1 --only partition \
-    --out release --junit junit.xml --verbose
+    --out release --junit junit.xml --verbose --no-strict
 expect 1 '^::error .*partition/unregistered' "$title"
 has out.txt 'FAIL  0 findings in your manifests, 1 in Arc 26.09.4, ' 'fails only because of the release' \
     '== What Arc 26.09.4 does wrong' '           --fail-on manifests' 'defect: registration-not-retried'
@@ -119,7 +119,7 @@ has release/index.html 'files never registered' '<i class="symptom mark"'
 
 title='--fail-on manifests'
 GITHUB_ACTIONS=true run check arc.yaml --data 10MiB --seeds 1 --only partition --out release --junit junit.xml \
-    --fail-on manifests
+    --fail-on manifests --no-strict
 expect 0 '^::notice .*partition/unregistered' "$title"
 has out.txt 'PASS  0 findings in your manifests, 1 in Arc 26.09.4, ' 'pass because of --fail-on manifests'
 lacks err.txt '::error'
@@ -136,12 +136,12 @@ title='no page'
 mkdir alone
 cp "$program" alone/replisim
 # shellcheck disable=SC2086 # several options
-alone/replisim check sound.yaml $quick --out without >out.txt 2>err.txt || fail "$title: $(cat err.txt)"
+alone/replisim check sound.yaml $quick --no-strict --out without >out.txt 2>err.txt || fail "$title: $(cat err.txt)"
 has err.txt 'no index.html'
 lacks out.txt index.html
 
 title='a terminal'
-TERM=xterm script -qec "replisim check sound.yaml $quick" /dev/null >out.txt </dev/null
+TERM=xterm script -qec "replisim check sound.yaml $quick --no-strict" /dev/null >out.txt </dev/null
 has out.txt "${escape}[32mPASS"
 
 title='hostile names'
@@ -149,7 +149,7 @@ title='hostile names'
 odd='<b>@me "it'\''s" `x` $(touch hacked) | 100%, a:b'
 file=$(printf '%s\033[2J\n::error::\377.yaml' "$odd")
 sed 's/^      terminationGracePeriodSeconds.*/&\n      "<i>@you ##[error]": 1/' db.yaml >"$file"
-GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary.md check "$file" --out "$odd" --junit junit.xml --verbose
+GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary.md check "$file" --out "$odd" --junit junit.xml --verbose --no-strict
 expect 1 '^::error file=<b>@me .* 100%25%2C a%3Ab.*,line=[0-9]+,title=replisim check%3A delete-all/stuck/db::' "$title"
 has err.txt 'Kubernetes 1.34 has no field spec.template.spec.<i>@you \x23#[error]' 'not judged%3A shared-node/db::'
 [ "$(grep -v '^checking: ' err.txt | cut -d ' ' -f 1 | xargs)" = '::error ::error ::warning' ] || fail "$title: $(cat err.txt)"

@@ -76,7 +76,7 @@ check()
 {
     wanted=$1 operation=$2
     shift 2
-    run check db.yaml --only "$operation" --seeds 1 --data 64KiB --ingest 1/30s --jobs 1 --json --out out "$@"
+    run check db.yaml --only "$operation" --seeds 1 --data 64KiB --ingest 1/30s --jobs 1 --no-strict --json --out out "$@"
     expect "$wanted" "" "$operation of $title"
     tr -d ' \n"' <out.txt >flat.txt
 }

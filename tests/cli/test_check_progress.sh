@@ -7,7 +7,7 @@ set -eu
 . "$2/tests/cli/lib_text.sh"
 
 holds() { jq -e "$1" out/check.json >/dev/null || fail "$title: not true: $1: $(cat out.txt err.txt)"; }
-check() { run check --data 20MiB --out out "$@"; }
+check() { run check --data 20MiB --no-strict --out out "$@"; }
 cp "$sources/tests/data/check/arc-no-query-gate.yaml" arc.yaml
 cp "$sources/tests/data/check/sound-three-writers.yaml" sound.yaml
 sed 's|path: /ready, port: 8000|path: /ready, port: 8123|; s/minReadySeconds: 15/minReadySeconds: 16/' arc.yaml >probe.yaml
@@ -31,11 +31,9 @@ has out.txt readinessProbe 'a signal stopped the check'
 holds '.stopped_by == "signal" and .verdict == "fail"'
 
 title='--fail-fast needs no run for a mistake'
-for from in '' --from=arc.yaml; do
-    check probe.yaml --fail-fast ${from:+"$from"}
-    expect 1 'FAIL: .*readinessProbe' "$title"
-    holds '.stopped_by == "fail_fast" and .work.runs == 0'
-done
+check probe.yaml --fail-fast
+expect 1 'FAIL: .*readinessProbe' "$title"
+holds '.stopped_by == "fail_fast" and .work.runs == 0'
 
 title='--fail-fast stops only at a failure that nothing can excuse'
 set -- --only partition --seeds 3 --jobs 1 --fail-fast

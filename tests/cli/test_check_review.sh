@@ -88,6 +88,8 @@ lacks out.txt Restarts
 sed '/QUERY_GATE/d' arc.yaml >ungated.yaml
 data=2GiB
 review ungated.yaml --scenarios refill --scenario-seeds 10
+has out.txt '1 scenario not judged'
+review ungated.yaml --scenarios refill --scenario-seeds 10 --accept "$(accept_option)"
 data=20MiB
 has out.txt 'Scenario refill is worse' '**Defect:** query-gate-off: ' '**Improves:** ' 'dead endpoint from'
 lacks out.txt Explain

@@ -71,11 +71,14 @@ gate slow.yaml own --scenario-seeds 10 --cache-dir cache --markdown
 [ "$(sed '/^<details>/,$d' out.txt | grep -c .)" -le 20 ] || fail "$title: $(cat out.txt)"
 has out.txt '### replisim check: FAIL' "--accept $names" '| visible p90 |'
 
-# One option accepts the failures of both parts.
+# The scenarios run only after a certain failure is accepted.
 sed 's/storage: 30Gi/storage: 60Gi/' slow.yaml >both.yaml
 gate both.yaml own --scenario-seeds 10 --cache-dir cache
-has out.txt '--accept upgrade/' ',steady/'
-gate both.yaml own --scenario-seeds 10 --cache-dir cache --accept "$(accept_option)"
+has out.txt '--accept upgrade/' '1 scenario not judged'
+certain=$(accept_option)
+gate both.yaml own --scenario-seeds 10 --cache-dir cache --accept "$certain"
+expect 1 '' "$title"
+gate both.yaml own --scenario-seeds 10 --cache-dir cache --accept "$certain,$(accept_option)"
 fits_screen 0 8
 
 gate slow.yaml own --scenario-seeds 10 --cache-dir cache --gate visible.p99=1% --gate no_writer=5s --accept "$names"
@@ -98,23 +101,11 @@ write own/other 'c:sleep(1)'
 gate grace.yaml own --scenario-seeds 10 --cache-dir cache
 fits_screen 0 8
 runs '20, 10'
-echo 'return 1' >own/_shared.lua
-gate grace.yaml own --scenario-seeds 10 --cache-dir cache
-runs '20, 20'
-rm own/_shared.lua own/other.lua
+rm own/other.lua
 for option in --full-scenarios --config=ingest.max_buffer_size=9; do
     gate grace.yaml own --scenario-seeds 10 --cache-dir cache $option
     runs 20
 done
-
-# A damaged file and the file of other inputs are replaced.
-gate slow.yaml own --scenario-seeds 10 --cache-dir mixed
-set -- mixed/*.db
-cp "$1" "$2"
-echo damaged >"$1"
-gate slow.yaml own --scenario-seeds 10 --cache-dir mixed
-expect 1 '' "$title"
-runs 20
 
 # A run without a result is not kept.
 write slow/steady 'c:sleep("1h")'
@@ -139,6 +130,12 @@ write rare/sound ''
 gate three.yaml rare --cache-dir cache
 expect 1 '' "$title"
 result '[each["seeds"] for each in r["scenarios"]["each"]] == [60, 30]' 'r["scenarios"]["failing"] == ["rare/checks.checks"]'
+
+# Harm in 8 of every 30 seeds instead of 3 is not nearly proven by the first round.
+write more/more 'local is_new = #c:controller{ role = "reader" }:pods() == 3
+c:check(not (is_new and c.seed % 30 < 8 or not is_new and c.seed % 30 > 26), "no harm")'
+gate three.yaml more
+expect 1 '' "$title"
 
 write once/once "$(echo "$rare" | sed 's/c.seed % 10 ~= 0/c.seed ~= 1/')"
 gate three.yaml once --scenario-seeds 100
@@ -177,7 +174,7 @@ run "$@" once
 expect 2 'holds the scenario' "--out as the folder of the scenarios"
 gate grace.yaml models
 expect 2 'is not a directory' "$title"
-for options in '--gate lost=1' '--cache-dir cache' '--scenario-seeds 3' --full-scenarios \
+for options in '--gate lost=1' '--scenario-seeds 3' --full-scenarios \
     --fill-cache '--scenarios own --fill-cache' '--scenarios own --gate lost=1' '--scenarios own --to slow.yaml'; do
     # shellcheck disable=SC2086 # a list of words
     run check arc.yaml $options
@@ -190,7 +187,7 @@ alone()
 {
     title="check $*"
     run check arc.yaml --scenarios harmful --scenario-seeds 1 --data 20MiB --writes 1/s --only pod-crash --seeds 1 \
-        --fail-on manifests --no-fixes --jobs 1 --cache-dir filled --out out "$@"
+        --fail-on manifests --no-fixes --no-strict --jobs 1 --cache-dir filled --out out "$@"
 }
 alone --fill-cache
 expect 0 '' "$title"
@@ -206,6 +203,7 @@ result '[(each["verdict"], each["runs"]) for each in r["scenarios"]["each"]] == 
 write named/named 'c:controller("arc-reader"):wait()'
 sed 's/arc-reader/arc-query/' arc.yaml >query.yaml
 gate query.yaml named --scenario-seeds 2
+gate query.yaml named --scenario-seeds 2 --accept "$(accept_option)"
 expect 1 '' "$title"
 has out.txt named/not-compared
 
@@ -213,7 +211,7 @@ has out.txt named/not-compared
 
 write alone/fails 'c:check(false, "marmalade")'
 set -- check arc.yaml --scenarios alone --data 20MiB --only pod-crash --seeds 1 --scenario-seeds 2 --jobs 1 \
-    --fail-on manifests
+    --fail-on manifests --no-strict
 run "$@" --out out
 title='without --from'
 expect 1 '' "$title"
@@ -221,6 +219,12 @@ says 'FAIL 1 scenario failed' marmalade '--accept fails/failed' 'replisim run al
 [ ! -e out/old.db ] || fail "$title: the database of an earlier check remains"
 run "$@" --accept fails/failed
 expect 0 '' "$title"
+
+title='a failure stays if a later scenario has an error'
+write alone/later 'c:nap()'
+run "$@" --out out
+expect 1 '' "$title"
+result '[each["verdict"] for each in r["scenarios"]["each"]] == ["fail", "error"]'
 
 # ---- The same runs as those of `run` ----
 

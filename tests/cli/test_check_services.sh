@@ -153,7 +153,7 @@ for row in present:1 migrated:0; do
 done
 
 title="the id of the finding accepts a selector that a controller may satisfy"
-run check in.yaml --only scale --seeds 1 --data 64KiB --ingest 1/min --no-fixes --out out \
+run check in.yaml --only scale --seeds 1 --data 64KiB --ingest 1/min --no-fixes --no-strict --out out \
     --accept start/cannot_start/db-reader/service-selector-queries
 expect 0 '' "$title"
 lacks out.txt 'matches nothing'
@@ -169,7 +169,7 @@ expect 1 '' "$title"
 
 title="a workload without replicas declares the autoscaler's minimum"
 edit '/2 # reader/d'
-run check in.yaml --only rolling-restart --seeds 3 --data 64KiB --ingest 1/min --no-fixes --out out
+run check in.yaml --only rolling-restart --seeds 3 --data 64KiB --ingest 1/min --no-fixes --no-strict --out out
 expect 0 '' "$title"
 edit 's/minReplicas: 1/minReplicas: 4/'
 run import-k8s in.yaml

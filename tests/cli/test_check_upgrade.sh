@@ -25,7 +25,7 @@ check()
     shift
     title="check $*"
     rm -rf out
-    run check --seeds "$seeds" --data "$data" --out out --verbose "$@"
+    run check --seeds "$seeds" --data "$data" --out out --verbose --no-strict "$@"
     expect "$wanted" "" "$title"
     tr '\n' ' ' <out.txt | tr -s ' ' >text.txt
 }

@@ -46,7 +46,7 @@ try()
     while IFS='@' read -r wanted pattern change; do
         cp sound.yaml in.yaml
         eval "$change"
-        run check in.yaml --ingest 1/min --seeds 1 --jobs 1 --out out --verbose "$@"
+        run check in.yaml --ingest 1/min --seeds 1 --jobs 1 --out out --verbose --no-strict "$@"
         expect "$wanted" '' "$change"
         tr -s ' \n' ' ' <out.txt | grep -Eq -- "$pattern" || fail "$change: no '$pattern' in $(cat out.txt)"
     done

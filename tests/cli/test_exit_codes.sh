@@ -188,13 +188,14 @@ scenario wrong 'error("a mistake")'
 sed 's/^    spec:$/&\n      runtimeClassName: other/' arc.yaml >unknown.yaml
 checks PASS 0 arc.yaml --from arc.yaml
 checks FAIL 1 arc.yaml --scenarios failing --scenario-seeds 1
-checks REVIEW 1 unknown.yaml --from arc.yaml --strict
-checks UNDECIDED 3 arc.yaml --scenarios unaimed --scenario-seeds 2
+checks REVIEW 1 unknown.yaml --from arc.yaml
+checks REVIEW 1 arc.yaml --scenarios unaimed --scenario-seeds 2
+checks UNDECIDED 3 arc.yaml --scenarios unaimed --scenario-seeds 2 --no-strict
 says 'n:hostile had no effect'
 sed 's/Seconds: 45/Seconds: 50/' arc.yaml >grace.yaml
 checks UNDECIDED 3 grace.yaml --from arc.yaml --scenarios unaimed --scenario-seeds 6
 says 'n:hostile had no effect'
-checks INCOMPLETE 3 arc.yaml --budget 1ms
+checks INCOMPLETE 3 arc.yaml --budget 1ms --no-strict
 answers INCOMPLETE 3 check arc.yaml --from grace.yaml --only pod-crash,zone-loss --data 20MiB --seeds 1 --no-fixes
 checks ERROR 2 arc.yaml --scenarios wrong --scenario-seeds 1
 mkdir failing/nightly && mv failing/own.lua failing/nightly && cp unaimed/own.lua failing

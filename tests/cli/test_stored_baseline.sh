@@ -169,7 +169,7 @@ for percentile in max p90; do
     check buffered.yaml "$stored_baseline" --only rolling-restart,pod-crash
     expect 0 '' "$stored_baseline"
     expect_conditions "$stored_baseline"
-    holds out.txt "$stored_baseline" "r['limits_s'] == json.load(open('$stored_baseline'))['limits_s']" \
+    holds out.txt "$stored_baseline" "r['limits_s'] == {'no_writer': 5} | json.load(open('$stored_baseline'))['limits_s']" \
         "set($compared) <= set(json.load(open('$stored_baseline'))['findings'][0]['symptoms'])" \
         "all(item['is_accepted'] for item in r['not_judged'])"
 done

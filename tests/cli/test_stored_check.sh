@@ -95,16 +95,16 @@ done
 grep -q '"grown_by": "bytes"' out.txt || fail "the finding is not compared by its bytes"
 
 accepted=$(cat replisim.missed)
-run check replisim.yaml --only pod-crash --no-fixes --baseline replisim.json --accept "$accepted" --out out --json
+run check replisim.yaml --only pod-crash --no-fixes --no-strict --baseline replisim.json --accept "$accepted" --out out --json
 expect 0 '' "an older baseline without options"
 grep -q '"data_bytes": 1048576,' out.txt || fail "an older baseline does not supply its load"
-run check replisim.yaml --data 2MiB --only pod-crash --no-fixes --baseline replisim.json --accept "$accepted" --out out --json
+run check replisim.yaml --data 2MiB --only pod-crash --no-fixes --no-strict --baseline replisim.json --accept "$accepted" --out out --json
 expect 0 '' "an older baseline with another load"
 grep -q '"data_bytes": 2097152,' out.txt || fail "--data is ignored"
 grep -q 'The baseline was not made with --data 2MiB' out.txt || fail "no warning about the other load"
 
 # ---- A baseline with scenarios supplies its conditions, and its scenarios still run ----
-run check sizes.yaml --only pod-crash --no-fixes --baseline sizes.json --out out --json
+run check sizes.yaml --only pod-crash --no-fixes --no-strict --baseline sizes.json --out out --json
 expect 0 '' "a baseline with scenarios"
 sed 's/failureThreshold: 3/failureThreshold: 4/' sizes.yaml >changed.yaml
 python3 -c 'import json, sys
@@ -112,7 +112,7 @@ document = json.load(sys.stdin)
 for symptom in document["operations"][0]["symptoms"]:
     symptom["mean"]["failures"] = 0.1
 json.dump(document, sys.stdout)' <sizes.json >doubtful.json
-run check changed.yaml --only pod-crash --no-fixes --baseline doubtful.json --out out --json
+run check changed.yaml --only pod-crash --no-fixes --no-strict --baseline doubtful.json --out out --json
 expect 0 '' "a comparison with a stored scenario"
 grep -q '"before": {' out.txt || fail "the stored scenario did not run"
 

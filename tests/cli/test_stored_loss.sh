@@ -71,13 +71,14 @@ run_without_plots check new.yaml --from old.yaml --scenarios scenarios --scenari
     --only pod-crash --seeds 1 --no-fixes --jobs 1 --cache-dir cache --out out
 expect 0 '' "the stored check"
 cmp -s "$cached" cached.db || fail "the stored cache has changed"
-[ "$(find cache -name '*.db' | wc -l)" -eq 3 ] || fail "the two sides have no caches of their own: $(ls cache)"
+holds out/check.json "the runs of both sides are new" "all(each['runs'] == 2 * each['seeds'] for each in r['scenarios']['each'])"
 
 # ---- The baseline supplies its conditions, and accepts its findings and what it did not judge ----
 run check old.yaml --baseline baseline.json --only rolling-restart --no-fixes --strict --jobs 1 --json
 expect 0 '' "the baseline"
 stored='json.load(open("baseline.json"))'
-holds out.txt "the baseline" "all(r[key] == ${stored}[key] for key in ('seeds', 'at_most', 'limits_s'))" \
+holds out.txt "the baseline" "all(r[key] == ${stored}[key] for key in ('seeds', 'at_most'))" \
+    "r['limits_s'] == {'no_writer': 5} | ${stored}['limits_s']" \
     "all(r['load'][key] == ${stored}['load'][key] for key in ('data_bytes', 'file_bytes'))" \
     "{each['id'] for each in r['operations'][-1]['symptoms'] if each['is_failure'] and each['baseline']['status'] == 'listed'}
         == {each['id'] for each in ${stored}['findings']} != set()" \

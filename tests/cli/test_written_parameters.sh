@@ -12,7 +12,7 @@ run import-k8s "$stored/check/sizes.yaml" --out rollout.lua
 expect 0 '' "the import of manifests"
 run import-k8s --events "$sources/tests/data/kubernetes/crash_loop.events.json" --out incident.lua
 expect 0 '' "the import of events"
-run check "$stored/check/operations.yaml" --data 16KiB --file-size 1KiB --seeds 1 --only scale --no-fixes --out out
+run check "$stored/check/operations.yaml" --data 16KiB --file-size 1KiB --seeds 1 --only scale --no-fixes --no-strict --out out
 expect 0 '' "the check"
 
 # These Python expressions measure a result.

@@ -90,7 +90,7 @@ function tests.items_that_were_not_judged_fail_only_with_strict()
   lacks(views.github, "::error")
 
   views = render_all(new_check({}, merge(changes, { is_strict = true, verdict = "fail" })))
-  has(views.terminal, "FAIL", "fails only because of --strict")
+  has(views.terminal, "REVIEW", "2 items need a review")
   has(views.junit, 'tests="4" failures="2"', 'skipped="0"')
   has(views.github, "::error file=db.yaml,line=7,", "--accept sidecar/db/a")
   lacks(views.github, "it starts first")

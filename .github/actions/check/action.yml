@@ -9,10 +9,10 @@ inputs:
     description: The rendered manifests of the base branch, in the same form. Only what the pull request makes worse then fails.
     default: ""
   scenarios:
-    description: A folder of scenarios. With `from`, the pull request's scenarios run on both sides' manifests, and none may become worse. Otherwise no run may fail.
+    description: A folder of your own scenarios, which a gate does not need. With `from`, the pull request's scenarios run on both sides' manifests, and none may become worse. Otherwise no run may fail.
     default: ""
   options:
-    description: Options of `replisim check`, such as `--data 500GiB` or `--scenario-seeds 10`. They are split at white space, and cannot be quoted.
+    description: Options of `replisim check`, such as `--data 500GiB --writes 50/s`. They are split at white space, and cannot be quoted.
     default: ""
   baseline:
     description: The check.json of an earlier run, instead of `from`. While this file does not exist, every finding counts as new.
@@ -38,7 +38,7 @@ inputs:
 
 outputs:
   exit-code:
-    description: The exit code of `replisim check`, or 1 for an edited file of `--config`; empty if nothing ran.
+    description: The exit code of `replisim check`, or 1 for a file of `--config` that may be edited; empty if nothing ran.
     value: ${{ steps.check.outputs.exit-code }}
   directory:
     description: The directory with check.json, junit.xml, index.html, the patches, and the databases of the scenarios.
@@ -81,20 +81,18 @@ runs:
         key: ${{ steps.prepare.outputs.key }}
     # GitHub never changes a cache, so each job saves its runs under a new key, and restores the newest of its event.
     # It prefers a pull request's own cache to a newer one of the base branch, so that of the last push is restored too.
-    - if: inputs.scenarios != '' && github.event_name != 'push' && github.event_name != 'schedule'
+    - if: github.event_name != 'push' && github.event_name != 'schedule'
       uses: actions/cache/restore@v5
       with:
         path: ${{ steps.prepare.outputs.runs }}
         key: ${{ steps.prepare.outputs.runs-prefix }}/push/${{ github.run_id }}-${{ github.run_attempt }}
         restore-keys: ${{ steps.prepare.outputs.runs-prefix }}/push/
     # A cache can be restored only to the path from which it was saved.
-    - if: inputs.scenarios != ''
-      shell: bash
+    - shell: bash
       env:
         INPUT_NAME: ${{ inputs.name }}
       run: bash "$GITHUB_ACTION_PATH/steps.sh" set-aside
-    - if: inputs.scenarios != ''
-      uses: actions/cache/restore@v5
+    - uses: actions/cache/restore@v5
       with:
         path: ${{ steps.prepare.outputs.runs }}
         key: ${{ steps.prepare.outputs.runs-prefix }}/${{ github.event_name }}/${{ github.run_id }}-${{ github.run_attempt }}
@@ -121,7 +119,7 @@ runs:
         PULL_NUMBER: ${{ github.event.pull_request.number }}
         PULL_COMMIT: ${{ github.event.pull_request.head.sha }}
       run: bash "$GITHUB_ACTION_PATH/steps.sh" comment
-    - if: ${{ !cancelled() && inputs.scenarios != '' && steps.check.outputs.exit-code != '' }}
+    - if: ${{ !cancelled() && steps.check.outputs.exit-code != '' }}
       uses: actions/cache/save@v5
       with:
         path: ${{ steps.prepare.outputs.runs }}

@@ -128,21 +128,27 @@ git_at()
     git -C "$(dirname -- "$1")" "${@:2}" -- "${1##*/}" &>/dev/null
 }
 
-# Both sides of `from` read the pull request's file of --config, so an edit of it is not judged. Adds the name of such
-# an edit to `open_configs`, unless it is accepted. The first parent of a pull request's checkout is its base branch.
+# Both sides of `from` read the pull request's file of --config, so an edit of it is not judged. Adds the name of a file
+# that is or may be edited to `open_configs`, unless it is accepted. The first parent of a pull request's checkout is its base branch.
+# shellcheck disable=SC2016 # The backquotes are Markdown.
 note_config_edit()
 {
-    local real item=config/${1#./}
+    local real item=config/${1#./} reason='The pull request edits this file of `--config`, and both sides read the new one.'
     real=$(realpath -- "$1") item=${item//[^A-Za-z0-9\/._-]/_}
     if ! git_at "$real" ls-files --error-unmatch || ! git_at "$real" log -1 'HEAD^1'; then
-        warn "Edits of \`$item\` are neither found nor judged: it is not in git, or the checkout lacks \`fetch-depth: 2\`."
+        reason='Edits of this file of `--config` cannot be found: it is not in git, or the checkout lacks `fetch-depth: 2`.'
+        if [[ " ${words[*]} " == *' --no-strict '* ]]; then
+            warn "\`$item\`: $reason"
+            return
+        fi
     elif git_at "$1" diff --quiet 'HEAD^1' && git_at "$real" diff --quiet 'HEAD^1'; then
         return
-    elif [ -n "${accepted[$item]:-}" ]; then
+    fi
+    if [ -n "${accepted[$item]:-}" ]; then
         notes+=("Accepted, but not judged: \`$item\`.")
         unset 'accepted[$item]'
     else
-        notes+=("Not judged: \`$item\`. The pull request edits this file of \`--config\`, and both sides read the new one.")
+        notes+=("Not judged: \`$item\`. $reason")
         open_configs+=${open_configs:+,}$item
     fi
 }
@@ -179,19 +185,21 @@ note_scenario_edits()
 
 add_scenarios()
 {
-    local file own
-    arguments+=("--scenarios=$INPUT_SCENARIOS" "--cache-dir=$cache")
+    arguments+=("--scenarios=$INPUT_SCENARIOS")
     case $event in
-    push) arguments+=(--fill-cache) ;;
+    push) ;;
     schedule) arguments+=(--full-scenarios) ;;
     *) note_scenario_edits ;;
     esac
-    mkdir -p "$cache" && touch "$cache/start"
-    # The last push and an earlier job may have runs for the same inputs. The larger file has more seeds.
-    for file in "$cache.push"/*.db; do
-        own=$cache/${file##*/}
-        [[ ! -e $file || -e $own && $(wc -c <"$own") -ge $(wc -c <"$file") ]] || mv "$file" "$own"
-    done
+}
+
+# Joins the runs of the last push with those of an earlier job. replisim limits the size of the result.
+add_cache()
+{
+    arguments+=("--cache-dir=$cache")
+    [ "$event" != push ] || arguments+=(--fill-cache)
+    mkdir -p "$cache"
+    [ ! -d "$cache.push" ] || find "$cache.push" -maxdepth 1 -type f -exec mv -f -t "$cache" {} +
 }
 
 refuse()
@@ -224,6 +232,7 @@ check()
         if [[ $word == --budget=?* ]]; then budget=${word#*=}; else options+=("$word"); fi
     done
     [ -z "${INPUT_SCENARIOS:-}" ] || add_scenarios
+    add_cache
     for word in "${!accepted[@]}"; do arguments+=("--accept=$word"); done
     mkdir "$name"
     echo "directory=$name" >>"$GITHUB_OUTPUT"
@@ -231,10 +240,6 @@ check()
     [[ $event != pull_request* ]] || export REPLISIM_ACTION=true
     GITHUB_STEP_SUMMARY='' "$program/bin/replisim" check "${arguments[@]}" --out "$name" --junit "$name/junit.xml" --markdown \
         ${budget:+"--budget=$budget"} "${options[@]}" </dev/null 2>&1 >"$result" | tee "$errors" >&2 || code=$?
-    # A check that has reached its verdict has touched each file of the cache that it needs.
-    if [ -e "$cache/start" ] && grep -Eqs '^  "verdict": "(pass|fail|undecided)"' "$name/check.json"; then
-        find "$cache" -type f ! -newer "$cache/start" -delete
-    fi
     [ -s "$result" ] || describe_error >"$result"
     [[ -z $open_configs || $code -eq 2 ]] || fail_on_configs
     [ ${#notes[@]} -eq 0 ] || printf '\n%s\n' "${notes[*]}" >>"$result"

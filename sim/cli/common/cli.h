@@ -35,6 +35,8 @@ bool cli_refuse_with(struct sim_builder *error);
 bool cli_fail_with(struct sim_builder *error);
 /* Returns the version, with the revision of the checkout when there is one: "1.2.3 (gabc1234)". */
 const char *cli_version(void);
+/* Returns the path by which the program was started. */
+const char *cli_program_path(void);
 /* Keeps an allocated string until the process ends, and returns it. */
 const char *cli_keep(char *text);
 /* Bold, red, ... only on a terminal and without NO_COLOR; "" otherwise. */

@@ -7,11 +7,16 @@
 #include "sim/cli/common/cli.h"
 #include "sim/cli/common/version.h"
 
+const char *cli_program_path(void)
+{
+    /* AT_EXECFN works even where /proc is not mounted. */
+    return (const char *)getauxval(AT_EXECFN);
+}
+
 /* Returns PREFIX/folder/name, given that the program is in PREFIX/bin. */
 static const char *path_in_install_prefix(const char *folder, const char *name)
 {
-    /* AT_EXECFN works even where /proc is not mounted. */
-    char *program = realpath((const char *)getauxval(AT_EXECFN), NULL);
+    char *program = realpath(cli_program_path(), NULL);
     for (int i = 0; i < 2 && program != NULL; i++) {
         char *slash = strrchr(program, '/');
         if (slash != NULL) {

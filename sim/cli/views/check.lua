@@ -261,7 +261,7 @@ function view.text(out, check)
   if check.is_verbose then
     print_all(out, check)
     return
-  elseif check.scenarios and check.change then
+  elseif check.change and scenarios.has_own(check) then
     print_brief(out, check)
     return
   end

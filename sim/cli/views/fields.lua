@@ -421,7 +421,10 @@ load: `{data_bytes, file_bytes, file_count, ingest_every_s, ingest_bytes, disk_b
 is_standalone: clustering is off, so no operation has time without a leader or unregistered files
 limits_s: the limits by measure. Those of an operation add its unavoidable downtime
 visible_definition: 2, for the present definition of `visible`
-is_exact, is_strict, fail_on: `--exact` and `--strict` were given; `all` or `manifests`
+is_exact, is_strict, fail_on: `--exact` was given; `--no-strict` was not; `all` or `manifests`
+cap: present if the operations had less than the true load. `{data_bytes, writes_per_s,
+  measurements}` are the most that any but the rollout had, where that is less. `{refill_bytes,
+  true_refill_s}` are the data of the shortest refill, and the least time for one with all data
 not_judged: `{name, text, advice, file, line, is_accepted, digest, losses}`; `name` is the value for
   `--accept`. A baseline accepts an item while its `digest` stays and its `losses` do not grow
 change: with `--from`: `{edits, other_edit_count, is_simulated, restarted, defects_gone,

@@ -10,6 +10,7 @@
 #include "sim/cluster/report.h"
 #include "sim/cluster/world_state.h"
 #include "sim/script/calls/calls.h"
+#include "sim/script/sandbox/script_reads.h"
 #include "sim/workload/open_loop.h"
 
 struct flush_end {
@@ -103,17 +104,6 @@ static void flush_done(void *context, int error, const struct sim_flush_result *
     script_task_complete(task, list_paths, &(struct flush_end){result, error});
 }
 
-static int is_visible_name(const struct dirent *entry)
-{
-    return entry->d_name[0] != '.';
-}
-
-/* Not the locale's order. */
-static int compare_entries(const struct dirent **left, const struct dirent **right)
-{
-    return strcmp((*left)->d_name, (*right)->d_name);
-}
-
 /* Leaves Lua memory that holds the names on the stack. */
 static void read_folder(const struct script_value *value)
 {
@@ -122,8 +112,8 @@ static void read_folder(const struct script_value *value)
     const char *folder = script_take_text(lua, -1, value->what);
     char *resolved = script_resolve(script_of(lua), folder);
     struct dirent **entries = NULL;
-    int count =
-        resolved == NULL ? -1 : scandir(resolved, &entries, is_visible_name, compare_entries);
+    script_reads_add_folder(script_of(lua), folder);
+    int count = resolved == NULL ? -1 : script_list_folder(resolved, &entries);
     if (count < 0) {
         free(resolved);
         luaL_error(lua, "flush: from: '%s' is not a folder within the scenario's folder", folder);

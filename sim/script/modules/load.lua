@@ -92,6 +92,8 @@ function load.scenario(scenario)
     end
   end
   check_params(params)
+  -- `check` raises `refills` for some manifests, so only the scenario's own value says how it ends.
+  if params.ends_on_recovery == nil then params.ends_on_recovery = params.refills > 0 end
   for name in pairs(SECTIONS) do scenario[name] = join_section(name, scenario[name]) end
   scenario.params, scenario.limit = params, scenario.limit or "30d"
   scenario.run = run and function(c)

@@ -8,7 +8,6 @@ local QUIET_S = 8 -- likewise after the last change
 -- A backlog moves if it changes in each period by this many copies, and by the files of half a second.
 local PERIOD_S, CHANGE_MIN = 3, 6
 local OUTAGE_MAX_S = 120 -- A pod that stays down, or a cluster that stays leaderless, counts as a change for this long.
-local REFILL_FILES = 2000 -- The middle of a refill does not count, while a pod lacks more old files than this.
 
 ---@class pace.Pace
 ---@field c table the cluster
@@ -41,10 +40,8 @@ local function has_backlog_moved(self)
   local backlog, counts = self.c:backlog(), self.backlogs
   table.insert(counts, 1, backlog.copies + backlog.uncommitted)
   counts[3 * PERIOD_S + 1] = nil
-  if not counts[3 * PERIOD_S]
-    or backlog.recovering and backlog.bytes > REFILL_FILES * self.options.file_size then
-    return false
-  end
+  if backlog.recovering then return true end -- New files compete with a refill for its queue.
+  if not counts[3 * PERIOD_S] then return false end
   local function lowest(age) return math.min(table.unpack(counts, age + 1, age + PERIOD_S)) end
   local last, before = lowest(0) - lowest(PERIOD_S), lowest(PERIOD_S) - lowest(2 * PERIOD_S)
   local change_min = math.max(CHANGE_MIN, self.options.registrations / 2)

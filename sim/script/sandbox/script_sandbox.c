@@ -14,6 +14,7 @@
 #include "sim/base/lua/host.h"
 #include "sim/base/printable.h"
 #include "sim/script/sandbox/helper.h"
+#include "sim/script/sandbox/script_reads.h"
 
 #define NEMESIS_MODULES                                                                            \
     "sim.nemesis." /* the prefix of the embedded modules that run in the sandbox */
@@ -335,6 +336,22 @@ char *script_resolve(const struct script *script, const char *name)
     return resolved;
 }
 
+static int is_visible_name(const struct dirent *entry)
+{
+    return entry->d_name[0] != '.';
+}
+
+/* Not the locale's order. */
+static int compare_entries(const struct dirent **left, const struct dirent **right)
+{
+    return strcmp((*left)->d_name, (*right)->d_name);
+}
+
+int script_list_folder(const char *folder, struct dirent ***entries_out)
+{
+    return scandir(folder, entries_out, is_visible_name, compare_entries);
+}
+
 bool script_load_text(lua_State *lua, const char *name, struct rp_view text)
 {
     char note[SCRIPT_TEXT_MAX];
@@ -358,6 +375,7 @@ bool script_load(lua_State *lua, struct script *script, const char *name)
     /* A scenario is read several times, which a pipe does not allow. */
     if (sim_text_is_special_file(resolved != NULL ? resolved : script->path)) {
         free(resolved);
+        script_reads_add_text(script, name, text);
         lua_pushfstring(lua, "cannot read '%s': not a regular file; save it to a file first", name);
         return false;
     }
@@ -365,6 +383,7 @@ bool script_load(lua_State *lua, struct script *script, const char *name)
     const int error = resolved == NULL || is_database ? RP_ERR_IO : sim_text_read(resolved, text);
     const int cause = errno;
     free(resolved);
+    script_reads_add_text(script, name, text);
     if (is_database) {
         lua_pushfstring(lua, "is a database, not a scenario; replisim report %s shows its contents",
                         script->path);

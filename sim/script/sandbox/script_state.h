@@ -3,6 +3,7 @@
 #ifndef REPLISIM_SIM_SCRIPT_SANDBOX_SCRIPT_STATE_H
 #define REPLISIM_SIM_SCRIPT_SANDBOX_SCRIPT_STATE_H
 
+#include <dirent.h>
 #include <lauxlib.h>
 #include <lua.h>
 #include <lualib.h>
@@ -54,6 +55,7 @@ struct script {
     lua_Integer named_count;            /* tables and functions that `tostring` has numbered */
     bool has_hinted_at_identity;
     struct json_t *manifests; /* borrowed; see struct script_options */
+    struct json_t *reads;     /* likewise */
     bool is_setting_up;       /* the running calls are those of the manifests, not the scenario's */
     bool uses_operations;     /* the module replisim.operations has been loaded */
     struct sim_world *world;  /* borrowed: the scenario's own cluster; NULL until the run */
@@ -116,6 +118,8 @@ bool script_load_text(lua_State *lua, const char *name, struct rp_view text);
 /* The real path of `name` inside the scenario's own folder; NULL when there is none, or it lies
  * outside (then errno is 0), links resolved. Owned by the caller (free). */
 char *script_resolve(const struct script *script, const char *name);
+/* Calls scandir(3) for the entries that are not hidden, and sorts them bytewise. */
+int script_list_folder(const char *folder, struct dirent ***entries_out);
 
 /* Installs the bounded or deterministic replacements of standard functions. */
 void script_open_pairs(lua_State *lua);     /* pairs, next, tostring, print */

@@ -4,6 +4,7 @@
 -- rollout between the two is compared with a rolling restart of the old ones.
 local applied = require "sim.tools.check.remedies.applied"
 local baseline = require "sim.tools.check.baseline"
+local cap = require "sim.tools.check.model.cap"
 local edits = require "sim.tools.check.model.edits"
 local explore = require "sim.tools.check.runs.explore"
 local harm = require "reports.check.harm"
@@ -19,6 +20,7 @@ local release_change = require "sim.tools.check.runs.release_change"
 local releases = require "sim.base.lua.releases"
 local report = require "sim.tools.check.report"
 local rollout = require "sim.tools.check.runs.rollout"
+local screen = require "sim.tools.check.runs.screen"
 local setting = require "sim.tools.import.manifest.setting"
 local stored = require "sim.tools.check.model.stored"
 local transition = require "sim.tools.check.runs.transition"
@@ -37,7 +39,8 @@ local gate = {}
 ---@field broken preflight.Symptom[] the references to removed objects
 ---@field alters_sidecar boolean
 ---@field touched table<string, true> the workloads whose objects change
----@field is_simulated boolean some scenario differs between the old and the new manifests
+---@field is_simulated boolean the operations run: some scenario differs between the old and the new manifests
+---@field fails_without_runs? boolean nothing runs, because the verdict is certain
 ---@field restarted string[] the workloads whose pod template changes
 ---@field restart_defect? string
 ---@field defects_gone string[]
@@ -68,7 +71,7 @@ local gate = {}
 local UNDONE_MAX = 100 -- Each edit that is undone costs an import.
 local OUTAGES = list.set_of "no_reader no_writer no_leader"
 local MARGIN_S = 60 -- A tolerated outage may double, and grow by this much more.
-local UNCHANGED = "the change does not affect it"
+local UNCHANGED, DECIDED = "the change does not affect it", "the change fails without any run"
 --- The defects that an ordinary restart of a pod triggers, the most harmful first.
 local RESTART_DEFECTS = {
   { name = "last-flush-not-registered", role = "writer" },
@@ -270,10 +273,11 @@ end
 
 -- ---- The runs -----------------------------------------------------------------------------------
 
-local function run(context, plan, is_simulated, title)
-  if is_simulated then return explore.run(context, plan, title) end
+--- Runs the operations, unless there is a reason why they are `skipped`.
+local function run(context, plan, skipped, title)
+  if not skipped then return explore.run(context, plan, title) end
   return list.map(plan, function(operation)
-    return judge.judge(context, list.copy(operation, { skipped = UNCHANGED }), {})
+    return judge.judge(context, list.copy(operation, { skipped = skipped }), {})
   end)
 end
 
@@ -288,7 +292,7 @@ local function with_zones(old)
 end
 
 --- Returns the outcomes of the old manifests, and sets `before` in the new ones. No scenario runs twice.
-local function run_old(old, outcomes, is_simulated)
+local function run_old(old, outcomes, skipped)
   local reused = {}
   local found = list.extend(run(old, list.filter(assert(operations.plan(old)), function(operation)
     local new = find_named(outcomes, operation.name)
@@ -296,7 +300,7 @@ local function run_old(old, outcomes, is_simulated)
       and not (operation.symptoms[1] or new.operation.symptoms[1])
     reused[#reused + 1] = is_same and new or nil
     return not is_same
-  end), is_simulated, "old manifests"), reused)
+  end), skipped, "old manifests"), reused)
   for _, outcome in ipairs(outcomes) do outcome.before = find_named(found, outcome.name) end
   return found
 end
@@ -318,19 +322,47 @@ local function has_more_pods(model, other)
   end)[1] ~= nil
 end
 
+local function changes_pod_counts(between)
+  return has_more_pods(between.target, between.model)
+    or has_more_pods(between.model, between.target)
+end
+
+--- Returns the outcome of one operation on the old manifests, at the true load.
+local function run_usual(old, name)
+  local only = list.copy(cap.lift(old), { only = { name } })
+  return find_named(explore.run(only, assert(operations.plan(only)), "old manifests"), name)
+end
+
+--- Runs the first seeds of the rollout. Returns its outcome if they show no reason to run the others, and then accepts
+--- its failures. No other operation mixes two releases, so a change of release is not screened.
+local function screen_rollout(between, old, operation)
+  if between.is_exact or not (operation.text and between.seeds[screen.SEED_COUNT + 1])
+    or release_change.classify(between) ~= "none" then
+    return nil
+  end
+  local few = { seeds = list.head(between.seeds, screen.SEED_COUNT), is_screen = true }
+  local outcome = explore.run(list.copy(between, few), { operation }, "rollout")[1]
+  local open = list.filter(list_failures { outcome }, function(symptom) return symptom.seed end)
+  if open[1] and (changes_pod_counts(between)
+    or not screen.passes(open, outcome, run_usual(list.copy(old, few), "rolling-restart"))) then
+    return nil
+  end
+  if outcome.verdict == "undecided" or between.runner.is_cut_short then return nil end
+  for _, symptom in ipairs(open) do symptom.is_accepted = true end
+  progress.report(between, outcome)
+  return outcome
+end
+
 --- Accepts the failures of the rollout that are at most twice as large as those of the old manifests in a restart or,
 --- if pods are added, in scaling. Compares the others with a restart, unless the release changes. The size of "visible"
 --- omits rows that never arrive, so it is accepted only after a comparison. Returns the outcome of the restart.
-local function accept_rollout(between, old, rolled, old_outcomes)
-  local open = list.filter(list_failures(rolled), function(symptom) return symptom.seed end)
+local function accept_rollout(between, old, rolled)
+  local open = list.filter(list_failures(rolled),
+    function(symptom) return symptom.seed and not symptom.is_accepted end)
   if not open[1] then return end
   local names =
     { "rolling-restart", between.target.pod_count > old.model.pod_count and "scale" or nil }
-  local usual = list.map(names, function(name)
-    local only = list.copy(old, { only = { name }, is_light = false })
-    return not old.is_light and find_named(old_outcomes, name)
-      or find_named(explore.run(only, assert(operations.plan(only)), "old manifests"), name)
-  end)
+  local usual = list.map(names, function(name) return run_usual(old, name) end)
   local keeps_release = release_change.classify(between) == "none"
   baseline.compare_with(between, usual[1], rolled[1], list.filter(open, function(symptom)
     symptom.is_accepted = list.filter(list_failures(usual),
@@ -339,7 +371,7 @@ local function accept_rollout(between, old, rolled, old_outcomes)
     if not symptom.is_accepted then return keeps_release end
     return symptom.kind == "visible" and symptom.operation == rolled[1].name
   end))
-  if has_more_pods(between.target, old.model) or has_more_pods(old.model, between.target) then
+  if changes_pod_counts(between) then
     for _, symptom in ipairs(list.filter(open, function(each) return each.is_accepted end)) do
       symptom.is_accepted, symptom.is_usual, symptom.baseline = false, true, nil
     end
@@ -364,21 +396,22 @@ local function fail_longer_outages(context, outcome)
   end
 end
 
-local function compare_manifests(context, old, plan, is_simulated)
+local function compare_manifests(context, old, plan, skipped)
   local between = context.change.rollout
   local steps = plan_rollout(between)
   list.extend(steps[1].symptoms, context.change.broken)
-  local rolled = run(between, steps, is_simulated)
-  local outcomes = run(context, plan, is_simulated)
+  local rolled = { not skipped and screen_rollout(between, old, steps[1]) or nil }
+  list.extend(rolled, run(between, { table.unpack(steps, #rolled + 1) }, skipped))
+  local outcomes = run(context, plan, skipped)
   local old_outcomes =
-    run_old(context.model.placement.zones and with_zones(old) or old, outcomes, is_simulated)
+    run_old(context.model.placement.zones and with_zones(old) or old, outcomes, skipped)
   local known = gate.as_baseline(old, old_outcomes)
   baseline.follow_renames(known, context.model)
   baseline.accept(context, known, outcomes)
   if release_change.classify(between) == "none" then
     for _, outcome in ipairs(outcomes) do fail_longer_outages(context, outcome) end
   end
-  context.change.restart = accept_rollout(between, old, rolled, old_outcomes)
+  context.change.restart = accept_rollout(between, old, rolled)
   return list.extend(rolled, outcomes)
 end
 
@@ -394,10 +427,15 @@ function gate.run(context, old, plan)
   list.extend(context.unjudged, transition.list_unjudged(between, change.edits))
   list.extend(context.unjudged, change.unknown)
   items.forget_rollout_items(context.known, change)
-  local outcomes = compare_manifests(context, old, plan, false)
+  local outcomes =
+    compare_manifests(context, old, plan, change.is_simulated and DECIDED or UNCHANGED)
+  change.fails_without_runs = verdict.has_certain_finding(context, outcomes)
+  change.is_simulated = change.is_simulated and not change.fails_without_runs
   if not change.is_simulated then return outcomes end
+  context.reduction = cap.describe(context, list.extend(plan_rollout(between), plan))
+  list.extend(context.unjudged, cap.list_unjudged(context, context.reduction, old.model))
   progress.begin(context, outcomes)
-  return compare_manifests(context, old, plan, true)
+  return compare_manifests(context, old, plan)
 end
 
 -- ---- The findings -------------------------------------------------------------------------------

@@ -1,6 +1,7 @@
 -- Runs `replisim check`: runs the operations, searches for fixes, and returns the outputs.
 local Runner = require "sim.tools.check.runs.runner"
 local baseline = require "sim.tools.check.baseline"
+local cap = require "sim.tools.check.model.cap"
 local changes = require "sim.tools.check.remedies.changes"
 local conditions = require "sim.tools.check.conditions"
 local delivery = require "sim.tools.check.delivery.delivery"
@@ -43,8 +44,11 @@ local verdict = require "sim.tools.check.runs.verdict"
 ---@field no_fixes boolean --no-fixes was given
 ---@field is_exact boolean --exact was given
 ---@field is_light boolean --light was given
+---@field cap preflight.Cap
+---@field reduction? preflight.Reduction
+---@field is_screen? boolean the few seeds are a screen of the rollout, so each runs at full size
 ---@field fail_on "all"|"manifests"
----@field is_strict boolean --strict was given
+---@field is_strict boolean --no-strict was not given
 ---@field accepted table<string, true> the names of --accept
 ---@field accepts_findings? boolean some of them are ids of findings
 ---@field volumes? "local"|"network" that of --volumes
@@ -73,6 +77,7 @@ local verdict = require "sim.tools.check.runs.verdict"
 ---@field no_fixes boolean
 ---@field is_exact boolean
 ---@field is_light boolean
+---@field timeout_s? number the limit on the real time of a run
 ---@field fail_on? string
 ---@field is_strict boolean
 ---@field accept string[] each may list several names, separated by commas
@@ -95,13 +100,16 @@ local main = {}
 --- Returns the names of --only, which are nil without that option; or false and a message.
 local function parse_only(request)
   if #request.only == 0 then return nil end
-  local is_known, names, has_upgrade = {}, {}, false
-  for _, name in ipairs(operations.NAMES) do is_known[name] = true end
+  local choices = list.extend(list.copy(operations.NAMES), scenarios.BUILT_IN)
+  local is_known, names, has_upgrade = list.set_of(table.concat(choices, " ")), {}, false
+  local is_scenario = list.set_of(table.concat(scenarios.BUILT_IN, " "))
   for name in (table.concat(request.only, ",") .. ","):gmatch("%s*(.-)%s*,") do
     names[#names + 1] = name:lower():gsub("[ _]", "-")
     if not is_known[names[#names]] then
       return false, ('--only: "%s" is not an operation; choose from %s'):format(name,
-        table.concat(operations.NAMES, ", "))
+        table.concat(choices, ", "))
+    elseif is_scenario[names[#names]] and not (request.is_change or request.old_error) then
+      return false, ("--only %s needs the old manifests: --from OLD"):format(names[#names])
     elseif operations.IS_UPGRADE[names[#names]] and not (request.target or request.old_error) then
       return false, ("--only %s needs the new manifests: --to NEW..."):format(names[#names])
     end
@@ -150,6 +158,7 @@ local function make_context(request, runner, known)
   if known then baseline.follow_renames(known, context.model) end
   cause = conditions.choose(context, request, known)
   if cause then return nil, cause end
+  context.cap = cap.choose(request, context.is_exact)
   context.list_lost_safeguards = known and safeguards.inspector(known.missing_safeguards)
   context.unjudged = operations.list_single_pods(context)
   context.unjudged[#context.unjudged + 1] = load.describe_excess(context)
@@ -165,6 +174,7 @@ local function make_context(request, runner, known)
 end
 
 local function warn_of_unused_names(context, request, findings, swept)
+  if (context.change or {}).fails_without_runs then return end
   local is_seen = list.set_of(table.concat(swept and swept.accepted or {}, " "))
   local records = verdict.list_unjudged(context) ---@type table[]
   for _, finding in ipairs(findings) do list.extend(records, finding.symptoms) end
@@ -231,6 +241,8 @@ local function scenario_names(plan)
 end
 
 local function run_plan(context, plan)
+  context.reduction = cap.describe(context, plan)
+  list.extend(context.unjudged, cap.list_unjudged(context, context.reduction))
   local unrun = list.map(plan, function(operation) return judge.judge(context, operation, {}) end)
   local has_conflict = context.known and baseline.accept(context, context.known, unrun)
   if not has_conflict then progress.begin(context, unrun) end
@@ -260,6 +272,8 @@ function main.check(request)
   context, cause = make_context(request, runner, known)
   if context then plan, cause = operations.plan(context) end
   if not (context and plan) then return { refusal = cause } end
+  cause = old and scenarios.explain_inapplicable(context, old)
+  if cause then return { refusal = cause } end
   if not native.check_folder(scenario_names(plan)) then return { is_folder_refused = true } end
 
   for _, text in ipairs(load.list_warnings(context.load)) do
@@ -286,7 +300,7 @@ function main.check(request)
   warn_of_unused_names(context, request, findings, swept)
   ---@type preflight.Report
   local result = {
-    verdict = verdict.with_scenarios(verdict.of_check(context, outcomes), swept),
+    verdict = verdict.with_scenarios(context, outcomes, swept),
     context = context, outcomes = outcomes, findings = findings, scenarios = swept,
     arguments = request.arguments, folder = context.out, is_verbose = request.is_verbose,
     stopped_by = runner.is_cut_short and runner.stop_reason or swept and swept.stopped_by,

@@ -8,6 +8,7 @@
 #include "sim/base/walk_cost.h"
 #include "sim/base/lua/host.h"
 #include "sim/base/memory.h"
+#include "sim/tools/check/sweeps.h"
 
 #define KILL_GRACE_S 2.0 /* the time that a worker gets to stop by itself after its time-out */
 #define TICK_S       0.1
@@ -74,6 +75,17 @@ static bool call_back(struct batch *batch, int argument_count)
     return lua_toboolean(batch->lua, -1);
 }
 
+/* Passes a result to Lua, and clears `gathered`. Returns false if the batch must end. */
+static bool deliver(struct batch *batch, const struct job *job, struct sweep_gathered *gathered)
+{
+    lua_settop(batch->lua, TASKS_INDEX);
+    lua_pushvalue(batch->lua, FINISH_INDEX);
+    lua_rawgeti(batch->lua, TASKS_INDEX, job->number);
+    sim_lua_push_json(batch->lua, gathered->result);
+    sweep_gathered_clear(gathered);
+    return call_back(batch, 2);
+}
+
 static bool pass_result(void *context, const struct process_ended *ended)
 {
     struct batch *batch = context;
@@ -83,12 +95,17 @@ static bool pass_result(void *context, const struct process_ended *ended)
     }
     struct sweep_gathered gathered;
     sweep_gather(ended, &job->task, &gathered);
-    lua_settop(batch->lua, TASKS_INDEX);
-    lua_pushvalue(batch->lua, FINISH_INDEX);
-    lua_rawgeti(batch->lua, TASKS_INDEX, job->number);
-    sim_lua_push_json(batch->lua, gathered.result);
-    sweep_gathered_clear(&gathered);
-    return call_back(batch, 2);
+    sweep_cache_add(batch->host->cache, &job->task, ended, &gathered);
+    return deliver(batch, job, &gathered);
+}
+
+/* Returns false if the batch must end. */
+static bool start_job(struct batch *batch, struct process_pool *pool, struct job *job)
+{
+    struct sweep_gathered cached;
+    return sweep_cache_find(batch->host->cache, &job->task, &cached)
+               ? deliver(batch, job, &cached)
+               : process_pool_start(pool, job, batch->note) == 0;
 }
 
 /* Pops a task from the stack, and returns its job. */
@@ -107,7 +124,8 @@ static struct job *add_job(struct batch *batch)
                                                .seed = (uint64_t)lua_tointeger(lua, -1)},
                                     .scenario = lua_tostring(lua, -3),
                                     .timeout_s = batch->host->timeout_s,
-                                    .is_reduced = true};
+                                    .is_reduced = true,
+                                    .records_reads = batch->host->cache != NULL};
     static const enum sim_property GUARANTEES[SIM_GUARANTEE_COUNT] = {
         SIM_PROP_KEPT, SIM_PROP_READABLE, SIM_PROP_NOTHING_ELSE, SIM_PROP_AVAILABLE};
     (void)lua_getfield(lua, -4, "skips_guarantees");
@@ -136,7 +154,7 @@ static void run_batch(struct batch *batch)
         lua_settop(batch->lua, TASKS_INDEX);
         lua_pushvalue(batch->lua, TAKE_INDEX);
         if (process_pool_has_room(pool) && call_back(batch, 0)) {
-            goes_on = process_pool_start(pool, add_job(batch), batch->note) == 0;
+            goes_on = start_job(batch, pool, add_job(batch));
         } else {
             goes_on = batch->note[0] == '\0' && process_pool_running(pool) > 0 &&
                       process_pool_wait(pool, TICK_S);
@@ -215,7 +233,7 @@ static int make_folder(lua_State *lua)
     return 1;
 }
 
-/* Passes the record on the stack to a function of the host, and pushes its answer. */
+/* Passes the record on the stack to a function of sweeps.h, and pushes its answer. */
 static int ask_host(lua_State *lua, json_t *(*ask)(const struct preflight_host *, const json_t *))
 {
     json_t *question = sim_lua_to_json(lua);
@@ -228,17 +246,17 @@ static int ask_host(lua_State *lua, json_t *(*ask)(const struct preflight_host *
 
 static int sweep(lua_State *lua)
 {
-    return ask_host(lua, host_of(lua)->sweep);
+    return ask_host(lua, preflight_sweep);
 }
 
 static int examine(lua_State *lua)
 {
-    return ask_host(lua, host_of(lua)->examine);
+    return ask_host(lua, preflight_examine);
 }
 
 static int report(lua_State *lua)
 {
-    return ask_host(lua, host_of(lua)->report);
+    return ask_host(lua, preflight_report);
 }
 
 struct main_call {

@@ -6,6 +6,17 @@
 #include "sim/tools/import/import.h"
 #include "sim/tools/search/sweep/runner.h"
 
+/* What the sweeps of the scenarios need (sweeps.h). All pointers are borrowed. */
+struct preflight_sweeps {
+    const char *folder;      /* gets old.db and new.db; NULL if the check has no scenarios */
+    const char *version;     /* of the program */
+    json_t *supplies;        /* an import.Supply for "model", and one for "target" */
+    const char *const *sets; /* those of --config */
+    size_t set_count;
+    /* Calls many_report_make on the databases that the request names. */
+    int (*make_report)(json_t *request, json_t **outcome_out, struct sim_builder *error_out);
+};
+
 /* All pointers are borrowed. */
 struct preflight_host {
     const struct import_options *import_options;
@@ -20,11 +31,8 @@ struct preflight_host {
     bool (*check_folder)(const char *scenarios);
     /* Creates the directory that takes the place of --out, and returns its path, or NULL if it cannot. */
     const char *(*make_folder)(void);
-    /* These serve --scenarios (scenarios.lua). Each borrows a record, and returns a new one. */
-    json_t *(*sweep)(const struct preflight_host *host, const json_t *sweep);
-    json_t *(*examine)(const struct preflight_host *host, const json_t *sweep);
-    json_t *(*report)(const struct preflight_host *host, const json_t *options);
-    const void *sweeps; /* their state */
+    struct sweep_cache *cache; /* of all runs; may be NULL */
+    struct preflight_sweeps sweeps;
 };
 
 /* Takes the preflight.Request of main.lua and returns its preflight.Response, which the caller owns. After an

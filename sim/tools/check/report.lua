@@ -290,7 +290,7 @@ local function describe(source)
     volumes = context.volumes, has_network_claims = #filter(context.model.workloads,
       function(each) return each.volume.kind:find("Claim") and not each.volume.is_pinned end) > 0,
     seeds = context.seeds, is_exact = context.is_exact, fail_on = context.fail_on,
-    is_light = context.change and context.is_light,
+    is_light = context.change and context.is_light, cap = context.reduction,
     is_strict = context.is_strict, baseline = context.baseline, at_most = list_limits(context),
     limits_s = operations.base_limits(context), placement = describe_placement(context.model),
     operations = map(source.outcomes, function(outcome)

@@ -1,25 +1,34 @@
--- Runs the scenarios of `check --scenarios`, and judges them as `replisim report` does
--- (docs/reference/check.md, "Your own scenarios").
+-- Runs the built-in scenarios of a change and those of --scenarios, and judges them as `replisim report` does
+-- (docs/reference/check.md, "Scenarios").
 local answer = require "reports.lag.answer"
 local comparison = require "reports.lag.comparison"
 local comparison_view = require "reports.lag.comparison_view"
 local document = require "reports.lag.document"
+local flushes = require "sim.tools.check.model.flushes"
 local gate = require "reports.lag.gate"
 local list = require "sim.base.lua.list"
 local metric_table = require "reports.lag.metric_table"
 local native = require "sim.tools.check.model.native"
 local scenario_load = require "sim.tools.check.model.scenario_load"
+local screen = require "sim.tools.check.runs.screen"
 local verdict = require "reports.lag.verdict"
 
 local scenarios = {}
 
+scenarios.BUILT_IN = { "steady", "lost-volume" }
 local SEED_COUNT_DEFAULT = 30
+local SEEDS_AFTER_SCREEN = 12 -- the fewest with which a gate can prove a rise
 local SHORTENING = { "closing=short", "shortcuts=true" }
 
----@alias preflight.ScenarioFile { name: string, path: string, params: table? }
+---@class preflight.ScenarioFile
+---@field name string
+---@field path string as `replisim run` takes it
+---@field source? string the file of a built-in scenario
+---@field params? table
 
 ---@class preflight.ScenarioRequest
----@field files preflight.ScenarioFile[]
+---@field files preflight.ScenarioFile[] those of --scenarios
+---@field built_in preflight.ScenarioFile[]
 ---@field digests { model: string, target: string? } of all that is simulated of those manifests
 ---@field gates lag.Gate[]
 ---@field seeds? integer
@@ -29,6 +38,7 @@ local SHORTENING = { "closing=short", "shortcuts=true" }
 ---@class preflight.Sweep the runs of one scenario on one side
 ---@field name string
 ---@field path string
+---@field source string the file to read
 ---@field side "old"|"new" names the database
 ---@field manifests "model"|"target"
 ---@field sets string[]
@@ -48,7 +58,7 @@ local SHORTENING = { "closing=short", "shortcuts=true" }
 ---@field fatal_error? string the runs cannot be made or stored
 
 ---@class preflight.Scenarios the member `scenarios` of the answer (docs/reference/results.md)
----@field mode "compared"|"alone"|"unchanged"|"cached"
+---@field mode "compared"|"alone"|"unchanged"|"cached"|"skipped"
 ---@field verdict preflight.Verdict
 ---@field stopped_by? preflight.StopReason
 ---@field error? preflight.ScenarioError
@@ -57,14 +67,55 @@ local SHORTENING = { "closing=short", "shortcuts=true" }
 
 -- ---- The runs -----------------------------------------------------------------------------------
 
+local function has_replicating_reader(model)
+  return list.filter(model.workloads, function(workload)
+    return workload.is_replicating
+      and list.filter(workload.pods, function(pod) return pod.role == "reader" end)[1]
+  end)[1] ~= nil
+end
+
+local function applies(name, context, old)
+  return name ~= "lost-volume"
+    or has_replicating_reader(context.model) and has_replicating_reader(old.model)
+end
+
+--- Returns a message if --only names a built-in scenario that cannot run.
+---@param context preflight.Context
+---@param old preflight.Context
+---@return string?
+function scenarios.explain_inapplicable(context, old)
+  local name =
+    list.filter(context.only or {}, function(each) return not applies(each, context, old) end)[1]
+  return name and ("--only %s needs a reader that replicates files, on both sides"):format(name)
+end
+
+--- Returns the built-in scenarios that --only selects. One of the user's replaces that with the same name.
+local function select_built_in(request, context, old)
+  local is_selected = list.set_of(table.concat(context.only or scenarios.BUILT_IN, " "))
+  for _, file in ipairs(request.files) do is_selected[file.name] = nil end
+  return list.filter(old and request.built_in or {},
+    function(file) return is_selected[file.name] and applies(file.name, context, old) end)
+end
+
+--- Returns the rate at which the operations' clients write without --writes. Both sides get the higher one.
+local function choose_rate(sides)
+  return math.max(table.unpack(list.map(sides,
+    function(side) return flushes.during(side.context).writes_per_s end)))
+end
+
 local function plan_scenario(request, file, sides)
-  local plan = { name = file.name, path = file.path, runs = 0, sweeps = {} }
+  local plan = { name = file.name, path = file.path, is_built_in = file.source ~= nil, runs = 0,
+    sweeps = {} }
   for _, side in ipairs(sides) do
-    local load = scenario_load.of(side.context, file.params or {}) or {}
-    local sets = list.extend(request.is_full and {} or list.copy(SHORTENING), load.sets or {})
+    local load = scenario_load.of(side.context, file.params or {},
+      plan.is_built_in and choose_rate(sides) or nil)
+    -- The templates ask for short final checks themselves.
+    local sets = request.is_full and { load and "closing=full" } or list.copy(SHORTENING)
+    load = load or {}
     plan.load = load.text
     plan.reduction = load.reduction or plan.reduction and plan.reduction .. " (before the change)"
-    table.insert(plan.sweeps, { name = file.name, path = file.path, side = side.name, sets = sets,
+    table.insert(plan.sweeps, { name = file.name, path = file.path, side = side.name,
+      source = file.source or file.path, sets = list.extend(sets, load.sets or {}),
       manifests = side.manifests })
   end
   return plan
@@ -81,15 +132,22 @@ end
 local function make_plans(request, context, old)
   local new = { name = "new", context = context,
     manifests = request.digests.target and "target" or "model" }
-  local function plan_all(...)
+  local function plan_all(files, ...)
     local sides = { ... }
-    return list.map(request.files, function(file) return plan_scenario(request, file, sides) end)
+    return list.map(files, function(file) return plan_scenario(request, file, sides) end)
   end
-  if request.fills_cache then return "cached", plan_all(new) end
-  if not old then return "alone", plan_all(new) end
-  local plans = plan_all({ name = "old", context = old, manifests = "model" }, new)
+  local files = list.extend(select_built_in(request, context, old), request.files)
+  if request.fills_cache then return "cached", plan_all(files, new) end
+  if not old then return "alone", plan_all(files, new) end
+  if context.change.fails_without_runs then return "skipped", plan_all(request.files, new) end
+  local plans = plan_all(files, { name = "old", context = old, manifests = "model" }, new)
   if has_difference(request, plans) then return "compared", plans end
-  return "unchanged", plan_all(new)
+  return "unchanged", plan_all(request.files, new)
+end
+
+local function count_first_seeds(request, mode, plan)
+  if mode == "unchanged" then return 1 end
+  return plan.is_built_in and screen.SEED_COUNT or request.seeds or SEED_COUNT_DEFAULT
 end
 
 --- Runs a scenario on its sides up to a seed. Returns false if the check was stopped or cannot continue.
@@ -106,20 +164,38 @@ local function run_plan(result, context, plan, seed_count)
   end
   -- The comparison judges a scenario that runs on the manifests of only one side.
   local is_one_sided = plan.sweeps[2] and #errors == 1 and unrunnable_count == 1
-  plan.seeds, plan.error = seed_count, not is_one_sided and errors[1] or nil
+  plan.error = not is_one_sided and errors[1] or nil
+  plan.seeds = not plan.error and seed_count or plan.seeds
   result.error = plan.error and list.copy(plan.error, { scenario = plan.name })
   return not result.error
 end
 
---- Returns the report on all runs so far, or nil after setting the error of the result.
-local function make_report(result, request, accepts)
+local function is_in_screen(plan) return plan.is_built_in and plan.seeds == screen.SEED_COUNT end
+
+--- Lets a comparison pass without the proof that more seeds would give.
+local function pass_screen(compared)
+  compared.needs_seeds, compared.ended_early = false, 0
+  for _, row in ipairs(compared.rows) do
+    row.is_weak, row.seeds_needed = false, nil
+    if row.verdict ~= "not compared" then row.is_undecided, row.is_suspect = false, false end
+    if row.verdict == "cannot tell" and row.is_close then row.verdict = "same" end
+  end
+end
+
+--- Returns the report on the runs of these scenarios so far, or nil after setting the error of the result.
+local function make_report(result, request, plans, accepts)
   local is_compared = result.mode == "compared"
-  local made = native.report { is_compared = is_compared,
-    gates = is_compared and request.gates or {}, accepts = accepts }
-  result.error = made.refusal and { reason = made.refusal, is_in_input = true }
+  local made = native.report { names = list.map(plans, function(plan) return plan.name end),
+    is_compared = is_compared, gates = is_compared and request.gates or {}, accepts = accepts }
+  result.error = result.error or made.refusal and { reason = made.refusal, is_in_input = true }
   if not made.document then return nil end
   local report = document.load(made.document)
   report.unfinished = {} -- The first round is complete, so the budget may end a later one.
+  for _, plan in ipairs(list.filter(plans, is_in_screen)) do
+    for _, compared in ipairs(report.comparisons) do
+      if compared.scenario == plan.name and not compared.fails_screen then pass_screen(compared) end
+    end
+  end
   report.verdict = verdict.of(report)
   return report
 end
@@ -131,19 +207,28 @@ local function select_scenario(report, plan)
   return document.of_scenario(report, assert(scenario))
 end
 
---- Doubles the seeds of the scenarios that are not decided, until there are none. Returns the last report.
+--- Returns the seeds of a scenario's next round, or nil if it needs none.
+local function count_next_seeds(request, plan, compared)
+  if not (is_in_screen(plan) and compared.fails_screen) then
+    return comparison.next_seed_count(compared, plan.seeds)
+  end
+  return math.max(SEEDS_AFTER_SCREEN, request.seeds or 0)
+end
+
+--- Adds seeds to the scenarios that are not decided, until there are none. Returns the last report.
 local function add_seeds(result, request, context, plans, accepts)
-  local report = make_report(result, request, accepts)
-  while report and not (result.stopped_by or context.is_fail_fast and report.verdict == "fail") do
+  local report = make_report(result, request, plans, accepts)
+  while report and not (result.stopped_by or result.error)
+    and not (context.is_fail_fast and comparison.has_final_failure(report)) do
     local has_more = false
     for _, plan in ipairs(plans) do
       local compared = select_scenario(report, plan).comparisons[1]
-      local seed_count = compared and comparison.next_seed_count(compared, plan.seeds)
+      local seed_count = compared and count_next_seeds(request, plan, compared)
       has_more = has_more or seed_count ~= nil
       if seed_count and not run_plan(result, context, plan, seed_count) then break end
     end
-    if result.error or not has_more then return not result.error and report or nil end
-    report = make_report(result, request, accepts)
+    if result.error or not has_more then break end
+    report = make_report(result, request, plans, accepts) or report
   end
   return report
 end
@@ -190,12 +275,12 @@ local function describe_undecided(each, scenario)
   each.text = scenario.undecided.reason:gsub("%.$", "")
 end
 
-local function judge_compared(each, part, plan, context)
+local function judge_compared(each, part, plan, result, context)
   local findings, compared = comparison_view.findings(part), part.comparisons[1] or { rows = {} }
   local worse = list.filter(compared.rows, function(row) return row.closed end)[1]
-  if worse then find_cause(each, worse, plan, context) end
+  if worse and not result.stopped_by then find_cause(each, worse, plan, context) end
   each.gains = comparison_view.gains(compared)
-  each.verdict = part.verdict
+  each.verdict = plan.error and part.verdict ~= "fail" and "error" or part.verdict
   each.seeds, each.reproduce = compared.seeds, (findings[1] or {}).command
   each.text = findings[1]
     and table.concat(list.map(findings, function(finding) return finding.text end), "; ")
@@ -220,11 +305,11 @@ end
 
 local function add_report(result, context, plans, report)
   result.failing, result.accepted = report.failing, report.accepted
-  for index, plan in ipairs(plans) do
-    local each, part = result.each[index], select_scenario(report, plan)
+  for _, plan in ipairs(plans) do
+    local each, part = plan.each, select_scenario(report, plan)
     each.table = describe_table(part)
     if result.mode == "compared" then
-      judge_compared(each, part, plan, context)
+      judge_compared(each, part, plan, result, context)
     else
       judge_alone(each, part, result, context)
     end
@@ -238,35 +323,45 @@ local function add_report(result, context, plans, report)
   result.shared_loss = (comparison_view.shared_loss(report, tostring) or {}).text
 end
 
---- Runs and judges the scenarios.
+local function list_accepts(mode, context)
+  local accepts = {}
+  for name in pairs(mode == "compared" and context.accepted or {}) do
+    accepts[#accepts + 1] = name
+  end
+  return accepts
+end
+
+--- Runs and judges the scenarios. Returns nil if there are none.
 ---@param request preflight.ScenarioRequest
 ---@param context preflight.Context
 ---@param old? preflight.Context that of --from
----@return preflight.Scenarios
+---@return preflight.Scenarios?
 function scenarios.judge(request, context, old)
   local mode, plans = make_plans(request, context, old)
+  if not plans[1] then return nil end
   local result = { mode = mode, verdict = "pass", is_shortened = not request.is_full, failing = {},
     accepted = {}, stopped_by = context.runner.stop_reason }
-  local seed_count = mode == "unchanged" and 1 or request.seeds or SEED_COUNT_DEFAULT
-  for _, plan in ipairs(result.stopped_by and {} or plans) do
-    if not run_plan(result, context, plan, seed_count) then break end
+  for _, plan in ipairs((result.stopped_by or mode == "skipped") and {} or plans) do
+    if not run_plan(result, context, plan, count_first_seeds(request, mode, plan)) then break end
   end
-  local report
-  if (mode == "compared" or mode == "alone") and not (result.stopped_by or result.error) then
-    local accepts = {}
-    for name in pairs(context.accepted) do accepts[#accepts + 1] = name end
-    report = add_seeds(result, request, context, plans, mode == "compared" and accepts or {})
-    -- The first round is an answer, so the budget may end a later one.
-    result.is_out_of_budget = result.stopped_by == "budget" or nil
-    result.stopped_by = not result.is_out_of_budget and result.stopped_by or nil
+  -- A stop or an error does not discard what the earlier scenarios have proven.
+  local whole = list.filter(plans, function(plan) return plan.seeds end)
+  local report = whole[1] and (mode == "compared" or mode == "alone")
+    and add_seeds(result, request, context, whole, list_accepts(mode, context))
+  if #whole == #plans and result.stopped_by == "budget" then -- The first round is an answer.
+    result.is_out_of_budget, result.stopped_by = true, nil
   end
   result.each = list.map(plans, function(plan)
-    return { name = plan.name, path = plan.path, load = plan.load, reduction = plan.reduction,
-      seeds = plan.seeds, runs = plan.runs, verdict = plan.error and "error" or "skipped" }
+    plan.each = { name = plan.name, path = plan.path, is_built_in = plan.is_built_in or nil,
+      load = plan.load, reduction = plan.reduction, seeds = plan.seeds, runs = plan.runs,
+      verdict = plan.error and "error" or "skipped" }
+    return plan.each
   end)
-  if report then add_report(result, context, plans, report) end
-  if result.stopped_by then result.verdict = "incomplete" end
-  if result.error then result.verdict = "error" end
+  if report then add_report(result, context, whole, report) end
+  if result.verdict ~= "fail" then
+    local is_cut_short = result.stopped_by or mode == "skipped"
+    result.verdict = result.error and "error" or is_cut_short and "incomplete" or result.verdict
+  end
   return result
 end
 

@@ -30,6 +30,12 @@ spec:
       labels: {app: db}
     spec:
       terminationGracePeriodSeconds: 45
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {app: db}
       containers:
         - name: node
           image: registry.example.com/replisim:1

@@ -1,4 +1,4 @@
-# One writer and two readers, without a known mistake.
+# One writer and two readers, without a known mistake. A check needs --accept single-writer.
 apiVersion: v1
 kind: Service
 metadata: {name: db-writer}
@@ -91,6 +91,12 @@ spec:
       labels: {app: db-reader}
     spec:
       terminationGracePeriodSeconds: 45
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {app: db-reader}
       containers:
         - name: node
           image: registry.example.com/replisim:1

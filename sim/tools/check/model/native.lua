@@ -163,8 +163,8 @@ local releases = require "sim.base.lua.releases"
 --- Takes a sweep with the `seed` of one of its runs, and returns the `arguments` of that run. With a `limit` that the
 --- run exceeds, it also returns the `defects` of sim/tools/search/known_defect.h, if it finds any.
 ---@field examine fun(sweep: table): { arguments: string, defects: string[]? }
---- Returns a lag.Outcome on the runs of native.sweep so far, or else only a `refusal`.
----@field report fun(options: { is_compared: boolean, gates: lag.Gate[], accepts: string[] }): table
+--- Returns a lag.Outcome on the runs of the named scenarios so far, or else only a `refusal`.
+---@field report fun(options: { names: string[], is_compared: boolean, gates: lag.Gate[], accepts: string[] }): table
 local native = {}
 
 --- Returns the line of a field, or of its nearest parent that exists.

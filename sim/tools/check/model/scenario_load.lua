@@ -1,22 +1,21 @@
 -- Translates the load of a check into the parameters of a scenario that uses sim/script/modules/load.lua.
+local cap = require "sim.tools.check.model.cap"
 local flushes = require "sim.tools.check.model.flushes"
 local format = require "sim.base.lua.format"
 local list = require "sim.base.lua.list"
 local load = require "sim.tools.check.model.load"
 local native = require "sim.tools.check.model.native"
-local releases = require "sim.base.lua.releases"
 local words = require "reports.lag.words"
 
 local scenario_load = {}
 
-local LIGHT_REFILL_S = 120
 local WRITES_PER_S_MAX = 1000 -- the limit of c:clients
 local PARTS_PER_S_MAX = 2500 -- A write has a part for each measurement, and each part counts as a write.
-local REFILL_WRITES_MAX = 2400000 -- A refill that takes twice as long stays within the 5 million writes of a run.
 local VOLUME_SHARE, INGEST_S = 0.9, 1800 -- The data leaves room for the ingest of this time.
 local UNMERGED_MAX = 90000000 -- within the limit of c:assume_files
 local WALK_SHARE = 0.5 -- A refill begins with a walk, which may add this share of its time.
 local WALK_NOTABLE_S = 60 -- Any timeout has room for a shorter walk.
+local LONG_REFILL = "since a longer refill would have too many writes"
 local UNITS = { { "GiB", 1 << 30 }, { "GB", 1000000000 }, { "MiB", 1 << 20 }, { "MB", 1000000 },
   { "KiB", 1 << 10 }, { "B", 1 } }
 
@@ -49,27 +48,6 @@ local function choose_writes(asked, plan)
     math.min(asked.writes_per_s, plan.writes_per_s_max or enough_per_s, WRITES_PER_S_MAX) }
 end
 
---- Returns how many pods of one workload read all data in turn when they are replaced.
-local function count_refills(model)
-  local count = 0
-  for _, workload in ipairs(model.workloads) do
-    local keeps_volume = workload.volume.kind:find("Claim")
-    if not keeps_volume or releases.by_name[workload.release].verifies_files then
-      count = math.max(count, workload.replicas)
-    end
-  end
-  return count
-end
-
---- Returns the longest time in which a pod may copy its data, and the reason for that limit.
-local function limit_refill(context, params, refills, writes)
-  local affordable_s = REFILL_WRITES_MAX / writes.writes_per_s / writes.measurements / refills
-  if params.refills > 0 and context.is_light and LIGHT_REFILL_S < affordable_s then
-    return LIGHT_REFILL_S, "which refills in about 2 min"
-  end
-  return affordable_s, "since a longer refill would have too many writes"
-end
-
 --- Returns the number of unmerged files that a pod walks in at most this time, and that time.
 local function count_unmerged(model, plan, count, file_count, walk_max_s)
   local walk_s = flushes.walk_s(model, count + file_count, plan.files_per_s)
@@ -78,7 +56,7 @@ local function count_unmerged(model, plan, count, file_count, walk_max_s)
 end
 
 --- Returns the number of files that are simulated, and the reason if the load has more.
-local function count_files(context, refill_s, refill_reason)
+local function count_files(context, refill_s)
   local chosen = context.load
   local count, reason = chosen.file_count, nil
   local function limit(bytes, text)
@@ -86,7 +64,6 @@ local function count_files(context, refill_s, refill_reason)
     if count_max < count then count, reason = count_max, text end
   end
   local ingest_bytes_per_s = chosen.ingest_bytes / chosen.ingest_every_s
-  local refill_bytes_per_s = chosen.copy_bytes_per_s - ingest_bytes_per_s
   for _, workload in ipairs(context.model.workloads) do
     local bytes = workload.replicas > 0 and workload.volume.bytes
     if bytes then -- The default data is a third of a volume, rounded to whole files.
@@ -94,7 +71,7 @@ local function count_files(context, refill_s, refill_reason)
       limit(math.max(room_bytes, bytes / 2), "to fit the volumes of " .. workload.name)
     end
   end
-  limit(refill_s * refill_bytes_per_s, refill_reason)
+  limit(refill_s * cap.refill_rate(chosen), LONG_REFILL)
   return count, reason
 end
 
@@ -114,21 +91,23 @@ end
 --- Returns nil if the scenario keeps its own load. The result depends only on the manifests and the options.
 ---@param context preflight.Context of one side
 ---@param params table<string, any> the defaults that the scenario declares
+---@param writes_per_s? number replaces the scenario's own rate, which applies without --writes
 ---@return preflight.ScenarioLoad?
-function scenario_load.of(context, params)
+function scenario_load.of(context, params, writes_per_s)
   if params.check_load ~= true or not params.refills then return nil end
   local chosen = context.load
   local asked = list.copy(chosen, {
-    writes_per_s = chosen.writes_per_s or load.parse_frequency(params.rate),
+    writes_per_s = chosen.writes_per_s or writes_per_s or load.parse_frequency(params.rate),
     measurements = not chosen.defaults.measurements and chosen.measurements or params.measurements,
   })
   if asked.writes_per_s == 0 then return nil end -- The runs report the invalid rate.
   local plan = flushes.of(context.model, asked)
   local writes = choose_writes(asked, plan.affordable or plan)
   local writes_per_ingest = writes.writes_per_s * chosen.ingest_every_s
-  local refills = params.refills + count_refills(context.model)
-  local refill_s, refill_reason = limit_refill(context, params, refills, writes)
-  local file_count, reason = count_files(context, refill_s, refill_reason)
+  local refills = params.refills
+    + (params.replaces_pods ~= false and cap.count_refills(context.model) or 0)
+  local refill_s = cap.refill_s(context, writes, refills)
+  local file_count, reason = count_files(context, refill_s)
   local all_unmerged = math.min(plan.unmerged_count + chosen.file_count - file_count, UNMERGED_MAX)
   local unmerged_count, walk_s =
     count_unmerged(context.model, plan, all_unmerged, file_count, WALK_SHARE * refill_s)
@@ -136,7 +115,7 @@ function scenario_load.of(context, params)
   amounts[#amounts + 1] = unmerged_count < all_unmerged
     and words.count(unmerged_count) .. " unmerged files" or nil
   local reductions = { amounts[1]
-    and ("only %s, %s"):format(table.concat(amounts, " and "), reason or refill_reason) }
+    and ("only %s, %s"):format(table.concat(amounts, " and "), reason or LONG_REFILL) }
   if describe_writes(writes) ~= describe_writes(asked) then
     table.insert(reductions, "only " .. describe_writes(writes) .. ", with the same bytes")
   end

@@ -185,7 +185,9 @@ local function read(document)
   end
   if document.version ~= stored.VERSION then refuse("`version` is not %d", stored.VERSION) end
   if document.stopped_by ~= nil then refuse("its check was stopped, and is incomplete") end
-  if document.is_light then refuse("its check had --light") end
+  if document.is_light or (get(document, "cap", "object") or {}).data_bytes then
+    refuse("its operations had less than the true load; check the manifests without --from")
+  end
   local seeds = get_list(document, "seeds", "count")
   local placement = get(document, "placement", "object") or {}
   local baseline = {

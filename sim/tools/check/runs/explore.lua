@@ -61,10 +61,11 @@ end
 
 --- Returns nil if all seeds are to run at full size.
 local function plan_exploration(context, operation)
-  if context.is_exact or not operation.text or operation.is_trial or operation.is_light
-    or context.load.file_count < FULL_FILES_MIN then
+  if context.is_exact or context.is_screen or not operation.text or operation.is_trial then
     return nil
   end
+  context = list.copy(context, { load = operation.load })
+  if context.load.file_count < FULL_FILES_MIN then return nil end
   local count, seed_count = scenario.count_small_files(context, operation), #context.seeds
   local base = operation.reads_all_data and BASE_COPIED_FILES or BASE_FILES
   base = base * (1 + flushes.during(context, operation.is_upgrade).files_per_s // BASE_FILES_PER_S)

@@ -1,10 +1,12 @@
 -- Plans the operations of `replisim check`: their steps, their limits, and what the manifests alone show.
+local cap = require "sim.tools.check.model.cap"
 local flushes = require "sim.tools.check.model.flushes"
 local format = require "sim.base.lua.format"
 local items = require "sim.tools.check.model.items"
 local list = require "sim.base.lua.list"
 local loss = require "sim.tools.check.model.loss"
 local native = require "sim.tools.check.model.native"
+local patch = require "sim.tools.check.model.patch"
 local release_change = require "sim.tools.check.runs.release_change"
 local releases = require "sim.base.lua.releases"
 local rollout = require "sim.tools.check.runs.rollout"
@@ -27,16 +29,16 @@ local operations = {}
 ---@field draft? preflight.Draft what `text` was written from
 ---@field reads_all_data? boolean a pod may copy or verify all files, so the operation takes longer with more data
 ---@field is_upgrade? boolean it applies the manifests of --to
----@field is_light? boolean it has less data and fewer new files than the load
+---@field refills? integer how many pods may do so in turn
+---@field load? preflight.Load that of the check, after its cap; absent if nothing is to be run
 ---@field is_standalone? boolean clustering is off throughout
 ---@field is_trial? boolean see preflight.Draft
 ---@field skipped? string why the operation does not apply to these manifests
 
-local DEFAULT_LIMITS_S = { incomplete = 10, no_reader = 5, no_leader = 10 }
---- These measures are judged only if --at-most names them, and no_writer also where only the primary takes writes.
---- Unavoidable downtime is allowed in addition to a limit of at least this many seconds.
-local OPTIONAL_LIMITS_S = { no_writer = 5, ["visible.p50"] = 0, ["visible.p90"] = 0,
-  ["visible.p99"] = 0, ["visible.max"] = 0 }
+--- Unavoidable downtime is allowed in addition to a limit that is at least the default.
+local DEFAULT_LIMITS_S = { incomplete = 10, no_reader = 5, no_writer = 5, no_leader = 10 }
+--- These measures are judged only if --at-most names them.
+local IS_OPTIONAL = list.set_of "visible.p50 visible.p90 visible.p99 visible.max"
 --- The duration of a partition, of a Node's reboot, and from the failure of a Node to its removal.
 local FAULT_S = 60
 --- With its default settings, Arc replaces a failed primary writer within 35 s, after an election if that one led.
@@ -276,10 +278,9 @@ operations.UPGRADES = list.map(OPERATIONS, function(row) return row.is_upgrade a
 operations.IS_UPGRADE = {}
 for _, name in ipairs(operations.UPGRADES) do operations.IS_UPGRADE[name] = true end
 
---- Returns true if only the primary takes writes in some pods of the operation, or of any operation.
+--- Returns true if only the primary takes writes in some pods of the operation.
 local function fences_writes(context, row)
-  local is_target_used = not row or row.is_upgrade
-  for _, model in ipairs { context.model, is_target_used and context.target or nil } do
+  for _, model in ipairs { context.model, row.is_upgrade and context.target or nil } do
     for _, workload in ipairs(model.workloads) do
       if releases.ingest(workload.exact_release or workload.release).fences_writes then
         return true
@@ -300,10 +301,9 @@ end
 ---@param row? table an element of OPERATIONS; by default all of them
 ---@return table<string, number>
 function operations.base_limits(context, row)
-  local limits = { no_writer = fences_writes(context, row) and OPTIONAL_LIMITS_S.no_writer or nil }
-  for kind, default_s in pairs(DEFAULT_LIMITS_S) do limits[kind] = default_s end
+  local limits = list.copy(DEFAULT_LIMITS_S)
   for kind, limit in pairs(context.limits) do
-    if limits[kind] or OPTIONAL_LIMITS_S[kind] then limits[kind] = limit.amount end
+    if limits[kind] or IS_OPTIONAL[kind] then limits[kind] = limit.amount end
   end
   if is_standalone(context, row) then limits.no_leader = nil end
   return limits
@@ -326,8 +326,7 @@ end
 function operations.list_single_pods(context)
   local counts, limits, found = judged_counts(context), operations.base_limits(context), {}
   for role, kind in pairs { reader = "no_reader", writer = "no_writer" } do
-    local default_s = DEFAULT_LIMITS_S[kind] or OPTIONAL_LIMITS_S[kind]
-    if counts[role .. "s"] == 1 and (limits[kind] or default_s) >= default_s then
+    if counts[role .. "s"] == 1 and limits[kind] >= DEFAULT_LIMITS_S[kind] then
       found[#found + 1] = { name = "single-" .. role, text = ("There is only one %s, so each \z
         restart or failure of it is an outage, which is tolerated. Add a replica, or judge that \z
         with --at-most %s=0s."):format(role, kind) }
@@ -351,7 +350,7 @@ local function limit_outages(context, row)
     no_leader = has_one_leader and absence_s,
   }
   for kind, limit_s in pairs(operations.base_limits(context, row)) do
-    local default_s = DEFAULT_LIMITS_S[kind] or OPTIONAL_LIMITS_S[kind]
+    local default_s = DEFAULT_LIMITS_S[kind] or 0
     limit_s = limit_s + (limit_s >= default_s and alone_s[kind] or 0)
       + (row.forced and row.forced[kind] or 0)
     limits[kind] = limit_s < math.huge and limit_s * (row.has_two_parts and 2 or 1) or nil
@@ -436,6 +435,35 @@ local function may_read_all_data(context, row, draft)
   return false
 end
 
+--- Returns how many pods may copy or verify all data in turn.
+local function count_refills(context, operation)
+  local old, new = context.model, context.target
+  if not operation.reads_all_data then return 0 end
+  if not operation.is_upgrade then return math.max(cap.count_refills(old), 1) end
+  local has_new_pods = list.filter(new.workloads, function(workload)
+    local before = select(2, patch.find(old.workloads, "name", workload.name))
+    return workload.replicas > (before and before.replicas or 0)
+  end)[1]
+  local may_add_one = has_new_pods or scenario.starts_hashing(context)
+    or operation.name == "upgrade-fault"
+  return math.max(cap.count_refills(old), cap.count_refills(new), may_add_one and 1 or 0)
+end
+
+--- Sets the load of an operation, and its limits.
+local function set_conditions(context, operation, row, draft)
+  if draft then
+    operation.reads_all_data = may_read_all_data(context, row, draft)
+    operation.refills = count_refills(context, operation)
+    operation.load = cap.load_of(context, operation, scenario.count_small_files(context, operation))
+  end
+  if not operation.is_trial then
+    operation.limits = limit_outages(list.copy(context, { load = operation.load }), row)
+    operation.file_limits = limit_files(context, row)
+  end
+  operation.is_standalone = is_standalone(context, row)
+  if operation.is_standalone then operation.file_limits.unregistered = nil end
+end
+
 local function new_operation(row, symptoms)
   return {
     name = row.name, title = row.title, about = row.about, opening = row.opening,
@@ -450,7 +478,7 @@ end
 ---@return preflight.Operation[]?, string?
 function operations.plan(context)
   for measure in pairs(context.limits) do
-    if not (DEFAULT_LIMITS_S[measure] or OPTIONAL_LIMITS_S[measure]
+    if not (DEFAULT_LIMITS_S[measure] or IS_OPTIONAL[measure]
       or limit_files(context, {})[measure]) then
       return nil, ("--at-most: check judges incomplete, no_reader, no_writer, no_leader, \z
         visible.*, lost, avoidable_loss and unregistered, but not %s"):format(measure)
@@ -478,14 +506,7 @@ function operations.plan(context)
         table.insert(operation.symptoms, symptom)
       end
       operation.is_trial = draft and draft.is_trial
-      if not operation.is_trial then
-        operation.limits = limit_outages(context, row)
-        operation.file_limits = limit_files(context, row)
-      end
-      operation.is_standalone = is_standalone(context, row)
-      if operation.is_standalone then operation.file_limits.unregistered = nil end
-      operation.reads_all_data = draft and may_read_all_data(context, row, draft)
-      operation.is_light = context.is_light and not row.is_upgrade
+      set_conditions(context, operation, row, draft)
       operation.text, operation.skipped = draft and scenario.write(context, operation, draft), why
       operation.draft = draft
       operation.variants = draft and draft.variants or 1

@@ -1,5 +1,6 @@
 -- Writes the scenario of an operation: the user's cluster, its load, and the steps.
 local flushes = require "sim.tools.check.model.flushes"
+local list = require "sim.base.lua.list"
 local releases = require "sim.base.lua.releases"
 local setting = require "sim.tools.import.manifest.setting"
 local steps = require "sim.tools.import.manifest.steps"
@@ -222,17 +223,15 @@ end
 ---@param context preflight.Context
 ---@param operation preflight.Operation
 ---@param draft preflight.Draft
----@param file_count? integer the number of old files, if it is not that of the load; nothing else changes
+---@param file_count? integer the number of old files, if it is below that of the operation; nothing else changes
 ---@param is_sparse? boolean the same bytes make few new files, but a walk still costs what it does with all of them
 ---@return string
 function scenario.write(context, operation, draft, file_count, is_sparse)
-  local model, load, counts = context.model, context.load, context.model.counts
+  local model, load, counts = context.model, assert(operation.load), context.model.counts
+  file_count = math.min(file_count or load.file_count, load.file_count)
+  local omitted_count = context.load.file_count - file_count
+  context = list.copy(context, { load = load })
   local plan = flushes.during(context, operation.is_upgrade)
-  if operation.is_light then
-    is_sparse = true
-    file_count =
-      math.min(file_count or load.file_count, scenario.count_small_files(context, operation))
-  end
   local writes = is_sparse and plan.sparse or plan.affordable or plan
   -- A file is late only after twice the time in which one pod can send it to all others.
   local copy_s = model.pod_count * math.max(load.file_bytes, load.ingest_bytes, plan.file_bytes)
@@ -263,7 +262,7 @@ function scenario.write(context, operation, draft, file_count, is_sparse)
       ("writers = %d, readers = %d, compactors = %d")
         :format(counts.writers, counts.readers, counts.compactors),
       table.unpack(draft.cluster_keys or model.cluster_keys) },
-    DATA = (file_count or load.file_count) * load.file_bytes, FILESIZE = load.file_bytes,
+    DATA = file_count * load.file_bytes, FILESIZE = load.file_bytes,
     DISK = load.disk_bytes_per_s, NETWORK = load.network_bytes_per_s,
     IOPS = load.disk_iops, CACHE = load.cache_bytes, WINDOW = load.window_bytes,
     TOLERANCE = tolerance_s, FINISH = draft.is_trial and "-- The cluster need not recover."
@@ -272,7 +271,7 @@ function scenario.write(context, operation, draft, file_count, is_sparse)
     LIMITS = table.concat(limits, ", "), SETUP = setup_text(model, draft), STEPS = draft.steps,
     SHORTCUTS = not context.is_exact, BEGIN = steps.begin(model.workloads),
     PIECES = decimal(writes.writes_per_s * load.ingest_every_s),
-    WRITES = writes_text(context, plan, writes, load.file_count - (file_count or load.file_count))
+    WRITES = writes_text(context, plan, writes, omitted_count)
       .. pace_text(context, plan, writes, draft),
   }
   return (TEMPLATE:gsub("( *)%$(%u+)", function(indent, name)

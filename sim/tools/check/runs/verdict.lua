@@ -1,4 +1,4 @@
--- Decides what fails a check, from the baseline, --fail-on, --strict and --accept.
+-- Decides what fails a check, from the baseline, --fail-on, --no-strict and --accept.
 local items = require "sim.tools.check.model.items"
 local list = require "sim.base.lua.list"
 
@@ -105,15 +105,23 @@ local function fails_strictly(context)
     function(item) return not item.is_accepted end) > 0
 end
 
---- Returns true if no further run could let the check pass.
+--- Returns true if some finding fails the check whatever further runs show.
 ---@param context preflight.Context
 ---@param outcomes preflight.Outcome[] they have been compared with the baseline, if there is one
 ---@return boolean
-function verdict.is_certain_failure(context, outcomes)
+function verdict.has_certain_finding(context, outcomes)
   for _, outcome in ipairs(outcomes) do
     if fails_for_certain(context, outcome) then return true end
   end
-  return fails_strictly(context)
+  return false
+end
+
+--- Returns true if no further run could let the check pass.
+---@param context preflight.Context
+---@param outcomes preflight.Outcome[] as for verdict.has_certain_finding
+---@return boolean
+function verdict.is_certain_failure(context, outcomes)
+  return verdict.has_certain_finding(context, outcomes) or fails_strictly(context)
 end
 
 --- Returns the verdict of a check. One that ran no operation passes only with --from.
@@ -137,11 +145,17 @@ function verdict.of_check(context, outcomes)
   return (has.pass or has.accepted or has.release or context.change) and "pass" or "error"
 end
 
---- Returns the verdict of a check together with its scenarios: the one of higher rank.
----@param own preflight.Verdict
+--- Returns the verdict of a check together with its scenarios: the one of higher rank. An error in a scenario must be
+--- repaired before a review is of any use.
+---@param context preflight.Context
+---@param outcomes preflight.Outcome[]
 ---@param scenarios? preflight.Scenarios
 ---@return preflight.Verdict
-function verdict.with_scenarios(own, scenarios)
+function verdict.with_scenarios(context, outcomes, scenarios)
+  local has_error = scenarios and scenarios.verdict == "error"
+  local own = verdict.of_check(has_error and list.copy(context, { is_strict = false }) or context,
+    outcomes)
+  assert(own == "fail" or not (context.change or {}).fails_without_runs)
   return scenarios and RANKS[scenarios.verdict] > RANKS[own] and scenarios.verdict or own
 end
 

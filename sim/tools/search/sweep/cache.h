@@ -1,26 +1,32 @@
-/* Keeps the runs of one scenario for later sweeps, in a database whose name is a digest of their inputs.
+/* Keeps runs in a directory, so that later commands need not repeat them.
  *
- * A cache has only runs that ended with a result, so a later sweep repeats the others. */
+ * A run is a function of the program, its task, and the files that it reads. Each run has a file, whose name is a
+ * digest of the first two. It holds the worker's output, which includes digests of what the run has read. Only runs
+ * that ended with a result are kept. No verdict depends on the cache, so a damaged file is a miss, and an error only
+ * gives a warning. Several commands may share a directory.
+ *
+ * Every function accepts NULL as a cache that keeps nothing. */
 #ifndef REPLISIM_SIM_SEARCH_SWEEP_CACHE_H
 #define REPLISIM_SIM_SEARCH_SWEEP_CACHE_H
 
-#include "sim/tools/search/sweep/runner.h"
+#include "sim/tools/search/sweep/worker.h"
 
-/* Opens the database for `inputs`, a text that names everything on which a run depends apart from its seed. A file that
- * is damaged or has other inputs is replaced. The caller closes it with sweep_db_close. Errors: those of sweep_db_open. */
-SWEEP_MUST_USE int sweep_cache_open(const char *folder, const char *inputs,
-                                    struct sweep_db **cache_out, char note_out[SWEEP_NOTE_BYTES]);
+#define SWEEP_CACHE_BYTES_MAX (UINT64_C(256) << 20)
 
-/* Stores a run, unless it has no result. Errors: those of sweep_db_add. */
-SWEEP_MUST_USE int sweep_cache_add(struct sweep_db *cache, const struct sweep_run *run,
-                                   char note_out[SWEEP_NOTE_BYTES]);
+struct sweep_cache;
 
-/* Copies the cached runs of a plan with one scenario into the database of `spec`. Their commands get the paths of
- * `spec`. Errors: those of sweep_db_each and sweep_db_add. */
-SWEEP_MUST_USE int sweep_cache_restore(struct sweep_db *cache, const struct sweep_drive_spec *spec,
-                                       char note_out[SWEEP_NOTE_BYTES]);
+/* Creates the directory if it is missing. `program` is the path of the running program. `warn` is called at most once,
+ * with the reason why runs cannot be stored. */
+struct sweep_cache *sweep_cache_open(const char *folder, const char *program,
+                                     void (*warn)(const char *reason));
+/* Removes the least recently used runs until the others fit into SWEEP_CACHE_BYTES_MAX. Other files stay. */
+void sweep_cache_close(struct sweep_cache *cache);
 
-/* Returns a digest of the files at or below `path`. It omits hidden files, and the paths in `omitted`. */
-uint64_t sweep_cache_digest_files(const char *path, const struct path_list *omitted);
+/* Returns true, and fills `gathered_out` as sweep_gather does, if the cache has the task's run. */
+bool sweep_cache_find(const struct sweep_cache *cache, const struct sweep_task *task,
+                      struct sweep_gathered *gathered_out);
+/* Stores a run whose task `records_reads`. `gathered` is the result of sweep_gather for `ended`. */
+void sweep_cache_add(struct sweep_cache *cache, const struct sweep_task *task,
+                     const struct process_ended *ended, const struct sweep_gathered *gathered);
 
 #endif

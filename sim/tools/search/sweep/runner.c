@@ -69,6 +69,55 @@ void sweep_add_sets(struct script_options *options, const json_t *own, const jso
     free(key);
 }
 
+/* ---- What became of it ------------------------------------------------------------------------------ */
+
+static int work(void *context, void *job, int result_file)
+{
+    const struct drive *drive = context;
+    return sweep_worker_run(job, drive->spec->clockwork, result_file);
+}
+
+/* Records a run, adds it to `*count`, and frees its task and `gathered`. */
+static void keep(struct drive *drive, struct sweep_task *task, struct sweep_gathered *gathered,
+                 uint64_t *count)
+{
+    const struct sweep_drive_spec *spec = drive->spec;
+    if (sweep_seen_take(&drive->seen, gathered->extra)) {
+        gathered->run.extra_line = NULL;
+    }
+    if (spec->explore != NULL) {
+        sweep_explore_ran(spec->explore, &gathered->run);
+    }
+    if (spec->db != NULL && sweep_db_add(spec->db, &gathered->run, drive->note) != SWEEP_OK) {
+        drive->state.stop = SWEEP_STOP_BROKEN;
+    } else {
+        *count += 1;
+        drive->state.bad += gathered->run.end != SWEEP_END_PASS;
+        spec->ran(spec->context, &gathered->run);
+        if (spec->is_fail_fast && gathered->run.end != SWEEP_END_PASS) {
+            drive->state.stop = SWEEP_STOP_FAIL_FAST;
+        }
+    }
+    memset(task, 0, sizeof *task);
+    sweep_gathered_clear(gathered);
+}
+
+static bool ended(void *context, const struct process_ended *ended)
+{
+    struct drive *drive = context;
+    struct sweep_task *task = ended->job;
+    struct sweep_gathered gathered;
+    if (drive->spec->clockwork->is_interrupted()) {
+        return false; /* The signal may have reached the nodes of a live run, so --resume repeats it. */
+    }
+    sweep_gather(ended, task, &gathered);
+    sweep_cache_add(drive->spec->cache, task, ended, &gathered);
+    keep(drive, task, &gathered, &drive->state.ran);
+    return drive->state.stop == SWEEP_STOP_COMPLETE;
+}
+
+/* ---- The sitting ------------------------------------------------------------------------------------ */
+
 static void start_next(struct drive *drive)
 {
     const struct sweep_drive_spec *spec = drive->spec;
@@ -84,6 +133,7 @@ static void start_next(struct drive *drive)
         .key = item.key,
         .timeout_s = spec->timeout_s,
         .memory_bytes = spec->memory_bytes,
+        .records_reads = spec->cache != NULL,
         .seen = &drive->seen,
         .began_s = spec->clockwork->now(),
         .virtual_s = &drive->virtual_s[task - drive->tasks],
@@ -95,51 +145,13 @@ static void start_next(struct drive *drive)
     sweep_add_sets(&task->script, item.sets, spec->variants,
                    drive->sets + (size_t)(task - drive->tasks) * sets_per_task(spec));
     drive->has_next = false;
-    if (process_pool_start(drive->pool, task, drive->note) != 0) {
+    struct sweep_gathered cached;
+    if (sweep_cache_find(spec->cache, task, &cached)) {
+        keep(drive, task, &cached, &drive->state.found);
+    } else if (process_pool_start(drive->pool, task, drive->note) != 0) {
         drive->state.stop = SWEEP_STOP_BROKEN;
     }
 }
-
-/* ---- What became of it ------------------------------------------------------------------------------ */
-
-static int work(void *context, void *job, int result_file)
-{
-    const struct drive *drive = context;
-    return sweep_worker_run(job, drive->spec->clockwork, result_file);
-}
-
-static bool ended(void *context, const struct process_ended *ended)
-{
-    struct drive *drive = context;
-    const struct sweep_drive_spec *spec = drive->spec;
-    struct sweep_task *task = ended->job;
-    struct sweep_gathered gathered;
-    if (spec->clockwork->is_interrupted()) {
-        return false; /* The signal may have reached the nodes of a live run, so --resume repeats it. */
-    }
-    sweep_gather(ended, task, &gathered);
-    if (sweep_seen_take(&drive->seen, gathered.extra)) {
-        gathered.run.extra_line = NULL;
-    }
-    if (spec->explore != NULL) {
-        sweep_explore_ran(spec->explore, &gathered.run);
-    }
-    if (spec->db != NULL && sweep_db_add(spec->db, &gathered.run, drive->note) != SWEEP_OK) {
-        drive->state.stop = SWEEP_STOP_BROKEN;
-    } else {
-        drive->state.ran += 1;
-        drive->state.bad += gathered.run.end != SWEEP_END_PASS;
-        spec->ran(spec->context, &gathered.run);
-        if (spec->is_fail_fast && gathered.run.end != SWEEP_END_PASS) {
-            drive->state.stop = SWEEP_STOP_FAIL_FAST;
-        }
-    }
-    memset(task, 0, sizeof *task);
-    sweep_gathered_clear(&gathered);
-    return drive->state.stop == SWEEP_STOP_COMPLETE;
-}
-
-/* ---- The sitting ------------------------------------------------------------------------------------ */
 
 static void find_longest_run(struct drive *drive, double now_s)
 {

@@ -2,6 +2,7 @@
 #ifndef REPLISIM_SIM_SEARCH_SWEEP_RUNNER_H
 #define REPLISIM_SIM_SEARCH_SWEEP_RUNNER_H
 
+#include "sim/tools/search/sweep/cache.h"
 #include "sim/tools/search/sweep/db.h"
 #include "sim/tools/search/sweep/explore.h"
 #include "sim/tools/search/sweep/plan.h"
@@ -39,8 +40,9 @@ struct sweep_drive_spec {
     uint64_t memory_bytes;         /* of a worker; 0: no limit */
     struct sweep_explore *explore; /* picks the runs; NULL: all of the plan, in its order */
     bool is_fail_fast;
-    bool is_resumed;     /* runs that the database has are left out */
-    struct sweep_db *db; /* may be NULL */
+    bool is_resumed;           /* runs that the database has are left out */
+    struct sweep_db *db;       /* may be NULL */
+    struct sweep_cache *cache; /* may be NULL; its runs count as `found` */
     const struct sweep_clockwork *clockwork;
     void *context;
     void (*ran)(void *context, const struct sweep_run *run); /* it is in the database */

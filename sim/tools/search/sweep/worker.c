@@ -169,6 +169,15 @@ static enum sweep_end end_of(const struct sweep_task *task, struct script_outcom
     return sweep_end_of(outcome->end);
 }
 
+/* Writes nothing if there is no record, or if JSON cannot hold the name of a file. */
+static bool write_reads(const json_t *reads, FILE *file)
+{
+    char *line = reads != NULL ? json_dumps(reads, JSON_COMPACT | JSON_ENSURE_ASCII) : NULL;
+    const bool is_written = line == NULL || fprintf(file, "%s\n", line) > 0;
+    free(line);
+    return is_written;
+}
+
 /* The outcome is not cleared: the process ends, and all its memory with it. */
 int sweep_worker_run(const struct sweep_task *task, const struct sweep_clockwork *clockwork,
                      int result_file)
@@ -179,6 +188,7 @@ int sweep_worker_run(const struct sweep_task *task, const struct sweep_clockwork
     FILE *file = sim_must(fdopen(result_file, "w"));
     prepare_heap();
     script.log = NULL;
+    script.reads = task->records_reads ? json_object() : NULL;
     script.watch_context = &hooks;
     script.world_begins = world_begins;
     script.world_ends = world_ends;
@@ -191,7 +201,7 @@ int sweep_worker_run(const struct sweep_task *task, const struct sweep_clockwork
     const bool is_written =
         write_result(task, &outcome, outcome.error, wall_s, file) &&
         (task->is_reduced || sweep_extra_write(&outcome, hooks.novelty, task->seen, file)) &&
-        fflush(file) == 0;
+        write_reads(script.reads, file) && fflush(file) == 0;
     return is_written ? SWEEP_EXIT_BASE + (int)end : EXIT_FAILURE;
 }
 
@@ -273,7 +283,8 @@ static void make_up(const struct process_ended *ended, const struct sweep_task *
 }
 
 /* What the worker itself said. False: it did not say it all. */
-static bool take(const struct process_ended *ended, struct sweep_gathered *gathered)
+static bool take(const struct process_ended *ended, const struct sweep_task *task,
+                 struct sweep_gathered *gathered)
 {
     const char *end = strchr(ended->output, '\n');
     if (ended->is_signalled || ended->is_killed || ended->is_overflowed || end == NULL ||
@@ -286,7 +297,9 @@ static bool take(const struct process_ended *ended, struct sweep_gathered *gathe
         json_decref(gathered->result);
         return false;
     }
-    gathered->extra = json_loads(end + 1, JSON_DISABLE_EOF_CHECK, NULL);
+    const char *before_reads = task->is_reduced ? end : strchr(end + 1, '\n');
+    gathered->reads = before_reads != NULL ? json_loads(before_reads + 1, 0, NULL) : NULL;
+    gathered->extra = task->is_reduced ? NULL : json_loads(end + 1, JSON_DISABLE_EOF_CHECK, NULL);
     size_t extra_length = gathered->extra != NULL ? strcspn(end + 1, "\n") : 0;
     gathered->line = sim_copy_view(rp_view_make(ended->output, length + 1 + extra_length));
     gathered->line[length] = '\0';
@@ -303,7 +316,7 @@ void sweep_gather(const struct process_ended *ended, const struct sweep_task *ta
     gathered->run.scenario = task->scenario;
     gathered->run.seed = task->script.seed;
     gathered->run.wall_s = ended->wall_s;
-    if (!take(ended, gathered)) {
+    if (!take(ended, task, gathered)) {
         make_up(ended, task, gathered);
     }
     gathered->run.result = gathered->result;
@@ -315,5 +328,6 @@ void sweep_gathered_clear(struct sweep_gathered *gathered)
 {
     json_decref(gathered->result);
     json_decref(gathered->extra);
+    json_decref(gathered->reads);
     free(gathered->line);
 }

@@ -15,6 +15,7 @@ struct sweep_task {
     double timeout_s;              /* real time; 0: none */
     uint64_t memory_bytes;         /* 0: no limit; for what the parent tells of a run that met it */
     bool is_reduced;               /* no second line */
+    bool records_reads;            /* a last line has the record of script_reads.h, for cache.h */
     const struct sweep_seen *seen; /* states that need not be told; NULL: all are */
     double began_s;
     volatile double
@@ -42,6 +43,7 @@ bool sweep_extra_write(const struct script_outcome *outcome, const struct sim_no
 struct sweep_gathered {
     struct sweep_run run;   /* borrows from here and from the task */
     json_t *result, *extra; /* owned; extra may be NULL */
+    json_t *reads;          /* owned; NULL unless the task has recorded them */
     char *line;             /* owned; both objects, each ended by a zero */
 };
 

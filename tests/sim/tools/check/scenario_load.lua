@@ -1,4 +1,5 @@
 -- Tests the parameters that scenario_load.lua gives to a scenario, on three writers of Arc and a compactor.
+local cap = require "sim.tools.check.model.cap"
 local list = require "sim.base.lua.list"
 local native = require "sim.tools.check.model.native"
 local scenario_load = require "sim.tools.check.model.scenario_load"
@@ -28,7 +29,7 @@ local function make_context(case)
         ARC_CLUSTER_ROLE = { text = role } },
       volume = case.volume or { kind = "volumeClaimTemplate", bytes = 8192 * GIB } }
   end
-  return { load = list.copy(LOAD, case.load), is_light = case.is_light,
+  return { load = list.copy(LOAD, case.load), cap = cap.choose({ is_change = case.is_change } --[[@as any]], false),
     model = { is_arc = true, pod_count = 4, counts = { compactors = 1 },
       workloads = { workload("writer", 3), workload("compactor", 1) } } }
 end
@@ -38,15 +39,15 @@ local CASES = {
   { name = "a scenario can opt out", params = list.copy(PARAMS, { check_load = false }) },
   { name = "without --writes the rate stays", text = "500 GiB, 5 writes/s",
     sets = "files=25600 bytes=838861B rows=2000 unmerged=36000 registrations=5" },
-  { name = "--light keeps the data of a rollout", load = BUSY, is_light = true,
+  { name = "a change keeps the data of a rollout", load = BUSY, is_change = true,
     text = "500 GiB, 50 writes/s to 10 measurements",
     sets = "files=25600 rate=50/s bytes=83887B rows=20 measurements=10 unmerged=1800000 \z
       registrations=250" },
   { name = "a longer buffer age leaves fewer files", load = BUSY, age_ms = 5000,
     has = "unmerged=43200 registrations=6" },
-  { name = "--light shortens a refill", load = BUSY, is_light = true,
+  { name = "a change shortens a refill", load = BUSY, is_change = true,
     params = list.copy(PARAMS, { refills = 1 }), has = "files=691 rate=50/s unmerged=57804",
-    reduction = "only 13.5 GiB and 57,804 unmerged files, which refills in about 2 min" },
+    reduction = "only 13.5 GiB and 57,804 unmerged files, since a longer refill would have too many writes" },
   { name = "a refill gets time for its walk", load = BUSY, params = list.copy(PARAMS, { refills = 1 }),
     has = "files=25600 unmerged=1800000 walk_seconds=1826" },
   { name = "the hardware is set", has = "disk=50MB/s iops=0 cache=1GiB window=1MiB",
