@@ -1,6 +1,12 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(replisim VERSION 0.5.0 LANGUAGES C
         DESCRIPTION "Deterministic simulation and protocol testing of peer file replication")
+
+if((CMAKE_C_COMPILER_ID STREQUAL GNU AND CMAKE_C_COMPILER_VERSION VERSION_LESS 16) OR
+   (CMAKE_C_COMPILER_ID STREQUAL Clang AND CMAKE_C_COMPILER_VERSION VERSION_LESS 22))
+    message(FATAL_ERROR "replisim needs GCC 16 or Clang 22, but ${CMAKE_C_COMPILER} is version "
+        "${CMAKE_C_COMPILER_VERSION}. Delete ${CMAKE_BINARY_DIR}, and see docs/guides/install.md")
+endif()
 
 include(GNUInstallDirs)
 # Data files are installed here, relative to the prefix. The program finds them from its own path
@@ -56,7 +62,7 @@ add_library(replisim_options INTERFACE)
 target_include_directories(replisim_options INTERFACE ${CMAKE_SOURCE_DIR})
 # No target may fall back to the header of an older libraft in the system.
 target_include_directories(replisim_options SYSTEM INTERFACE ${RAFT_INCLUDE_DIRS})
-target_compile_features(replisim_options INTERFACE c_std_11)
+target_compile_features(replisim_options INTERFACE c_std_23)
 set(CMAKE_C_EXTENSIONS OFF)
 target_compile_options(replisim_options INTERFACE
     -Wall -Wextra -Wpedantic -Wconversion -Wsign-conversion -Wshadow -Wstrict-prototypes
@@ -80,7 +86,7 @@ endif()
 
 if(REPLISIM_FUZZ)
     if(NOT CMAKE_C_COMPILER_ID MATCHES "Clang")
-        message(FATAL_ERROR "REPLISIM_FUZZ needs clang, which has libFuzzer: -DCMAKE_C_COMPILER=clang")
+        message(FATAL_ERROR "REPLISIM_FUZZ needs clang, which has libFuzzer: -DCMAKE_C_COMPILER=clang-22")
     endif()
     target_compile_options(replisim_options INTERFACE
         -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer)

@@ -393,7 +393,7 @@ static const struct rp_defect DEFECTS[] = {
 /* clang-format on */
 
 #define DEFECT_COUNT (sizeof DEFECTS / sizeof DEFECTS[0])
-_Static_assert(DEFECT_COUNT <= RP_DEFECT_COUNT_MAX, "widen rp_defect_set");
+static_assert(DEFECT_COUNT <= RP_DEFECT_COUNT_MAX, "widen rp_defect_set");
 
 const struct rp_defect *rp_defect_at(size_t index)
 {

@@ -11,12 +11,18 @@ setup_fail()
     exit 2
 }
 
-# setup_is_enough VERSION NAME[>=VERSION]
+# setup_is_enough VERSION NAME[>=VERSION]: ignores the epoch of a Debian version, such as the 4 of 4:12.2.0.
 setup_is_enough()
 {
     case $2 in
-    *'>='*) dpkg --compare-versions "$1" ge "${2#*>=}" ;;
+    *'>='*) dpkg --compare-versions "${1#*:}" ge "${2#*>=}" ;;
     esac
+}
+
+# setup_compile ARGUMENT...: runs the compiler that CMake would choose.
+setup_compile()
+{
+    ${CC:-$(command -v cc || echo gcc)} "$@"
 }
 
 # setup_is_found NAME[>=VERSION]: looks for the contents of a Debian package without a package manager. Returns 2 for a
@@ -24,8 +30,9 @@ setup_is_enough()
 setup_is_found()
 {
     case ${1%%>=*} in
-    gcc) command -v cc || command -v gcc || return 1 ;;
-    libc6-dev) echo '#include <stdio.h>' | "$(command -v cc || echo gcc)" -E - || return 1 ;;
+    gcc) printf '%s\n' "${1#*>=}" "$(setup_compile -dumpversion)" | sort -CV || return 1 ;;
+    g++) command -v c++ || return 1 ;;
+    libc6-dev) echo '#include <stdio.h>' | setup_compile -E - || return 1 ;;
     cmake) printf 'cmake version %s\n%s\n' "${1#*>=}" "$(cmake --version | head -n 1)" | sort -CV || return 1 ;;
     ninja-build) command -v ninja || command -v ninja-build || return 1 ;;
     pkg-config | gnuplot-nox) command -v "${1%-nox}" || return 1 ;;
@@ -108,6 +115,7 @@ setup_packages()
         setup_fail "replisim cannot be built with musl. Use the tarball or the container image; see docs/guides/install.md"
     # Some tests build copies of the checkout, which find libraft through this variable.
     export PKG_CONFIG_PATH="$PWD/build/libraft/lib/pkgconfig${PKG_CONFIG_PATH:+:$PKG_CONFIG_PATH}"
+    export PATH="$PWD/build/toolchain/bin:$PATH"
     setup_find_missing "$@"
     if [ -n "$missing" ] && setup_has_apt; then
         # shellcheck disable=SC2086 # a list of words
@@ -117,6 +125,16 @@ setup_packages()
         *libraft-dev*) if sh sim/package/libraft.sh "$PWD/build/libraft" >&2; then setup_find_missing "$@"; fi ;;
         esac
     fi
+    case $missing in
+    *' gcc>='* | *' cmake>='*)
+        if command -v micromamba >/dev/null 2>&1; then
+            setup_say "installing GCC and CMake from conda-forge (build/toolchain)"
+            if sh sim/package/toolchain.sh "$PWD/build/toolchain" >&2; then hash -r && setup_find_missing "$@"; fi
+        else
+            setup_say "note: with micromamba, this script installs GCC and CMake from conda-forge"
+        fi
+        ;;
+    esac
     # Without these two, reports have no plots and the program starts more slowly.
     missing=$(echo "$missing" | sed 's/ gnuplot-nox//;s/ lua5[.]4//')
     [ -z "$missing" ] || setup_fail "missing or too old:$missing. Install these Debian packages or your system's" \
@@ -126,11 +144,11 @@ setup_packages()
 
 # What the program needs to be built. libraft 0.22.1 is the first version without the defects that
 # protocol/raft/libraft_guards.h does not guard against.
-setup_build_packages="gcc libc6-dev cmake>=3.25 ninja-build pkg-config libraft-dev>=0.22.1 liblua5.4-dev lua5.4
+setup_build_packages="gcc>=16 libc6-dev cmake>=4.4 ninja-build pkg-config libraft-dev>=0.22.1 liblua5.4-dev lua5.4
     libjansson-dev>=2.14 libssl-dev>=3.0.3 libuv1-dev>=1.44 liblz4-dev libxxhash-dev libsqlite3-dev libyaml-dev gnuplot-nox"
 # What the tests need on top.
-setup_test_packages="check faketime parallel clang clang-format clang-tidy curl dpkg-dev jq
-    iproute2 libclang-rt-dev gh git libxml2-utils lua-check mold mypy procps pyflakes3 python3 python3-yaml
+setup_test_packages="check faketime parallel clang-22 clang-format clang-tidy-22 curl dpkg-dev jq
+    iproute2 libclang-rt-22-dev gh git libxml2-utils lua-check mold mypy procps pyflakes3 python3 python3-yaml
     rsync shellcheck sqlite3"
 
 # setup_conda_tool FOLDER COMMAND PACKAGE: puts a command that Debian lacks on the PATH. It is installed from conda-forge

@@ -1,3 +1,6 @@
+# Some tests link the objects of the program with their own, and so need its libraries.
+get_target_property(replisim_libraries replisim LINK_LIBRARIES)
+
 # The time limit of a test, in seconds. It only guards against hangs, so set TIMEOUT only if a test needs longer.
 file(WRITE ${CMAKE_BINARY_DIR}/CTestConfiguration.ini "TimeOut: 900\n")
 

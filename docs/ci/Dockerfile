@@ -6,7 +6,9 @@
 # The first stage makes the Debian package, the second installs it with the libraries that it asks for.
 FROM debian:13-slim AS build
 # With git the program knows its commit.
-RUN apt-get update -q && apt-get install -y -q --no-install-recommends git
+RUN apt-get update -q && apt-get install -y -q --no-install-recommends ca-certificates git
+# Debian's GCC and CMake are too old, so the script installs them from conda-forge.
+COPY --from=mambaorg/micromamba:2 /bin/micromamba /usr/local/bin/
 COPY . /src
 RUN sh /src/sim/package/make.sh
 

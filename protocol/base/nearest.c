@@ -1,6 +1,5 @@
 #include "protocol/base/nearest.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 

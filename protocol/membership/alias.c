@@ -4,7 +4,7 @@
 
 #define DIGIT_COUNT 8
 
-_Static_assert(RP_ALIAS_BYTES_MAX > 1 + DIGIT_COUNT, "an alias has room for a part of the name");
+static_assert(RP_ALIAS_BYTES_MAX > 1 + DIGIT_COUNT, "an alias has room for a part of the name");
 
 struct rp_view rp_alias_of(struct rp_view name, uint64_t raft_id, char text[RP_ALIAS_BYTES_MAX])
 {

@@ -53,7 +53,7 @@ const char *rp_folder_verdict_advice(enum rp_folder_verdict verdict)
 /* Returns the number at that position of the text, or 0. Each is a space and 16 hex digits. */
 static uint64_t parse_hex_field(struct rp_view version, size_t position)
 {
-    static const char DIGITS[NUMBER_DIGITS] = "0123456789abcdef";
+    static const char DIGITS[] = "0123456789abcdef";
     const size_t first = sizeof RP_FOLDER_VERSION + position * (NUMBER_DIGITS + 1);
     uint64_t number = 0;
     if (version.length_bytes < first + NUMBER_DIGITS ||
@@ -61,7 +61,7 @@ static uint64_t parse_hex_field(struct rp_view version, size_t position)
         return 0;
     }
     for (size_t at = first; at < first + NUMBER_DIGITS; at += 1) {
-        const char *digit = memchr(DIGITS, version.bytes[at], sizeof DIGITS);
+        const char *digit = memchr(DIGITS, version.bytes[at], sizeof DIGITS - 1);
         if (digit == NULL) {
             return 0;
         }

@@ -54,7 +54,7 @@ void node_token(struct rp_node *node, char hex_out[RP_NONCE_HEX])
 void node_nonce(struct rp_node *node, uint64_t process, uint64_t position,
                 char nonce_hex_out[RP_NONCE_HEX])
 {
-    _Static_assert(RP_NONCE_HEX == RP_SHA256_HEX, "a nonce is written like a digest");
+    static_assert(RP_NONCE_HEX == RP_SHA256_HEX, "a nonce is written like a digest");
     uint8_t bytes[RP_NONCE_BYTES];
     node->ports.random.fill(node->ports.random.state, RP_RANDOM_NONCE, bytes, sizeof bytes);
     if (node->process != 0) {

@@ -2,8 +2,6 @@
 #ifndef REPLISIM_PROTOCOL_RAFT_MESSAGE_KIND_H
 #define REPLISIM_PROTOCOL_RAFT_MESSAGE_KIND_H
 
-#include <stdbool.h>
-
 /* The kind is the first byte of each message. */
 enum rp_raft_kind {
     RP_RAFT_APPEND = 1,

@@ -2,8 +2,6 @@
 #ifndef REPLISIM_REPORTS_LAG_NATIVE_H
 #define REPLISIM_REPORTS_LAG_NATIVE_H
 
-#include <stdbool.h>
-
 #include "reports/run/report.h"
 #include "sim/base/builder.h"
 #include "sim/base/limit.h"

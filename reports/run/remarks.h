@@ -3,7 +3,6 @@
 #define REPLISIM_REPORTS_RUN_REMARKS_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /* A zeroed struct is empty. */
 struct report_remarks {

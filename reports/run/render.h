@@ -11,9 +11,8 @@
  * files, and its parent holds page.html.in and timeline.js. On success `note_out` is the warning that the function
  * returned, or "".
  * Errors: REPORT_ERR_READ, REPORT_ERR_WRITE. `note_out` names the file and the cause. */
-__attribute__((warn_unused_result)) int report_render(const char *module, const char *function,
-                                                      json_t *document, const char *folder,
-                                                      const char *plots_folder,
-                                                      char note_out[REPORT_NOTE_BYTES]);
+[[nodiscard]] int report_render(const char *module, const char *function, json_t *document,
+                                const char *folder, const char *plots_folder,
+                                char note_out[REPORT_NOTE_BYTES]);
 
 #endif

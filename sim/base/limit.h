@@ -2,7 +2,6 @@
 #ifndef REPLISIM_SIM_BASE_LIMIT_H
 #define REPLISIM_SIM_BASE_LIMIT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "sim/base/figure.h"

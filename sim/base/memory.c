@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-_Noreturn void sim_out_of_memory(void)
+[[noreturn]] void sim_out_of_memory(void)
 {
     (void)fputs("error: out of memory" RP_PANIC_NO_MEMORY "\n", stderr);
     quick_exit(SIM_OUT_OF_MEMORY_EXIT_CODE);

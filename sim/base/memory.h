@@ -14,7 +14,7 @@
 
 #define SIM_OUT_OF_MEMORY_EXIT_CODE 3
 
-_Noreturn void sim_out_of_memory(void);
+[[noreturn]] void sim_out_of_memory(void);
 
 /* Returns the result of any allocating call, or ends the process if it is NULL. */
 __attribute__((returns_nonnull)) static inline void *sim_must(void *pointer)

@@ -70,7 +70,7 @@ static const struct row {
     {"handover-end", RP_SEE_HANDOVER_END, ALWAYS, "the handover is complete or has timed out"},
     {"stop-end", RP_SEE_STOPPED, ALWAYS, "the graceful stop is complete"},
 };
-_Static_assert(sizeof rows / sizeof rows[0] == SIM_PROTOCOL_EVENT_COUNT, "one row for each event");
+static_assert(sizeof rows / sizeof rows[0] == SIM_PROTOCOL_EVENT_COUNT, "one row for each event");
 
 const char *sim_protocol_event_name(size_t event)
 {

@@ -33,8 +33,8 @@ struct header {
     uint16_t size_bytes; /* as requested; 0 in a large block */
 };
 
-_Static_assert(STEP_BYTES >= sizeof(size_t) + sizeof(struct header), "a large block has both");
-_Static_assert(STEP_BYTES % _Alignof(max_align_t) == 0, "blocks are aligned as those of malloc");
+static_assert(STEP_BYTES >= sizeof(size_t) + sizeof(struct header), "a large block has both");
+static_assert(STEP_BYTES % alignof(max_align_t) == 0, "blocks are aligned as those of malloc");
 
 /* A released block, or the beginning of a region. */
 struct free_list_node {

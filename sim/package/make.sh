@@ -9,7 +9,7 @@ cd "$root"
 . sim/setup.sh
 
 # shellcheck disable=SC2086 # a list of words
-setup_packages $setup_build_packages dpkg-dev clang libclang-rt-dev
+setup_packages $setup_build_packages dpkg-dev clang-22 libclang-rt-22-dev
 setup_say "building and training, which takes several minutes (build/package)"
 mkdir -p build
 if ! cmake --workflow --preset package >build/package.log 2>&1; then

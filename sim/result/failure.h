@@ -7,7 +7,6 @@
 #define REPLISIM_SIM_RESULT_FAILURE_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #include "sim/base/builder.h"
 

@@ -4,8 +4,8 @@
 #include "sim/result/caveat.h"
 #include "sim/result/result.h"
 
-_Static_assert(SIM_PROP_KEPT == 0 && (int)SIM_PROP_AVAILABLE == (int)SIM_AVAILABLE,
-               "the guarantees are the first properties");
+static_assert(SIM_PROP_KEPT == 0 && (int)SIM_PROP_AVAILABLE == (int)SIM_AVAILABLE,
+              "the guarantees are the first properties");
 
 static const struct {
     const char *code, *text;

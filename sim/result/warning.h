@@ -3,7 +3,6 @@
 #ifndef REPLISIM_SIM_RESULT_WARNING_H
 #define REPLISIM_SIM_RESULT_WARNING_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define SIM_WARNING_COUNT_MAX 32

@@ -17,7 +17,7 @@ static struct sim_usage_route describe_route(void *context, uint64_t from_number
 {
     struct sim_run *run = context;
     struct sim_usage_route route = {.window_bytes = run->worlds[0]->spec.network.window_bytes};
-    _Static_assert(SIM_USAGE_LINK_COUNT == SIM_NET_ROUTE_METERS, "a route has room for its meters");
+    static_assert(SIM_USAGE_LINK_COUNT == SIM_NET_ROUTE_METERS, "a route has room for its meters");
     route.round_trip_ns = sim_net_describe_route(run->net, run->pods[from_number]->site,
                                                  run->pods[to_number]->site, route.links);
     return route;

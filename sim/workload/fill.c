@@ -261,7 +261,7 @@ static void register_batch(void *context, uint64_t argument)
     const bool is_grouped =
         first + BATCH_FILES <= fill->grouped_count && sim_world_leader(fill->world) == fill->origin;
     const uint64_t command_files = is_grouped ? COMMAND_FILES : 1;
-    _Static_assert(BATCH_FILES % COMMAND_FILES == 0, "a batch consists of whole commands");
+    static_assert(BATCH_FILES % COMMAND_FILES == 0, "a batch consists of whole commands");
     (void)argument;
     fill->batch_count = left_count < BATCH_FILES ? left_count : BATCH_FILES;
     fill->awaited_count = fill->batch_count / command_files;

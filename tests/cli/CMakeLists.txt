@@ -52,7 +52,7 @@ set_tests_properties(cli.fuzz_package PROPERTIES FIXTURES_SETUP package)
 
 # The program with defects planted in it, for cli.diff, cli.hashes and cli.shrink.
 add_executable(replisim_planted planted.c $<TARGET_OBJECTS:replisim>)
-target_link_libraries(replisim_planted PRIVATE $<TARGET_PROPERTY:replisim,LINK_LIBRARIES>)
+target_link_libraries(replisim_planted PRIVATE ${replisim_libraries})
 # Users build with GNU ld, which needs the libraries in the right order, unlike mold. This link checks that order.
 target_link_options(replisim_planted PRIVATE -fuse-ld=bfd
     -Wl,--wrap=sim_event_queue_add -Wl,--wrap=sim_trace_note_words
@@ -60,7 +60,7 @@ target_link_options(replisim_planted PRIVATE -fuse-ld=bfd
 
 # The program as it is built without a Lua compiler. cli.reworded edits the source of the modules in it.
 add_executable(replisim_uncompiled $<TARGET_OBJECTS:replisim>)
-target_link_libraries(replisim_uncompiled PRIVATE $<TARGET_PROPERTY:replisim,LINK_LIBRARIES>)
+target_link_libraries(replisim_uncompiled PRIVATE ${replisim_libraries})
 replisim_embed_lua(replisim_uncompiled "")
 
 # Tests which addresses `replisim conform` may dial.

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Follows the README in clean Debian systems, from the packages and from a checkout. Needs root.
+# Follows the README in clean Debian systems, from the packages and from a checkout. Needs root and micromamba.
 #
 # usage: sh tests/cli/clean_systems.sh FOLDER [SUITE...]      default: bookworm trixie
 #   e.g.  cmake --workflow --preset package && sudo sh tests/cli/clean_systems.sh build/package
@@ -42,6 +42,7 @@ if [ "${1:-}" = --inside ]; then
         apt-get install -y -q --no-install-recommends git
         git clone -q file:///packages/source.git /replisim
         cd /replisim
+        export MAMBA_SSL_VERIFY=/packages/ca-certificates.crt
         sh sim/quickstart.sh
         export PATH="$PWD/build/release/sim/cli:$PATH"
         replisim --version
@@ -106,7 +107,12 @@ for suite in "$@"; do
         mkdir "$clean/packages"
         cp "$0" "$clean/packages"
         case $way in
-        source | tests | release) git clone -q --bare --depth 1 "file://$checkout" "$clean/packages/source.git" ;;
+        source | tests | release)
+            git clone -q --bare --depth 1 "file://$checkout" "$clean/packages/source.git"
+            # sim/setup.sh installs the compiler with micromamba, which needs the certificates that this host trusts.
+            cp "$(command -v micromamba)" "$clean/usr/local/bin"
+            cp /etc/ssl/certs/ca-certificates.crt "$clean/packages"
+            ;;
         *) cp "$packages"/replisim_*.deb "$packages"/replisim-*.tar.gz "$clean/packages" ;;
         esac
         [ "$way" != release ] || rm -f "$packages"/replisim_*.deb "$packages"/replisim-*.tar.gz

@@ -25,18 +25,18 @@ for tool in cmake env sh; do
 done
 code=0
 PATH=$scratch/bin "$program" fuzz frame --source "$sources" >out.txt 2>err.txt || code=$?
-expect 2 'clang is not installed' 'no clang'
+expect 2 'clang-22 is not installed' 'no clang'
 
 # A checkout of one target, which breaks when the second byte is an x.
 mkdir -p mini/tests/fuzz
 cat >mini/CMakePresets.json <<'JSON'
 {"version": 6,
  "configurePresets": [{"name": "fuzz", "generator": "Ninja", "binaryDir": "${sourceDir}/build/fuzz",
-   "cacheVariables": {"CMAKE_C_COMPILER": "clang"}}],
+   "cacheVariables": {"CMAKE_C_COMPILER": "clang-22"}}],
  "buildPresets": [{"name": "fuzz", "configurePreset": "fuzz"}]}
 JSON
 cat >mini/CMakeLists.txt <<'CMAKE'
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(mini LANGUAGES C)
 add_executable(fuzz_frame tests/fuzz/fuzz_frame.c)
 target_compile_options(fuzz_frame PRIVATE -g -fsanitize=fuzzer)
@@ -59,7 +59,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 C
 echo '#include <stdint.h>
 int LLVMFuzzerTestOneInput(const uint8_t *data, unsigned long size) { return data == 0 && size; }' >probe.c
-if ! command -v clang >/dev/null || ! clang -fsanitize=fuzzer,address -o probe probe.c 2>/dev/null; then
+if ! command -v clang-22 >/dev/null || ! clang-22 -fsanitize=fuzzer,address -o probe probe.c 2>/dev/null; then
     echo "clang with libFuzzer is not installed: the runs are left out"
     finish
     exit 77
@@ -112,7 +112,7 @@ expect 2 'name a folder with --corpus' 'no home'
 run_installed "HOME=$scratch/home" path
 expect 2 'installed without the fuzz targets' 'a target that is not installed'
 run_installed "HOME=$scratch/home" frame --source mini
-expect 2 'clang is not installed' 'sources go before what is installed'
+expect 2 'clang-22 is not installed' 'sources go before what is installed'
 cp finds usr/libexec/replisim/fuzz_frame
 run_installed "XDG_CACHE_HOME=$scratch/cache" frame
 expect 1 '' 'installed, a finding'

@@ -38,7 +38,7 @@ int LLVMFuzzerTestOneInput(const char *data, size_t size)
     return 0;
 }
 C
-if ! command -v addr2line >/dev/null || ! clang -g -no-pie -fsanitize=fuzzer,address -o $target target.c 2>/dev/null; then
+if ! command -v addr2line >/dev/null || ! clang-22 -g -no-pie -fsanitize=fuzzer,address -o $target target.c 2>/dev/null; then
     echo "skipped: this test needs addr2line, and clang with libFuzzer"
     exit 77
 fi
@@ -106,7 +106,7 @@ int LLVMFuzzerTestOneInput(const char *data, size_t size)
     return 0;
 }
 C
-clang -no-pie -fsanitize=fuzzer,address -o $target slow_thread.c \
+clang-22 -no-pie -fsanitize=fuzzer,address -o $target slow_thread.c \
     "$sources/tests/fuzz/thread_start.c" -Wl,--wrap=pthread_getattr_np
 mkdir corpus-t
 echo input >corpus-t/seed

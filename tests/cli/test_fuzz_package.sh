@@ -6,7 +6,7 @@ set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
 
-if ! command -v clang >/dev/null 2>&1 || ! command -v dpkg-shlibdeps >/dev/null 2>&1; then
+if ! command -v clang-22 >/dev/null 2>&1 || ! command -v dpkg-shlibdeps >/dev/null 2>&1; then
     echo "SKIPPED: no packages without clang and dpkg-dev"
     exit 77
 fi

@@ -139,7 +139,7 @@ echo '{"version": 6, "configurePresets": [{"name": "release", "generator": "Ninj
     >checkout/CMakePresets.json
 printf '#!/bin/sh\necho "built: $*"\n' >checkout/program
 cat >checkout/CMakeLists.txt <<'CMAKE'
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(checkout NONE)
 add_custom_target(replisim install -D ../../program sim/cli/replisim)
 CMAKE

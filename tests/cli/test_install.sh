@@ -124,7 +124,7 @@ done
 # A static library that is named as -l:FILE gets its notice. One without a notice stops the packaging.
 mkdir linked
 cat >linked/CMakeLists.txt <<END
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(linked LANGUAGES C)
 include(GNUInstallDirs)
 find_package(PkgConfig)

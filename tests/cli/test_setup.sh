@@ -46,7 +46,7 @@ setup()
 }
 mock id 'echo 0'
 mock uname 'echo Linux'
-echo 'gcc 12.2' >installed.txt
+echo 'gcc 4:12.2' >installed.txt
 printf '%s\n' 'cmake 3.25' 'libraft-dev 0.22.0-1' 'libssl-dev 3.0.2' >offered.txt
 module modules/raft 0.22.0
 
@@ -57,6 +57,22 @@ expect 0 '' 'all is there'
 
 setup gcc 'cmake>=3.25'
 expect 0 'installing: cmake$' 'one is missing'
+
+setup 'gcc>=16'
+expect 2 'too old: gcc>=16[.]' 'the epoch is not the version'
+grep -q micromamba err.txt || fail "micromamba is not suggested: $(cat err.txt)"
+
+mock micromamba 'exit 0'
+mock cc 'echo 12'
+printf '#!/bin/sh\necho 16.2.0\n' >new-cc
+chmod +x new-cc
+# shellcheck disable=SC2016 # for the mock
+echo 'mkdir -p "$1/bin" && cp new-cc "$1/bin/cc"' >sim/package/toolchain.sh
+setup 'gcc>=16'
+expect 0 'from conda-forge' 'the compiler is too old'
+setup 'gcc>=16'
+[ ! -s err.txt ] || fail "the compiler is already installed: $(cat err.txt)"
+rm bin/micromamba
 
 setup gcc 'libraft-dev>=0.22.1' 'libssl-dev>=3.0.3' mold
 expect 2 'too old: libraft-dev>=0.22.1 libssl-dev>=3.0.3 mold[.] .*install.md' 'nothing can be downloaded'
@@ -89,7 +105,7 @@ module modules/lua 5.5.0
 set -- 'cmake>=3.25' pkg-config liblua5.4-dev 'libraft-dev>=0.22.1' gnuplot-nox
 setup "$@"
 expect 2 'too old: cmake>=3.25 liblua5.4-dev libraft-dev>=0.22.1[.] .*install.md' 'wrong versions'
-[ "$(wc -l <err.txt)" -eq 1 ] || fail "more than one message: $(cat err.txt)"
+[ "$(grep -c ^error: err.txt)" -eq 1 ] || fail "more than one error: $(cat err.txt)"
 
 mock cmake 'echo cmake version 4.0.0'
 module modules/lua 5.4.6

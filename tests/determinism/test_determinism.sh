@@ -122,8 +122,8 @@ done <"$folder/other.txt"
 
 if [ -n "$every" ]; then
     variant gcc-O0 gcc -DCMAKE_BUILD_TYPE=None -DCMAKE_C_FLAGS=-O0
-    variant clang-O0 clang -DCMAKE_BUILD_TYPE=None -DCMAKE_C_FLAGS=-O0
-    variant clang-O2 clang -DCMAKE_BUILD_TYPE=None -DCMAKE_C_FLAGS=-O2
+    variant clang-O0 clang-22 -DCMAKE_BUILD_TYPE=None -DCMAKE_C_FLAGS=-O0
+    variant clang-O2 clang-22 -DCMAKE_BUILD_TYPE=None -DCMAKE_C_FLAGS=-O2
     compare package "$sources/build/package/sim/cli/replisim"
 fi
 

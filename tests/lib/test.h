@@ -10,7 +10,6 @@
 #define REPLISIM_TESTS_LIB_TEST_H
 
 #include <check.h>
-#include <stdbool.h>
 
 #define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
 

@@ -83,7 +83,7 @@ list)
     exit "$found"
     ;;
 c)
-    need clang-tidy
+    need clang-tidy-22
     headers=$(files '\.h$' | sed 's/[.]/\\./g' | paste -s -d '|' -)
     affected '\.(cc?|h)$' >"$work/affected"
     grep -v '\.h$' "$work/affected" >"$work/sources" || true
@@ -98,7 +98,7 @@ c)
     # shellcheck disable=SC2016 # for the inner shell
     xargs -n 1 -P "$(getconf _NPROCESSORS_ONLN)" sh -c '
         build=$1 headers=$2 source=$3
-        tidy() { clang-tidy -p "$build" --quiet --header-filter="$headers" "$@" "$source"; }
+        tidy() { clang-tidy-22 -p "$build" --quiet --header-filter="$headers" "$@" "$source"; }
         tidy --extra-arg=-Xclang --extra-arg=-analyzer-config --extra-arg=-Xclang --extra-arg=max-nodes=20000 \
             >/dev/null 2>&1 || tidy
         ' tidy "$build" "/(${headers:-none})\$" <"$work/compiled" 2>"$work/noise" || {

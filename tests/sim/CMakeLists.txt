@@ -170,7 +170,7 @@ string(REGEX REPLACE "(ARC_RELEASES\\[\\] = [^;]*{([A-Z0-9_]+)})[, \n]*};"
     descriptions "${descriptions}")
 file(CONFIGURE OUTPUT heir_release.c CONTENT "@descriptions@" @ONLY)
 add_executable(replisim_heir ${CMAKE_CURRENT_BINARY_DIR}/heir_release.c $<TARGET_OBJECTS:replisim>)
-target_link_libraries(replisim_heir PRIVATE $<TARGET_PROPERTY:replisim,LINK_LIBRARIES>)
+target_link_libraries(replisim_heir PRIVATE ${replisim_libraries})
 add_test(NAME sim.inheritance COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_inheritance.sh $<TARGET_FILE:replisim>
     ${CMAKE_SOURCE_DIR} $<TARGET_FILE:replisim_heir>)
 set_tests_properties(sim.inheritance PROPERTIES LABELS slow)

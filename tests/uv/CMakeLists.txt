@@ -21,7 +21,7 @@ foreach(name data_folder full_volume upgrade)
     set_tests_properties(uv.${name} PROPERTIES LABELS "sim;slow" SKIP_RETURN_CODE 77)
 endforeach()
 add_executable(replisim_held_hash held_hash.c $<TARGET_OBJECTS:replisim>)
-target_link_libraries(replisim_held_hash PRIVATE $<TARGET_PROPERTY:replisim,LINK_LIBRARIES>)
+target_link_libraries(replisim_held_hash PRIVATE ${replisim_libraries})
 target_link_options(replisim_held_hash PRIVATE -Wl,--wrap=rp_sha256_update)
 add_test(NAME uv.hashing COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/hashing.sh $<TARGET_FILE:replisim> ${PROJECT_SOURCE_DIR}
     $<TARGET_FILE:replisim_held_hash>)

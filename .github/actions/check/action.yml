@@ -70,6 +70,12 @@ runs:
       with:
         path: ${{ steps.prepare.outputs.program }}
         key: ${{ steps.prepare.outputs.key }}
+    # The build takes GCC and CMake from conda-forge if the system's are too old.
+    - if: inputs.tarball == '' && steps.restore.outputs.cache-hit != 'true'
+      uses: mamba-org/setup-micromamba@v2
+      with:
+        micromamba-binary-path: ${{ runner.temp }}/replisim-micromamba/micromamba
+        init-shell: none
     - if: inputs.tarball == '' && steps.restore.outputs.cache-hit != 'true'
       shell: bash
       run: bash "$GITHUB_ACTION_PATH/steps.sh" build

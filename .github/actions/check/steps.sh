@@ -68,11 +68,14 @@ build()
     local work as_root=()
     work=$(mktemp -d "$RUNNER_TEMP/replisim-build.XXXXXX")
     [ "$(id -u)" -eq 0 ] || as_root=(sudo)
+    PATH=$PATH:$RUNNER_TEMP/replisim-micromamba
     if grep -qx ID=debian /etc/os-release; then
         sh "$root/.github/actions/check/build.sh" "$work/build" "$work/program"
     else
         (cd "$root" && sh -ec '. sim/setup.sh && setup_packages debootstrap debian-archive-keyring')
-        "${as_root[@]}" debootstrap --variant=minbase --keyring=/usr/share/keyrings/debian-archive-keyring.gpg trixie "$work"
+        "${as_root[@]}" debootstrap --variant=minbase --include=ca-certificates \
+            --keyring=/usr/share/keyrings/debian-archive-keyring.gpg trixie "$work"
+        "${as_root[@]}" cp "$(command -v micromamba)" "$work/usr/local/bin"
         "${as_root[@]}" mkdir "$work/sources"
         tar -C "$root" -c "${sources[@]}" | "${as_root[@]}" tar -C "$work/sources" -x
         "${as_root[@]}" chroot "$work" env TMPDIR=/tmp sh /sources/.github/actions/check/build.sh /build /program

@@ -2,8 +2,6 @@
 #ifndef REPLISIM_PROTOCOL_NODE_LIFE_NODE_LIFE_H
 #define REPLISIM_PROTOCOL_NODE_LIFE_NODE_LIFE_H
 
-#include <stdbool.h>
-
 struct rp_node;
 
 /* node_apply.c applies the replicated log and reacts to its changes. */

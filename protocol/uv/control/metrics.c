@@ -87,7 +87,7 @@ static const struct {
     {"resumed", "attempts that resumed a partial download", false},
     {"body_bytes", "file bytes received from peers", false},
 };
-_Static_assert(sizeof PULLS / sizeof PULLS[0] == RP_PULL_COUNTER_COUNT, "each has its help");
+static_assert(sizeof PULLS / sizeof PULLS[0] == RP_PULL_COUNTER_COUNT, "each has its help");
 
 static void write_pull_metrics(struct text_writer *writer, const struct rp_pull_counters *counters)
 {

@@ -512,7 +512,7 @@ static int port_listen(void *state)
 unsigned real_net_listen_port(const struct real_net *net)
 {
     /* The port has the same offset in the addresses of IPv4 and IPv6. */
-    _Static_assert(
+    static_assert(
         offsetof(struct sockaddr_in, sin_port) == offsetof(struct sockaddr_in6, sin6_port), "port");
     struct sockaddr_in6 socket = {0};
     socklen_t length = sizeof socket;

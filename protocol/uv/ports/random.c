@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static _Noreturn void abort_on_rng_failure(void)
+[[noreturn]] static void abort_on_rng_failure(void)
 {
     char reason[256];
     ERR_error_string_n(ERR_get_error(), reason, sizeof reason);

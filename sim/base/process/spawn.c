@@ -77,8 +77,8 @@ static bool redirect_standard_stream(int source, int stream)
 }
 
 /* Runs in the child. It must not allocate, because another thread may have held the allocator's lock at the fork. */
-static _Noreturn void set_up_child_and_exec(const struct process_spec *spec, const char **variables,
-                                            pid_t parent)
+[[noreturn]] static void set_up_child_and_exec(const struct process_spec *spec,
+                                               const char **variables, pid_t parent)
 {
     sigset_t no_signals;
     (void)sigemptyset(&no_signals);

@@ -2,7 +2,6 @@
 #ifndef REPLISIM_SIM_BASE_PROCESS_SPAWN_H
 #define REPLISIM_SIM_BASE_PROCESS_SPAWN_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 /* A standard stream of the child is one of these values, or a file descriptor above 0. */

@@ -184,7 +184,7 @@ static void remove_faketime_objects(pid_t program)
 }
 
 /* Sends the program's id, and exits with its exit code. */
-static _Noreturn void supervise(struct process_spec spec)
+[[noreturn]] static void supervise(struct process_spec spec)
 {
     int code = 0;
     (void)prctl(PR_SET_CHILD_SUBREAPER, 1);

@@ -32,7 +32,7 @@ static void remove_tree(int parent, const char *name)
         const int ignored = fchmodat(parent, name, 0700, 0);
         (void)ignored;
     }
-    _Alignas(struct dirent64) char entries[2048];
+    alignas(struct dirent64) char entries[2048];
     const int folder = openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
     if (folder >= 0) {
         for (ssize_t length; (length = getdents64(folder, entries, sizeof entries)) > 0;) {

@@ -3,8 +3,6 @@
 #ifndef REPLISIM_SIM_BASE_PROCESS_TEMPORARY_H
 #define REPLISIM_SIM_BASE_PROCESS_TEMPORARY_H
 
-#include <stdbool.h>
-
 /* Returns TMPDIR, or else "/tmp". */
 const char *process_temporary_root(void);
 

@@ -6,8 +6,6 @@
 #ifndef REPLISIM_SIM_CLI_COMMON_VERDICT_H
 #define REPLISIM_SIM_CLI_COMMON_VERDICT_H
 
-#include <stdbool.h>
-
 /* Returns the exit code of a verdict, such as "undecided". The name must be a known one. `is_input_wrong` matters only
  * to "error": it says that the user's input caused the error, and not replisim or its host. */
 int cli_verdict_exit_code(const char *verdict, bool is_input_wrong);

@@ -181,7 +181,7 @@ uint64_t sim_net_bandwidth(struct sim_net *net, sim_site from, sim_site to)
 rp_time_ns sim_net_describe_route(struct sim_net *net, sim_site from, sim_site to,
                                   const struct sim_meter *meters_out[SIM_NET_ROUTE_METERS])
 {
-    _Static_assert(NET_LINE_COUNT == SIM_NET_ROUTE_METERS, "each line has a meter");
+    static_assert(NET_LINE_COUNT == SIM_NET_ROUTE_METERS, "each line has a meter");
     struct sim_line *lines[NET_LINE_COUNT];
     (void)find_shared_links(net, net_link(net, from, to), lines);
     for (size_t row = 0; row < NET_LINE_COUNT; row += 1) {
@@ -291,7 +291,7 @@ static rp_time_ns send_coarse(void *net, void *link, size_t size_bytes)
     return net_passage(net, link, size_bytes) + own->trouble->faults.late_ns;
 }
 
-_Static_assert(NET_LINE_COUNT <= SIM_COARSE_LINES_MAX, "a route has room for every line");
+static_assert(NET_LINE_COUNT <= SIM_COARSE_LINES_MAX, "a route has room for every line");
 
 /* Adds the bandwidth limits of the link to the route. */
 static void add_coarse_lines(struct sim_net *net, const struct net_link *link,

@@ -32,7 +32,7 @@ static SHA256_CTX resume_hash(const struct sim_prefix_state *state, uint64_t off
 {
     SHA256_CTX hash;
     RP_ASSERT(SHA256_Init(&hash) == 1);
-    _Static_assert(sizeof hash.h == sizeof state->words, "a state has the words of OpenSSL's");
+    static_assert(sizeof hash.h == sizeof state->words, "a state has the words of OpenSSL's");
     memcpy(hash.h, state->words, sizeof hash.h);
     hash.Nl = (uint32_t)(offset_bytes << 3); /* The length counts bits. */
     hash.Nh = (uint32_t)(offset_bytes >> 29);

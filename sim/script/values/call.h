@@ -53,7 +53,7 @@ struct script_struct_field {
 };
 #define SCRIPT_MEMBER(type, member)                                                                \
     {                                                                                              \
-        offsetof(type, member), sizeof(__typeof__(((type *)0)->member))                            \
+        offsetof(type, member), sizeof(typeof(((type *)0)->member))                                \
     }
 /* Like SCRIPT_MEMBER, for an option that is read into a single variable instead of a struct. */
 #define SCRIPT_WHOLE(type)                                                                         \

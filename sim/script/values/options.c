@@ -11,7 +11,7 @@ const char *script_call_text(enum script_call_kind kind)
 {
     static const char *const texts[] = {"fault", "work", "wait",   "time",
                                         "judge", "look", "random", "unknown"};
-    _Static_assert(sizeof texts / sizeof texts[0] == SCRIPT_CALL_UNKNOWN + 1, "one text per kind");
+    static_assert(sizeof texts / sizeof texts[0] == SCRIPT_CALL_UNKNOWN + 1, "one text per kind");
     return texts[kind];
 }
 

@@ -5,7 +5,6 @@
 #ifndef REPLISIM_SIM_NODE_CONTROL_CLIENT_H
 #define REPLISIM_SIM_NODE_CONTROL_CLIENT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LIVE_CONTROL_ADDRESS "127.0.0.1:9300"

@@ -62,7 +62,7 @@ struct rp_message peer_check_message(lua_State *lua, int index)
 
 static int push_message(lua_State *lua, const struct rp_message *message)
 {
-    _Static_assert(offsetof(struct rp_wall_time, unix_s) == 0, "a time begins with its seconds");
+    static_assert(offsetof(struct rp_wall_time, unix_s) == 0, "a time begins with its seconds");
     const struct rp_message_kind *kind = rp_message_kind_find((uint8_t)message->type);
     lua_createtable(lua, 0, (int)kind->shape.field_count + 2);
     lua_pushstring(lua, kind->name);

@@ -238,8 +238,8 @@ static bool is_installed(struct fuzz_run *run, const char *program)
         at += length + (at[length] == ':');
     }
     return sim_fail(&run->error,
-                    "%s is not installed; the targets need cmake and clang with "
-                    "libFuzzer (Debian: cmake ninja-build clang libclang-rt-dev llvm)",
+                    "%s is not installed; the targets need cmake and clang-22 with "
+                    "libFuzzer (Debian: ninja-build clang-22 libclang-rt-22-dev)",
                     program);
 }
 
@@ -277,7 +277,7 @@ static enum fuzz_result build_fuzz_target(struct fuzz_run *run)
             run->data, file);
         return FUZZ_NOT_BUILT;
     }
-    if (!is_installed(run, "clang") || !is_installed(run, "cmake")) {
+    if (!is_installed(run, "clang-22") || !is_installed(run, "cmake")) {
         return FUZZ_NOT_INSTALLED;
     }
     if (run->is_configured) {

@@ -39,7 +39,7 @@ static void resize_and_refill_block(const struct rp_alloc *alloc, struct filled_
     size_t size_bytes = draw_size(rng);
     block->bytes = rp_resize(alloc, block->bytes, size_bytes);
     ck_assert(
-        block->bytes != NULL && (uintptr_t)block->bytes % _Alignof(max_align_t) == 0 &&
+        block->bytes != NULL && (uintptr_t)block->bytes % alignof(max_align_t) == 0 &&
         is_block_intact(block, size_bytes < block->size_bytes ? size_bytes : block->size_bytes));
     block->size_bytes = size_bytes;
     block->filling = (uint8_t)sim_rng_next(rng);

@@ -297,7 +297,7 @@ static void handle_event(struct live_volumes *volumes, const struct inotify_even
 
 void live_mirror_poll(struct live_volumes *volumes)
 {
-    _Alignas(struct inotify_event) char buffer[16384];
+    alignas(struct inotify_event) char buffer[16384];
     for (ssize_t length; (length = read(volumes->inotify_fd, buffer, sizeof buffer)) > 0;) {
         for (size_t at = 0; at < (size_t)length;) {
             const struct inotify_event *event = (const void *)(buffer + at);

@@ -47,7 +47,7 @@ static struct {
 
 static bool is_active;
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
-static _Thread_local unsigned lock_depth;
+static thread_local unsigned lock_depth;
 
 static void lock(void)
 {

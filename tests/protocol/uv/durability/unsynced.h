@@ -5,7 +5,6 @@
 #ifndef REPLISIM_TESTS_PROTOCOL_UV_DURABILITY_UNSYNCED_H
 #define REPLISIM_TESTS_PROTOCOL_UV_DURABILITY_UNSYNCED_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 /* The bits of a set of possible states after a power loss. */

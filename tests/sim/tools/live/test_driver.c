@@ -394,7 +394,7 @@ TEST(files_and_addresses_of_a_scenario_do_not_reach_the_process)
     "until [ -s daemon ]; do sleep 0.01; done; "                                                   \
     "echo $$ $! $(cat daemon) $PWD >../new; mv ../new ../family; wait"
 
-static _Noreturn void run_family_and_die(bool is_paused)
+[[noreturn]] static void run_family_and_die(bool is_paused)
 {
     ck_assert_int_eq(uv_loop_fork(&loop), 0);
     ck_assert_int_eq(setpgid(0, 0), 0);

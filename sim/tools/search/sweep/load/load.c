@@ -14,8 +14,8 @@
 #include "sim/result/result.h"
 #include "sim/base/process/path.h"
 
-_Static_assert(SWEEP_NOTE_BYTES >= SIM_TRACE_NOTE_BYTES, "error messages are passed on");
-_Static_assert(SWEEP_NOTE_BYTES >= REPORT_NOTE_BYTES, "error messages are passed on");
+static_assert(SWEEP_NOTE_BYTES >= SIM_TRACE_NOTE_BYTES, "error messages are passed on");
+static_assert(SWEEP_NOTE_BYTES >= REPORT_NOTE_BYTES, "error messages are passed on");
 
 /* ---- Folders ----------------------------------------------------------------------------------- */
 
