@@ -143,7 +143,7 @@ static int run_gnuplot(lua_State *lua)
     char tail[1024] = "";
     if (errors != NULL) {
         if (fseek(errors, 1 - (long)sizeof tail, SEEK_END) != 0) {
-            rewind(errors);
+            (void)fseek(errors, 0, SEEK_SET);
         }
         tail[fread(tail, 1, sizeof tail - 1, errors)] = '\0';
         (void)fclose(errors);

@@ -45,6 +45,7 @@ if(REPLISIM_NS3 AND REPLISIM_CXX AND NOT REPLISIM_SANITIZE)
     enable_language(CXX)
     add_executable(phold_ns3 phold_ns3.cc)
     target_compile_features(phold_ns3 PRIVATE cxx_std_23)
+    set_target_properties(phold_ns3 PROPERTIES CXX_SCAN_FOR_MODULES OFF) # clang-tidy rejects the flags of that scan.
     target_link_libraries(phold_ns3 PRIVATE ${REPLISIM_NS3})
     set(ns3 $<TARGET_FILE:phold_ns3>)
 endif()

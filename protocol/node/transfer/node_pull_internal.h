@@ -163,8 +163,8 @@ void node_source_measure(const struct node_worker *worker, struct rp_peer_source
 void node_source_review(struct node_worker *worker);
 /* Returns true if other holders may be sampled now that the worker's try has run out. */
 bool node_source_may_compare(const struct node_worker *worker);
-bool node_source_may_sample(void *worker, const struct rp_peer *peer);
-bool node_source_sampled(void *worker, const struct rp_peer *peer,
+bool node_source_may_sample(void *owner, const struct rp_peer *peer);
+bool node_source_sampled(void *owner, const struct rp_peer *peer,
                          const struct rp_fetch_action *end);
 
 /* ---- node_pull_try.c ---- */

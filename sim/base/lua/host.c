@@ -146,7 +146,8 @@ static void push_object(lua_State *lua, json_t *object)
 void sim_lua_push_json(lua_State *lua, json_t *value)
 {
     luaL_checkstack(lua, 5, "the document is nested too deeply");
-    switch (value == NULL ? JSON_NULL : json_typeof(value)) {
+    const json_type type = value == NULL ? JSON_NULL : json_typeof(value);
+    switch (type) {
     case JSON_OBJECT: push_object(lua, value); break;
     case JSON_ARRAY:
         lua_createtable(lua, (int)json_array_size(value), 0);

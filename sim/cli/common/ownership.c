@@ -97,7 +97,8 @@ static const char *list_line(const char *path)
     uint64_t digest = 0;
     FILE *file = fopen(path, "rb");
     if (file != NULL) {
-        for (size_t length; (length = fread(piece, 1, sizeof piece, file)) > 0;) {
+        for (size_t length;
+             !feof(file) && !ferror(file) && (length = fread(piece, 1, sizeof piece, file)) > 0;) {
             digest = XXH64(piece, length, digest);
         }
         (void)fclose(file);

@@ -346,6 +346,7 @@ static void check_stages(struct sim_world *world)
 {
     char text[512];
     FILE *file = tmpfile();
+    ck_assert_ptr_nonnull(file);
     ck_assert_int_eq(sim_world_write_visible_csv(world, file), 0);
     ck_assert_int_eq(fseek(file, 0, SEEK_SET), 0);
     ck_assert_ptr_nonnull(fgets(text, sizeof text, file));
@@ -450,6 +451,7 @@ static void compare_run(uint64_t seed, struct tally *tally)
     struct script_outcome outcome;
     char line[512];
     FILE *log = tmpfile();
+    ck_assert_ptr_nonnull(log);
     run((struct script_options){.seed = seed, .log = log}, sets, &outcome);
     check_stages(outcome.world);
     struct samples samples = read_samples(outcome.world->run);

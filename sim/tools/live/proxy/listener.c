@@ -75,6 +75,7 @@ static void set_mode(struct proxy_listener *listener, enum sim_net_inbound mode)
     } else if (mode == SIM_NET_ANSWERS) {
         (void)uv_poll_start(&listener->poll, UV_READABLE, on_readable);
     } else if ((listener->plug_fd = proxy_open_socket(listener->proxy)) >= 0) {
+        /* NOLINTNEXTLINE(bugprone-unused-return-value): the connection only has to fill the backlog. */
         (void)connect(listener->plug_fd, (const struct sockaddr *)&listener->real.socket,
                       sizeof listener->real.socket);
     }

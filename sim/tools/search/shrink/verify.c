@@ -24,8 +24,10 @@ static bool violation_matches_failure(json_t *violation, const json_t *failure)
 /* Closes the output of `run --json`, and returns its result or NULL. The caller owns it. */
 static json_t *take_result(FILE *output)
 {
-    rewind(output);
-    json_t *result = json_loadf(output, JSON_DECODE_INT_AS_REAL | JSON_DISABLE_EOF_CHECK, NULL);
+    json_t *result =
+        fseek(output, 0, SEEK_SET) == 0
+            ? json_loadf(output, JSON_DECODE_INT_AS_REAL | JSON_DISABLE_EOF_CHECK, NULL)
+            : NULL;
     (void)fclose(output);
     return result;
 }

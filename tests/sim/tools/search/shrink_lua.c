@@ -54,7 +54,7 @@ void shrink_expect(const char *text, const char *chunk, const char *expected)
 char *shrink_take_record(FILE *record)
 {
     struct sim_builder text = {0};
-    rewind(record);
+    RP_ASSERT(fseek(record, 0, SEEK_SET) == 0);
     for (int byte = 0; (byte = fgetc(record)) != EOF;) {
         sim_builder_format(&text, "%c", byte);
     }
