@@ -182,7 +182,7 @@ function cap.list_unjudged(context, reduction, old)
   for _, workload in ipairs(context.model.workloads) do
     local before = list.filter(old and old.workloads or {},
       function(each) return each.name == workload.name end)[1]
-    local old_times = before and list_allowances(old, before) or {}
+    local old_times = old and before and list_allowances(old, before) or {}
     for field, seconds in pairs(list_allowances(context.model, workload)) do
       local old_s = old_times[field] or math.huge
       local was_enough = old_times[field] and old_s > simulated_s or seconds > simulated_s
