@@ -114,6 +114,8 @@ db-reader/blocked-dns db-writer/blocked-dns|connect with their peers and with DN
 db-reader/blocked-dns db-writer/blocked-dns||policy "policyTypes: [Egress], egress: [{to: [$own]}, {ports: [{port: 53}]}]"
 db-reader/blocked-dns db-writer/blocked-dns||policy "policyTypes: [Egress], egress: [{to: [$own]}, {to: [{podSelector: {}}], $dns}]"
 ?network-policy/db-reader/dns ?network-policy/db-writer/dns||policy "policyTypes: [Egress], egress: [{to: [$own]}, {to: [{ipBlock: {cidr: 10.0.0.10/32}}], $dns}]"
+?network-policy/db-reader/peers ?network-policy/db-writer/peers||policy 'ingress: [{from: [{ipBlock: {cidr: 0.0.0.0/0}}]}]'
+?network-policy/db-reader/dns ?network-policy/db-writer/dns||policy "policyTypes: [Egress], egress: [{to: [$own]}, {to: [{ipBlock: {cidr: 0.0.0.0/0}}], $dns}]"
 ?blocked-clients/db-writer/np db-reader/blocked-clients||policy "ingress: [{from: [$own]}]"
 ?network-policy/db-reader/peers db-writer/networkpolicy-np-blocks-ingress-on-the-peer-port-so-the-pod|connect with their peers.|policy "ingress: [{from: [{podSelector: {matchLabels: {role: writer}}}]}, {ports: [{port: http}, {port: 9200}]}]"
 ?network-policy/db-reader/peers ?network-policy/db-writer/peers||policy 'ingress: [{from: [{namespaceSelector: {matchLabels: {team: data}}}]}]'

@@ -63,12 +63,9 @@ local function match_namespace(selector, pods)
   return value.map(selector, "matchLabels")[NAME_LABEL] == "kube-system" and BLOCKED or UNKNOWN
 end
 
---- Returns whether an entry of `from` or `to` includes the pods.
+--- Returns whether an entry of `from` or `to` includes the pods. Some network plugins match no pod with an ipBlock.
 local function match_peer(peer, pods)
-  if value.has(peer, "ipBlock") then
-    local is_all = value.text(peer, "ipBlock.cidr"):find("/0$")
-    return is_all and not value.has(peer, "ipBlock.except") and ALLOWED or UNKNOWN
-  end
+  if value.has(peer, "ipBlock") then return UNKNOWN end
   local namespaces = value.at(peer, "namespaceSelector")
   return math.min(match_pods(value.at(peer, "podSelector"), pods),
     namespaces and match_namespace(namespaces, pods) or pods == KUBE_DNS and BLOCKED or ALLOWED)
@@ -368,7 +365,8 @@ local function reaches_servers(setup, policies, controllers)
     if evaluate(policies, "egress", port, is_other) ~= ALLOWED then return false end
   end
   local function is_internet(peer)
-    return value.text(peer, "ipBlock.cidr") == "0.0.0.0/0" and match_peer(peer) or BLOCKED
+    return value.text(peer, "ipBlock.cidr") == "0.0.0.0/0"
+      and not value.has(peer, "ipBlock.except") and ALLOWED or BLOCKED
   end
   return not needs_license_server(setup)
     or evaluate(policies, "egress", { number = 443 }, is_internet) == ALLOWED
