@@ -168,6 +168,19 @@ init-container/db/i@pod@initContainers: [{name: i, image: busybox, env: [{name: 
 @pod@initContainers: [{name: i, image: "busybox:1.36", command: [chmod, "777", /d], volumeMounts: [{name: data, mountPath: /d}]}]
 init-container/db/i@pod@initContainers: [{name: i, image: "busybox:typo", command: [chmod, "777", /d], volumeMounts: [{name: data, mountPath: /d}]}]
 init-container/db/i@pod@initContainers: [{name: i, image: a.example/busybox, command: [chmod, "777", /d], volumeMounts: [{name: data, mountPath: /d}]}]
+@pod@initContainers: [{name: i, image: busybox, command: [echo], resources: {limits: {cpu: 100m, memory: 64Mi}, requests: {cpu: 1m}}}]
+init-container/db/i@pod@initContainers: [{name: i, image: busybox, command: [echo], resources: {limits: {cpu: 100}}}]
+init-container/db/i@pod@initContainers: [{name: i, image: busybox, command: [echo], resources: {limits: {cpu: 1m}}}]
+init-container/db/i@pod@initContainers: [{name: i, image: busybox, command: [echo], resources: {limits: {memory: 64Gi}}}]
+init-container/db/i@pod@initContainers: [{name: i, image: busybox, command: [echo], resources: {limits: {ephemeral-storage: 1Gi}}}]
+init-container/db/i@pod@initContainers: [{name: i, image: busybox, command: [echo], resources: {limits: {nvidia.com/gpu: 1}}}]
+@pod@initContainers: [{name: i, image: alpine, command: [/bin/sh, -c, "/bin/echo; id"]}]
+init-container/db/i@pod@initContainers: [{name: i, image: alpine, command: [/bin/id]}]
+init-container/db/i@pod@initContainers: [{name: i, image: busybox, command: [/usr/bin/sh, -c, echo]}]
+init-container/db/i@pod@initContainers: [{name: i, image: debian, command: [ash, -c, echo]}]
+init-container/db/i@pod@initContainers: [{name: i, image: busybox, command: [tini, --, echo]}]
+init-container/db/i@pod@initContainers: [{name: i, image: busybox, command: [echo], volumeMounts: [{name: data, mountPath: /bin}]}]
+init-container/db/i@pod@initContainers: [{name: i, image: a.example/busybox, command: [chown, "1000", /d], volumeMounts: [{name: data, mountPath: /d}]}]
 init-container/db/i@pod@initContainers: [{name: i, image: busybox, command: [sh, -c, "until nslookup db; do sleep 1; done"]}]
 init-container/db/i@pod@initContainers: [{name: i, image: busybox, command: [rm, -rf, /d/lost+found], volumeMounts: [{name: data, mountPath: /d}]}]
 !deletes-data-init-container-i@pod@initContainers: [{name: i, image: tools, command: [sh, -c, "rm -rf /d/* || true"], volumeMounts: [{name: data, mountPath: /d, subPath: arc}]}]
@@ -185,7 +198,8 @@ END
 while IFS='@' read -r expected group user script; do
     sed "s|# pod|securityContext: {runAsUser: 1000${group:+, fsGroup: $group}}\\
       initContainers: [{name: i, image: busybox, securityContext: {runAsUser: $user}, command: [sh, -ec, '$script'], \
-volumeMounts: [{name: data, mountPath: /d}, {name: data, mountPath: /ro, readOnly: true}]}]|" sound.yaml >edited.yaml
+volumeMounts: [{name: data, mountPath: /d}, {name: data, mountPath: /ro, readOnly: true}, \
+{name: data, mountPath: /e}, {name: data, mountPath: /e/keys, readOnly: true}]}]|" sound.yaml >edited.yaml
     run check edited.yaml --only scale --seeds 1 --data 64KiB --ingest 1/min --no-fixes --jobs 1 --json
     [ "$code" -le 1 ] || fail "$script: exit code $code: $(cat err.txt)"
     found=yes
@@ -219,6 +233,12 @@ no@1000@0@chmod -R g-w /d
 no@1000@0@chmod 700 /d; chmod a+w /d
 no@1000@0@chmod 770 /d; mkdir -p /d/a; chmod 770 /d/a
 no@@0@chmod 775 /d
+no@@0@chown -R 1000: /d
+no@@0@chown 1000 /d -R
+no@@0@/usr/bin/chown -R 1000 /d
+no@@0@chown -R 1000 /d/absent/..
+no@@0@chown -R 1000 /e
+no@@0@chmod -R 777 /e/
 no@@0@mkdir -p /d/a; chown 1000 /d/a
 END
 

@@ -158,4 +158,15 @@ function value.parse_quantity(text)
   return bytes
 end
 
+--- Returns the amount of a resource in bytes, or in thousandths of a CPU. Returns nil for an invalid quantity.
+---@param resource string
+---@param quantity any
+---@return number?
+function value.parse_amount(resource, quantity)
+  local text = value.scalar(quantity)
+  if resource ~= "cpu" then return value.parse_quantity(text) end
+  return tonumber(text:match("^(.*)m$") or "") or tonumber(text) and tonumber(text) * 1000
+    or value.parse_quantity(text) and math.huge
+end
+
 return value

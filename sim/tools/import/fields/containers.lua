@@ -27,7 +27,15 @@ local MOVING_TAGS = value.set_of "latest stable"
 local PLAIN_FIELDS = value.set_of [[
   name image imagePullPolicy command args env resources securityContext volumeMounts restartPolicy
   terminationMessagePath terminationMessagePolicy]]
-local MEMORY_MIN_BYTES = 16 << 20
+-- The ordinary amounts of resources. A limit on ephemeral storage also applies to the pod's emptyDir volumes.
+local AMOUNTS = { limits = { cpu = { 10, 1000 }, memory = { 16 << 20, 1 << 30 } },
+  requests = { cpu = { 0, 1000 }, memory = { 0, 1 << 30 },
+    ["ephemeral-storage"] = { 0, 1 << 30 } } }
+-- Every base image has these programs in /bin.
+local IN_BIN = value.set_of "sh bash mkdir chown chmod echo date sleep"
+-- A volume at or above one of these paths hides programs, or contains a mount of the container runtime.
+local SYSTEM_PATHS = " /bin/ /lib/ /lib64/ /usr/bin/ /usr/lib/ /etc/hosts/ /dev/ /proc/ /sys/ \z
+  /run/secrets/ /var/run/secrets/"
 
 --- Returns a setup in which paths are resolved as the container sees them.
 local function view_of(setup, spec)
@@ -70,32 +78,43 @@ local function is_official(reference)
   return tag and (MOVING_TAGS[tag] or tag:find("^%d"))
 end
 
---- Returns true if the container's image is known to have the programs of its script. A script that creates
---- directories or changes their modes needs an official image.
+--- Returns true if the container's image is known to have its shell and the programs of its script, at the paths that
+--- it names. A script that changes directories needs an official image.
 local function has_programs(setup, spec, trace, is_base)
   local reference = value.text(spec, "image")
   if value.find(value.list(spec, "env"), "name", "PATH") then return false end
+  local paths = list.map(trace.commands, function(command) return command.words[1] end)
+  local first = value.scalar(value.list(spec, "command")[1] or value.list(spec, "args")[1] or "sh")
+  local name = first:match("[^/]*$")
+  local has_bash = not is_base or IMAGES_WITH_BASH[image.name(reference)]
+  if not (first == paths[1] or name == "sh" or name == "true" or name == "bash" and has_bash) then
+    return false
+  end
+  for _, path in ipairs(list.extend({ first }, paths)) do
+    if path:find("/") and not IN_BIN[path:match("^/bin/(.*)")] then return false end
+  end
   if not is_base then
     return image.program(reference) == "arc" and reference == setup.container.image
   end
-  local uses_bash = container.command_line(spec):find("^[^ ]*bash%f[%W]")
-  local prepares = list.filter(trace.commands,
-    function(command) return value.contains(command.words[1], "mkdir", "chmod") end)[1]
-  return (not uses_bash or IMAGES_WITH_BASH[image.name(reference)])
-    and (not prepares or is_official(reference))
+  return is_official(reference)
+    or not value.contains(table.concat(paths, " "), "mkdir", "chown", "chmod")
 end
 
 local function is_plain(spec)
   for key in pairs(spec) do
     if not PLAIN_FIELDS[key] then return false end
   end
-  for key, amount in pairs(value.map(spec, "resources.requests")) do
-    if (value.parse_quantity(value.scalar(amount)) or 0) > (key == "cpu" and 1 or 1 << 30) then
-      return false
+  for kind, ranges in pairs(AMOUNTS) do
+    for name, quantity in pairs(value.map(spec, "resources." .. kind)) do
+      local range, amount = ranges[name], value.parse_amount(name, quantity) or -1
+      if not range or amount < range[1] or amount > range[2] then return false end
     end
   end
-  local memory = value.parse_quantity(value.scalar(value.at(spec, "resources.limits.memory")))
-  return spec.imagePullPolicy ~= "Never" and (memory or MEMORY_MIN_BYTES) >= MEMORY_MIN_BYTES
+  for _, mount in ipairs(value.list(spec, "volumeMounts")) do
+    local path = Setup.clean_path(value.text(mount, "mountPath"))
+    if value.contains(SYSTEM_PATHS, " " .. path .. "/") then return false end
+  end
+  return spec.imagePullPolicy ~= "Never"
 end
 
 local function run(view, words, variables)

@@ -1,8 +1,8 @@
 -- Follows mkdir, chown and chmod on a pod's volumes, to prove that they succeed at every start and leave each
 -- directory writable for the node's user. A volume belongs to root at first. An emptyDir is writable for everyone,
 -- and fsGroup makes a claim writable for that group.
+local Setup = require "sim.tools.import.workload.setup"
 local container = require "sim.tools.import.workload.container"
-local list = require "sim.base.lua.list"
 local rules = require "sim.tools.import.fields.rules"
 local value = require "sim.tools.import.value"
 
@@ -49,7 +49,11 @@ end
 --- Applies a command to one path. Returns false unless it certainly succeeds and is understood.
 local function apply(state, name, argument, path, is_recursive)
   local volume, inner, mount = container.locate(state.view, path)
-  if not (volume and inner) then return false end
+  if not (volume and inner) or value.contains(path, "..") then return false end
+  for _, other in ipairs(value.list(state.view.container, "volumeMounts")) do
+    local mount_path = Setup.clean_path(value.text(other, "mountPath"))
+    if value.starts_with(mount_path, Setup.clean_path(path) .. "/") then return false end
+  end
   local top = describe_top(state.controller, mount)
   -- A pattern may match anything, and a name with an extension may be that of a file of the node.
   if not top or inner:find("[^%w_./-]") or inner:find("%w%.") then return false end
@@ -78,7 +82,10 @@ local function apply(state, name, argument, path, is_recursive)
       directory.is_owned, directory.is_writable = true, true
     end
   end
-  return name == "chmod" or tonumber(argument:match("^(%d+):?%d*$") or "") == (state.user or false)
+  -- Images differ in the names that they know, and in whether the group may be empty.
+  local owner, group = argument:match("^(%d+):(%d+)$")
+  return name == "chmod"
+    or state.user ~= nil and (owner or argument) == value.scalar(state.user) and #(group or "") < 10
 end
 
 local OPTIONS = { mkdir = "-p", chown = "-R", chmod = "-R" }
@@ -97,15 +104,15 @@ function directories.are_prepared_by(commands, controller, view)
       and not rules.security(setup, spec, "runAsNonRoot")
       and not value.has(spec, "securityContext.capabilities") }
   for _, command in ipairs(commands) do
-    local name = command.words[1]:gsub("^/usr/bin/", ""):gsub("^/bin/", "")
-    local words = list.filter(command.words, function(word) return word ~= OPTIONS[name] end)
-    local has_option, first = #words < #command.words, name == "mkdir" and 2 or 3
+    local name, words = command.words[1]:gsub("^/bin/", ""), command.words
+    local has_option = words[2] == OPTIONS[name]
+    local first = (name == "mkdir" and 2 or 3) + (has_option and 1 or 0)
     if not (OPTIONS[name] and words[first]) then return false end
     if not (state.is_root or state.is_node) then return false end
     -- Without -p, mkdir fails at the second start.
     if command.is_redirected or name == "mkdir" and not has_option then return false end
     for index = first, #words do
-      if not apply(state, name, words[2], words[index], has_option) then return false end
+      if not apply(state, name, words[first - 1], words[index], has_option) then return false end
     end
   end
   for _, directory in pairs(state.directories) do

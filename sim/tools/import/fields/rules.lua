@@ -81,13 +81,7 @@ local RESOURCES = {
 local ARC_MEMORY_MIN = 64 * MIB
 local ARC_UNITS = { B = 1, KB = 1e3, MB = 1e6, GB = 1e9, TB = 1e12 }
 
---- Returns bytes, or thousandths of a CPU. Returns nil for an invalid quantity.
-local function read_amount(field)
-  local text = value.scalar(field.value)
-  if field.key ~= "cpu" then return value.parse_quantity(text) end
-  return tonumber(text:match("^(.*)m$") or "") or tonumber(text) and tonumber(text) * 1000
-    or value.parse_quantity(text) and math.huge
-end
+local function read_amount(field) return value.parse_amount(field.key, field.value) end
 
 local function query_memory_bytes(setup)
   local number, unit = setup:value("ARC_DATABASE_MEMORY_LIMIT", ""):match("^([%d.]+) *(%u+)$")
