@@ -91,7 +91,8 @@ db-reader/service-selector-queries||edit '1s/app: db, role: reader/app: x, role:
 db-reader/service-selector-queries||edit '1s/app: db, role: reader/tier: front/'
 db-writer/selects-none-queries||edit '1s/role: reader/role: front/'
 db-reader/wrong-service-selector-db-reader-db-reader||edit '1s/queries/db-reader/; 1s/role: reader/&, primary: "yes"/'
-?service-selector/queries||edit '1s/selector: {[^}]*}, //'
+db-reader/service-selector-queries||edit '1s/selector: {[^}]*}, //'
+?service-selector/queries||edit '1s/selector: {[^}]*}, //'; object v1 Endpoints queries ''
 db-reader/wrong-role-queries|Set role: reader in the selector of Service queries.|edit '1s/role: reader/role: writer/'
 ?service-role/ingest||service ingest 'role: reader' 9300; service api 'role: writer' 9300
 ?no-replicas/db-reader db-reader/no-replicas-queries|Set replicas: 2 in db-reader.|edit 's/2 # reader/0/'

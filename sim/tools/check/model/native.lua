@@ -12,6 +12,7 @@ local releases = require "sim.base.lua.releases"
 ---@field use? import.Use absent if the cluster does not depend on it
 ---@field provides? string the name by which pods refer to it
 ---@field blocks_nothing? boolean it is a NetworkPolicy with which the pods provably have all their connections
+---@field is_reported? boolean it is a Service with a finding because it selects no pod
 ---@field other_ports? boolean[] for each port of a Service, whether its target is not the node's HTTP port
 ---@field lines? table<string, integer> the lines of its fields, for native.line_of
 

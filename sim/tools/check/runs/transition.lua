@@ -117,9 +117,14 @@ function transition.list_mismatches(context)
     has_change = has_change
       or SELECTING_KINDS[kind] and not (old and patch.are_equal(old.value.spec, object.value.spec))
     local served = old and kind == "Service" and list_selected(old, context.model)[1]
-    if served and list_selected(object, context.target)[1]
+    local name = value.text(object.value, "metadata.name")
+    if served and not (next(value.map(object.value, "spec.selector")) or object.is_reported) then
+      symptoms[#symptoms + 1] = new_symptom("cannot_start", served.name, "selector-" .. name, {
+        sentence = ("Service %s selects no pod."):format(name), advice = "Keep its selector.",
+        cause = "Without a selector, Kubernetes no longer maintains its endpoints.",
+        file = object.file, line = object.line })
+    elseif served and list_selected(object, context.target)[1]
       and not list_selected(object, context.model)[1] then
-      local name = value.text(object.value, "metadata.name")
       symptoms[#symptoms + 1] = new_symptom(served.role == "writer" and "no_writer" or "no_reader",
         served.name, "selector-" .. name, {
           sentence = ("Service %s has no endpoint until the first new pod is ready."):format(name),

@@ -129,7 +129,12 @@ local function check_empty_service(controllers, service, is_served)
   local has_port = targets_http_port(controller, service)
   local purpose = named_purpose(controller, service)
   local is_for_cluster = is_related or purpose and not is_served[purpose]
-  if has_port and is_for_cluster and purpose ~= "metrics" and json.keys(selector)[1] then
+  if not json.keys(selector)[1] then -- Its endpoints may be listed in another object.
+    is_for_cluster = (is_for_cluster or not next(is_served))
+      and not related.find(controller, "Endpoints", service.name)[1]
+      and not related.find(controller, "EndpointSlice")[1]
+  end
+  if has_port and is_for_cluster and purpose ~= "metrics" then
     service.meant = list_meant(controllers, service)
     if is_related and not expects_added_label(controller, selector) then
       problem.meant_workload = not nearest and service.meant[1].name or nil

@@ -190,6 +190,7 @@ function model.of_files()
     local object = described.objects[document.number] or {}
     object.use, object.provides = document.use, dependencies.provided_name(document)
     object.other_ports, object.blocks_nothing = document.other_ports, document.blocks_nothing
+    object.is_reported = document.meant ~= nil
   end
   return described
 end
