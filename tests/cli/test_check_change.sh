@@ -181,6 +181,45 @@ try --from base.yaml --strict --only pod-crash <<'END'
 1@accept change/Service/api @base :; edit 's/targetPort: http/targetPort: 9100/'
 0@affects nothing@base 'sidecar mail'; edit 's/targetPort: http/targetPort: 8000/'
 END
+limit() { edit "s/^        ports:/        resources: {requests: {cpu: 100m}, limits: {$1}}\n&/"; }
+scratch_volume() { pod 'volumes: [{name: tmp, emptyDir: {sizeLimit: 8Gi}}]'; }
+toml()
+{
+    pod 'volumes: [{name: toml, configMap: {name: toml}}]'
+    edit 's|volumeMounts: \[|&{name: toml, mountPath: /app/arc.toml, subPath: arc.toml}, |'
+    printf '%s\n' '--- {apiVersion: v1, kind: ConfigMap, metadata: {name: toml}, data: {arc.toml: "[query]\ntimeout = 600"}}' >>new.yaml
+}
+owner() { pod 'initContainers: [{name: i, image: busybox, securityContext: {runAsUser: 0}, command: [chown, "1000", /d], volumeMounts: [{name: data, mountPath: /d}]}]'; }
+deployer() { object kustomize.toolkit.fluxcd.io/v1 Kustomization k 'path: a, timeout: 10m'; }
+try --from base.yaml --strict --only pod-crash <<'END'
+1@accept change/main/memory @base "limit 'memory: 16Gi'"; edit s/16Gi/11Gi/
+0@^PASS@base "limit 'memory: 16Gi, cpu: 4'"; edit 's/16Gi, cpu: 4/12Gi, cpu: 8/'
+1@accept change/main/cpu @base "limit 'cpu: 900m'"; edit s/900m/600m/
+1@accept change/main/cpu @base "pod 'resources: {limits: {cpu: 8}}'"; limit 'cpu: 2'
+1@accept change/main/memory @base :; limit 'memory: 1Gi'
+1@accept field/main/[^ ,]*memory @base "limit 'memory: 16Gi'"; edit s/16Gi/512Mi/
+0@^PASS@base :; limit 'memory: 4Gi, cpu: 2'
+0@^PASS@base "limit 'memory: 16Gi'"; edit '/resources: {requests: {cpu/d'
+1@accept change/main/tmp.sizeLimit @base scratch_volume; edit s/8Gi/1Gi/
+1@accept sidecar/main/log @base "sidecar mail; edit 's/memory: 64Mi/cpu: 900m/'"; edit s/900m/10m/
+1@accept change/main/ARC_QUERY_TIMEOUT @base :; variable QUERY_TIMEOUT 1
+0@^PASS@base :; variable QUERY_TIMEOUT 240; variable COMPACTION_CYCLE_TIMEOUT 1h; variable DATABASE_THREAD_COUNT 4
+0@^PASS@base 'variable QUERY_TIMEOUT 600'; edit s/600/0/
+1@accept change/main/ARC_QUERY_TIMEOUT @base 'variable QUERY_TIMEOUT 0'; edit '$d'
+1@accept change/main/ARC_QUERY_TIMEOUT @base toml; edit s/600/400/
+1@accept change/main/ARC_COMPACTION_CYCLE_TIMEOUT @base :; variable COMPACTION_CYCLE_TIMEOUT 90s
+1@accept setting/main/ARC_SERVER_READ_TIMEOUT @base :; variable SERVER_READ_TIMEOUT 1
+1@accept change/main/ARC_DATABASE_MEMORY_LIMIT @base 'variable DATABASE_MEMORY_LIMIT 16GB'; edit s/16GB/2GB/
+1@accept change/main/ARC_DATABASE_MEMORY_LIMIT @base :; variable DATABASE_MEMORY_LIMIT 1MB
+1@accept change/Kustomization/k @base deployer; edit s/10m/5s/
+0@^PASS@base deployer; edit s/10m/1h/
+1@accept change/Service/api @base :; edit '3s|name: api|&, annotations: {haproxy.org/timeout-server: 1s}|'
+1@accept change/main/user @base "pod 'securityContext: {runAsUser: 0}'"; edit 's/runAsUser: 0/runAsUser: 1000/'; owner
+1@accept change/main/user @base "pod 'securityContext: {runAsUser: 0}'"; edit 's/^ *securityContext: {runAsUser: 0/&, fsGroup: 1/; s/image: base.*/&\n        securityContext: {runAsUser: 1000}/'; owner
+0@^PASS@base :; pod 'securityContext: {runAsUser: 1000}'; owner
+1@^FAIL 1 finding.*Service api selects no pod.*accept [^ ,]*selector-api @base :; edit '3s/selector: {[^}]*}, //'
+1@^FAIL.*Service peers selects no pod@base :; edit '2s/selector: {[^}]*}/selector: {}/'
+END
 # policy INGRESS [EGRESS [SELECTOR]]
 policy()
 {

@@ -1,5 +1,6 @@
 -- The edits that need no review although they change nothing that is simulated or reported. Any other such edit of an
 -- object that the cluster depends on is not judged.
+local limits = require "sim.tools.import.manifest.limits"
 local list = require "sim.base.lua.list"
 local patch = require "sim.tools.check.model.patch"
 local ties = require "sim.tools.import.fields.ties"
@@ -68,11 +69,12 @@ end
 
 --- A limit is also the request, unless the container has one.
 local function is_looser_limit(edit)
-  local member = edit.object
-  for depth = 2, #edit.keys - 2 do member = member[edit.keys[depth]] end
-  if not value.has(member, "requests." .. edit.keys[#edit.keys]) then
-    return is_modest_growth(edit)
+  local member, name = edit.object, edit.keys[#edit.keys]
+  if limits.is_cut(value.parse_amount(name, edit.old), value.parse_amount(name, edit.new)) then
+    return false
   end
+  for depth = 2, #edit.keys - 2 do member = member[edit.keys[depth]] end
+  if not value.has(member, "requests." .. name) then return is_modest_growth(edit) end
   return has_grown(edit)
 end
 
@@ -205,6 +207,14 @@ local function keeps_connections(edit)
   return edit.path:find("^spec%.") and not edit.path:find("^spec%.podSelector")
 end
 
+--- The timeouts in a pod's spec and in its settings are simulated, or limits.list_cuts compares them.
+local function shortens_timeout(edit)
+  local path = edit.path:lower()
+  return path:find("timeout") and (path:find("metadata%.annotations%.")
+    or path:find("^spec%.") and not path:find("^spec%.template%."))
+    and limits.is_cut(edit.old, edit.new, "timeout")
+end
+
 --- Returns the name of the row that covers an edit, if any does.
 ---@param edit preflight.Edit
 ---@param old preflight.Model
@@ -213,6 +223,7 @@ end
 function harmless.find(edit, old, new)
   if may_cut_off_clients(edit, new) then return nil end
   if not edit.use then return "other application" end
+  if shortens_timeout(edit) then return nil end
   if keeps_connections(edit) then return "checked" end
   if edit.path == "" and is_added(edit) then
     return not can_displace(edit, old) and "checked" or nil

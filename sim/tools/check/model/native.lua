@@ -88,6 +88,9 @@ local releases = require "sim.base.lua.releases"
 ---@field wal? import.MisplacedLog absent unless the directory of the write-ahead log is known to be ephemeral
 ---@field version? string the value of --release, or else the tag of an Arc image
 ---@field memory_bytes integer the memory limit of the container, or 0
+---@field limits table<string, number> see limits.of_pod
+---@field user? integer the user of the container, if it is known
+---@field has_init_container boolean
 ---@field replicas integer
 ---@field role "writer"|"reader"|"compactor" the role of new pods
 ---@field pods preflight.Pod[] in the order of ordinals

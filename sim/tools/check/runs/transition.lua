@@ -1,6 +1,7 @@
 -- Finds what goes wrong between two sets of manifests, although each may be sound and no run shows it.
 local edits = require "sim.tools.check.model.edits"
 local harmless = require "sim.tools.check.model.harmless"
+local limits = require "sim.tools.import.manifest.limits"
 local list = require "sim.base.lua.list"
 local native = require "sim.tools.check.model.native"
 local patch = require "sim.tools.check.model.patch"
@@ -246,7 +247,17 @@ local function is_doubtful(variable, before, after)
     or after:find("^[1-9]%d%d+ ?M" .. unit))
 end
 
-local function doubt_workload(old, new, old_problems, add)
+local function doubt_workload(old, new, old_problems, new_items, add)
+  for _, name in ipairs(limits.list_cuts(old, new)) do
+    local field = ("field/%s/containers.%s.resources.limits."):format(new.name, new.container)
+    if not (patch.find(new_items, "name", field .. name)
+      or patch.find(new_items, "name", ("setting/%s/%s"):format(new.name, name))) then
+      add(name, "%s cuts %s by more than a quarter, or sets it low. This limit is not simulated.")
+    end
+  end
+  if old.user ~= new.user and new.has_init_container then
+    add("user", "%s changes its %s. Its init containers may leave files that it cannot open.")
+  end
   local was_wrong = {}
   for _, problem in ipairs(old_problems) do
     if problem.workload == old.name then was_wrong[problem.variable or ""] = true end
@@ -286,13 +297,14 @@ local function item_name(name) return "change/" .. name:gsub("[^%w/._-]", "_") e
 function transition.list_unjudged(context, all)
   local old, new, found = context.model, assert(context.target), {}
   local function add(name, object, text)
+    if patch.find(found, "name", item_name(name)) then return end
     found[#found + 1] = { name = item_name(name), text = text,
       file = object.file, line = object.line }
   end
   for _, before in ipairs(old.workloads) do
     local name, after = before.name, find_workload(new, before.name)
     if after then
-      doubt_workload(before, after, old.problems, function(subject, template)
+      doubt_workload(before, after, old.problems, new.unjudged, function(subject, template)
         add(name .. "/" .. subject, new.objects[after.object], template:format(name, subject))
       end)
     end

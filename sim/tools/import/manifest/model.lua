@@ -5,6 +5,7 @@ local container = require "sim.tools.import.workload.container"
 local dependencies = require "sim.tools.import.fields.dependencies"
 local job = require "sim.tools.import.job"
 local json = require "sim.base.lua.json"
+local limits = require "sim.tools.import.manifest.limits"
 local list = require "sim.base.lua.list"
 local native = require "sim.tools.import.native"
 local network = require "sim.tools.import.manifest.network"
@@ -12,6 +13,7 @@ local problems = require "sim.tools.import.problems"
 local public = require "sim.tools.import.public"
 local read = require "sim.tools.import.manifest.read"
 local roles = require "sim.tools.import.workload.roles"
+local rules = require "sim.tools.import.fields.rules"
 local sidecars = require "sim.tools.import.fields.sidecars"
 local value = require "sim.tools.import.value"
 
@@ -135,6 +137,8 @@ function model.describe_workload(controller)
       value.scalar(value.at(setup.container, "resources.limits.memory"))) or 0,
     write_routes = controller.write_routes, query_routes = controller.query_routes,
     wal = controller.wal, ignored_settings = describe_ignored(setup),
+    limits = limits.of_pod(controller), user = rules.user_of(setup, setup.container),
+    has_init_container = value.list(setup.pod, "spec.initContainers")[1] ~= nil,
     replicas = controller.replicas, role = controller.new_pod.role, node_ids = controller.node_ids,
     pods = list.map(setup.nodes,
       function(node) return { name = node.name, id = node.id, role = node.role } end),

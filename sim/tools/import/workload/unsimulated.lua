@@ -1,6 +1,7 @@
 -- Classes the settings that no simulation or check reads, as harmless or as not judged. The keys are those of Arc's
 -- internal/config/config.go, written as variables without ARC_.
 local job = require "sim.tools.import.job"
+local limits = require "sim.tools.import.manifest.limits"
 local native = require "sim.tools.import.native"
 local spelling = require "sim.tools.import.spelling"
 local value = require "sim.tools.import.value"
@@ -115,8 +116,9 @@ end
 local function judge(setup, setting, known, is_referenced)
   local variable, name = setting.variable, setting.name or setting.variable
   local row = find_row(variable)
-  -- A glob could match the name of a credential, so only the keys that a row spells out are public.
+  -- A glob could match the name of a credential, so only the keys that are spelled out are public.
   setting.is_listed = row and row.effect and value.set_of(row[1])[variable:match("^ARC_(.*)")]
+    or limits.is_listed(variable)
   local effect = RUNTIME[variable] and "It changes how the node's program runs."
     or row and row.effect and not matches_any(setting.text, row.unless) and row.effect
   if not (row and row.effect) and not effect and not is_referenced[variable] then
