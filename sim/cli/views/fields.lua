@@ -489,6 +489,8 @@ lost_bytes, unregistered_bytes, no_writer_s, no_leader_s, visible_s, takes_s: li
 symptoms: `{id, kind, is_failure, is_accepted, workload, pod, seconds, files, failed_seeds,
   small_failed_seeds, is_small_only, sentence}`; `id` is `OPERATION/KIND/WORKLOAD`, and is stable
   between checks. With `is_small_only`, only runs with less data fail by it
+reason: of a symptom: why it passes (`within_limit`, `accepted`, `as_before`, `too_rare`,
+  `as_in_restart`, `in_release`) or fails (`over_limit`, `new`, `grown`, `maybe_grown`)
 operation, bytes, scaled: of a symptom: its operation; the size of its lost or unregistered files;
   the workload that `scale` changed
 has_doubled_rows, is_closed_gate, is_orphan, is_from_buffer: of a symptom: queries return rows

@@ -6,6 +6,7 @@
 local compare = require "sim.tools.check.runs.compare"
 local items = require "sim.tools.check.model.items"
 local list = require "sim.base.lua.list"
+local ruling = require "sim.tools.check.runs.ruling"
 local safeguards = require "sim.tools.check.safeguards"
 local stored = require "sim.tools.check.model.stored"
 
@@ -28,7 +29,6 @@ local baseline = {}
 ---@field percentile? string
 
 local LUCK = 0.05 -- the accepted probability that all seeds of a check miss a symptom
-local SMALL_SUSPECT_FACTOR = 1.5
 
 --- Returns true if this many seeds may all miss a symptom that fails this share of the runs.
 local function may_miss(share, seed_count) return (1 - share) ^ seed_count > LUCK end
@@ -87,7 +87,7 @@ local function classify(context, known, outcome, symptom)
   if is_listed and id == symptom.id
     and not (size and compare.is_suspect(context, symptom, size.mean)) then
     is_small = size ~= nil and small ~= nil and small.file_count == old.small_file_count
-      and #symptom.small_failed_seeds / #small.seeds > SMALL_SUSPECT_FACTOR * size.small_share
+      and ruling.has_grown("suspect", #symptom.small_failed_seeds / #small.seeds, size.small_share)
     if not is_small then return "listed" end
   end
   if has_conflict then return nil end
@@ -121,7 +121,6 @@ end
 local function set_status(known, symptom, status)
   symptom.baseline = symptom.baseline or {}
   symptom.baseline.status = status
-  symptom.is_accepted = status ~= "new" and status ~= "grown" and status ~= "unsure"
   if status == "listed" then
     local entry = known.listed[find_id(known, symptom)]
     symptom.part, symptom.defects = entry.part, entry.defects
@@ -201,7 +200,7 @@ local function list_resolved(context, known, outcome)
   return resolved
 end
 
---- Sets `baseline` and `is_accepted` on each failing symptom, and `resolved` on each outcome that has a verdict.
+--- Sets `baseline` on each failing symptom, and `resolved` on each outcome that has a verdict.
 --- Returns a symptom that the baseline cannot decide because of `context.baseline.conflicts`, if there is one.
 ---@param context preflight.Context
 ---@param known preflight.Baseline

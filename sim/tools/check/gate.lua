@@ -20,6 +20,7 @@ local release_change = require "sim.tools.check.runs.release_change"
 local releases = require "sim.base.lua.releases"
 local report = require "sim.tools.check.report"
 local rollout = require "sim.tools.check.runs.rollout"
+local ruling = require "sim.tools.check.runs.ruling"
 local screen = require "sim.tools.check.runs.screen"
 local setting = require "sim.tools.import.manifest.setting"
 local stored = require "sim.tools.check.model.stored"
@@ -65,12 +66,9 @@ local gate = {}
 
 ---@class preflight.Symptom
 ---@field undo? preflight.Edit[] the edits that cause it; no remedy is then searched for
----@field is_usual? boolean the old manifests do such harm too, so it passes if a defect explains it
----@field is_from_change? boolean the change brings this failure, so it fails even if its part is "release"
 
 local UNDONE_MAX = 100 -- Each edit that is undone costs an import.
 local OUTAGES = list.set_of "no_reader no_writer no_leader"
-local MARGIN_S = 60 -- A tolerated outage may double, and grow by this much more.
 local UNCHANGED, DECIDED = "the change does not affect it", "the change fails without any run"
 --- The defects that an ordinary restart of a pod triggers, the most harmful first.
 local RESTART_DEFECTS = {
@@ -89,6 +87,10 @@ local function list_failures(outcomes)
     list.extend(failures, list.filter(outcome.symptoms, function(each) return each.is_failure end))
   end
   return failures
+end
+
+local function list_open(outcomes)
+  return list.filter(list_failures(outcomes), function(each) return not ruling.is_excused(each) end)
 end
 
 -- ---- The old manifests as a baseline ------------------------------------------------------------
@@ -310,8 +312,10 @@ end
 ---@param usual {kind: string, seconds: number?, bytes: integer?, wrong_bytes: integer?}
 ---@return boolean
 function gate.is_like(symptom, usual)
-  return usual.kind == symptom.kind and (symptom.seconds or 0) <= 2 * (usual.seconds or 0)
-    and (symptom.bytes or symptom.wrong_bytes or 0) <= 2 * (usual.bytes or usual.wrong_bytes or 0)
+  local function bytes_of(each) return each.bytes or each.wrong_bytes or 0 end
+  return usual.kind == symptom.kind
+    and not ruling.has_grown("clear", symptom.seconds or 0, usual.seconds or 0)
+    and not ruling.has_grown("clear", bytes_of(symptom), bytes_of(usual))
 end
 
 --- Returns true if `model` has pods that `other` lacks.
@@ -348,7 +352,7 @@ local function screen_rollout(between, old, operation)
     return nil
   end
   if outcome.verdict == "undecided" or between.runner.is_cut_short then return nil end
-  for _, symptom in ipairs(open) do symptom.is_accepted = true end
+  for _, symptom in ipairs(open) do symptom.is_like_restart = true end
   progress.report(between, outcome)
   return outcome
 end
@@ -357,23 +361,22 @@ end
 --- if pods are added, in scaling. Compares the others with a restart, unless the release changes. The size of "visible"
 --- omits rows that never arrive, so it is accepted only after a comparison. Returns the outcome of the restart.
 local function accept_rollout(between, old, rolled)
-  local open = list.filter(list_failures(rolled),
-    function(symptom) return symptom.seed and not symptom.is_accepted end)
+  local open = list.filter(list_open(rolled), function(symptom) return symptom.seed end)
   if not open[1] then return end
   local names =
     { "rolling-restart", between.target.pod_count > old.model.pod_count and "scale" or nil }
   local usual = list.map(names, function(name) return run_usual(old, name) end)
   local keeps_release = release_change.classify(between) == "none"
   baseline.compare_with(between, usual[1], rolled[1], list.filter(open, function(symptom)
-    symptom.is_accepted = list.filter(list_failures(usual),
+    symptom.is_like_restart = list.filter(list_failures(usual),
       function(other) return gate.is_like(symptom, other) end)[1] ~= nil
     symptom.is_unconfirmed = between.runner.is_cut_short
-    if not symptom.is_accepted then return keeps_release end
+    if not symptom.is_like_restart then return keeps_release end
     return symptom.kind == "visible" and symptom.operation == rolled[1].name
   end))
   if changes_pod_counts(between) then
-    for _, symptom in ipairs(list.filter(open, function(each) return each.is_accepted end)) do
-      symptom.is_accepted, symptom.is_usual, symptom.baseline = false, true, nil
+    for _, symptom in ipairs(list.filter(open, ruling.is_excused)) do
+      symptom.is_like_restart, symptom.needs_defect, symptom.baseline = false, true, nil
     end
   end
   return usual[1]
@@ -387,7 +390,8 @@ local function fail_longer_outages(context, outcome)
     local is_tolerated = OUTAGES[symptom.kind]
       and not (symptom.is_failure or symptom.is_unconfirmed or context.limits[symptom.kind])
       and not (symptom.kind == "no_leader" and before.operation.is_standalone)
-    if is_tolerated and symptom.mean.seconds > 2 * before[symptom.kind .. "_s"] + MARGIN_S then
+    local old_s = before[symptom.kind .. "_s"]
+    if is_tolerated and ruling.has_grown("tolerated_outage", symptom.mean.seconds, old_s) then
       symptom.is_failure, symptom.is_regression, outcome.verdict = true, true, "fail"
       if #symptom.failed_seeds > #outcome.failed_seeds then
         outcome.failed_seeds = symptom.failed_seeds
@@ -471,11 +475,12 @@ local function blame_change(context, outcomes)
   local change = context.change
   -- --fail-on would excuse these failures of the rollout, and accept_rollout has not compared them.
   baseline.compare_with(change.rollout, change.restart, outcomes[1],
-    list.filter(context.fail_on == "manifests" and outcomes[1].symptoms or {},
-      function(each) return each.part == "release" and not (each.is_accepted or each.baseline) end))
+    list.filter(context.fail_on == "manifests" and outcomes[1].symptoms or {}, function(each)
+      return each.part == "release" and not (ruling.is_excused(each) or each.baseline)
+    end))
   local has_new_release = release_change.classify(change.rollout) ~= "none"
   local is_added = list.set_of(table.concat(change.defects_added, " "))
-  local open = list.filter(list_failures(outcomes), function(each) return not each.is_accepted end)
+  local open = list_open(outcomes)
   for _, symptom in ipairs(open) do
     local is_worse = symptom.baseline and (has_new_release or symptom.baseline.seeds)
     local added = list.filter(symptom.defects or {}, function(each) return is_added[each.name] end)
@@ -492,8 +497,8 @@ end
 function gate.list_findings(context, outcomes)
   local change, findings = assert(context.change), {}
   if change.edits[1] then applied.mark(change.old, context, change.edits) end
-  for _, symptom in ipairs(list_failures(outcomes)) do
-    if not symptom.is_accepted and (not symptom.seed or symptom.is_regression) then
+  for _, symptom in ipairs(list_open(outcomes)) do
+    if not symptom.seed or symptom.is_regression then
       symptom.undo = find_causes(change, symptom)
     end
   end
@@ -505,16 +510,13 @@ function gate.list_findings(context, outcomes)
   for _, finding in ipairs(findings) do
     local first, fix = finding.symptoms[1], finding.fix
     if fix then first.advice, finding.fix = fix.text .. " " .. fix.evidence, nil end
-    for _, symptom in ipairs(finding.symptoms) do
-      if symptom.is_usual and finding.part == "release" then symptom.is_accepted = true end
-    end
-    if finding.part == "manifests" and not (first.is_accepted or first.is_usual) then
+    if finding.part == "manifests" and not (ruling.is_excused(first) or first.needs_defect) then
       first.undo = find_causes(change, first)
     end
   end
   blame_change(context, outcomes)
   return list.sort_by(findings, function(finding)
-    return finding.symptoms[1].is_accepted and 1 or 0, finding.part == "release" and 1 or 0
+    return ruling.is_excused(finding.symptoms[1]) and 1 or 0, finding.part == "release" and 1 or 0
   end)
 end
 

@@ -9,6 +9,7 @@ local format = require "sim.base.lua.format"
 local items = require "sim.tools.check.model.items"
 local kustomize = require "sim.tools.check.delivery.kustomize"
 local map = require("sim.base.lua.list").map
+local ruling = require "sim.tools.check.runs.ruling"
 local words = require "reports.lag.words"
 local operations = require "sim.tools.check.runs.operations"
 local releases = require "sim.base.lua.releases"
@@ -62,7 +63,7 @@ end
 local function are_accepted(symptoms)
   local has_accepted = false
   for _, symptom in ipairs(symptoms) do
-    if symptom.is_failure and not symptom.is_accepted then return false end
+    if symptom.is_failure and not ruling.is_excused(symptom) then return false end
     has_accepted = has_accepted or symptom.is_failure
   end
   return has_accepted
@@ -99,11 +100,11 @@ local function describe_change(change)
 end
 
 local function describe_symptom(source, symptom)
+  local is_failing, reason = ruling.fails(source.context, symptom)
   return pick(symptom, "id kind operation is_failure workload scaled pod seconds files bytes \z
     failed_seeds small_failed_seeds is_small_only has_doubled_rows is_closed_gate is_orphan \z
     is_from_buffer is_gated is_after_start is_from_change sentence part mean typical baseline", {
-    is_accepted = symptom.is_accepted or false,
-    is_failing = verdict.is_failing(source.context, symptom) })
+    is_accepted = ruling.is_excused(symptom), is_failing = is_failing, reason = reason })
 end
 
 local function reproduce(source, symptom, suffix)
@@ -177,7 +178,7 @@ local function describe_finding(source, finding)
     is_accepted = are_accepted(finding.symptoms), part = finding.part,
     is_reviewed = worst.is_reviewed,
     is_failing = #filter(finding.symptoms,
-      function(symptom) return verdict.is_failing(source.context, symptom) end) > 0,
+      function(symptom) return ruling.fails(source.context, symptom) end) > 0,
     defects = map(finding.defects or {}, function(defect)
       return pick(defect, "name text scenario fixed_in fixed_in_preview",
         { releases = defect.releases or old_release })

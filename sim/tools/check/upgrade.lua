@@ -6,6 +6,7 @@ local native = require "sim.tools.check.model.native"
 local patch = require "sim.tools.check.model.patch"
 local release_change = require "sim.tools.check.runs.release_change"
 local releases = require "sim.base.lua.releases"
+local ruling = require "sim.tools.check.runs.ruling"
 local scenario = require "sim.tools.check.runs.scenario"
 local setting = require "sim.tools.import.manifest.setting"
 
@@ -23,8 +24,8 @@ local function find_original(context, plain, symptom)
   local slack = symptom.seconds and symptom.limit_s or context.model.counts.writers
   return list.filter(symptom.kind ~= "lost" and plain.symptoms or {}, function(other)
     return other.is_failure and other.seed and other.kind == symptom.kind
-      and other.is_accepted == symptom.is_accepted
-      and size_of(symptom) <= 2 * size_of(other) + slack
+      and ruling.is_excused(other) == ruling.is_excused(symptom)
+      and not ruling.has_grown("clear", size_of(symptom), size_of(other), slack)
   end)[1]
 end
 

@@ -7,6 +7,7 @@ local list = require "sim.base.lua.list"
 local operations = require "sim.tools.check.runs.operations"
 local patch = require "sim.tools.check.model.patch"
 local rollout = require "sim.tools.check.runs.rollout"
+local ruling = require "sim.tools.check.runs.ruling"
 local scenario = require "sim.tools.check.runs.scenario"
 local steps = require "sim.tools.import.manifest.steps"
 
@@ -138,14 +139,14 @@ local function find_harm(context, failures, usual)
     if symptom.kind == "lost" then return true end
     -- Whether a stopping writer leaves its last file unregistered depends on timing.
     local slack = symptom.seconds and (symptom.limit_s or 0) or context.model.counts.writers
-    local amount = symptom.seconds or symptom.files or 0
-    local bound = symptom.kind == "unregistered" and context.model.is_arc and slack or -1
-    for _, other in ipairs(usual) do
-      if other.kind == symptom.kind then
-        bound = math.max(bound, 2 * (other.seconds or other.files or 0) + slack)
-      end
+    local function amount_of(each) return each.seconds or each.files or 0 end
+    if symptom.kind == "unregistered" and context.model.is_arc and amount_of(symptom) <= slack then
+      return false
     end
-    return amount > bound
+    return not list.filter(usual, function(other)
+      return other.kind == symptom.kind
+        and not ruling.has_grown("clear", amount_of(symptom), amount_of(other), slack)
+    end)[1]
   end)[1]
 end
 

@@ -12,6 +12,7 @@ local judge = require "sim.tools.check.runs.judge"
 local list = require "sim.base.lua.list"
 local operations = require "sim.tools.check.runs.operations"
 local patch = require "sim.tools.check.model.patch"
+local ruling = require "sim.tools.check.runs.ruling"
 local search = require "sim.tools.check.diagnosis.search"
 local trial = require "sim.tools.check.runs.trial"
 
@@ -215,7 +216,7 @@ end
 
 local function part_of(context, symptom)
   if not symptom.seed or symptom.is_regression then return "manifests" end
-  if symptom.is_accepted then return symptom.part or "undecided" end
+  if ruling.is_excused(symptom) then return symptom.part or "undecided" end
   local experiment = symptom.experiment or {}
   -- An operation that --only omits could make the rejected remedy worth its harm.
   if experiment.omitted or experiment.rejection and context.only then return "undecided" end
@@ -274,7 +275,7 @@ local function run_experiments(work, context, open, outcomes, remedies_of)
     local is_lasting = experiment.kind == "lost" or experiment.operation.name == "upgrade"
       and (experiment.kind == "stuck" or experiment.kind == "unregistered")
     if experiment.is_unexplained
-      and (mistake_count > 0 or is_lasting or experiment.symptoms[1].is_usual) then
+      and (mistake_count > 0 or is_lasting or experiment.symptoms[1].needs_defect) then
       experiment.answer, experiment.is_unexplained, experiment.is_open = "maybe", false, true
     end
     context.unjudged[#context.unjudged + 1] = evidence.describe_unexplained(experiment)
@@ -314,7 +315,8 @@ function findings.list(context, outcomes)
   local function is_old(symptom)
     return context.target and not operations.IS_UPGRADE[symptom.operation]
   end
-  local open = filter(failures, function(each) return not (each.is_accepted or each.undo) end)
+  local open =
+    filter(failures, function(each) return not (ruling.is_excused(each) or each.undo) end)
   local old = filter(open, is_old)
   local new = filter(open, function(symptom) return not is_old(symptom) end)
   local all = new[1] and diagnose(work, context, new, by_name, remedies_of) or {}
@@ -332,7 +334,7 @@ function findings.list(context, outcomes)
   local rest = list_unfixed(context,
     filter(failures, function(each) return not is_listed[each] end), remedies_of)
   list.sort_by(rest, function(finding)
-    return finding.symptoms[1].is_accepted and 1 or 0, PARTS[finding.part],
+    return ruling.is_excused(finding.symptoms[1]) and 1 or 0, PARTS[finding.part],
       judge.COSTS[finding.kind]
   end)
   return table.move(rest, 1, #rest, #all + 1, all)

@@ -11,6 +11,7 @@ local judge = require "sim.tools.check.runs.judge"
 local list = require "sim.base.lua.list"
 local operations = require "sim.tools.check.runs.operations"
 local patch = require "sim.tools.check.model.patch"
+local ruling = require "sim.tools.check.runs.ruling"
 local trial = require "sim.tools.check.runs.trial"
 
 local outlook = {}
@@ -70,7 +71,7 @@ local function find_remainder(finding, outcomes)
     for _, each in ipairs(list_alike(after, symptom)) do
       left[#left + 1] = not patch.find(left, "id", each.id) and each or nil
       if not finding.fix and after ~= now then -- Reused symptoms decide the verdict of the check.
-        each.part, each.is_accepted = symptom.part, symptom.is_accepted
+        each.part, each.original = symptom.part, symptom
       end
     end
   end
@@ -87,7 +88,7 @@ local function size_of(symptom) return symptom.bytes or symptom.seconds or 0 end
 local function compare(symptom, other)
   local old = harm.worst(list.filter(list_alike(other, symptom), is_harmful))
   if not old or symptom.is_failure and not old.is_failure then return "new" end
-  return size_of(symptom) > Experiment.FACTOR * size_of(old) and "larger" or nil
+  return ruling.has_grown("side_effect", size_of(symptom), size_of(old)) and "larger" or nil
 end
 
 --- Returns the worst side effect of each kind.

@@ -6,6 +6,7 @@
 local effect = require "sim.tools.check.runs.effect"
 local judge = require "sim.tools.check.runs.judge"
 local list = require "sim.base.lua.list"
+local ruling = require "sim.tools.check.runs.ruling"
 local scenario = require "sim.tools.check.runs.scenario"
 
 local compare = {}
@@ -36,7 +37,7 @@ local compare = {}
 
 local ROUNDS = { 12, 24, 48, 96, 192 } -- The seeds so far. They hit 2, 3, 4 or 6 pods equally often.
 local SEEDS_PER_LEAD = 24 -- A further round needs one more worse seed than better ones in this many.
-local SUSPECT_FACTOR, CLEAR_FACTOR = 1.5, 2
+local SUSPECT_FACTOR, CLEAR_FACTOR = ruling.RULES.suspect.factor, ruling.RULES.clear.factor
 local MISSING_FILES_MIN = 10 -- Timing alone changes the missing rows by the size of this many stored files.
 local NONE = { failures = 0, seconds = 0, files = 0, bytes = 0 }
 local MEASURES = { "seconds", "bytes", "failures" } -- A setting can put the same rows into more files.
@@ -51,7 +52,7 @@ local function exceeds(context, symptom, measure, new, old)
   local files = symptom.kind == "incomplete" and MISSING_FILES_MIN or 0
   local margins = { seconds = (symptom.limit_s or 0) / 2, failures = 0,
     bytes = files * context.load.file_bytes }
-  return new > SUSPECT_FACTOR * old and new > old + (margins[measure] or margins.seconds)
+  return ruling.has_grown("suspect", new, old, margins[measure] or margins.seconds)
 end
 
 --- Returns true if the means of two checks differ by enough to be worth a comparison. The mean of "visible" omits rows
@@ -63,7 +64,7 @@ end
 function compare.is_suspect(context, symptom, old_mean)
   local mean = assert(symptom.mean)
   return symptom.kind == "visible" or #list.filter(MEASURES, function(measure)
-    return mean[measure] > SUSPECT_FACTOR * old_mean[measure]
+    return ruling.has_grown("suspect", mean[measure], old_mean[measure])
       and (measure == "failures"
         or exceeds(context, symptom, measure, symptom.largest[measure], old_mean[measure]))
   end) > 0

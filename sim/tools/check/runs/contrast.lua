@@ -1,14 +1,14 @@
 -- Compares the metrics of an operation between two sets of manifests, seed by seed, for the table of a check.
 local effect = require "sim.tools.check.runs.effect"
 local list = require "sim.base.lua.list"
+local ruling = require "sim.tools.check.runs.ruling"
 
 local contrast = {}
 
 --- "same" means that no difference was found, and "unsure" that the seeds are too few to tell.
 ---@alias preflight.Contrast "same"|"unsure"|"smaller"|"larger"
 
-local CLEAR_FACTOR, SUSPECT_FACTOR = 1.25, 1.5
-local SECONDS_MIN = 0.5 -- Durations that differ by less are equal.
+local CELL, SUSPECT = ruling.RULES.table_cell, ruling.RULES.suspect
 local IS_COUNT = { lost = true, unregistered = true, stuck = true }
 
 --- Returns the amounts of both outcomes by seed. If one lacks the full run of a seed, the cheap runs stand in.
@@ -25,15 +25,16 @@ local function pair_runs(old, new, metric, seeds)
 end
 
 local function compare(metric, before, after)
-  local margin = IS_COUNT[metric] and 0 or SECONDS_MIN
-  local function exceeds(amount, other) return amount > CLEAR_FACTOR * other + margin end
-  local fall = effect.test(before, after, CLEAR_FACTOR, exceeds)
-  local rise = effect.test(after, before, CLEAR_FACTOR, exceeds)
+  local function exceeds(amount, other)
+    return ruling.has_grown("table_cell", amount, other, IS_COUNT[metric] and 0 or nil)
+  end
+  local fall = effect.test(before, after, CELL.factor, exceeds)
+  local rise = effect.test(after, before, CELL.factor, exceeds)
   if fall.is_clear or rise.is_clear then return fall.is_clear and "smaller" or "larger" end
   if fall.wins + rise.wins == 0 then return "same" end
   local low, high =
     math.min(fall.first_sum, rise.first_sum), math.max(fall.first_sum, rise.first_sum)
-  return (high >= SUSPECT_FACTOR * low or #before < effect.SEEDS_MIN) and "unsure" or "same"
+  return (high >= SUSPECT.factor * low or #before < effect.SEEDS_MIN) and "unsure" or "same"
 end
 
 local function find_worst(outcome, metric)
@@ -61,10 +62,10 @@ local function compare_metric(old, new, metric, seeds)
   -- The table shows the worst runs, so those must agree with the verdict.
   local before, after = find_worst(old, metric), find_worst(new, metric)
   local high, low = math.max(before, after), math.min(before, after)
-  if found == "same" and high > 2 * low + SECONDS_MIN then return "unsure" end
+  if found == "same" and ruling.has_grown("clear", high, low, CELL.margin) then return "unsure" end
   local is_contrary = found == "smaller" and after > before or found == "larger" and after < before
   if found ~= "unsure" and not is_contrary then return found end
-  return high <= CLEAR_FACTOR * low and "same" or "unsure"
+  return high <= CELL.factor * low and "same" or "unsure"
 end
 
 --- Returns the contrast of each metric, or nil unless both outcomes have runs.

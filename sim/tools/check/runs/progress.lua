@@ -3,6 +3,7 @@ local harm = require "reports.check.harm"
 local items = require "sim.tools.check.model.items"
 local list = require "sim.base.lua.list"
 local native = require "sim.tools.check.model.native"
+local ruling = require "sim.tools.check.runs.ruling"
 local verdict = require "sim.tools.check.runs.verdict"
 local wording = require "reports.check.wording"
 local words = require "reports.lag.words"
@@ -28,7 +29,7 @@ function progress.begin(context, outcomes)
     words.counted(count, "operation"), words.counted(#context.seeds, "seed")))
   for _, outcome in ipairs(outcomes) do
     for _, symptom in ipairs(outcome.symptoms) do
-      if verdict.is_failing(context, symptom) and not items.is_named(context, symptom) then
+      if ruling.fails(context, symptom) and not items.is_named(context, symptom) then
         local text = table.concat({ symptom.sentence, symptom.cause }, " ")
         native.print_line("FAIL: " .. wording.with_place(text, symptom))
       end

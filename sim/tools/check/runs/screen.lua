@@ -1,18 +1,18 @@
 -- The screen of a change: a few seeds at the true load decide whether more are needed
 -- (docs/reference/check-rules.md, "The screen").
 local list = require "sim.base.lua.list"
+local ruling = require "sim.tools.check.runs.ruling"
 
 local screen = {}
 
 screen.SEED_COUNT = 3
-local FACTOR, RISE_MIN = 1.25, 1 -- the allowance of an outage in seconds, as in a gate on scenarios
 
 --- Returns true if a symptom's amount exceeds its allowance in every pair of runs.
 local function has_always_risen(symptom, new, old)
   local key = symptom.percentile and "visible." .. symptom.percentile or symptom.kind
   for _, seed in ipairs(new.seeds) do
     local now, before = new.amounts[seed][key], old.amounts[seed][key]
-    if now <= math.max(FACTOR * before, before + RISE_MIN) then return false end
+    if not ruling.has_grown("screen", now, before) then return false end
   end
   return true
 end

@@ -1,6 +1,7 @@
 -- Decides what fails a check, from the baseline, --fail-on, --no-strict and --accept.
 local items = require "sim.tools.check.model.items"
 local list = require "sim.base.lua.list"
+local ruling = require "sim.tools.check.runs.ruling"
 
 local verdict = {}
 
@@ -9,21 +10,12 @@ verdict.STOPPED = "the check was stopped"
 ---@alias preflight.Verdict "pass"|"undecided"|"incomplete"|"error"|"fail"
 local RANKS = { pass = 1, undecided = 2, incomplete = 3, error = 4, fail = 5 }
 
---- Returns true if the symptom makes the exit code 1.
----@param context preflight.Context
----@param symptom preflight.Symptom
----@return boolean
-function verdict.is_failing(context, symptom)
-  return symptom.is_failure and not symptom.is_accepted
-    and (symptom.is_from_change or context.fail_on ~= "manifests" or symptom.part ~= "release")
-end
-
 local function fails_for_certain(context, outcome)
   for _, symptom in ipairs(context.accepts_findings and {} or outcome.symptoms) do
     local is_own = not symptom.seed or symptom.is_regression or symptom.part == "manifests"
-    local needs_no_cause = context.fail_on == "all" and not symptom.is_usual
+    local needs_no_cause = context.fail_on == "all" and not symptom.needs_defect
     local counts = not symptom.is_unconfirmed and (is_own or needs_no_cause)
-    if counts and verdict.is_failing(context, symptom) then return true end
+    if counts and ruling.fails(context, symptom) then return true end
   end
   return false
 end
@@ -36,7 +28,7 @@ function verdict.is_open(context, outcome)
   if not context.runner.is_cut_short or fails_for_certain(context, outcome) then return false end
   return outcome.is_cut_short
     or #list.filter(outcome.symptoms,
-      function(each) return verdict.is_failing(context, each) end) > 0
+      function(each) return ruling.fails(context, each) end) > 0
 end
 
 --- Returns the verdict of an operation. If it has failures but none fails the check, the verdict is "accepted" if the
@@ -49,9 +41,9 @@ function verdict.of_operation(context, outcome)
   if verdict.is_open(context, outcome) then return "skipped" end
   local result
   for _, symptom in ipairs(outcome.symptoms) do
-    if verdict.is_failing(context, symptom) then return "fail" end
+    if ruling.fails(context, symptom) then return "fail" end
     if symptom.is_failure and result ~= "release" then
-      result = symptom.is_accepted and "accepted" or "release"
+      result = ruling.is_excused(symptom) and "accepted" or "release"
     end
   end
   return result or "fail"
@@ -95,7 +87,6 @@ function verdict.accept(context, findings)
     for _, symptom in ipairs(finding.symptoms) do
       symptom.is_reviewed =
         items.is_named(context, finding.symptoms[1]) or items.is_named(context, symptom)
-      symptom.is_accepted = symptom.is_accepted or symptom.is_reviewed
     end
   end
 end

@@ -165,9 +165,10 @@ end
 do
   local operations = require "sim.tools.check.runs.operations"
   local outlook = require "sim.tools.check.diagnosis.outlook"
-  local function symptom(id, is_accepted)
+  local ruling = require "sim.tools.check.runs.ruling"
+  local function symptom(id, is_reviewed)
     return { id = id, operation = "op", kind = "incomplete", seed = 1, is_failure = true,
-      is_accepted = is_accepted }
+      is_reviewed = is_reviewed }
   end
   local old, new = symptom("old", true), symptom("new", false)
   local same = { name = "op", text = "same", symptoms = {} }
@@ -178,5 +179,26 @@ do
   rawset(operations, "plan", function() return { same } end)
   rawset(explore, "run", function() return {} end)
   outlook.add(fixed, outcomes, found)
-  assert(not new.is_accepted, "a new symptom is accepted")
+  assert(not ruling.is_excused(new), "a new symptom is accepted")
+end
+
+-- Each combination of facts gives its reason, and only some reasons fail the check.
+for index, row in ipairs {
+  { false, "within_limit", { is_failure = false } },
+  { true, "over_limit", {} },
+  { true, "new", { baseline = { status = "new" } } },
+  { true, "maybe_grown", { baseline = { status = "unsure" } } },
+  { false, "as_before", { baseline = { status = "shared" } } },
+  { false, "too_rare", { baseline = { status = "rare" } } },
+  { false, "accepted", { baseline = { status = "grown" }, is_reviewed = true } },
+  { false, "as_in_restart", { is_like_restart = true } },
+  { true, "grown", { is_like_restart = true, baseline = { status = "grown" } } },
+  { true, "over_limit", { needs_defect = true, part = "undecided" } },
+  { false, "as_in_restart", { needs_defect = true, part = "release" } },
+  { false, "in_release", { part = "release" } },
+  { true, "over_limit", { part = "release", is_from_change = true } },
+} do
+  local fails, reason = require("sim.tools.check.runs.ruling").fails({ fail_on = "manifests" },
+    setmetatable(row[3], { __index = { is_failure = true } }))
+  assert(fails == row[1] and reason == row[2], ("row %d: %s"):format(index, reason))
 end

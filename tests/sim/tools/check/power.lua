@@ -4,6 +4,7 @@ local baseline = require "sim.tools.check.baseline"
 local judge = require "sim.tools.check.runs.judge"
 local list = require "sim.base.lua.list"
 local native = require "sim.tools.check.model.native"
+local ruling = require "sim.tools.check.runs.ruling"
 
 local TRIALS, ID = 400, "one/stuck"
 -- Each row has the percentages of failing seeds before and after, the seeds of the check, and the bounds on the
@@ -53,7 +54,7 @@ local function is_caught(old_text, new_text, seeds, draft)
     { name = "one", symptoms = { new }, operation = { name = "one", text = new_text, limits = {} } }
   outcome.operation.draft, known.workloads, context.model.workloads = draft, {}, {}
   baseline.accept(context, known, { outcome })
-  return new and not new.is_accepted, new and new.baseline
+  return new and not ruling.is_excused(new), new and new.baseline
 end
 
 local lines = list.map(ROWS, function(row)
