@@ -1,6 +1,6 @@
 -- The answer of a check in its three parts: the manifests, the release, and what was not judged. All views share it.
-local change = require "reports.check.change"
 local format = require "sim.base.lua.format"
+local harm = require "reports.check.harm"
 local list = require "sim.base.lua.list"
 local scenarios = require "reports.check.scenarios"
 local upgrade = require "reports.check.upgrade"
@@ -112,7 +112,44 @@ function answer.verdict(check)
   return needs_only_review(check) and "review" or check.verdict
 end
 
---- Returns the counts of all parts: "2 findings in your manifests, 1 in Arc 26.09.4, 3 items not judged".
+--- Returns what a failing change does at worst, or nil if neither a finding nor a scenario fails.
+local function describe_harm(check)
+  local failures = {}
+  for _, operation in ipairs(check.change and check.operations or {}) do
+    list.extend(failures, list.map(operation.symptoms, function(symptom)
+      return symptom.is_failing and list.copy(symptom, { title = operation.title })
+    end))
+  end
+  local worst = harm.worst(filter(failures, harm.is_proven)) or harm.worst(failures)
+  local scenario = check.change and scenarios.with_verdict(check, "fail")[1]
+  if worst and harm.clause(worst) then
+    return ("%s in the worst run (%s)"):format(harm.clause(worst), worst.title)
+  end
+  local sentence = worst and worst.sentence or scenario and scenarios.sentence(check, scenario)
+  return sentence and (sentence .. " "):match("^(.-)[.;] ")
+end
+
+--- Returns the counts that are not zero, such as "2 findings in your manifests" and "1 in Arc 26.09.4".
+local function list_counts(check)
+  local _, parts = answer.parts(check)
+  local texts = {}
+  for _, row in ipairs { { "manifests", "in your manifests" }, { "undecided", "undecided" },
+    { "release", "in " .. name_release(check) }, { "reviewed", "accepted" },
+    { "accepted", check.change and "as before" or "in the baseline" } } do
+    local count = #parts[row[1]].numbers
+    texts[#texts + 1] =
+      count > 0 and (texts[1] and count or counted(count, "finding")) .. " " .. row[2] or nil
+  end
+  local item_count = #(check.change and answer.open_items(check) or check.not_judged)
+  texts[#texts + 1] = item_count > 0 and counted(item_count, "item") .. " not judged" or nil
+  if check.scenarios then -- What decides the verdict comes first.
+    local is_last = check.verdict ~= "pass" and check.scenarios.verdict ~= check.verdict
+    table.insert(texts, is_last and #texts + 1 or 1, scenarios.count(check))
+  end
+  return texts
+end
+
+--- Returns the first line after the verdict: what happened, and the counts of the parts.
 ---@param check table
 ---@return string
 function answer.counts(check)
@@ -123,20 +160,14 @@ function answer.counts(check)
       counted(count, check.change and "edit" or "item") .. (count == 1 and " needs" or " need"),
       way_back)
   end
-  local _, parts = answer.parts(check)
-  local undecided, accepted = #parts.undecided.numbers, #parts.accepted.numbers
-  local texts = { counted(#parts.manifests.numbers, "finding") .. " in your manifests" }
-  texts[#texts + 1] = undecided > 0 and undecided .. " undecided" or nil
-  texts[#texts + 1] = #parts.release.numbers .. " in " .. name_release(check)
-  texts[#texts + 1] = accepted > 0
-    and accepted .. (check.change and " not new" or " in the baseline") or nil
-  texts[#texts + 1] = parts.reviewed.numbers[1] and #parts.reviewed.numbers .. " accepted"
-  texts[#texts + 1] = counted(#check.not_judged, "item") .. " not judged"
-  if check.scenarios then -- What decides the verdict comes first.
-    local is_last = check.verdict ~= "pass" and check.scenarios.verdict ~= check.verdict
-    table.insert(texts, is_last and #texts + 1 or 1, scenarios.count(check))
+  local counts, lead = list_counts(check), describe_harm(check)
+  local has_reviewed = filter(check.findings, function(each) return each.is_reviewed end)[1]
+  if check.verdict == "pass" and has_found_no_harm(check) and not has_reviewed then
+    lead = check.findings[1] and "no new harm was found" or "no harm was found"
   end
-  return table.concat(texts, ", ") .. way_back
+  local texts = { lead }
+  texts[#texts + 1] = counts[1] and table.concat(counts, ", ")
+  return (texts[1] and table.concat(texts, "; ") or "nothing was found so far") .. way_back
 end
 
 --- Returns the set of what fails the check: the names of parts, "strict", "scenarios", and "change" for what a change
@@ -211,7 +242,7 @@ end
 ---@return string
 function answer.item_text(item)
   local text = item.text:gsub("%.?$", ".", 1)
-  return (item.is_accepted and "Accepted: " or "") .. wording.with_place(text, item)
+  return wording.excuse(item) .. wording.with_place(text, item)
     .. (item.advice and " " .. item.advice or "")
 end
 
@@ -290,8 +321,6 @@ local function advise(check)
   end
   if check.verdict == "undecided" then
     return advise_if_undecided(check)
-  elseif check.verdict == "fail" and change.remedies(check) and not needs_only_review(check) then
-    return "Weigh what the change improves against its findings. To merge it, " .. accept
   elseif fails.scenarios and not fails.manifests then
     return "Reproduce the runs above. To accept what they show, " .. accept
   elseif check.change and check.verdict == "pass" then

@@ -44,8 +44,9 @@ end
 ---@return brief.Brief
 function brief.of(check)
   local short = summary.build(check, math.huge)
-  local head = { join_rows(short, "changed"), join_rows(short, "if merged"),
-    join_rows(short, "improves"), join_rows(short, "accepted"), wording.cap(check) }
+  local head = { join_rows(short, "changed"), join_rows(short, "no effect"),
+    join_rows(short, "if merged"), join_rows(short, "improves"), join_rows(short, "as before"),
+    join_rows(short, "accepted"), wording.cap(check) }
   local failures = list.map(short.entries,
     function(entry) return entry.finding.is_failing and describe_failure(check, entry) end)
   local made = { head = list.extend(head, scenarios.rows(check)), tail = {}, accept = { "", {} },

@@ -2,36 +2,43 @@
 local defect_texts = require "sim.base.lua.defect_texts"
 local list = require "sim.base.lua.list"
 local outcome = require "reports.run.outcome"
-local words = require "reports.lag.words"
 
 local change = {}
 
-local EDITS_MAX, UNDONE_MAX, IMPROVEMENTS_MAX = 8, 3, 8
+local EDITS_MAX, OTHER_EDITS_MAX, UNDONE_MAX, IMPROVEMENTS_MAX = 8, 5, 3, 8
 local UNAFFECTED = "The change affects nothing that is simulated."
+local NO_CULPRIT = {
+  no_single_edit = "Undoing any single edit does not end this. Undo several, or split the change.",
+  too_rare = "Too few runs show this to tell which edit does it.",
+}
 local WAYS_BACK = { one_way = "There is no way back.",
   locked_out = "The cluster refuses the older release.",
   reversible = "Nothing known prevents a roll-back; --only rollback simulates one." }
+
+local function describe_action(edit)
+  if edit.after then
+    return ("%s to %s"):format(edit.before and "from " .. edit.before or "set", edit.after)
+  end
+  return edit.action .. (edit.before and (" (was %s)"):format(edit.before) or "")
+end
 
 --- Describes one edit, which may be made in several objects.
 local function describe_edit(group)
   local edit = group[1]
   local path = edit.path:gsub("^spec%.template%.spec%.", ""):gsub("^spec%.", "")
-  local action = edit.after and ("%s to %s"):format(edit.before and "from " .. edit.before or "set",
-    edit.after) or edit.action
-  local names = list.map(list.group(group, function(each) return each.name end),
-    function(alike) return alike[1].name end)
-  if names[2] and path ~= "" then -- A line that is cut short must still show the edit.
-    return ("%s %s in %s %s (%s:%d)"):format(path, action, edit.kind, table.concat(names, ", "),
-      edit.file, edit.line)
+  local place = edit.file and (" (%s:%d)"):format(edit.file, edit.line) or ""
+  local names = table.concat(list.map(list.group(group, function(each) return each.name end),
+    function(alike) return alike[1].name end), ", ")
+  if group[2] and path ~= "" then -- A line that is cut short must still show the edit.
+    return ("%s %s in %s %s%s"):format(path, describe_action(edit), edit.kind, names, place)
   end
-  return ("%s %s%s %s (%s:%d)"):format(edit.kind, table.concat(names, ", "),
-    path == "" and "" or ": " .. path, action, edit.file, edit.line)
+  return ("%s %s%s %s%s"):format(edit.kind, names, path == "" and "" or ": " .. path,
+    describe_action(edit), place)
 end
 
 local function describe_edits(edits, limit)
-  local groups = list.group(edits, function(edit)
-    return ("%s %s %s %s %s"):format(edit.kind, edit.path, edit.action, edit.before, edit.after)
-  end)
+  local groups = list.group(edits,
+    function(edit) return ("%s %s %s"):format(edit.kind, edit.path, describe_action(edit)) end)
   local texts, more = list.head(list.map(groups, describe_edit), limit)
   texts[#texts + 1] = more > 0 and ("and %d more"):format(more) or nil
   return texts
@@ -72,17 +79,6 @@ local function list_improvements(check)
   return shown[1] and table.concat(shown, "; ")
 end
 
---- Returns the names of the remedies that the change applies, or nil if it applies none.
----@param check table
----@return string?
-function change.remedies(check)
-  local edits = list.filter(check.change and check.change.edits or {},
-    function(edit) return edit.remedy end)
-  local names = list.map(list.group(edits, function(edit) return edit.remedy end),
-    function(group) return group[1].remedy end)
-  return names[1] and (names[2] and "the fixes " or "the fix ") .. table.concat(names, ", ")
-end
-
 local function list_defects(verb, names)
   return names[1] and (" Defects that %s: %s."):format(verb, table.concat(names, ", ")) or ""
 end
@@ -93,11 +89,9 @@ end
 function change.rows(check)
   local summary = check.change
   if not summary then return {} end
-  local texts, count = describe_edits(summary.edits, EDITS_MAX), summary.other_edit_count
-  texts[#texts + 1] = count > 0 and words.counted(count, "edit") .. " without effect on the verdict"
-    or nil
   local way_back = WAYS_BACK[check.upgrade.release_change]
-  return { { "changed", texts },
+  return { { "changed", describe_edits(summary.edits, EDITS_MAX) },
+    { "no effect", describe_edits(summary.other_edits, OTHER_EDITS_MAX) },
     { "not run", { not summary.is_simulated and (check.verdict == "pass" and UNAFFECTED
       or "The verdict follows from the manifests alone.") or nil } },
     { "if merged", { describe_merging(check) } }, { "improves", { list_improvements(check) } },
@@ -111,5 +105,16 @@ end
 ---@param finding table
 ---@return html.Row
 function change.undo(finding) return { "undo", describe_edits(finding.undo or {}, UNDONE_MAX) } end
+
+--- Returns a label and a sentence about the search for the edit that does the worst harm.
+---@param check table its change has a `culprit`
+---@return string, string
+function change.culprit(check)
+  local found = check.change.culprit
+  if not found.edits then return "cause", NO_CULPRIT[found.result] end
+  return "undo", table.concat(describe_edits(found.edits, UNDONE_MAX), "; ") .. "."
+    .. (found.seed_count and (" Undoing only this ends the harm, also in %d further seeds.")
+      :format(found.seed_count) or "")
+end
 
 return change

@@ -1,4 +1,5 @@
 -- The table that compares each operation before and after a change: that of --from, or the fixes.
+local format = require "sim.base.lua.format"
 local grid = require "reports.lag.grid"
 local list = require "sim.base.lua.list"
 local upgrade = require "reports.check.upgrade"
@@ -6,24 +7,23 @@ local wording = require "reports.check.wording"
 
 local comparison = {}
 
-local MIB = 1 << 20
---- Each has a title, a kind of symptom, and the metric of an operation with its unit.
+--- Each has a title, a kind of symptom, and the metric of an operation.
 local MEASURES = {
-  { "destroyed", "lost", "lost_bytes", MIB },
-  { "unregistered", "unregistered", "unregistered_bytes", MIB },
-  { "incomplete", "incomplete", "incomplete_s", 1 }, { "no reader", "no_reader", "no_reader_s", 1 },
-  { "no writer", "no_writer", "no_writer_s", 1 }, { "no leader", "no_leader", "no_leader_s", 1 },
+  { "destroyed", "lost", "lost_bytes" }, { "unregistered", "unregistered", "unregistered_bytes" },
+  { "incomplete", "incomplete", "incomplete_s" }, { "no reader", "no_reader", "no_reader_s" },
+  { "no writer", "no_writer", "no_writer_s" }, { "no leader", "no_leader", "no_leader_s" },
 }
+local IS_SIZE = list.set_of "lost unregistered"
 
---- Returns the cell "OLD -> NEW" for an effect, with "maybe" if that may be luck, or else the checked manifests' cell.
+--- Returns the cell "OLD -> NEW" for a proven change, and otherwise the cell of the checked manifests.
 local function compare(operation, contrast, cell_of)
   local old = cell_of(operation.before or operation)
   local new = cell_of(operation.with_fixes or operation)
-  if contrast == "same" or not old.text or old.text:gsub("%*$", "") == new.text:gsub("%*$", "") then
+  if contrast == "same" or contrast == "unsure" or not old.text
+    or old.text:gsub("%*$", "") == new.text:gsub("%*$", "") then
     return cell_of(operation)
   end
-  local sign = contrast == "unsure" and ", maybe " or " -> "
-  return { text = old.text .. sign .. new.text, tone = new.tone }
+  return { text = old.text .. " -> " .. new.text, tone = new.tone }
 end
 
 local function contrast_of(operation, metric) return (operation.contrast or {})[metric] end
@@ -56,8 +56,8 @@ local function amount_cell(check, side, kind, amount)
     or amount == 0 and upgrade.is_partial(side) then
     return { text = "-" }
   end
-  local text = not amount and "rows never arrive" or amount > 0 and amount < 0.95
-    and ("%.1f"):format(math.max(amount, 0.1)) or ("%.0f"):format(amount)
+  local show = IS_SIZE[kind] and format.bytes or format.rough_seconds
+  local text = not amount and "rows never arrive" or amount == 0 and "none" or show(amount)
   local mark = ""
   for _, symptom in ipairs(side.symptoms or {}) do
     if symptom.kind == kind and symptom.is_failure then
@@ -93,12 +93,10 @@ function comparison.table(check)
         function(side) return amount_cell(check, side, kind, amount_of(side)) end)
     end }
   end
-  local has_sizes = false
   for _, measure in ipairs(MEASURES) do
-    local title, kind, metric, unit = table.unpack(measure)
-    if unit == MIB or check.limits_s[kind] then
-      add(title, kind, function(side) return side[metric] / unit end)
-      has_sizes = has_sizes or unit == MIB and columns[#columns].text == title
+    local title, kind, metric = table.unpack(measure)
+    if IS_SIZE[kind] or check.limits_s[kind] then
+      add(title, kind, function(side) return side[metric] end)
     end
   end
   for _, key in ipairs { "p50", "p90", "p99", "max" } do
@@ -108,10 +106,8 @@ function comparison.table(check)
     end
   end
   local title = check.change and "Old -> new manifests" or "Now -> with the fixes"
-  return grid.new(title, rows, columns),
-    ("%s, in seconds%s. * unavoidable or allowed\n\z
-      One number: no difference was found. Maybe: too few seeds to tell."):format(title,
-      has_sizes and " (destroyed, unregistered: MiB of rows)" or "")
+  return grid.new(title, rows, columns), ("%s, in the worst runs. * unavoidable or allowed\n\z
+    One value: no difference was proven."):format(title)
 end
 
 return comparison

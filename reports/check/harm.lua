@@ -44,6 +44,11 @@ function harm.worst(symptoms)
     function(symptom) return symptom.is_failure and 0 or 1, harm.rank(symptom) end)[1]
 end
 
+--- Returns false for a symptom whose comparison with the old manifests was left undecided.
+---@param symptom table
+---@return boolean
+function harm.is_proven(symptom) return (symptom.baseline or {}).status ~= "unsure" end
+
 --- Returns the failure of the worst kind in the most routine operation.
 ---@param symptoms table[] in the order of the operations, which begins with the most routine
 ---@return table

@@ -54,8 +54,8 @@ local function entitle(title, blocks)
 end
 
 local function render_finding(check, finding, number)
-  local blocks = { ("**%d.%s** %s"):format(number, finding.is_accepted and " Accepted:" or "",
-    prose(wording.sentence(check, finding))) }
+  local blocks = { ("**%d.** %s"):format(number,
+    prose(wording.excuse(finding) .. wording.sentence(check, finding))) }
   if finding.is_accepted then
     return table.concat(add_rows(blocks, wording.extent(check, finding)), "\n\n")
   end
@@ -100,7 +100,8 @@ local function list_sections(check, section)
 end
 
 local function render_title(check)
-  return ("### replisim check: %s, %s"):format(answer.verdict(check):upper(), answer.counts(check))
+  return ("### replisim check: %s, %s"):format(answer.verdict(check):upper(),
+    prose(answer.counts(check)))
 end
 
 local function render_summary(check, short)
@@ -125,9 +126,7 @@ end
 local function render_failure(failure)
   local remedy = failure.label
     and (" **%s:** %s"):format(failure.label:gsub("^.", string.upper), prose(failure.remedy))
-  return ("- %s%s%s%s"):format(prose(failure.text), remedy or "",
-    failure.command and " Reproduce: " .. grid.code(failure.command) or "",
-    failure.explain and " Explain: " .. grid.code(failure.explain) or "")
+  return ("- %s%s"):format(prose(failure.text), remedy or "")
 end
 
 local function render_change(check)
@@ -155,9 +154,20 @@ local function append_sections(text, sections)
   return text .. "\n"
 end
 
+--- Returns a deep copy without the places in the manifests. Those are usually rendered, so the reader's repository has
+--- no such file.
+local function without_places(member)
+  if type(member) ~= "table" then return member end
+  local copy = {}
+  for key, child in next, member do copy[key] = without_places(child) end
+  if copy.line then copy.file, copy.line = nil, nil end
+  return copy
+end
+
 ---@param check table the result of report.document
 ---@return string
 function markdown.render(check)
+  check = without_places(check)
   if check.change then
     local sections = list.extend({ render_summary(check, summary.build(check, 0)) },
       list_sections(check, entitle))

@@ -36,7 +36,8 @@ td { min-width: 5rem; } td:nth-child(3) { white-space: nowrap; }
 
 local function put_finding(page, check, finding, number, is_drawn)
   page:put('<section id="finding-%d"><h3 class="finding">%d. %s%s</h3>\n', number, number,
-    finding.is_accepted and html.fragment('<span class="warn">Accepted:</span> ') or "",
+    finding.is_accepted and html.fragment('<span class="warn">%s</span>', wording.excuse(finding))
+      or "",
     wording.sentence(check, finding))
   page:rows(wording.details(check, finding))
   for _, defect in ipairs(finding.defects or {}) do

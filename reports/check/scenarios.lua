@@ -1,4 +1,5 @@
 -- What all views of a check say about its scenarios: the member `scenarios` of the document.
+local change = require "reports.check.change"
 local defect_texts = require "sim.base.lua.defect_texts"
 local format = require "sim.base.lua.format"
 local list = require "sim.base.lua.list"
@@ -49,7 +50,7 @@ end
 local function name_subject(group, all)
   local names, rest = list.head(list.map(group, function(each) return each.name end), NAMES_MAX)
   if not group[2] then return names[1] .. " has" end
-  return (#group == #all and "all" or table.concat(names, ", ")
+  return (#group == #all and "all scenarios" or table.concat(names, ", ")
     .. (rest > 0 and (" and %d more"):format(rest) or "")) .. " have"
 end
 
@@ -98,7 +99,7 @@ function scenarios.rows(check)
   end
   if not summary or NOT_JUDGED[summary.verdict] then return {} end
   return { { "scenarios", { describe_result(summary) } },
-    { "their load", { summary.mode ~= "unchanged" and describe_loads(summary.each) or nil } } }
+    { "load", { summary.mode ~= "unchanged" and describe_loads(summary.each) or nil } } }
 end
 
 local function describe_defects(each)
@@ -115,8 +116,14 @@ function scenarios.findings(check)
     list.extend(scenarios.with_verdict(check, "fail"), scenarios.with_verdict(check, "undecided"))
   return list.map(open, function(each)
     local cause = describe_defects(each)
+    local label = cause and "defect"
+    if each.has_culprit then
+      local defects = cause and " It triggers the defect " .. cause or ""
+      label, cause = change.culprit(check)
+      cause = cause .. defects
+    end
     return { text = scenarios.sentence(check, each), command = each.reproduce,
-      explain = each.explain, label = cause and "defect", remedy = cause }
+      explain = each.explain, label = label, remedy = cause }
   end)
 end
 

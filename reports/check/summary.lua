@@ -18,6 +18,7 @@ local summary = {}
 ---@field worst table its worst symptom with the manifests as they are
 ---@field harm string
 ---@field is_shared boolean it stands for the findings of one edit in several workloads
+---@field has_culprit boolean the search for the edit was made for its harm
 ---@field label string says whose it is
 ---@field remedy string
 
@@ -32,6 +33,8 @@ local summary = {}
 local LABELS = { manifests = "advice", undecided = "undecided", release = "unexplained" }
 local NO_CLUSTER = "There is no cluster, because ARC_CLUSTER_ENABLED is off. Each pod has only \z
   its own files, so leadership and the registration of files are not judged."
+local FIRST_FINDING = "Remove the cause of the first finding, and check again."
+local IS_BROKEN = list.set_of "cannot_start no_room"
 local NAMES_MAX = 6
 --- A summary that is too long leaves these things to the details, in turn. It keeps every finding and fix.
 local ITEM_TEXTS, ADVICE, CONDITIONS, CAUTIONS = 1, 2, 3, 4
@@ -133,6 +136,9 @@ local function describe_remedy(check, finding, number, level)
   if finding.fix then
     return "fix " .. number,
       finding.fix.short_text .. (finding.fix.manual and " No patch can make this change." or "")
+  elseif finding.has_culprit then
+    local label, text = change.culprit(check)
+    return label, text .. more
   elseif undo[1] then
     return "undo", table.concat(undo, "; ") .. "." .. more
   elseif finding.part == "release" and (finding.defects or {})[1] then
@@ -140,14 +146,12 @@ local function describe_remedy(check, finding, number, level)
     return "defect", describe_defects(finding.defects) .. more
       .. (meanwhile ~= "" and " Meanwhile: " .. meanwhile or "")
   end
-  if finding.part == "manifests" and not advice and change.remedies(check) then
-    return "trade-off", ("This may be the price of %s, which replisim recommends.")
-      :format(change.remedies(check))
-  elseif not finding.failed_seeds[1] and finding.part == "manifests" then
+  if not finding.failed_seeds[1] and finding.part == "manifests" then
     return "advice", advice or "Correct this in the manifests."
   elseif finding.baseline and finding.part == "manifests" and not advice then
-    return "advice", "A change since the baseline or the old manifests caused or enlarged this. \z
-      Undo that change, or accept the finding."
+    return "advice", (check.change or {}).culprit and FIRST_FINDING
+      or "A change since the baseline or the old manifests caused or enlarged this. Undo that \z
+      change, or accept the finding."
   end
   local tried = (finding.no_fix or {}).text
   return LABELS[finding.part], advice
@@ -168,12 +172,16 @@ local function list_entries(check, level)
     local findings, undo = list.map(group, function(entry) return entry.finding end), {}
     for _, each in ipairs(findings) do list.extend(undo, each.undo or {}) end
     local finding, number = findings[1], group[1].number
+    local has_culprit = filter(findings, function(each) return each.has_culprit end)[1] ~= nil
     local worst = harm.worst(wording.symptoms(check, finding))
-    local label, remedy = describe_remedy(check, list.copy(finding, { undo = undo }), number, level)
+    local label, remedy = describe_remedy(check,
+      list.copy(finding, { undo = undo, has_culprit = has_culprit }), number, level)
     return { number = number, finding = finding, worst = worst, label = label, remedy = remedy,
-      is_shared = group[2] ~= nil,
+      is_shared = group[2] ~= nil, has_culprit = has_culprit,
       harm = describe_harm(check, finding, worst, level) .. answer.also(findings) }
-  end), function(entry) return entry.finding.is_failing and 0 or 1, harm.rank(entry.worst) end)
+  end), function(entry)
+    return entry.finding.is_failing and 0 or 1, entry.has_culprit and 0 or 1, harm.rank(entry.worst)
+  end)
 end
 
 -- ---- The first lines ----------------------------------------------------------------------------
@@ -230,13 +238,26 @@ local function describe_basis(check)
     .. volumes
 end
 
+--- Names the workloads that cannot work on either side, since no new finding would mention them.
+local function list_old_mistakes(check)
+  local mistakes = filter(check.findings, function(finding)
+    return finding.is_accepted and not finding.is_reviewed and IS_BROKEN[finding.kind]
+  end)
+  return list.map(list.group(mistakes, function(each) return each.workload or each.id end),
+    function(group)
+      local cause = group[1].cause
+      return group[1].sentence .. (cause and " " .. first_sentence(cause.text) or "")
+    end)
+end
+
 local function list_head(check, entries)
   local steps = list_steps(check, entries)
   local excess = filter(check.not_judged, function(item) return item.name == "true-load" end)[1]
   local rows = list.extend({ { "load", { excess and excess.text } }, wording.cap(check),
     { "cluster", { check.is_standalone and NO_CLUSTER or nil } },
-    { "worst", { describe_worst(check, entries) } } }, change.rows(check))
-  return list.extend(rows, {
+    { "worst", { not check.change and describe_worst(check, entries) or nil } } },
+    change.rows(check))
+  return list.extend(rows, { { "as before", list_old_mistakes(check) },
     { "one-way", { (upgrade.one_way(check)) } }, { "upgrade", { (upgrade.summary(check)) } },
     { "do first", { steps[1] } }, { "then", { steps[2] } },
     { "basis", { describe_basis(check) } }, wording.previews(check) })
@@ -289,7 +310,8 @@ end
 --- Returns the items that were not judged. In the short form, those of one kind are counted, and only advice is kept.
 local function describe_items(check, level)
   local items = answer.open_items(check)
-  local accepted = #check.not_judged - #items
+  local accepted = #filter(check.not_judged, function(item) return item.is_reviewed end)
+  local known = #check.not_judged - #items - accepted
   local is_short = level >= ITEM_TEXTS
   local texts = list.map(answer.group(items), function(group)
     local text = not is_short and answer.item_text(group[1]) or group[1].advice
@@ -302,6 +324,7 @@ local function describe_items(check, level)
     end), NAMES_MAX)
   names[#names + 1] = more > 0 and ("%d more"):format(more) or nil
   names[#names + 1] = accepted > 0 and accepted .. " accepted" or nil
+  names[#names + 1] = known > 0 and known .. " as before" or nil
   texts[#texts + 1] = names[1] and table.concat(names, ", ")
   return { "not judged", texts }
 end
@@ -313,7 +336,8 @@ local function list_notes(check, level)
   rows[#rows + 1] = describe_items(check, level)
   list.extend(rows, scenarios.rows(check))
   for _, finding in ipairs(scenarios.findings(check)) do
-    list.extend(rows, { { "scenario", { finding.text } }, { "defect", { finding.remedy } },
+    list.extend(rows, { { "scenario", { finding.text } },
+      { finding.label or "", { finding.remedy } },
       { "reproduce", { finding.command }, is_command = true } })
   end
   for _, records in ipairs { check.findings, check.not_judged } do

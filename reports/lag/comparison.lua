@@ -196,6 +196,10 @@ local function new_row(test, sides)
     is_close = test.is_close, is_provisional = test.is_provisional,
     deserves_seeds = test.deserves_seeds, is_proven_alone = test.is_proven_alone,
     is_suspect = test.is_suspect, is_named = is_named, least_change = figure.least.amount }
+  row.pairs = list.map(test.is_unpaired and {} or test.new.runs, function(run, index)
+    return { seed = run.seed, old = test.old.values[index], new = test.new.values[index] }
+  end)
+  row.worst_before, row.worst_now = test.old.greatest, test.new.greatest
   local example
   example, row.risen_count = find_rises(test)
   if example then

@@ -158,7 +158,15 @@ end
 local function show_change(row)
   if row.verdict == "not compared" then return view.label(row) end
   local before = show_side(list.copy(row, { is_sum = false }), row.tested_before)
-  return ("%s from %s to %s"):format(view.label(row), before, show_side(row, row.tested_now))
+  local text = ("%s from %s to %s"):format(view.label(row), before, show_side(row, row.tested_now))
+  if row.is_sum or not row.tested_now or row.tested_now.value == math.huge then return text end
+  local function show_worst(side, value)
+    return show_side(row, side and list.copy(side, { value = value, never_count = 0 }))
+  end
+  local worst = show_worst(row.tested_now, row.worst_now)
+  local are_runs_equal = worst == show_side(row, row.tested_now)
+    and show_worst(row.tested_before, row.worst_before) == before
+  return are_runs_equal and text or ("%s on average, %s in the worst run"):format(text, worst)
 end
 
 --- Gives the numbers of the greatest change of a kind, and names the other rows of its scenario. `named` is the

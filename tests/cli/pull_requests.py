@@ -130,9 +130,9 @@ def check_harmless(sources: str) -> None:
 def check_harm(sources: str) -> None:
     code, lines = run_job(sources, SLOWER)
     assert code == 1 and lines[0].startswith("### replisim check: FAIL") and len(lines) <= 20, lines
-    assert "0 findings in your manifests" in lines[0] and has(lines, "Changed:.*BUFFER_AGE"), lines
+    assert "Scenario load is worse" in lines[0] and has(lines, "Changed:.*BUFFER_AGE"), lines
     assert has(lines, r"load is worse: visible p\d+ from [\d.]+ s to [\d.]+ s"), lines
-    assert has(lines, "Reproduce: `replisim run scenarios/load.lua "), lines
+    assert has(lines, "Undo:.*BUFFER_AGE") and "replisim run scenarios/load.lua " in comments[0]["body"], lines
     accepting = find_accepting(lines)
     assert accepting.startswith("replisim-accept: load/visible.p90,")
     assert run_job(sources, SLOWER, "replisim-accept: load/visible.p90")[0] == 1

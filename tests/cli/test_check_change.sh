@@ -69,7 +69,7 @@ try()
 
 try --from old.yaml --strict --only node-drain,delete-all <<'END'
 0@affects nothing that is simulated\. == What@:
-0@1 edit without effect.*Restarts the pods of main@variable LOG_LEVEL debug
+0@no effect .*LOG_LEVEL.*Restarts the pods of main@variable LOG_LEVEL debug
 0@affects nothing@variable CLUSTER_RAFT_DATA_DIR /app/data/raft; variable SERVER_PORT 8000
 0@affects nothing@edit 's/peers:9200/peers.default.svc.cluster.local:9200/'
 0@Seconds set to 50.*upgrade.*node drain.*\(before\)@pod 'terminationGracePeriodSeconds: 50'
@@ -277,7 +277,7 @@ try --light <<'END'
 2@needs --from@:
 END
 try --from old.yaml --strict --only upgrade --accept upgrade/refused/main --fail-fast <<'END'
-0@1 accepted.*What --accept accepts.*--cascade=orphan@edit 's/1Gi/2Gi/'
+0@1 finding accepted.*What --accept accepts.*--cascade=orphan@edit 's/1Gi/2Gi/'
 0@its harm are unknown@edit 's/1Gi/2Gi/'; pod 'terminationGracePeriodSeconds: 50'
 1@Service api has no endpoint@edit 's/1Gi/2Gi/; s/chart: v1/chart: v2/'
 END

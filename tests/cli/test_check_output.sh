@@ -43,7 +43,7 @@ mock kubectl 'if [ "$1" = kustomize ]; then cp -R "$2/." kustomized; cat sound.y
 title='from a finding to its fix'
 run check db.yaml --data 100MiB --only delete-all --seeds 3 --out out --verbose
 expect 1 '' "$title"
-has out.txt 'FAIL  1 finding in your manifests, 0 in the release, ' 'fix 1: Set podManagementPolicy: Parallel' \
+has out.txt 'FAIL  1 finding in your manifests, ' 'fix 1: Set podManagementPolicy: Parallel' \
     'simulated  replisim: 3 writers, 100 MiB in 10 files; 3 seeds' '(db.yaml:23)' 'Set podManagementPolicy: Parallel in db.' \
     '--patch-file out/fix-1-statefulset-db.yaml' 'replisim run out/delete-all.lua --seed 1' 'sh out/try-fixes.sh db.yaml'
 sh out/try-fixes.sh db.yaml >fixed.yaml
@@ -52,7 +52,7 @@ expect 0 '' "$title: the fixed manifests"
 cp out/check.json baseline.json
 check db.yaml --baseline baseline.json --verbose
 expect 0 '' "$title: the baseline"
-has out.txt '1. Accepted: '
+has out.txt '1. As before: '
 has kustomized/kustomization.yaml 'resources: [1-' '- path: fix-1-statefulset-db.yaml'
 grep -q StatefulSet kustomized/1-*.yaml || fail "$title: try-fixes.sh does not read the manifests"
 
@@ -95,7 +95,7 @@ slow='sound.yaml --data 10GiB --file-size 1MiB --seeds 1 --only delete-all --tim
 # shellcheck disable=SC2086 # several options
 run check $slow --junit junit.xml
 expect 3 '' "$title"
-has out.txt 'ERROR  0 findings' 'The answer is incomplete' 'delete all pods  ERROR' 'reproduce  replisim run'
+has out.txt 'ERROR  ' 'The answer is incomplete' 'delete all pods  ERROR' 'reproduce  replisim run'
 lacks out.txt PASS ' ok '
 has junit.xml 'errors="1"' '<error message='
 # shellcheck disable=SC2086 # several options
@@ -109,19 +109,19 @@ cp "$sources/tests/data/check/arc-reader-empty-dir.yaml" arc.yaml
 GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=release.md run check arc.yaml --data 10MiB --seeds 1 --only partition \
     --out release --junit junit.xml --verbose --no-strict
 expect 1 '^::error .*partition/unregistered' "$title"
-has out.txt 'FAIL  0 findings in your manifests, 1 in Arc 26.09.4, ' 'fails only because of the release' \
+has out.txt 'FAIL  1 finding in Arc 26.09.4, ' 'fails only because of the release' \
     '== What Arc 26.09.4 does wrong' '           --fail-on manifests' 'defect: registration-not-retried'
 paste_command example
 has pasted.txt 'FAIL  reference-registered-once'
 has junit.xml 'failures="1"'
-has release.md '### replisim check: FAIL, 0 findings in your manifests, 1 in Arc 26.09.4'
+has release.md '### replisim check: FAIL, 1 finding in Arc 26.09.4'
 has release/index.html 'files never registered' '<i class="symptom mark"'
 
 title='--fail-on manifests'
 GITHUB_ACTIONS=true run check arc.yaml --data 10MiB --seeds 1 --only partition --out release --junit junit.xml \
     --fail-on manifests --no-strict
 expect 0 '^::notice .*partition/unregistered' "$title"
-has out.txt 'PASS  0 findings in your manifests, 1 in Arc 26.09.4, ' 'pass because of --fail-on manifests'
+has out.txt 'PASS  1 finding in Arc 26.09.4, ' 'pass because of --fail-on manifests'
 lacks err.txt '::error'
 has junit.xml 'failures="0"' 'release: When a pod is cut off'
 [ "$(grep -c '<table' release/index.html)" -eq 1 ] || fail 'the page has not exactly one table'
@@ -178,8 +178,8 @@ title='a baseline'
 cp "$odd/check.json" known.json
 GITHUB_ACTIONS=true check db.yaml --baseline known.json --junit junit.xml
 expect 0 '^::notice .*delete-all/stuck/db::' "$title"
-has out.txt 'delete all pods  accepted'
-has junit.xml 'failures="0"' 'accepted: After all pods are deleted'
+has out.txt 'delete all pods  as before'
+has junit.xml 'failures="0"' 'as before: After all pods are deleted'
 for change in 's#/stuck/db#/no_leader/db#' 's#delete-all/#node-drain/#'; do
     sed "$change" known.json >other.json
     check db.yaml --baseline other.json --no-fixes
@@ -209,7 +209,7 @@ expect 1 '' "$title"
 # shellcheck disable=SC2086 # several options
 GITHUB_STEP_SUMMARY=several.md GITHUB_ACTIONS=true run check $several --baseline several/check.json --verbose
 expect 0 '^::notice ' "$title"
-has out.txt '1. Accepted: ' 'The cluster also has no leader in the operation '
-has several.md '**1. Accepted:**' 'The cluster also has no leader in the operation '
+has out.txt '1. As before: ' 'The cluster also has no leader in the operation '
+has several.md '**1.** As before:' 'The cluster also has no leader in the operation '
 
 finish

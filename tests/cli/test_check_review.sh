@@ -1,6 +1,6 @@
 #!/bin/sh
-# The answer about a change tells harm from a question, says each thing once, names causes, and shows both sides of a
-# trade-off. With "all", the fixes of every sample are judged as a change.
+# The answer about a change tells harm from a question, says each thing once, and names causes.
+# With "all", the fixes of every sample are judged as a change.
 # usage: test_check_review.sh PROGRAM SOURCES BUILD [all]
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -10,12 +10,13 @@ set -eu
 # shellcheck source=tests/cli/lib_manifests.sh
 . "$2/tests/cli/lib_manifests.sh"
 
-# review NEW OPTION...: leaves the visible part of the comment in out.txt.
+# review NEW OPTION...: leaves the comment in all.txt, and its visible part in out.txt.
 review()
 {
     title="review $*"
     run check --from "${old:-arc.yaml}" --data "${data:-20MiB}" --only pod-crash --seeds 1 --fail-on manifests --strict \
         --jobs 1 --markdown --out out "$@"
+    cp out.txt all.txt
     sed -i '/^<details>/,$d' out.txt
 }
 
@@ -99,8 +100,7 @@ echo 'return { name = "slow", expect = { judge = "clients", at_most = { ["lag.ma
   run = function(c) c:clients{ rate = "1/s" } c:sleep("5s..6s") end }' >own/idle.lua
 sed 's/"5000"/"9000"/' arc.yaml >slow.yaml
 review slow.yaml --scenarios own --scenario-seeds 10
-# shellcheck disable=SC2016 # Markdown
-eval "run $(sed -n 's/.* Explain: `replisim \(.*\)`$/\1/p' out.txt)"
+eval "run explain $(sed -n 's/^replisim explain //p' all.txt)"
 expect 0 '' "the explanation of $title"
 sed -n 2p out.txt | grep -q 'at-most-visible' || fail "the explanation of $title: $(cat out.txt)"
 
@@ -118,7 +118,7 @@ judge_fixes()
     KUBECONFIG=/dev/null sh fixes/try-fixes.sh "$before" >fixed.yaml
     set -- check fixed.yaml --from "$before" --fail-on manifests --strict --out out "$@"
     run "$@" --verbose
-    ! grep -iw undo out.txt || fail "$title are to be undone"
+    ! grep -i 'price of' out.txt || fail "$title: the answer guesses at a cause"
     echo "$title: $(head -n 1 out.txt)"
     [ "$code" -ne 0 ] || return 0
     run "$@" --accept "$(sed -n 's/^accept  *--accept //p' out.txt)"

@@ -51,7 +51,7 @@ accept_option() { sed -n 's/^accept  *--accept //p' out.txt; }
 write own/steady ''
 gate slow.yaml own --scenario-seeds 10 --cache-dir cache --junit junit.xml
 fits_screen 1 20
-has out.txt 'FAIL  1 scenario worse' 'Scenario steady is worse: ' 'steady has its own'
+has out.txt 'FAIL  Scenario steady is worse: ' '1 scenario worse' 'steady has its own'
 has junit.xml '<testcase name="steady" classname="replisim.check.scenarios"><failure ' '<testcase name="upgrade"'
 has out/index.html 'Scenario steady is worse' 'visible p90' ' steady/late,'
 result 'r["verdict"] == "fail" == r["scenarios"]["verdict"]' '"steady/visible.p90" in r["scenarios"]["failing"]'
@@ -74,7 +74,7 @@ has out.txt '### replisim check: FAIL' "--accept $names" '| visible p90 |'
 # The scenarios run only after a certain failure is accepted.
 sed 's/storage: 30Gi/storage: 60Gi/' slow.yaml >both.yaml
 gate both.yaml own --scenario-seeds 10 --cache-dir cache
-has out.txt '--accept upgrade/' '1 scenario not judged'
+says '--accept upgrade/' '1 scenario not judged'
 certain=$(accept_option)
 gate both.yaml own --scenario-seeds 10 --cache-dir cache --accept "$certain"
 expect 1 '' "$title"
@@ -140,7 +140,7 @@ expect 1 '' "$title"
 write once/once "$(echo "$rare" | sed 's/c.seed % 10 ~= 0/c.seed ~= 1/')"
 gate three.yaml once --scenario-seeds 100
 fits_screen 0 20
-has out.txt 'PASS  1 scenario passed' '120 seeds; unproven: failed checks'
+has out.txt 'PASS  no harm was found; 1 scenario passed' '120 seeds; unproven: failed checks'
 
 gate noted.yaml slow --budget 0.001s
 expect 3 '' "$title"

@@ -43,7 +43,7 @@ gate()
     cat out.txt err.txt | head -n 1 | grep -Eq -- "$title" || fail "not '$title': $(cat out.txt err.txt)"
 }
 
-refusals='refused writes from 0 to [0-9.]+; also no writer$'
+refusals='refused writes from 0 to [0-9.]+ on average, [0-9.]+ in the worst run; also no writer$'
 sweep old
 sweep new --set idle=1
 gate 0 '^PASS  no change$'
@@ -58,7 +58,7 @@ gate 2 'not a percentage' --gate refused=x%
 gate 1 '^FAIL  worse: refused writes from 0 to [0-9]+ in all$' --gate refused=3 --gate no_writer=1m
 has out.txt '  worse but allowed: no writer from 0 s to '
 grep -Eq '^refused writes +0 in all +[0-9]+ in all +\+3 in all +worse in' out.txt || fail "a named count is no sum: $(cat out.txt)"
-gate 1 '^FAIL  worse: no writer from 0 s to [0-9.]+ s$' --gate refused=90% --gate no_writer=0s
+gate 1 '^FAIL  worse: no writer from 0 s to [0-9.]+ s on average, [0-9.]+ s in the worst run$' --gate refused=90% --gate no_writer=0s
 gate 1 "^FAIL  worse: $refusals" --gate visible.p50=1h
 [ "$(grep -E '^visible.p50 ' out.txt | grep -Eo '[+][0-9]+ [a-z]+')" = '+60 min' ] || fail "visible.p50 is not one row: $(cat out.txt)"
 run report new.db --against old.db --gate lag.p99=1h
@@ -70,7 +70,7 @@ for file in out.txt page/report.md page/index.html; do
     has "$file" 'worse: refused writes from 0 to ' '; also no writer' 'not visible in time'
 done
 sweep new --set fault=refuse --set every=15
-gate 0 '^PASS  unproven: refused writes from 0 to 0[.][0-9]+; try 1[0-9][0-9] seeds'
+gate 0 '^PASS  unproven: refused writes from 0 to 0[.][0-9]+ on average, 6 in the worst run; try 1[0-9][0-9] seeds'
 grep -Eq '^reproduce: replisim run a.lua --seed (15|30) ' out.txt || fail "an unproven rise names no run: $(cat out.txt)"
 sweep often --set fault=refuse --set every=4
 sweep seldom --set fault=refuse --set every=28
@@ -92,9 +92,9 @@ lost writes from 0 to 1|outcome SET lost = 1
 never visible from 0 to 1; also not visible in time|outcome SET never_visible = 1
 refused writes from 0 to 5|outcome SET unanswered = 5
 not visible in time from 0 to 1|outcome SET late = 1
-visible p50 from [0-9.]+ ms to 1 s|outcome SET p50_s = 1
+visible p50 from [0-9.]+ ms to 1 s on average, 1 s in the worst run|outcome SET p50_s = 1
 visible p90 from [0-9.]+ ms to never|outcome SET p90_s = NULL
-slowest visible write from [0-9.]+ ms to 5 s|outcome SET slowest_s = 5
+slowest visible write from [0-9.]+ ms to 5 s on average, 5 s in the worst run|outcome SET slowest_s = 5
 wrong rows from 0 s to 20 s|outcome SET wrong_rows_s = 20
 incomplete answers from 0 s to 2 s|service SET seconds = 2 WHERE name = 'incomplete'
 no reader from 0 s to 2 s|outage SET seconds = 2 WHERE name = 'no_reader'
@@ -195,7 +195,8 @@ done
 # ---- A property that the baseline never violates is a row
 gate 1 '^FAIL  worse: newly violated properties .last-copy. from 0 to 1' --accept a/no_writer
 has out.txt 'accept: --accept a/properties.last-copy,a/properties.mac-binds-all'
-gate 0 '^PASS  .*accepted: a/properties' --accept a/no_writer,a/properties.last-copy,a/properties.mac-binds-all
+gate 0 '^PASS  ' --accept a/no_writer,a/properties.last-copy,a/properties.mac-binds-all
+head -n 2 out.txt | tr -s ' \n' ' ' | grep -q 'accepted: a/properties' || fail "accepted rows: $(cat out.txt)"
 has out.txt '  more runs fail: 10 of 10, against 0 of 10 before'
 sqlite3 new.db "UPDATE violation SET tolerated = 1; UPDATE run SET end = 'pass'"
 gate 1 '^FAIL  worse: newly violated properties' --accept a/no_writer

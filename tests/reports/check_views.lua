@@ -75,17 +75,19 @@ local tests = {}
 
 function tests.items_that_were_not_judged_fail_only_with_strict()
   local changes = { warnings = { "db: a sidecar runs", "another doubt" }, not_judged = {
-    { name = "sidecar/db/a", text = "a sidecar runs", file = "db.yaml", line = 7 },
+    { name = "sidecar/db/a", text = "a sidecar runs", file = "db.yaml", line = 7, field = "Pod db" },
     { name = "script/db", text = "a script runs" },
     { name = "init/db", text = "it starts first", is_accepted = true } } }
   local views = render_all(new_check({}, changes))
-  has(views.terminal, "PASS 0 findings in your manifests, 0 in Arc 26.09.4, 3 items not judged",
-    "sidecar/db/a", "script/db", "Accepted: it starts first")
+  has(views.terminal, "PASS no harm was found; 3 items not judged",
+    "sidecar/db/a", "script/db", "As before: it starts first")
   for _, name in ipairs { "terminal", "markdown", "page" } do
-    has(views[name], "a sidecar runs (", "db.yaml:7", "--accept sidecar/db/a,script/db")
+    local place = name == "markdown" and "Pod db" or "db.yaml:7"
+    has(views[name], "a sidecar runs (", place, "--accept sidecar/db/a,script/db")
     has(views[name], "another doubt")
     lacks(views[name], "db: a sidecar")
   end
+  lacks(views.markdown, "db.yaml:7")
   has(views.junit, 'tests="4" failures="0"', 'skipped="2"')
   lacks(views.github, "::error")
 
@@ -163,7 +165,7 @@ function tests.the_worst_harm_and_the_best_step_come_first()
   end
   -- With --from, the defect may be one of the release that the change replaces.
   lacks(render_all(new_check({ new_defective("lost", "26.09.1") }, { upgrade = {},
-    change = { edits = {}, other_edit_count = 0, restarted = {} } })).terminal, "Upgrade to")
+    change = { edits = {}, other_edits = {}, restarted = {} } })).terminal, "Upgrade to")
   has(views.page, 'id="defect-pull-not-retried"', "meanwhile", "in production")
   has(render_all(new_check { new_fixed "incomplete", new_defective("stuck", "26.09.1") }).terminal,
     "do first Apply fix 1", "then Upgrade")

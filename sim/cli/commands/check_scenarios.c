@@ -85,18 +85,11 @@ bool cli_check_find_built_in(json_t *files)
 }
 
 json_t *cli_check_import_supply(const json_t *model, const struct cli_manifests *manifests,
-                                const struct cli_sets *sets, const char *release)
+                                const struct preflight_sweeps *sweeps, const char *release)
 {
-    struct import_options options = manifests->choice.options;
     struct import_result result;
-    json_t *texts = json_array();
-    for (size_t index = 0; index < sets->count; index += 1) {
-        (void)json_array_append_new(texts, json_string_nocheck(sets->list[index]));
-    }
-    options.sets = texts;
-    options.volumes = NULL; /* `run` could not reproduce it. */
-    json_t *supply = import_supply_of_objects(json_object_get(model, "objects"), &options, &result);
-    json_decref(texts);
+    json_t *supply = preflight_import_supply(sweeps, json_object_get(model, "objects"),
+                                             &manifests->choice.options, &result);
     if (supply == NULL) {
         (void)cli_error("%s", result.error);
         return NULL;

@@ -4,6 +4,7 @@
 #define REPLISIM_SIM_CLI_COMMANDS_CHECK_SCENARIOS_H
 
 #include "sim/cli/commands/manifests_option.h"
+#include "sim/tools/check/sweeps.h"
 
 /* Appends a preflight.ScenarioFile to `files` for each scenario of --scenarios. `out` is the value of --out, or NULL.
  * Returns false after printing an error. */
@@ -12,9 +13,9 @@ bool cli_check_find_scenarios(const char *folder, const char *out, json_t *files
 /* Likewise for the built-in scenarios. */
 bool cli_check_find_built_in(json_t *files);
 
-/* Returns the import.Supply of `model`, or NULL after printing an error. `manifests` has its paths, `sets` are those
- * of --config, and `release` (may be NULL) is the --release with which `run` reads the manifests likewise. */
+/* Returns the import.Supply of `model`, or NULL after printing an error. `manifests` has its paths, and `release`
+ * (may be NULL) is the --release with which `run` reads the manifests likewise. */
 json_t *cli_check_import_supply(const json_t *model, const struct cli_manifests *manifests,
-                                const struct cli_sets *sets, const char *release);
+                                const struct preflight_sweeps *sweeps, const char *release);
 
 #endif

@@ -133,8 +133,7 @@ local function print_part(out, check, part)
   for index, number in ipairs(part.numbers) do
     local lead, finding = number .. ". ", check.findings[number]
     if index > 1 then out.raw("") end
-    print_paragraph(out, lead,
-      (finding.is_accepted and "Accepted: " or "") .. wording.sentence(check, finding), "bold")
+    print_paragraph(out, lead, wording.excuse(finding) .. wording.sentence(check, finding), "bold")
     print_rows(out, (" "):rep(#lead), wording.details(check, finding))
   end
   if part.rollout[1] then print_heading(out, wording.ROLLOUT) end

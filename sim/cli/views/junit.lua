@@ -248,7 +248,8 @@ local function describe_operation(check, operation, findings)
       local details = finding and wording.plain(wording.details(check, finding)) or ""
       failures, has_fix = failures .. line .. details .. "\n\n", has_fix or finding and finding.fix
     else
-      local label = symptom.is_accepted and "accepted" or symptom.is_failure and "release"
+      local label = symptom.reason == "accepted" and "accepted"
+        or symptom.is_accepted and "as before" or symptom.is_failure and "release"
       local extent = finding and finding.id == symptom.id and wording.extent(check, finding) or {}
       others = ("%s%s: %s%s\n"):format(others, label or "tolerated", line, wording.plain(extent))
     end

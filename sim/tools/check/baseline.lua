@@ -151,7 +151,7 @@ local function record_comparison(context, known, comparison)
     symptom.is_regression = comparison.old_text and comparison.grown_by
       and not may_be_defect(context, known)
   end
-  symptom.baseline = result
+  symptom.baseline, symptom.comparison = result, comparison
   set_status(known, symptom, conclude(comparison))
 end
 

@@ -2,7 +2,6 @@
 --
 -- The old manifests become a baseline in memory, so the rules of baseline.lua decide what is new or clearly worse. The
 -- rollout between the two is compared with a rolling restart of the old ones.
-local applied = require "sim.tools.check.remedies.applied"
 local baseline = require "sim.tools.check.baseline"
 local cap = require "sim.tools.check.model.cap"
 local edits = require "sim.tools.check.model.edits"
@@ -34,7 +33,7 @@ local gate = {}
 ---@field rollout preflight.Context has the old manifests as its `model`, and the new ones as its `target`
 ---@field old preflight.Context
 ---@field edits preflight.Edit[] those that matter
----@field other_edit_count integer
+---@field other_edits preflight.Edit[]
 ---@field harmless table<string, integer> how many of the other edits each row of harmless.lua covers
 ---@field unknown import.Unjudged[]
 ---@field broken preflight.Symptom[] the references to removed objects
@@ -58,7 +57,6 @@ local gate = {}
 ---@field is_reported? boolean it adds or removes a finding, or adds or alters an item that is not judged
 ---@field harmless? string see harmless.find
 ---@field is_unknown? boolean
----@field remedy? string the row of changes.lua that would make this edit
 ---@field is_needed? boolean it removes an object that another one still needs
 
 ---@class preflight.Outcome
@@ -68,6 +66,7 @@ local gate = {}
 ---@field undo? preflight.Edit[] the edits that cause it; no remedy is then searched for
 
 local UNDONE_MAX = 100 -- Each edit that is undone costs an import.
+local ROLLOUT = "rollout" -- the title of the operation "upgrade", since most changes keep the version
 local OUTAGES = list.set_of "no_reader no_writer no_leader"
 local UNCHANGED, DECIDED = "the change does not affect it", "the change fails without any run"
 --- The defects that an ordinary restart of a pod triggers, the most harmful first.
@@ -132,13 +131,29 @@ local function plan_rollout(between)
       is_failure = true, failed_seeds = {}, sentence = ("In the rollout, %s."):format(why) }
   end
   if obstacles[1] then
-    return { { name = "upgrade", title = "upgrade", symptoms = obstacles, limits = {},
+    return { { name = "upgrade", title = ROLLOUT, symptoms = obstacles, limits = {},
       file_limits = {}, variants = 1 } }
   end
   return list.filter(assert(operations.plan(between)), function(operation)
-    if operation.name == "upgrade" then operation.symptoms = operation.draft.symptoms end
+    if operation.name == "upgrade" then
+      operation.title, operation.symptoms = ROLLOUT, operation.draft.symptoms
+    end
     return operation.is_upgrade
   end)
+end
+
+--- Returns the context and the plan of one operation for a change that leads to other manifests.
+---@param context preflight.Context
+---@param model preflight.Model
+---@param name string
+---@return preflight.Context, preflight.Operation?
+function gate.plan_operation(context, model, name)
+  local other = list.copy(context, { model = model })
+  if not operations.IS_UPGRADE[name] then
+    return other, find_named(assert(operations.plan(list.copy(other, { only = { name } }))), name)
+  end
+  local between = rollout_context(other, context.change.old.model)
+  return between, find_named(plan_rollout(between), name)
 end
 
 --- Returns all on which the verdict depends: scenarios by operation, symptoms by id, and items by name.
@@ -196,7 +211,7 @@ local function trace_edits(context, old_model, all, changed)
     function(edit) return edit.harmless and 1 or 0, edit.use and 0 or 1, edit.harmless or "" end)
   local facts = list_facts(context, old_model, native.import(context.model.objects, true))
   for _, edit in ipairs((list.head(traced, UNDONE_MAX))) do
-    local model = native.import(edits.undo(context.model, edit), true)
+    local model = native.import(edits.undo(context.model, { edit }), true)
     local undone = list_facts(context, old_model, model)
     if model then show_settings(edit, old_model, context.model, model) end
     edit.affects = list_differences(facts, undone)
@@ -247,13 +262,14 @@ local function describe_change(context, old)
   trace_edits(context, before, all, changed)
   local broken = transition.list_broken_references(before, after, all)
   items.excuse_sidecars(context.known, after, all)
-  local unknown, chosen, counts, touched = transition.list_unknown(between, all), {}, {}, {}
+  local unknown = transition.list_unknown(between, all)
+  local chosen, others, counts, touched = {}, {}, {}, {}
   for _, edit in ipairs(all) do
     local row = edit.harmless or "checked"
     if edit.is_unknown or next(edit.affects or {}) then
       chosen[#chosen + 1] = edit
     else
-      counts[row] = (counts[row] or 0) + 1
+      others[#others + 1], counts[row] = edit, (counts[row] or 0) + 1
     end
     touched[edit.name] = touched[edit.name]
       or edit.kind == (find_named(after.workloads, edit.name) or {}).kind or nil
@@ -263,7 +279,7 @@ local function describe_change(context, old)
     return new and not patch.are_equal(before.objects[was.object].value.spec.template,
       after.objects[new.object].value.spec.template)
   end)
-  return { rollout = between, old = old, edits = chosen, other_edit_count = #all - #chosen,
+  return { rollout = between, old = old, edits = chosen, other_edits = others,
     harmless = counts, unknown = unknown, touched = touched, broken = broken,
     alters_sidecar = patch.find(all, "harmless", "sidecar") ~= nil,
     is_simulated = list.filter(operations.NAMES, function(name) return changed[name] end)[1] ~= nil,
@@ -444,15 +460,13 @@ end
 
 -- ---- The findings -------------------------------------------------------------------------------
 
---- Returns the edit that causes a symptom, in each object that has it. Returns none if there are several candidates, or
---- if `check` itself recommends the edit.
+--- Returns the only edit that can cause a symptom, in each object that has it. Returns none if there are several.
 local function find_causes(change, symptom)
   local candidates = list.group(list.filter(change.edits, function(edit)
     if symptom.seed and operations.IS_UPGRADE[symptom.operation] then return true end
     return (edit.affects or {})[symptom.seed and symptom.operation or symptom.id]
   end), function(edit) return edit.kind .. " " .. edit.path end)
-  return list.filter(#candidates == 1 and candidates[1] or {},
-    function(edit) return not edit.remedy end)
+  return #candidates == 1 and candidates[1] or {}
 end
 
 --- Returns the sentence of the worst old failure that is gone, if it is worse than each of the open failures.
@@ -496,7 +510,6 @@ end
 ---@return preflight.Finding[]
 function gate.list_findings(context, outcomes)
   local change, findings = assert(context.change), {}
-  if change.edits[1] then applied.mark(change.old, context, change.edits) end
   for _, symptom in ipairs(list_open(outcomes)) do
     if not symptom.seed or symptom.is_regression then
       symptom.undo = find_causes(change, symptom)

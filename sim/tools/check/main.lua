@@ -1,6 +1,7 @@
 -- Runs `replisim check`: runs the operations, searches for fixes, and returns the outputs.
 local Runner = require "sim.tools.check.runs.runner"
 local baseline = require "sim.tools.check.baseline"
+local blame = require "sim.tools.check.blame"
 local cap = require "sim.tools.check.model.cap"
 local changes = require "sim.tools.check.remedies.changes"
 local conditions = require "sim.tools.check.conditions"
@@ -295,7 +296,9 @@ function main.check(request)
   progress.stop_if_decided(context, outcomes)
   Runner.try(outlook.add, context, outcomes, findings)
   local files = add_scenarios(delivery.prepare(context, findings), outcomes)
-  local swept = request.scenarios and scenarios.judge(request.scenarios, context, old)
+  local swept, worse
+  if request.scenarios then swept, worse = scenarios.judge(request.scenarios, context, old) end
+  if old then blame.add(context, outcomes, findings, worse) end
   if swept and swept.verdict ~= "pass" then context.out = context.out or native.make_folder() end
   warn_of_unused_names(context, request, findings, swept)
   ---@type preflight.Report

@@ -249,6 +249,11 @@ static int sweep(lua_State *lua)
     return ask_host(lua, preflight_sweep);
 }
 
+static int add_manifests(lua_State *lua)
+{
+    return ask_host(lua, preflight_add_manifests);
+}
+
 static int examine(lua_State *lua)
 {
     return ask_host(lua, preflight_examine);
@@ -275,6 +280,7 @@ static void call_main(lua_State *lua, void *context)
                                          {"check_folder", check_folder},
                                          {"make_folder", make_folder},
                                          {"sweep", sweep},
+                                         {"add_manifests", add_manifests},
                                          {"examine", examine},
                                          {"report", report},
                                          {NULL, NULL}};

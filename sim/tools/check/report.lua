@@ -3,12 +3,12 @@
 local native = ...
 local candidate = require "sim.tools.check.remedies.candidate"
 local contrast = require "sim.tools.check.runs.contrast"
-local filter = require("sim.base.lua.list").filter
+local edits = require "sim.tools.check.model.edits"
 local flushes = require "sim.tools.check.model.flushes"
 local format = require "sim.base.lua.format"
 local items = require "sim.tools.check.model.items"
 local kustomize = require "sim.tools.check.delivery.kustomize"
-local map = require("sim.base.lua.list").map
+local list = require "sim.base.lua.list"
 local ruling = require "sim.tools.check.runs.ruling"
 local words = require "reports.lag.words"
 local operations = require "sim.tools.check.runs.operations"
@@ -18,6 +18,7 @@ local stored = require "sim.tools.check.model.stored"
 local upgrade = require "sim.tools.check.upgrade"
 local verdict = require "sim.tools.check.runs.verdict"
 
+local filter, map = list.filter, list.map
 local report = {}
 
 report.SMALL_SUFFIX = "-small" -- ends the name of a scenario with less data
@@ -87,24 +88,29 @@ local function describe_exploration(source, outcome)
   })
 end
 
-local function describe_edits(edits)
-  return edits and map(edits,
-    function(edit) return pick(edit, "kind name path action before after file line remedy") end)
+local function describe_edits(all)
+  return all and map(all,
+    function(edit) return pick(edit, "kind name path action before after file line") end)
 end
 
 local function describe_change(change)
-  return pick(change, "other_edit_count harmless is_simulated restarted restart_defect \z
-    alters_sidecar defects_gone defects_added worse_removed",
-    pick(change.rollout.model, "release release_title counts",
-      { edits = describe_edits(change.edits) }))
+  local culprit = change.culprit
+  local own = pick(change, "harmless is_simulated restarted restart_defect alters_sidecar \z
+    defects_gone defects_added worse_removed", {
+    edits = describe_edits(change.edits), other_edits = describe_edits(change.other_edits),
+    other_edit_count = #change.other_edits,
+    culprit = culprit
+      and pick(culprit, "result title seed_count", { edits = describe_edits(culprit.edits) }),
+  })
+  return pick(change.rollout.model, "release release_title counts", own)
 end
 
 local function describe_symptom(source, symptom)
-  local is_failing, reason = ruling.fails(source.context, symptom)
   return pick(symptom, "id kind operation is_failure workload scaled pod seconds files bytes \z
     failed_seeds small_failed_seeds is_small_only has_doubled_rows is_closed_gate is_orphan \z
     is_from_buffer is_gated is_after_start is_from_change sentence part mean typical baseline", {
-    is_accepted = ruling.is_excused(symptom), is_failing = is_failing, reason = reason })
+    is_accepted = ruling.is_excused(symptom), is_failing = ruling.fails(source.context, symptom),
+    reason = ruling.of(source.context, symptom) })
 end
 
 local function reproduce(source, symptom, suffix)
@@ -176,7 +182,7 @@ local function describe_finding(source, finding)
       symptom = left and describe_symptom(source, left),
       reproduce = left and reproduce(source, left, report.FIXED_SUFFIX) },
     is_accepted = are_accepted(finding.symptoms), part = finding.part,
-    is_reviewed = worst.is_reviewed,
+    is_reviewed = worst.is_reviewed, has_culprit = finding.has_culprit or nil,
     is_failing = #filter(finding.symptoms,
       function(symptom) return ruling.fails(source.context, symptom) end) > 0,
     defects = map(finding.defects or {}, function(defect)
@@ -337,10 +343,27 @@ function report.json(source)
   return document
 end
 
+--- Returns the object and the field at a place in the manifests, such as "Service db, spec.selector".
+local function name_field(context, place)
+  local objects = list.extend(list.copy((context.target or context.model).objects),
+    context.change and context.change.old.model.objects or {})
+  local object = list.sort_by(filter(objects,
+    function(each) return each.file == place.file and each.line <= (place.line or 1) end),
+    function(each) return -each.line end)[1]
+  local field = ""
+  for path, line in pairs(object and place.line ~= object.line and object.lines or {}) do
+    if line == place.line and (field == "" or #path < #field) then field = path end
+  end
+  field = field:gsub("^spec%.template%.spec%.", ""):gsub("%.(%d+)",
+    function(position) return ("[%d]"):format(position - 1) end)
+  return object and native.one_line(edits.key(object):gsub("/", " ", 1) .. field:gsub("^.", ", %0"))
+end
+
 --- Returns what the views read: `describe` with two options, the `exact_release`, the titles of the `workloads`
 --- and their `short_names`, whether the input of `try_fixes` `is_piped`, and for each finding the member `service` of
 --- its run `before` and `after` the fix. That run shows the first symptom that has one, whose kind and operation are in
---- `drawn`. Findings and items have what is `shared` between workloads (items.share).
+--- `drawn`. Findings and items have what is `shared` between workloads (items.share), and causes and items have the
+--- `field` at their place.
 ---@param source preflight.Report
 ---@return table
 function report.document(source)
@@ -357,6 +380,8 @@ function report.document(source)
   end
   for index, finding in ipairs(source.findings) do
     local drawn = filter(finding.symptoms, function(symptom) return symptom.service end)[1] or {}
+    local cause = document.findings[index].cause or {}
+    cause.field = name_field(source.context, finding.cause or {})
     document.findings[index].drawn = pick(drawn, "kind operation")
     document.findings[index].shared = printable(items.share(source.context, finding.symptoms[1]))
     document.findings[index].before = printable(drawn.service)
@@ -364,6 +389,7 @@ function report.document(source)
   end
   for index, item in ipairs(verdict.list_unjudged(source.context)) do
     document.not_judged[index].shared = printable(items.share(source.context, item))
+    document.not_judged[index].field = name_field(source.context, item)
     document.not_judged[index].is_known_harm = items.is_known_harm(item)
   end
   return document

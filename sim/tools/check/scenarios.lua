@@ -1,5 +1,6 @@
 -- Runs the built-in scenarios of a change and those of --scenarios, and judges them as `replisim report` does
 -- (docs/reference/check.md, "Scenarios").
+local Runner = require "sim.tools.check.runs.runner"
 local answer = require "reports.lag.answer"
 local comparison = require "reports.lag.comparison"
 local comparison_view = require "reports.lag.comparison_view"
@@ -39,10 +40,11 @@ local SHORTENING = { "closing=short", "shortcuts=true" }
 ---@field name string
 ---@field path string
 ---@field source string the file to read
----@field side "old"|"new" names the database
----@field manifests "model"|"target"
+---@field side string names the database: "old", "new", or the manifests without an edit
+---@field manifests string "model", "target", or a name of native.add_manifests
 ---@field sets string[]
----@field seeds integer the last seed; the first is 1
+---@field first_seed integer
+---@field seeds integer the last seed
 ---@field earlier_runs integer of the whole check, for the progress
 
 ---@class preflight.ScenarioError
@@ -105,7 +107,7 @@ end
 
 local function plan_scenario(request, file, sides)
   local plan = { name = file.name, path = file.path, is_built_in = file.source ~= nil, runs = 0,
-    sweeps = {} }
+    sweeps = {}, file = file, sides = sides }
   for _, side in ipairs(sides) do
     local load = scenario_load.of(side.context, file.params or {},
       plan.is_built_in and choose_rate(sides) or nil)
@@ -116,7 +118,7 @@ local function plan_scenario(request, file, sides)
     plan.reduction = load.reduction or plan.reduction and plan.reduction .. " (before the change)"
     table.insert(plan.sweeps, { name = file.name, path = file.path, side = side.name,
       source = file.source or file.path, sets = list.extend(sets, load.sets or {}),
-      manifests = side.manifests })
+      manifests = side.manifests, first_seed = 1 })
   end
   return plan
 end
@@ -186,7 +188,8 @@ end
 local function make_report(result, request, plans, accepts)
   local is_compared = result.mode == "compared"
   local made = native.report { names = list.map(plans, function(plan) return plan.name end),
-    is_compared = is_compared, gates = is_compared and request.gates or {}, accepts = accepts }
+    side = "new", is_compared = is_compared, gates = is_compared and request.gates or {},
+    accepts = accepts }
   result.error = result.error or made.refusal and { reason = made.refusal, is_in_input = true }
   if not made.document then return nil end
   local report = document.load(made.document)
@@ -231,6 +234,44 @@ local function add_seeds(result, request, context, plans, accepts)
     report = make_report(result, request, plans, accepts) or report
   end
   return report
+end
+
+-- ---- Undoing edits ------------------------------------------------------------------------------
+
+--- Returns the amounts of a row in some seeds of a further side, by comparing it with the old manifests.
+local function measure_side(request, context, sweep, row, seeds)
+  local runner, amounts = context.runner, {}
+  local swept = native.sweep(list.copy(sweep,
+    { first_seed = seeds[1], seeds = seeds[#seeds], earlier_runs = runner.runs }))
+  runner.runs = runner.runs + swept.runs
+  if swept.stopped_by then Runner.abandon() end
+  local made = not (swept.error or swept.fatal_error) and native.report { names = { sweep.name },
+    side = sweep.side, is_compared = true, gates = request.gates, accepts = {} } or {}
+  local compared = made.document and document.load(made.document).comparisons[1]
+  local alike = list.filter(compared and compared.rows or {},
+    function(each) return each.figure == row.figure and each.part == row.part end)[1]
+  for _, pair in ipairs(alike and alike.pairs or {}) do amounts[pair.seed] = pair.new end
+  -- A comparison omits the row of a harm that no run has.
+  local default = compared and not alike and 0 or math.huge
+  return list.map(seeds, function(seed) return amounts[seed] or default end)
+end
+
+--- Returns the preflight.Probe of a row that is worse.
+local function probe_row(request, context, plan, row)
+  local side_count = 0
+  local function prepare(model)
+    side_count = side_count + 1
+    local name = "undone-" .. side_count
+    local digest = native.add_manifests { name = name, objects = native.strip(model.objects) }
+    local side = { name = name, manifests = name, context = list.copy(context, { model = model }) }
+    local sweep = plan_scenario(request, plan.file, { plan.sides[1], side }).sweeps[2]
+    local is_same = digest == request.digests.target
+      and table.concat(sweep.sets, " ") == table.concat(plan.sweeps[2].sets, " ")
+    if is_same or not digest then return nil end
+    return function(seeds) return measure_side(request, context, sweep, row, seeds) end
+  end
+  return { title = "scenario " .. plan.name, prepare = prepare,
+    pairs = function(count) return (list.head(row.pairs, count)) end }
 end
 
 -- ---- The answer ---------------------------------------------------------------------------------
@@ -278,6 +319,7 @@ end
 local function judge_compared(each, part, plan, result, context)
   local findings, compared = comparison_view.findings(part), part.comparisons[1] or { rows = {} }
   local worse = list.filter(compared.rows, function(row) return row.closed end)[1]
+  plan.worse_row = worse
   if worse and not result.stopped_by then find_cause(each, worse, plan, context) end
   each.gains = comparison_view.gains(compared)
   each.verdict = plan.error and part.verdict ~= "fail" and "error" or part.verdict
@@ -336,6 +378,7 @@ end
 ---@param context preflight.Context
 ---@param old? preflight.Context that of --from
 ---@return preflight.Scenarios?
+---@return { each: table, probe: preflight.Probe }? worse the first scenario with a metric that is worse
 function scenarios.judge(request, context, old)
   local mode, plans = make_plans(request, context, old)
   if not plans[1] then return nil end
@@ -362,7 +405,9 @@ function scenarios.judge(request, context, old)
     local is_cut_short = result.stopped_by or mode == "skipped"
     result.verdict = result.error and "error" or is_cut_short and "incomplete" or result.verdict
   end
-  return result
+  local worse = list.filter(plans, function(plan) return plan.worse_row end)[1]
+  if result.stopped_by or not worse then return result end
+  return result, { each = worse.each, probe = probe_row(request, context, worse, worse.worse_row) }
 end
 
 return scenarios

@@ -155,9 +155,9 @@ json_t *preflight_sweep(const struct preflight_host *host, const json_t *sweep)
     inputs_init(&inputs, &host->sweeps, sweep);
     const struct sweep_scenario scenario = {inputs.source.path, sim_json_get_text(sweep, "name"),
                                             .weight = 1};
-    const struct sweep_plan plan = {&scenario, 1, .seed_first = 1,
-                                    .seed_last = sim_json_get_count(sweep, "seeds"),
-                                    .shard_count = 1};
+    const struct sweep_plan plan = {
+        &scenario, 1, .seed_first = sim_json_get_count(sweep, "first_seed"),
+        .seed_last = sim_json_get_count(sweep, "seeds"), .shard_count = 1};
     struct sweeping sweeping = {host, sweep, .swept = json_object()};
     struct sweep_drive_spec spec = {
         .plan = &plan,
@@ -183,6 +183,32 @@ json_t *preflight_sweep(const struct preflight_host *host, const json_t *sweep)
         {0},
     };
     return sim_json_set(sweeping.swept, members);
+}
+
+json_t *preflight_import_supply(const struct preflight_sweeps *sweeps, const json_t *objects,
+                                const struct import_options *given,
+                                struct import_result *result_out)
+{
+    struct import_options options = *given;
+    json_t *texts = json_array();
+    for (size_t index = 0; index < sweeps->set_count; index += 1) {
+        (void)json_array_append_new(texts, json_string_nocheck(sweeps->sets[index]));
+    }
+    options.sets = texts;
+    options.volumes = NULL; /* `run` could not reproduce it. */
+    json_t *supply = import_supply_of_objects(objects, &options, result_out);
+    json_decref(texts);
+    return supply;
+}
+
+json_t *preflight_add_manifests(const struct preflight_host *host, const json_t *manifests)
+{
+    struct import_result result;
+    json_t *supply = preflight_import_supply(&host->sweeps, json_object_get(manifests, "objects"),
+                                             host->import_options, &result);
+    json_t *digest = json_incref(json_object_get(supply, "digest_with_releases"));
+    (void)json_object_set_new(host->sweeps.supplies, sim_json_get_text(manifests, "name"), supply);
+    return digest != NULL ? digest : json_null();
 }
 
 /* ---- The results ------------------------------------------------------------------------------ */
@@ -278,11 +304,12 @@ json_t *preflight_report(const struct preflight_host *host, const json_t *option
 {
     const bool is_compared = json_is_true(json_object_get(options, "is_compared"));
     json_t *request =
-        json_pack("{so so sO sO sO s[] sf ss sb}", "paths", list_database(&host->sweeps, "new"),
-                  "against", is_compared ? list_database(&host->sweeps, "old") : json_array(),
-                  "names", json_object_get(options, "names"), "gates",
-                  json_object_get(options, "gates"), "accepts", json_object_get(options, "accepts"),
-                  "limits", "fresh_s", 1.0, "form", "terminal", "omits_mistakes", true);
+        json_pack("{so so sO sO sO s[] sf ss sb}", "paths",
+                  list_database(&host->sweeps, sim_json_get_text(options, "side")), "against",
+                  is_compared ? list_database(&host->sweeps, "old") : json_array(), "names",
+                  json_object_get(options, "names"), "gates", json_object_get(options, "gates"),
+                  "accepts", json_object_get(options, "accepts"), "limits", "fresh_s", 1.0, "form",
+                  "terminal", "omits_mistakes", true);
     json_t *outcome = NULL;
     struct sim_builder error = {0};
     if (host->sweeps.make_report(request, &outcome, &error) != 0) {

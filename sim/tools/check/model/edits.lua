@@ -27,7 +27,8 @@ local PAIRS_MAX = 10000 -- Longer lists without names are compared as a whole.
 --- These fields hold no credentials. Of any other, only booleans are printed.
 local PUBLIC = { "Seconds$", "Threshold$", "[rR]eplicas$", "%.minAvailable$", "%.maxUnavailable$",
   "%f[%a]port$", "Port$", "Policy$", "%.image$", "%.storage$", "%.cpu$", "%.memory$",
-  "%.mountPath$", "%.serviceName$", "%.topologyKey$" }
+  "%.mountPath$", "%.serviceName$", "%.topologyKey$", "%.selector%.", "%.httpGet%.path$",
+  "%.partition$", "%.type$", "%.sizeLimit$", "%.medium$" }
 
 local function show(edit, member)
   local text = type(member) ~= "table" and member ~= nil and edit.kind ~= "Secret"
@@ -206,10 +207,27 @@ local function restore(holder, edit, depth)
   return setmetatable(copy, keys)
 end
 
+--- Groups the edits that are the same in several objects, whose containers may have different names.
+---@param all preflight.Edit[]
+---@return preflight.Edit[][]
+function edits.group(all)
+  local function field_of(edit) return (edit.path:gsub("%.containers%b[]", ".containers")) end
+  return list.group(all, function(edit)
+    return list.filter(all, function(other)
+      return other == edit or edit.path ~= "" and other.kind == edit.kind
+        and field_of(other) == field_of(edit) and patch.are_equal(other.new, edit.new)
+    end)[1]
+  end)
+end
+
 --- Returns the objects of the new manifests without one edit.
 ---@param new preflight.Model
----@param edit preflight.Edit
+---@param group preflight.Edit[] that edit, in each object that has it
 ---@return preflight.Object[]
-function edits.undo(new, edit) return restore(new.objects, edit, 1) end
+function edits.undo(new, group)
+  local objects = new.objects
+  for _, edit in ipairs(group) do objects = restore(objects, edit, 1) end
+  return objects
+end
 
 return edits

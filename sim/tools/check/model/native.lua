@@ -1,4 +1,5 @@
 -- The records and functions that C provides to `replisim check`. native.c adds the functions that are fields here.
+local list = require "sim.base.lua.list"
 local problems = require "sim.tools.check.model.problems"
 local releases = require "sim.base.lua.releases"
 
@@ -167,8 +168,11 @@ local releases = require "sim.base.lua.releases"
 --- Takes a sweep with the `seed` of one of its runs, and returns the `arguments` of that run. With a `limit` that the
 --- run exceeds, it also returns the `defects` of sim/tools/search/known_defect.h, if it finds any.
 ---@field examine fun(sweep: table): { arguments: string, defects: string[]? }
---- Returns a lag.Outcome on the runs of the named scenarios so far, or else only a `refusal`.
----@field report fun(options: { names: string[], is_compared: boolean, gates: lag.Gate[], accepts: string[] }): table
+--- Imports objects that derive from the new manifests, for sweeps. Returns their digest, or false if they are refused.
+---@field add_manifests fun(manifests: { name: string, objects: table[] }): string|false
+--- Returns a lag.Outcome on the runs of the named scenarios so far, or else only a `refusal`. It compares a `side` with
+--- the old manifests if `is_compared`.
+---@field report fun(options: { names: string[], side: string, is_compared: boolean, [string]: table }): table
 local native = {}
 
 --- Returns the line of a field, or of its nearest parent that exists.
@@ -209,17 +213,21 @@ function native.complete_model(document)
   return model
 end
 
+--- Returns the objects with only those members that the importer reads.
+---@param objects preflight.Object[]
+---@return table[]
+function native.strip(objects)
+  return list.map(objects,
+    function(object) return { file = object.file, line = object.line, value = object.value } end)
+end
+
 --- Imports the objects with the user's --release, --config, --select and similar options, so the model needs no further
 --- options to run. --release applies only to the images of the checked manifests, and --to-release to any other.
 ---@param objects preflight.Object[] a new object may lack `file` and `line`
 ---@param is_target? boolean the objects derive from the manifests of --to
 ---@return preflight.Model? model nil if the importer refuses the objects
 function native.import(objects, is_target)
-  local without_lines = {}
-  for index, object in ipairs(objects) do
-    without_lines[index] = { file = object.file, line = object.line, value = object.value }
-  end
-  local document = native.import_objects(without_lines, is_target)
+  local document = native.import_objects(native.strip(objects), is_target)
   if not document then return nil end
   document.objects = objects
   return native.complete_model(document)

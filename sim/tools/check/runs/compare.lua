@@ -27,6 +27,7 @@ local compare = {}
 ---@field is_listed boolean the symptom is known to have failed before the change
 ---@field variants? integer both scenarios scale this many workloads, one for each seed in turn
 ---@field seeds? integer those of the test that decided; compare.run sets this number and the following fields
+---@field run_count? integer the seeds that ran
 ---@field before? preflight.Amounts the number of failures in these seeds, and the mean sizes
 ---@field percentile? string that of "visible" whose `seconds` have grown
 ---@field has_failed_before? boolean some run from before the change fails by the symptom
@@ -90,17 +91,49 @@ local function measure_run(context, operation, result)
   return amounts
 end
 
+--- Returns the first seeds that follow those of the check.
+---@param context preflight.Context
+---@param count integer
+---@return integer[]
+function compare.further_seeds(context, count)
+  local seeds = {}
+  for index = 1, count do seeds[index] = context.seeds[#context.seeds] + index end
+  return seeds
+end
+
+--- Returns the amount of a symptom in some runs of a scenario, by the measure that has grown. An error, and rows that
+--- never arrive, count as infinite. A stop ends the enclosing Runner.try.
+---@param context preflight.Context
+---@param operation preflight.Operation
+---@param text string
+---@param seeds integer[]
+---@param symptom preflight.Symptom
+---@return number[]
+function compare.measure(context, operation, text, seeds, symptom)
+  local grown, amounts = symptom.baseline or {}, {}
+  local key = grown.percentile or grown.grown_by or symptom.percentile
+    or symptom.seconds and "seconds" or symptom.bytes and "bytes" or "failures"
+  context.runner:run_all(list.map(seeds, function(seed, index)
+    return { name = operation.name, text = text, seed = seed, index = index,
+      skips_guarantees = context.model.is_arc }
+  end), "undoing edits", function(task, result)
+    local run = measure_run(context, operation, result)
+    amounts[task.index] = run and (run[compare.harm_of(symptom.id)] or NONE)[key] or math.huge
+  end)
+  return amounts
+end
+
 --- Runs the seeds that `runs`, which is indexed by scenario and then by position, does not have yet. Returns false if
 --- the check was stopped.
 local function run_round(context, comparisons, count, runs)
-  local tasks = {}
+  local tasks, seeds = {}, compare.further_seeds(context, count)
   for _, comparison in ipairs(comparisons) do
     for _, text in ipairs { comparison.new_text, comparison.old_text } do
       runs[text] = runs[text] or {}
       for index = #runs[text] + 1, count do
         runs[text][index] = false
         tasks[#tasks + 1] = { name = comparison.operation.name, text = text, index = index,
-          seed = context.seeds[#context.seeds] + index, operation = comparison.operation,
+          seed = seeds[index], operation = comparison.operation,
           skips_guarantees = context.model.is_arc }
       end
     end
@@ -146,6 +179,7 @@ local function evaluate(context, comparison, count, runs)
     after[index] = not new and symptom.largest or new[harm] or NONE
   end
   comparison.seeds, comparison.before, comparison.after = count, summarize(before), summarize(after)
+  comparison.run_count = count
   comparison.has_failed_before, comparison.grown_by = comparison.before.failures > 0, nil
   -- Sizes within the limit may grow, as long as failures remain the exception.
   local is_frequent = comparison.after.failures * SEEDS_PER_LEAD > count

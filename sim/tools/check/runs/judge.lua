@@ -63,8 +63,8 @@ local judge = {}
 ---@field is_from_buffer? boolean the worst run loses only write buffers, or is stuck on a writer's last flush
 ---@field typical? number the median of `bytes`, or else of `seconds`, over the runs of `failed_seeds`
 ---@field is_unconfirmed? boolean the check was stopped before it could compare this with the old manifests
----@field is_reviewed? boolean --accept does
----@field baseline? preflight.BaselineResult why it does so or not
+---@field baseline? preflight.BaselineResult how it compares with the baseline or the old manifests
+---@field comparison? preflight.Comparison the runs that decided that
 ---@field is_regression? boolean runs have shown that the change since the baseline caused or enlarged it
 ---@field defects? table[] those of its finding in the baseline
 ---@field part? "manifests"|"release"|"undecided" that of its finding

@@ -26,6 +26,7 @@ local ruling = {}
 local BY_BASELINE = { listed = "as_before", shared = "as_before", rare = "too_rare", new = "new",
   grown = "grown", unsure = "maybe_grown" }
 local IS_EXCUSED = { accepted = true, as_before = true, too_rare = true, as_in_restart = true }
+local IS_FAILING = { over_limit = true, new = true, grown = true, maybe_grown = true }
 
 --- An amount has grown if it exceeds `factor` times the old amount, plus the margin. With `is_either`, it must exceed
 --- each of the two alone. A rule without a margin gets one from its caller, or has none.
@@ -68,17 +69,22 @@ end
 ---@return boolean
 function ruling.is_excused(symptom) return IS_EXCUSED[compare_with_old(symptom)] == true end
 
---- Returns whether a symptom makes the exit code 1, and why.
+--- Returns why a symptom fails the check or passes.
 ---@param context preflight.Context
 ---@param symptom preflight.Symptom
----@return boolean, preflight.Reason
-function ruling.fails(context, symptom)
-  if not symptom.is_failure then return false, "within_limit" end
+---@return preflight.Reason
+function ruling.of(context, symptom)
+  if not symptom.is_failure then return "within_limit" end
   local reason = compare_with_old(symptom)
-  if IS_EXCUSED[reason] then return false, reason end
+  if IS_EXCUSED[reason] then return reason end
   local is_in_release = symptom.part == "release" and not symptom.is_from_change
-  if is_in_release and context.fail_on == "manifests" then return false, "in_release" end
-  return true, reason
+  return is_in_release and context.fail_on == "manifests" and "in_release" or reason
 end
+
+--- Returns true if a symptom makes the exit code 1.
+---@param context preflight.Context
+---@param symptom preflight.Symptom
+---@return boolean
+function ruling.fails(context, symptom) return IS_FAILING[ruling.of(context, symptom)] == true end
 
 return ruling

@@ -15,7 +15,7 @@ local Runner = {}
 Runner.__index = Runner
 
 local LATER_RUNS = 80 -- The progress assumes that this many runs follow those that are planned.
-local STOPPED = {} -- the error that Runner:run_all raises
+local STOPPED = {} -- the error that Runner.abandon raises
 
 ---@param checks_properties boolean
 ---@return preflight.Runner
@@ -59,12 +59,15 @@ function Runner:run(tasks, title, on_result)
   return ended_count == #tasks
 end
 
+--- Ends the enclosing Runner.try, because the check was stopped.
+function Runner.abandon() error(STOPPED) end
+
 --- Like Runner:run, but a stop ends the enclosing Runner.try.
 ---@param tasks preflight.Task[]
 ---@param title string
 ---@param on_result preflight.OnResult
 function Runner:run_all(tasks, title, on_result)
-  if not self:run(tasks, title, on_result) then error(STOPPED) end
+  if not self:run(tasks, title, on_result) then Runner.abandon() end
 end
 
 --- Returns the result of `work`, or nil if the check was stopped during it.

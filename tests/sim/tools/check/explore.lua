@@ -198,7 +198,8 @@ for index, row in ipairs {
   { false, "in_release", { part = "release" } },
   { true, "over_limit", { part = "release", is_from_change = true } },
 } do
-  local fails, reason = require("sim.tools.check.runs.ruling").fails({ fail_on = "manifests" },
-    setmetatable(row[3], { __index = { is_failure = true } }))
+  local ruling = require "sim.tools.check.runs.ruling"
+  local context, symptom = { fail_on = "manifests" }, list.copy({ is_failure = true }, row[3])
+  local fails, reason = ruling.fails(context, symptom), ruling.of(context, symptom)
   assert(fails == row[1] and reason == row[2], ("row %d: %s"):format(index, reason))
 end
