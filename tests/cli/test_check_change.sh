@@ -239,6 +239,8 @@ try --from base.yaml --strict --only pod-crash <<'END'
 0@^PASS@base :; policy "$inbound" "{to: $own}, $dns, $https"
 0@^PASS@base "policy '{}'"; edit '$d'; policy "$inbound"
 1@blocks ingress on the Raft port@base :; policy "{ports: [{port: 8000}, {port: 9100}]}"
+1@change/NetworkPolicy/p@base 'policy "$peers, {from: [], ports: [{port: http}]}"'; edit 's/from: ..,/from: [{namespaceSelector: {}}],/'
+1@change/main/ARC_CLUSTER_FAILOVER_ENABLED@base 'variable CLUSTER_FAILOVER_ENABLED true'; edit /FAILOVER/d
 1@admits no clients@base :; policy "$peers"
 1@change/NetworkPolicy/p@base :; policy "$peers, {from: [{namespaceSelector: {}}], ports: [{port: 8000}]}"
 1@change/NetworkPolicy/p@base "edit 's/ports: .{containerPort/&: 9187}, {containerPort/'"; policy "$inbound"

@@ -103,6 +103,8 @@ end
 
 local function compare(found, object, keys, path, old, new)
   if patch.are_equal(old, new) or not (old and new) and is_void(path, old or new) then return end
+  -- In a rule of a NetworkPolicy, an empty list allows everything, so its first element is no mere addition.
+  if path:find("gress%[%d+%]%.%l+$") and is_void(path, old) then old = nil end
   local count, is_explained = #found, false
   local function descend(key, suffix, before, after)
     compare(found, object, table.move({ key }, 1, 1, #keys + 1, { table.unpack(keys) }),

@@ -15,6 +15,7 @@ transition.REMOVED = "/removed" -- ends the name of the item for a removed objec
 
 local SELECTING_KINDS = value.set_of "Service NetworkPolicy"
 local SOURCE_KINDS = value.set_of "ConfigMap Secret"
+local FAILOVER = "ARC_CLUSTER_FAILOVER_ENABLED"
 local MIXTURES_MAX, PATHS_MAX = 4, 3
 local REFERENCES = { secretKeyRef = "Secret", secretRef = "Secret", secret = "Secret",
   configMapKeyRef = "ConfigMap", configMapRef = "ConfigMap", configMap = "ConfigMap",
@@ -257,6 +258,12 @@ local function doubt_workload(old, new, old_problems, new_items, add)
   end
   if old.user ~= new.user and new.has_init_container then
     add("user", "%s changes its %s. Its init containers may leave files that it cannot open.")
+  end
+  -- Other writers may still take writes, so the runs need not show that no primary is left.
+  if old.role == "writer" and setting.of(old, FAILOVER).flag
+    and not setting.of(new, FAILOVER).flag then
+    add(FAILOVER, "%s turns %s off. Deletions, retention and continuous queries then stop with \z
+      the primary writer, which is not simulated.")
   end
   local was_wrong = {}
   for _, problem in ipairs(old_problems) do
