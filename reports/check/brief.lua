@@ -35,7 +35,8 @@ end
 
 local function describe_failure(check, entry)
   local _, evidence = table.unpack(wording.extent(check, entry.finding))
-  local comparisons = list.head(evidence[2], entry.is_shared and 0 or 2)
+  local has_runs = entry.finding.seed and not entry.is_shared
+  local comparisons = list.head(evidence[2], has_runs and 2 or 0)
   return { text = table.concat(list.extend({ entry.harm }, comparisons), " "),
     label = entry.label, remedy = entry.remedy, command = entry.finding.reproduce }
 end

@@ -26,6 +26,7 @@ end
 local function describe_edit(group)
   local edit = group[1]
   local path = edit.path:gsub("^spec%.template%.spec%.", ""):gsub("^spec%.", "")
+    :gsub("%]%.value$", "]")
   local place = edit.file and (" (%s:%d)"):format(edit.file, edit.line) or ""
   local names = table.concat(list.map(list.group(group, function(each) return each.name end),
     function(alike) return alike[1].name end), ", ")
@@ -60,7 +61,9 @@ end
 --- Lists what a failing change improves.
 local function list_improvements(check)
   local texts = {}
-  for _, operation in ipairs(check.verdict == "fail" and check.operations or {}) do
+  -- A failure can end an operation early, and so hide other harm.
+  local passing = list.filter(check.operations, function(each) return each.verdict ~= "fail" end)
+  for _, operation in ipairs(check.verdict == "fail" and passing or {}) do
     local is_ended = {}
     for _, id in ipairs(operation.resolved or {}) do
       texts[#texts + 1], is_ended[id:match("^[^/]*/([^/]*)")] = "no longer shows " .. id, true

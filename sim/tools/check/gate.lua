@@ -190,9 +190,13 @@ local function show_settings(edit, old, new, undone)
     local without = (find_named(undone.workloads, workload.name) or workload).shown_settings
     local now, before, after = workload.shown_settings, {}, {}
     for name in pairs(list_differences(now, without)) do
-      local label = edit.path:find(name, 1, true) and "" or name .. "="
-      before[#before + 1] = was[name] ~= now[name] and label .. (was[name] or "(unset)") or nil
-      after[#after + 1] = was[name] ~= now[name] and label .. (now[name] or "(unset)") or nil
+      local is_own = edit.path:find(name, 1, true)
+      local label = is_own and "" or name .. "="
+      local is_derived = not is_own and now[name] == "(hidden)" and edit.path:find("%.env%[")
+      if was[name] ~= now[name] and not is_derived then
+        before[#before + 1] = label .. (was[name] or "(unset)")
+        after[#after + 1] = label .. (now[name] or "(unset)")
+      end
     end
     if after[1] then
       edit.before, edit.after = table.concat(before, " "), table.concat(after, " ")

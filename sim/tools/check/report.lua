@@ -9,6 +9,7 @@ local format = require "sim.base.lua.format"
 local items = require "sim.tools.check.model.items"
 local kustomize = require "sim.tools.check.delivery.kustomize"
 local list = require "sim.base.lua.list"
+local patch = require "sim.tools.check.model.patch"
 local ruling = require "sim.tools.check.runs.ruling"
 local words = require "reports.lag.words"
 local operations = require "sim.tools.check.runs.operations"
@@ -162,9 +163,9 @@ local function describe_fix(source, fix)
     trade_offs = map(candidate.sentences(fix, "trade_off"), function(name, index)
       return { name = name, price = candidate.sentences(fix, "price")[index] }
     end),
-    patches = map(fix.patches, function(patch)
-      local file = path_in_folder(source, patch.name) or patch.name
-      return { file = file, lines = split_lines(patch.text) }
+    patches = map(fix.patches, function(each)
+      local file = path_in_folder(source, each.name) or each.name
+      return { file = file, lines = split_lines(each.text) }
     end),
   })
 end
@@ -354,8 +355,14 @@ local function name_field(context, place)
   for path, line in pairs(object and place.line ~= object.line and object.lines or {}) do
     if line == place.line and (field == "" or #path < #field) then field = path end
   end
-  field = field:gsub("^spec%.template%.spec%.", ""):gsub("%.(%d+)",
-    function(position) return ("[%d]"):format(position - 1) end)
+  local member, name = object and object.value, ""
+  for key in field:gmatch("[^.]+") do
+    local position = patch.is_list(member) and tonumber(key)
+    member = type(member) == "table" and member[position or key] or nil
+    local label = patch.is_map(member) and type(member.name) == "string" and member.name
+    name = name .. (position and ("[%s]"):format(label or position - 1) or "." .. key)
+  end
+  field = name:gsub("^%.", ""):gsub("^spec%.template%.spec%.", "")
   return object and native.one_line(edits.key(object):gsub("/", " ", 1) .. field:gsub("^.", ", %0"))
 end
 
