@@ -15,32 +15,35 @@ local WAYS_BACK = { one_way = "There is no way back.",
   locked_out = "The cluster refuses the older release.",
   reversible = "Nothing known prevents a roll-back; --only rollback simulates one." }
 
-local function describe_action(edit)
-  if edit.after then
-    return ("%s to %s"):format(edit.before and "from " .. edit.before or "set", edit.after)
+--- An edit to undo gets a verb, so that it is not read as one to make.
+local function describe_action(edit, is_undone)
+  if edit.after and edit.before then
+    return ("%sfrom %s to %s"):format(is_undone and "changed " or "", edit.before, edit.after)
+  elseif edit.after then
+    return (is_undone and "was set to " or "set to ") .. edit.after
   end
   return edit.action .. (edit.before and (" (was %s)"):format(edit.before) or "")
 end
 
 --- Describes one edit, which may be made in several objects.
-local function describe_edit(group)
-  local edit = group[1]
+local function describe_edit(group, is_undone)
+  local edit, action = group[1], describe_action(group[1], is_undone)
   local path = edit.path:gsub("^spec%.template%.spec%.", ""):gsub("^spec%.", "")
     :gsub("%]%.value$", "]")
   local place = edit.file and (" (%s:%d)"):format(edit.file, edit.line) or ""
   local names = table.concat(list.map(list.group(group, function(each) return each.name end),
     function(alike) return alike[1].name end), ", ")
   if group[2] and path ~= "" then -- A line that is cut short must still show the edit.
-    return ("%s %s in %s %s%s"):format(path, describe_action(edit), edit.kind, names, place)
+    return ("%s %s in %s %s%s"):format(path, action, edit.kind, names, place)
   end
-  return ("%s %s%s %s%s"):format(edit.kind, names, path == "" and "" or ": " .. path,
-    describe_action(edit), place)
+  return ("%s %s%s %s%s"):format(edit.kind, names, path == "" and "" or ": " .. path, action, place)
 end
 
-local function describe_edits(edits, limit)
+local function describe_edits(edits, limit, is_undone)
   local groups = list.group(edits,
     function(edit) return ("%s %s %s"):format(edit.kind, edit.path, describe_action(edit)) end)
-  local texts, more = list.head(list.map(groups, describe_edit), limit)
+  local texts, more = list.head(
+    list.map(groups, function(group) return describe_edit(group, is_undone) end), limit)
   texts[#texts + 1] = more > 0 and ("and %d more"):format(more) or nil
   return texts
 end
@@ -107,7 +110,9 @@ end
 --- Returns the row with the edits that cause a finding.
 ---@param finding table
 ---@return html.Row
-function change.undo(finding) return { "undo", describe_edits(finding.undo or {}, UNDONE_MAX) } end
+function change.undo(finding)
+  return { "undo", describe_edits(finding.undo or {}, UNDONE_MAX, true) }
+end
 
 --- Returns a label and a sentence about the search for the edit that does the worst harm.
 ---@param check table its change has a `culprit`
@@ -115,7 +120,7 @@ function change.undo(finding) return { "undo", describe_edits(finding.undo or {}
 function change.culprit(check)
   local found = check.change.culprit
   if not found.edits then return "cause", NO_CULPRIT[found.result] end
-  return "undo", table.concat(describe_edits(found.edits, UNDONE_MAX), "; ") .. "."
+  return "undo", table.concat(describe_edits(found.edits, UNDONE_MAX, true), "; ") .. "."
     .. (found.seed_count and (" Undoing only this ends the harm, also in %d further seeds.")
       :format(found.seed_count) or "")
 end

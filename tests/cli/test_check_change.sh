@@ -73,7 +73,7 @@ try --from old.yaml --strict --only node-drain,delete-all <<'END'
 0@affects nothing@variable CLUSTER_RAFT_DATA_DIR /app/data/raft; variable SERVER_PORT 8000
 0@affects nothing@edit 's/peers:9200/peers.default.svc.cluster.local:9200/'
 0@Seconds set to 50.*upgrade.*node drain.*\(before\)@pod 'terminationGracePeriodSeconds: 50'
-1@undo StatefulSet main: [^ ]*storage from 1Gi to 2Gi \(new.yaml:15\) advice@edit 's/1Gi/2Gi/; s/mode: copy/mode: move/'
+1@undo StatefulSet main: [^ ]*storage changed from 1Gi to 2Gi \(new.yaml:15\) advice@edit 's/1Gi/2Gi/; s/mode: copy/mode: move/'
 1@shared secret of main changes.*undo Secret db: stringData.secret changed@edit '1s/hunter2/hunter3/'
 1@undo [^(]*initialDelaySeconds.*accept [^ ]*delete-all/no_reader@edit 's/readinessProbe: {/&initialDelaySeconds: 300, /'
 1@reject each other@variable CLUSTER_CLUSTER_NAME other

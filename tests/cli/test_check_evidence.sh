@@ -64,7 +64,7 @@ while IFS='@' read -r pattern title; do
     ! grep -Eq 'hunter|\b777[0-9]\b' out.txt err.txt || fail "$title: a secret is shown: $(cat out.txt)"
     holds 'not any(word in str(report["change"]) for word in ("hunter", "777"))'
 done <<'END'
-AGE_MS\].value from 5000 to 60000@s/"5000"/"60000"/
+AGE_MS\] from 5000 to 60000@s/"5000"/"60000"/
 AGE_MS\] from 5000 to 4000@/AGE_MS/d
 QUEUE_SIZE from 500 to 9 @s/"500"/"9"/
 arc.toml from ARC_INGEST_MAX_BUFFER_SIZE=40000 to ARC_INGEST_MAX_BUFFER_SIZE=70 @s/40000/70/; s/'hunter2/'hunter3/
