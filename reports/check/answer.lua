@@ -117,7 +117,8 @@ local function describe_harm(check)
   local failures = {}
   for _, operation in ipairs(check.change and check.operations or {}) do
     list.extend(failures, list.map(operation.symptoms, function(symptom)
-      return symptom.is_failing and list.copy(symptom, { title = operation.title })
+      local is_certain = symptom.is_failing and operation.verdict == "fail"
+      return is_certain and list.copy(symptom, { title = operation.title })
     end))
   end
   local worst = harm.worst(filter(failures, harm.is_proven)) or harm.worst(failures)

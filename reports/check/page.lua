@@ -88,7 +88,7 @@ end
 
 --- The tables of the scenarios that pass are folded.
 local function put_scenarios(page, check)
-  if not check.scenarios then return end
+  if not (scenarios.rows(check)[1] or scenarios.details(check)[1]) then return end
   page:put('<h2 id="scenarios">%s</h2>\n', scenarios.TITLE)
   page:rows(scenarios.rows(check))
   for index, each in ipairs(scenarios.details(check)) do

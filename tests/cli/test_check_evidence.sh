@@ -73,7 +73,7 @@ ARC_WAL_BUFFER_SIZE\] from \(unset\) to 10 @$a\        - {name: ARC_WAL_BUFFER_S
 from 5000 to \(hidden\)@s/"5000"/"$(AGE)"/
 =5000 to [A-Z_]*=\(hidden\)@s/exec /export ARC_INGEST_MAX_BUFFER_AGE_MS=$AGE; &/
 from \(unset\) to \(hidden\)@$a\        - {name: ARC_WAL_BUFFER_SIZE, valueFrom: {secretKeyRef: {name: db, key: age}}}
-SHARED_SECRET\].value changed@/SHARED_SECRET/s/hunter2/7772/
+SHARED_SECRET\] changed@/SHARED_SECRET/s/hunter2/7772/
 SECOND_SHARED_SECRET@$a\        - {name: ARC_CLUSTER_SECOND_SHARED_SECRET, value: "7772"}
 AGE_MS_TOKEN\] added@$a\        - {name: ARC_INGEST_MAX_BUFFER_AGE_MS_TOKEN, value: "7772"}
 PIN_ENABLED\] added@$a\        - {name: ARC_EDGE_SYNC_PIN_ENABLED, value: "7772"}
