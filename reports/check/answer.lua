@@ -126,7 +126,10 @@ local function describe_harm(check)
   if worst and harm.clause(worst) then
     return ("%s in the worst run (%s)"):format(harm.clause(worst), worst.title)
   end
+  local item = check.change and check.is_strict
+    and filter(answer.open_items(check), function(each) return each.is_known_harm end)[1]
   local sentence = worst and worst.sentence or scenario and scenarios.sentence(check, scenario)
+    or item and item.text:gsub("%.?$", ".", 1)
   return sentence and (sentence .. " "):match("^(.-)[.;] ")
 end
 

@@ -9,6 +9,7 @@ local EDITS_MAX, OTHER_EDITS_MAX, UNDONE_MAX, IMPROVEMENTS_MAX = 8, 5, 3, 8
 local UNAFFECTED = "The change affects nothing that is simulated."
 local NO_CULPRIT = {
   no_single_edit = "Undoing any single edit does not end this. Undo several, or split the change.",
+  stopped = "The check was stopped before it found the edit that does this.",
   too_rare = "Too few runs show this to tell which edit does it.",
 }
 local WAYS_BACK = { one_way = "There is no way back.",
@@ -121,8 +122,8 @@ function change.culprit(check)
   local found = check.change.culprit
   if not found.edits then return "cause", NO_CULPRIT[found.result] end
   return "undo", table.concat(describe_edits(found.edits, UNDONE_MAX, true), "; ") .. "."
-    .. (found.seed_count and (" Undoing only this ends the harm, also in %d further seeds.")
-      :format(found.seed_count) or "")
+    .. (found.seed_count and (" Undoing only this ends %s, also in %d further seeds."):format(
+      found.metric and "the rise in " .. found.metric or "this harm", found.seed_count) or "")
 end
 
 return change

@@ -168,6 +168,10 @@ try --from base.yaml --strict --only pod-crash <<'END'
 1@accept sidecar/main/log @base 'sidecar data'; edit 's/:1.0/:1.1/'
 1@accept sidecar/main/log @base 'sidecar mail envoy'; edit 's/:1.0/:1.1/'
 1@accept sidecar/main/log @base :; sidecar mail
+1@accept sidecar/main/log @base 'sidecar mail'; edit 's/args: .a./command: [sh]/'
+1@accept sidecar/main/log @base "sidecar mail; edit 's/args:/command: [sh, -c], &/; s/.a]/[ship]/'"; edit 's/.ship]/[\"ship \&\"]/'
+1@tolerations@base :; pod 'tolerations: [{key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 0}]'
+1@httpGet.path changed@base :; edit 's|path: /ready|&z?token=hunter2|; s|path: \([^,]*\),|path: "\1",|'
 0@sidecar is assumed to start@base 'sidecar mail'; edit 's/{name: mail}/{name: post}/'
 1@accept sidecar/main/log @base 'sidecar mail'; edit 's/64Mi/512Gi/'
 0@sidecar is assumed to start@base "sidecar mail; edit 's/limits:/requests: {memory: 1Mi}, &/'"; edit 's/64Mi/4Gi/'
@@ -217,7 +221,7 @@ try --from base.yaml --strict --only pod-crash <<'END'
 1@accept change/main/user @base "pod 'securityContext: {runAsUser: 0}'"; edit 's/runAsUser: 0/runAsUser: 1000/'; owner
 1@accept change/main/user @base "pod 'securityContext: {runAsUser: 0}'"; edit 's/^ *securityContext: {runAsUser: 0/&, fsGroup: 1/; s/image: base.*/&\n        securityContext: {runAsUser: 1000}/'; owner
 0@^PASS@base :; pod 'securityContext: {runAsUser: 1000}'; owner
-1@^FAIL 1 finding.*Service api selects no pod.*accept [^ ,]*selector-api @base :; edit '3s/selector: {[^}]*}, //'
+1@^FAIL Service api selects no pod; 1 finding.*accept [^ ,]*selector-api @base :; edit '3s/selector: {[^}]*}, //'
 1@^FAIL.*Service peers selects no pod@base :; edit '2s/selector: {[^}]*}/selector: {}/'
 END
 # policy INGRESS [EGRESS [SELECTOR]]

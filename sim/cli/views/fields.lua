@@ -429,9 +429,9 @@ not_judged: `{name, text, advice, file, line, is_accepted, digest, losses}`; `na
   `--accept`. A baseline accepts an item while its `digest` stays and its `losses` do not grow
 change: with `--from`: `{edits, other_edits, other_edit_count, is_simulated, restarted,
   defects_gone, defects_added}`, and `release`, `release_title` and `counts` of the old manifests
-culprit: of the change: `{result, title, edits, seed_count}`, the edit that does the worst harm, in
-  the operation or scenario `title`. `result` is `found`, `only_edit`, `no_single_edit` or
-  `too_rare`. The finding or scenario with that harm has `has_culprit`
+culprit: of the change: `{result, title, metric, edits, seed_count}`, the edit that does the worst
+  harm, in the operation or scenario `title`. `result` is `found`, `only_edit`, `no_single_edit`,
+  `too_rare` or `stopped`. The finding or scenario with that harm has `has_culprit`
 worse_removed: of the change: describes old harm that a new version ends, if all new harm is milder
 is_from_change: of a symptom: the change since `--from` brings it, so `--fail-on` does not excuse it
 harmless: of the change: the number of its other edits by their harmless kind

@@ -87,13 +87,15 @@ function blame.add(context, outcomes, findings, worse)
   if context.no_fixes or context.runner.stop_reason or not (symptom or worse) then return end
   local outcome = symptom and select(2, patch.find(outcomes, "name", symptom.operation))
   local probe = outcome and probe_operation(context, outcome, symptom) or assert(worse).probe
-  change.culprit = Runner.try(culprit.find, context.model, change.edits, probe)
+  local found = Runner.try(culprit.find, context.model, change.edits, probe)
+  change.culprit =
+    list.copy(found or { result = "stopped" }, { title = probe.title, metric = probe.metric })
   if not symptom then
-    assert(worse).each.has_culprit = change.culprit ~= nil
+    assert(worse).each.has_culprit = true
     return
   end
   for _, finding in ipairs(findings) do
-    finding.has_culprit = change.culprit and patch.find(finding.symptoms, "id", symptom.id) ~= nil
+    finding.has_culprit = patch.find(finding.symptoms, "id", symptom.id) ~= nil
     if finding.has_culprit then finding.symptoms[1].undo = change.culprit.edits or {} end
   end
 end

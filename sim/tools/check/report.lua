@@ -100,8 +100,8 @@ local function describe_change(change)
     defects_gone defects_added worse_removed", {
     edits = describe_edits(change.edits), other_edits = describe_edits(change.other_edits),
     other_edit_count = #change.other_edits,
-    culprit = culprit
-      and pick(culprit, "result title seed_count", { edits = describe_edits(culprit.edits) }),
+    culprit = culprit and pick(culprit, "result title metric seed_count",
+      { edits = describe_edits(culprit.edits) }),
   })
   return pick(change.rollout.model, "release release_title counts", own)
 end

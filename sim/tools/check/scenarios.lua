@@ -270,8 +270,8 @@ local function probe_row(request, context, plan, row)
     if is_same or not digest then return nil end
     return function(seeds) return measure_side(request, context, sweep, row, seeds) end
   end
-  return { title = "scenario " .. plan.name, prepare = prepare,
-    pairs = function(count) return (list.head(row.pairs, count)) end }
+  return { title = "scenario " .. plan.name, metric = comparison_view.label(row),
+    prepare = prepare, pairs = function(count) return (list.head(row.pairs, count)) end }
 end
 
 -- ---- The answer ---------------------------------------------------------------------------------

@@ -13,6 +13,7 @@ local culprit = {}
 --- The runs that show one harm, in an operation or in a scenario.
 ---@class preflight.Probe
 ---@field title string names the operation or scenario
+---@field metric? string the label of a scenario's row
 --- Returns the amounts with the old and with the new manifests, in the first of the further seeds. Returns fewer than
 --- `count` if there are no more.
 ---@field pairs fun(count: integer): preflight.Pair[]
@@ -26,8 +27,9 @@ local culprit = {}
 ---@field new number
 
 ---@class preflight.Culprit
----@field result "found"|"only_edit"|"no_single_edit"|"too_rare"
----@field title string that of the probe
+---@field result "found"|"only_edit"|"no_single_edit"|"too_rare"|"stopped"
+---@field title? string this and the next field are those of the probe
+---@field metric? string
 ---@field edits? preflight.Edit[] one edit, in each object that has it
 ---@field seed_count? integer the further seeds that confirm it
 
@@ -91,19 +93,19 @@ function culprit.find(model, all, probe)
     return measure and { edits = group, measure = measure }
   end)
   if #suspects == 1 and not has_untried then
-    return { result = "only_edit", title = probe.title, edits = suspects[1].edits }
+    return { result = "only_edit", edits = suspects[1].edits }
   elseif not suspects[1] then
-    return { result = "no_single_edit", title = probe.title }
+    return { result = "no_single_edit" }
   end
   local worst, others = choose_seeds(probe)
-  if not (worst and others) then return { result = "too_rare", title = probe.title } end
+  if not (worst and others) then return { result = "too_rare" } end
   for _, suspect in ipairs(suspects) do suspect.amount = suspect.measure({ worst.seed })[1] end
   for _, suspect in ipairs(list.sort_by(suspects, function(each) return each.amount end)) do
     if ends_harm(suspect.measure, others) then
-      return { result = "found", title = probe.title, edits = suspect.edits, seed_count = #others }
+      return { result = "found", edits = suspect.edits, seed_count = #others }
     end
   end
-  return { result = "no_single_edit", title = probe.title }
+  return { result = "no_single_edit" }
 end
 
 return culprit

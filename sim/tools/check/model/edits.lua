@@ -27,7 +27,7 @@ local PAIRS_MAX = 10000 -- Longer lists without names are compared as a whole.
 --- These fields hold no credentials. Of any other, only booleans are printed.
 local PUBLIC = { "Seconds$", "Threshold$", "[rR]eplicas$", "%.minAvailable$", "%.maxUnavailable$",
   "%f[%a]port$", "Port$", "Policy$", "%.image$", "%.storage$", "%.cpu$", "%.memory$",
-  "%.mountPath$", "%.serviceName$", "%.topologyKey$", "%.selector%.", "%.httpGet%.path$",
+  "%.mountPath$", "%.serviceName$", "%.topologyKey$", "%.selector%.", "%.runAsUser$",
   "%.partition$", "%.type$", "%.sizeLimit$", "%.medium$" }
 
 local function show(edit, member)
@@ -105,6 +105,8 @@ local function compare(found, object, keys, path, old, new)
   if patch.are_equal(old, new) or not (old and new) and is_void(path, old or new) then return end
   -- In a rule of a NetworkPolicy, an empty list allows everything, so its first element is no mere addition.
   if path:find("gress%[%d+%]%.%l+$") and is_void(path, old) then old = nil end
+  local is_emptied = path == "spec.selector" and patch.is_map(new) and not json.keys(new)[1]
+  if is_emptied and old then new = nil end
   local count, is_explained = #found, false
   local function descend(key, suffix, before, after)
     compare(found, object, table.move({ key }, 1, 1, #keys + 1, { table.unpack(keys) }),

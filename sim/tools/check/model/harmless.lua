@@ -78,6 +78,20 @@ local function is_looser_limit(edit)
   return has_grown(edit)
 end
 
+--- The arguments of a shell are a program, and nothing proves that a new program keeps running.
+local function is_plain_argument(edit)
+  local container = edit.object.value.spec.template.spec[edit.keys[6]][edit.keys[7]]
+  local words =
+    list.extend(list.copy(value.list(container, "command")), value.list(container, "args"))
+  return not list.filter(words, function(word) return value.scalar(word):find("^%-%l?%l?c$") end)[1]
+end
+
+--- A toleration with a time replaces the 300 s for which a pod stays on a failed Node.
+local function is_lasting_toleration(edit)
+  return is_added(edit) and not list.filter(patch.is_list(edit.new) and edit.new or { edit.new },
+    function(each) return value.at(each, "tolerationSeconds") end)[1]
+end
+
 local function is_sidecar_file(edit) return edit.use == "sidecar" and is_kept(edit) end
 
 --- Nothing is known of what a sidecar, or another port of the node, answers to the clients of a Service.
@@ -89,7 +103,8 @@ end
 --- template, CONTAINER for one of its containers, SIDECAR for one that cannot touch the node, and [] for any element.
 --- With `exact`, nothing below is covered.
 local ROWS = {
-  { name = "sidecar", "SIDECAR.args SIDECAR.command SIDECAR.env SIDECAR.envFrom" },
+  { name = "sidecar", "SIDECAR.env SIDECAR.envFrom" },
+  { name = "sidecar", when = is_plain_argument, "SIDECAR.args" },
   { name = "sidecar", "SIDECAR.configMap SIDECAR.secret" }, -- of a volume that only sidecars mount
   { name = "sidecar", when = keeps_repository, "SIDECAR.image" },
   { name = "sidecar", when = is_looser_limit, "SIDECAR.resources.limits" },
@@ -127,8 +142,10 @@ local ROWS = {
   { name = "addition", when = is_added, "POD.securityContext CONTAINER.securityContext \z
     POD.imagePullSecrets imagePullSecrets spec.ports[].name spec.ports[].protocol \z
     spec.type" },
-  { name = "addition", when = is_added, exact = true, "POD.tolerations POD.tolerations[] \z
-    spec.ports spec.ports[] spec.rules[] spec.tls[] spec.tls[].hosts[] spec.dnsNames[] \z
+  { name = "addition", when = is_lasting_toleration, exact = true,
+    "POD.tolerations POD.tolerations[]" },
+  { name = "addition", when = is_added, exact = true,
+    "spec.ports spec.ports[] spec.rules[] spec.tls[] spec.tls[].hosts[] spec.dnsNames[] \z
     spec.hostnames[] spec.ingress[] spec.egress[] spec.ingress[].from[] spec.ingress[].ports[] \z
     spec.egress[].to[] spec.egress[].ports[]" },
   { name = "addition", when = is_unused_key, exact = true, "spec.data[]" },
