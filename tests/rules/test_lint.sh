@@ -67,7 +67,7 @@ int zero(unsigned bits) { int sum = 0; int by = bits > 5 ? 1 : 0; STEPS return 7
 end
 compiled sim/planted.c
 expect 1 'Dereference of null pointer' c "a null pointer behind many ways"
-for defect in 'leak of memory' 'Use of memory after it is freed' 'Attempt to free released memory' 'garbage value returned' \
+for defect in 'leak of memory' 'Use of memory after it is released' 'Attempt to release already released memory' 'garbage value returned' \
     'Division by zero'; do
     grep -q "planted.c.*error: .*$defect" out.txt || { echo "FAILED: not found behind many ways: $defect"; failures=1; }
 done
