@@ -199,7 +199,8 @@ for index, row in ipairs {
   { true, "over_limit", { part = "release", is_from_change = true } },
 } do
   local ruling = require "sim.tools.check.runs.ruling"
-  local context, symptom = { fail_on = "manifests" }, list.copy({ is_failure = true }, row[3])
+  local context = { fail_on = "manifests" }
+  local symptom = setmetatable(row[3], { __index = { is_failure = true } })
   local fails, reason = ruling.fails(context, symptom), ruling.of(context, symptom)
   assert(fails == row[1] and reason == row[2], ("row %d: %s"):format(index, reason))
 end
