@@ -287,7 +287,9 @@ void story_serve(struct sim_world *world, int pod, const struct fake_file *file,
 
 void story_message(struct sim_world *world, int number, uint64_t conn, uint8_t type)
 {
-    const uint8_t head[6] = {0, 0, 0, 2, type, '{'};
+    /* The checkers borrow these bytes until the call ends, which is after this function. */
+    static uint8_t head[6] = {0, 0, 0, 2, 0, '{'};
+    head[4] = type;
     struct sim_pod *pod = &world->pods[number];
     SIM_CHECK_PORT.conn_opened(pod->checked, conn, true);
     SIM_CHECK_PORT.call_begins(pod->checked, conn, CHUNK_OF(rp_view_make(head, sizeof head)));
