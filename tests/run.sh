@@ -120,7 +120,8 @@ LC_ALL=C
 TZ=UTC
 export LC_ALL TZ
 # Blocks freed long ago are not kept: a quarter of the time.
-ASAN_OPTIONS=quarantine_size_mb=8:malloc_context_size=12${ASAN_OPTIONS:+:$ASAN_OPTIONS}
+# Looking for uses of a stack frame after its return makes the tests of scenarios up to eight times as slow.
+ASAN_OPTIONS=quarantine_size_mb=8:malloc_context_size=12:detect_stack_use_after_return=0${ASAN_OPTIONS:+:$ASAN_OPTIONS}
 export ASAN_OPTIONS
 
 if [ "$only" = nemesis ]; then
