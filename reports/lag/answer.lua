@@ -34,6 +34,14 @@ local function place(report, scenario_name, quote)
   return report.scenarios[2] and " of " .. quote(scenario_name) or ""
 end
 
+--- The counts of the statement are those of the first window.
+local function name_windows(limit, quote)
+  local others = list.map(list.head(limit.other_windows or {}, LIMITS_MAX),
+    function(name) return quote(name) end)
+  return limit.window and (", in the window %s%s"):format(quote(limit.window),
+    others[1] and (" (also in %s)"):format(table.concat(others, ", ")) or "") or ""
+end
+
 --- Returns the values of --vary with which a limit is met, as a clause.
 local function describe_met(report, limit, quote)
   local is_met = {}
@@ -64,10 +72,10 @@ local function describe_exceeded(report, limits, quote)
   local shown, rest = list.head(exceeded, LIMITS_MAX)
   local statements = list.map(shown, function(limit)
     return { tone = "bad", command = limit["repeat"], text = ("%s: over the %slimit of %s in %d \z
-      of %s%s, at worst %s%s"):format(words.metric(limit.figure),
+      of %s%s%s, at worst %s%s"):format(words.metric(limit.figure),
       limit.gate.is_default and "default " or "", words.gate(limit.gate),
       limit.exceeded_runs, words.counted(limit.runs, "run"), place(report, limit.scenario, quote),
-      words.value(limit.worst, limit.gate.unit, limit.lower_bound),
+      name_windows(limit, quote), words.value(limit.worst, limit.gate.unit, limit.lower_bound),
       describe_met(report, limit, quote)) }
   end)
   statements[#statements + 1] = rest > 0
@@ -90,6 +98,8 @@ local function describe_undecided(report, limits, quote)
         place(report, limit.scenario, quote), share,
         open[2] and (", like %d more"):format(#open - 1) or "", UNDECIDED[limit.undecided]) }
   end)
+  table.insert(statements, report.is_understated and { tone = "warn",
+    text = "no limit counts as met, because the runs had fewer files than the load makes" } or nil)
   local idle = list.filter(report.scenarios,
     function(scenario) return scenario.is_undecided and scenario.undecided end)[1]
   if idle and not (first and is_undecided[first.scenario]) then
@@ -246,10 +256,11 @@ function answer.of(report, quote)
   local is_incomplete = report.verdict == "incomplete" and unfinished
   if is_incomplete then table.insert(statements, 1, { text = unfinished }) end
   local made = list.copy(table.remove(statements, 1) or describe_delay(report, quote))
-  if are_met(limits) and not is_incomplete then
+  local may_be_met = not (is_incomplete or report.is_understated)
+  if are_met(limits) and may_be_met then
     made.text = made.text .. (limits[2] and "; all limits are met"
       or ("; the limit on %s is met"):format(words.metric(limits[1].figure)))
-  elseif are_met(report.limits) and not is_incomplete then
+  elseif are_met(report.limits) and may_be_met then
     table.insert(statements, 1, { text = "all limits that were given to report are met" })
   end
   made.verdict, made.harms = report.verdict, list_harms(report, made, is_compared, quote)

@@ -8,6 +8,7 @@ local grid = {}
 ---@field text string
 ---@field tone? "good"|"bad"|"warn"
 ---@field is_name? boolean The text comes from a user.
+---@field importance? "minor"|"essential" that of the row which this cell names
 ---@field link? string another page of the report
 
 ---@class grid.Column: grid.Cell The cell that heads a column.

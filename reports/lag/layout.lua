@@ -5,12 +5,12 @@ local answer = require "reports.lag.answer"
 local comparison_view = require "reports.lag.comparison_view"
 local format = require "sim.base.lua.format"
 local list = require "sim.base.lua.list"
-local load = require "reports.run.load"
 local metric_table = require "reports.lag.metric_table"
 local outcome = require "reports.run.outcome"
 local palette = require "reports.run.palette"
 local remarks = require "reports.run.remarks"
 local sections = require "reports.lag.sections"
+local time_shares = require "reports.lag.time_shares"
 local words = require "reports.lag.words"
 
 local layout = {}
@@ -19,6 +19,8 @@ local layout = {}
 ---@alias lag.Side { name: string, scenario: table } `scenario` may be a baseline
 ---@alias lag.Share { name: string, percent: number }
 
+---@alias lag.Line { label: string, text: string }
+
 ---@class lag.Chart
 ---@field delay "visible"|"lag"
 ---@field sides lag.Side[]
@@ -26,7 +28,7 @@ local layout = {}
 ---@field limit_s number? the limit on the maximum of that delay
 
 ---@class lag.Layout: lag.Answer
----@field context { label: string, text: string }[] at most two lines
+---@field context lag.Line[] two lines, and those of the request
 ---@field chart lag.Chart
 ---@field table metric_table.Table
 ---@field time { text: string, shares: lag.Share[] }?
@@ -36,7 +38,7 @@ local layout = {}
 ---@field sections lag.Section[]
 
 local LINE_BYTES_MAX = 105 -- of each line of the context
-local SHARES_MAX, FINDINGS_MAX, IDS_MAX = 4, 10, 100
+local FINDINGS_MAX, IDS_MAX = 10, 100
 
 --- Takes the first scenario, the last, and as many between them as there are colours left.
 local function overlay(scenarios)
@@ -66,15 +68,18 @@ end
 
 --- Returns the phrases that all scenarios have, as far as they fit into a line.
 local function common_line(scenarios, phrases_of, quote)
-  local all, parts, used = {}, {}, 0
+  local all, parts, used, is_cut = {}, {}, 0, false
   for _, scenario in ipairs(scenarios) do list.extend(all, phrases_of(scenario)) end
   for _, alike in ipairs(list.group(all, function(phrase) return phrase.text end)) do
     local phrase = alike[1]
-    if #alike >= #scenarios and (used + #phrase.text <= LINE_BYTES_MAX or phrase.is_essential) then
+    if #alike >= #scenarios and (used + #phrase.text < LINE_BYTES_MAX or phrase.is_essential) then
       parts[#parts + 1] = phrase.is_name and quote(phrase.text) or phrase.text
       used = used + #phrase.text + 2
+    elseif #alike >= #scenarios then
+      is_cut = true
     end
   end
+  parts[#parts + 1] = is_cut and "..." or nil
   return table.concat(parts, "; ")
 end
 
@@ -88,10 +93,13 @@ local function describe_setup(report, scenario)
       is_essential = true },
     { text = machine.writers and machine.readers
       and counted(machine.writers, "writer") .. ", " .. counted(machine.readers, "reader") },
+    { text = scenario.writes },
     { text = found and format.bytes(found.bytes_per_s) .. "/s" },
   }, function(phrase) return phrase.text and phrase end)
-  for key, value in pairs(scenario.config) do
-    phrases[#phrases + 1] = { text = key .. "=" .. value, is_name = true }
+  local first_setting = #phrases + 1
+  for key, value in pairs(scenario.config) do -- The buffer often decides the delay, so it comes first.
+    table.insert(phrases, key == "ingest.max_buffer_age_ms" and first_setting or #phrases + 1,
+      { text = key .. "=" .. value, is_name = true })
   end
   return phrases
 end
@@ -107,32 +115,10 @@ local function new_context(report, shown, quote)
   else
     subject = { label = "scenarios", text = words.count(#report.scenarios) }
   end
-  return { subject, { label = words.origin(shown), text =
+  local lines = { subject, { label = words.origin(shown), text =
     common_line(shown, function(scenario) return describe_setup(report, scenario) end, quote) } }
-end
-
---- Divides the mean time of the slowest scenario into stages.
-local function new_time(report, shown, delay, quote)
-  local function samples_of(scenario) return delay == "visible" and scenario.visible or scenario end
-  local timed = list.filter(shown, function(each) return samples_of(each).stage_sum_s > 0 end)
-  local slowest = list.sort_by(timed, function(each)
-    return -samples_of(each).stage_sum_s / math.max(samples_of(each).copies, 1)
-  end)[1]
-  if not slowest then return nil end
-  local samples, rest = samples_of(slowest), 100
-  local shares = list.map(report.stages[samples.delay], function(stage)
-    local percent = 100 * samples.stages[stage.key] / samples.stage_sum_s
-    return percent >= 1 and { name = stage.description, percent = percent }
-  end)
-  shares = list.head(list.sort_by(shares, function(share) return -share.percent end), SHARES_MAX)
-  for _, share in ipairs(shares) do rest = rest - share.percent end
-  shares[#shares + 1] = rest >= 1 and { name = "other", percent = rest } or nil
-  local name = slowest.is_studied and words.combination(slowest.varied) or slowest.name
-  local texts = list.map(shares,
-    function(share) return share.name .. " " .. load.percent(share.percent / 100) end)
-  return { shares = shares, text = ("Where the time goes%s: %s."):format(
-    shown[2] and " with " .. quote(name) or slowest.before and " after the change" or "",
-    table.concat(texts, ", ")) }
+  return list.extend(lines, list.map(report.context or {},
+    function(line) return { label = line.label, text = quote(line.text) } end))
 end
 
 --- Returns the runs that show why a gate or a limit is not passed, or else the worst run.
@@ -148,7 +134,9 @@ local function list_commands(report, made, worst)
 end
 
 --- Returns the scenarios that the chart and the table show. A comparison shows its gravest one.
-local function choose_scenarios(report)
+---@param report lag.Report
+---@return lag.Scenario[]
+function layout.choose_scenarios(report)
   local gravest = report.comparison and report.comparisons[1]
   if gravest then return { report.scenarios[gravest.index] } end
   if report.by or report.studies[1] or report.comparisons[1] then return report.scenarios end
@@ -159,14 +147,15 @@ end
 ---@param quote lag.Quote
 ---@return lag.Layout
 function layout.of(report, quote)
-  local made, shown = answer.of(report, quote), choose_scenarios(report)
+  local made, shown = answer.of(report, quote), layout.choose_scenarios(report)
   local chart = new_chart(report, shown)
   local worst = list.sort_by(list.extend({}, shown),
     function(scenario) return outcome.harm(scenario.outcome) end)[1]
   return list.copy(made, {
     text = table.concat(list.extend(made.harms, { made.text }), "; "),
     context = new_context(report, shown, quote), chart = chart,
-    table = metric_table.of(report, shown), time = new_time(report, shown, chart.delay, quote),
+    table = metric_table.of(report, shown),
+    time = time_shares.of(report, shown, chart.delay, quote),
     warnings = list.map(remarks.warnings(report.remarks, false), quote),
     commands = list.extend(list_commands(report, made, worst), report.more_seeds),
     accept = report.failing[1] and table.concat(list.head(report.failing, IDS_MAX), ","),

@@ -13,15 +13,24 @@ local metric_table = {}
 ---@field grid grid.Grid
 ---@field notes string[] they contain no text of a user
 
----@alias metric_table.Row { label: string, cells: (grid.Cell|false)[], is_zero: boolean? }
+---@class metric_table.Row
+---@field label string
+---@field cells (grid.Cell|false)[]
+---@field is_zero? boolean
+---@field is_name? boolean the label has text of a user
+---@field importance? "minor"|"essential" for an answer that must omit some rows
 
 local COLUMNS_MAX = 6 -- With more scenarios or values, each gets a row instead.
+local WINDOWS_MAX = 4
+local MINOR = list.set_of("visible.p90 visible.max lag.p99")
 local SCENARIOS_MAX, VALUES_MAX = 10, 200
 
 --- Makes the table of the rows that are not zero, and the line that names the others.
 local function finish(corner, heads, rows)
   local columns = { { text = corner.text, is_name = corner.is_name, is_number = false,
-    cell_of = function(row) return row.label end } }
+    cell_of = function(row)
+      return { text = row.label, is_name = row.is_name, importance = row.importance }
+    end } }
   for at, head in ipairs(heads) do
     columns[at + 1] = list.copy(head, { is_number = not head.is_text,
       cell_of = function(row) return row.cells[at] or "" end })
@@ -38,7 +47,7 @@ end
 local function list_metrics(scenario)
   local metrics = list.map(outcome.shown(scenario.outcome), function(each)
     return each.label and { name = each.name, label = each.label,
-      figure = scenario.outcome[each.total],
+      key = each.total, figure = scenario.outcome[each.total],
       unit = each.key:find("_s$") and "seconds" or "count" }
   end)
   for _, delay in ipairs { "per_node", "lag" } do
@@ -51,6 +60,42 @@ local function list_metrics(scenario)
     end
   end
   return metrics
+end
+
+local function worst_cell(figure, unit, limit)
+  local is_over = limit and (figure.worst or 0) > limit.at_most
+  return { text = words.value(figure.worst, unit, figure.worst_lower_bound),
+    tone = (is_over or figure.worst == math.huge) and "bad" or nil }
+end
+
+--- Returns the median run, followed by the worst run if that differs.
+local function joint_cell(figure, unit, limit)
+  if not figure then return { text = "" } end
+  local cell = worst_cell(figure, unit, limit)
+  local median = words.value(figure.median, unit, figure.lower_bound)
+  local has_bound = figure.lower_bound and figure.median > 0 -- One "at least" serves both values.
+  local worst = has_bound and words.value(figure.worst, unit) or cell.text
+  cell.text = median == cell.text and median or ("%s (%s)"):format(median, worst)
+  return cell
+end
+
+--- Returns the heads of the columns with values, and a function that makes their cells for a metric.
+local function value_columns(scenario)
+  local windows, has_many = list.head(scenario.windows, WINDOWS_MAX), scenario.seeds > 1
+  if windows[1] then
+    local heads = list.map(windows, function(each) return { text = each.name, is_name = true } end)
+    return list.extend(heads, { { text = "whole run" } }), function(metric, limit)
+      local cells = list.map(windows,
+        function(each) return joint_cell(each.outcome[metric.key], metric.unit, limit) end)
+      return list.extend(cells, { joint_cell(metric.figure, metric.unit, limit) })
+    end
+  end
+  local heads = has_many and { { text = "median run" }, { text = "worst run" } }
+  return heads or { { text = "value" } }, function(metric, limit)
+    local figure = metric.figure
+    local median = { text = words.value(figure.median, metric.unit, figure.lower_bound) }
+    return list.extend({ has_many and median or nil }, { worst_cell(figure, metric.unit, limit) })
+  end
 end
 
 local function of_sweep(report, scenario)
@@ -67,25 +112,27 @@ local function of_sweep(report, scenario)
     end
     limit_of[name] = limit
   end
-  local has_many, has_limits = scenario.seeds > 1, limits[1] ~= nil
+  local has_seed, has_limits = scenario.seeds > 1 and not scenario.is_traced, limits[1] ~= nil
+  local heads, cells_of = value_columns(scenario)
+  heads[#heads + 1] = has_seed and { text = "seed" } or nil
+  heads[#heads + 1] = has_limits and { text = "limit" } or nil
   local rows = list.map(metrics, function(metric)
     local figure, limit = metric.figure, limit_of[metric.name]
-    local is_over = limit and (figure.worst or 0) > limit.at_most
-    local cells = {
-      has_many and { text = words.value(figure.median, metric.unit, figure.lower_bound) },
-      { text = words.value(figure.worst, metric.unit, figure.worst_lower_bound),
-        tone = (is_over or figure.worst == math.huge) and "bad" or nil },
-      has_many and not scenario.is_traced and { text = tostring(figure.seed or "") },
-      has_limits and { text = limit and words.gate(limit.gate) or "" } }
+    local cells = cells_of(metric, limit)
+    cells[#cells + 1] = has_seed and { text = tostring(figure.seed or "") } or nil
+    cells[#cells + 1] = has_limits and { text = limit and words.gate(limit.gate) or "" } or nil
     local part = (figure.runs or scenario.seeds) < scenario.seeds
       and (" (measured in %d of %d runs)"):format(figure.runs, scenario.seeds) or ""
-    return { label = metric.label .. part, cells = list.map(cells, function(cell) return cell end),
+    return { label = metric.label .. part, cells = cells,
+      importance = limit and "essential" or MINOR[metric.name] and "minor" or nil,
       is_zero = figure.worst == 0 and not (figure.worst_lower_bound or limit) }
   end)
-  local heads = list.map({ has_many and "median run", has_many and "worst run" or "value",
-    has_many and not scenario.is_traced and "seed", has_limits and "limit" },
-    function(text) return text and { text = text } end)
-  return finish({ text = words.counted(scenario.seeds, "run") }, heads, rows)
+  local legend = scenario.windows[1] and scenario.seeds > 1 and ": median (worst)" or ""
+  local made = finish({ text = words.counted(scenario.seeds, "run") .. legend }, heads, rows)
+  made.notes[#made.notes + 1] = #scenario.windows > WINDOWS_MAX
+    and ("`report --window` shows the other %d windows."):format(#scenario.windows - WINDOWS_MAX)
+    or nil
+  return made
 end
 
 ---- Several scenarios or values
@@ -103,7 +150,8 @@ local function mean_rows(report, scenarios)
   end
   return list.map(list.group(all, function(each) return comparison_view.label(each.row) end),
     function(alike)
-      local row = { label = comparison_view.label(alike[1].row), cells = {}, is_zero = true }
+      local row = { label = comparison_view.label(alike[1].row), cells = {}, is_zero = true,
+        importance = MINOR[alike[1].row.figure] and "minor" }
       for _, each in ipairs(alike) do
         local compared = verdicts[scenarios[each.at].index .. row.label]
         row.cells[each.at] = comparison_view.mean_cell(each.row, compared)
@@ -112,6 +160,22 @@ local function mean_rows(report, scenarios)
       -- The line of zeros would also speak for the scenarios that lack this metric.
       return (#alike == #scenarios or not row.is_zero) and row
     end)
+end
+
+--- The scenarios are the columns, so each window gets a row with its p99.
+local function window_rows(scenarios)
+  local all = {}
+  for at, scenario in ipairs(scenarios) do
+    list.extend(all, list.map(scenario.windows,
+      function(each) return each.mean and { at = at, name = each.name, mean = each.mean } end))
+  end
+  local by_name = list.head(list.group(all, function(each) return each.name end), WINDOWS_MAX)
+  return list.map(by_name, function(alike)
+    local row = { label = "visible p99 in " .. alike[1].name, is_name = true, cells = {},
+      importance = "essential" }
+    for _, each in ipairs(alike) do row.cells[each.at] = comparison_view.mean_cell(each.mean) end
+    return row
+  end)
 end
 
 --- Returns a row with the failed runs, and one for each limit with the runs that exceeded it.
@@ -127,7 +191,7 @@ local function failure_rows(report, scenarios)
   end
   local by_gate = list.group(report.limits, function(each) return each.figure .. each.at_most end)
   return list.extend({ not failed.is_zero and failed or nil }, list.map(by_gate, function(alike)
-    local row = { cells = {},
+    local row = { cells = {}, importance = "essential",
       label = ("runs with %s over %s"):format(words.metric(alike[1].figure),
         words.gate(alike[1].gate)) }
     for _, limit in ipairs(alike) do
@@ -158,6 +222,7 @@ end
 function metric_table.of_scenarios(report, scenarios)
   local heads, corner = heads_of(scenarios)
   local rows = list.extend(varied_words.rows(scenarios), failure_rows(report, scenarios))
+  list.extend(rows, window_rows(scenarios))
   local made = finish(corner, heads, list.extend(rows, mean_rows(report, scenarios)))
   if #scenarios > COLUMNS_MAX then made.grid = grid.transpose(made.grid) end
   local seeds = list.group(scenarios, function(scenario) return scenario.seeds end)

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "protocol/config.h"
+#include "protocol/config_arc.h"
 #include "reports/run/remarks.h"
 #include "reports/run/stages.h"
 #include "sim/base/arguments.h"
@@ -237,7 +238,7 @@ static int collect_remarks(lua_State *lua)
 static json_t *constants(void)
 {
     json_t *measures = json_array(), *ends = json_array(), *defaults = json_object();
-    json_t *is_of_service = json_object(), *units = json_object();
+    json_t *is_of_service = json_object(), *units = json_object(), *image = json_object();
     for (enum sim_measure i = 0; i < SIM_MEASURE_COUNT; i++) {
         json_array_append_new(measures, json_string(sim_measure_name(i)));
         json_object_set_new(units, sim_measure_name(i), json_string(sim_measure_unit_name(i)));
@@ -251,10 +252,12 @@ static json_t *constants(void)
     for (size_t i = 0; i < rp_config_key_count(); i++) {
         const struct rp_config_key *key = rp_config_key_at(i);
         json_object_set_new(defaults, key->name, json_string(key->default_text));
+        json_object_set_new(image, key->name, json_string(rp_arc_image_value(key->name)));
     }
-    return json_pack("{so so so so so so si}", "measures", measures, "units", units,
+    return json_pack("{so so so so so so so si}", "measures", measures, "units", units,
                      "is_of_service", is_of_service, "stages", report_stages(), "ends", ends,
-                     "config_defaults", defaults, "BUCKET_COUNT", SIM_LAG_MERGED_BUCKET_COUNT);
+                     "config_defaults", defaults, "image_config", image, "BUCKET_COUNT",
+                     SIM_LAG_MERGED_BUCKET_COUNT);
 }
 
 static void install_module_and_call_body(lua_State *lua, void *context)

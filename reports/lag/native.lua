@@ -9,6 +9,7 @@
 ---@field stages table<string, run.Stage[]> by delay
 ---@field ends string[] the possible outcomes of a copy
 ---@field config_defaults table<string, string>
+---@field image_config table<string, string> the values in Arc's image that replace those defaults
 ---@field BUCKET_COUNT integer the buckets of a lag histogram, which are numbered from 0
 ---@field bound_s fun(bucket: integer): number the upper bound of a bucket
 ---@field erfc fun(x: number): number

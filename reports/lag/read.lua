@@ -42,6 +42,7 @@ local read = {}
 ---@field is_swept table<string, true> the keys of --vary
 ---@field digests table the digests of --manifests in the order of reading, and the position of each
 ---@field runs lag.Run[] in the order of reading
+---@field windows string[] the names of c:window in each database
 ---@field unfinished string[] the paths of the databases whose sweep lacks runs or shards
 ---@field is_traced boolean Some runs come from traces, and have names instead of seeds.
 ---@field [string] any
@@ -143,7 +144,7 @@ local function read_groups(results, by)
     local key = table.concat({ group.path, table.concat(group.sets, " "),
       settings.value(group, "manifests") or "", group.value }, "\n")
     if not results.by_key[key] then
-      results.by_key[key] = group
+      results.by_key[key], group.key = group, key
       table.insert(results.groups, group)
     end
     groups[sweep .. " " .. path] = results.by_key[key]
@@ -228,10 +229,8 @@ local function read_database(results, path, request, depth)
   local is_traced = native.open(path)
   local groups, first = read_groups(results, request.by)
   details.read(read_runs(results, path, groups, request.window), request, depth)
-  if request.window then
-    for name in native.rows("t", "SELECT DISTINCT name FROM stretch") do
-      table.insert(results.windows, name)
-    end
+  for name in native.rows("t", "SELECT name FROM stretch GROUP BY name ORDER BY min(number)") do
+    results.windows[#results.windows + 1] = name ~= "" and name or nil
   end
   if is_traced and first then -- All traced runs of a database form one group.
     results.is_traced, first.is_traced = true, true
@@ -323,7 +322,7 @@ function read.results(paths, request, depth)
     native.refuse(paths[1] .. ": no run has finished with a result yet")
   end
   if request.by then check_by(results, request.by) end
-  if request.window then check_window(results, request.window) end
+  if request.window and not request.may_be_empty then check_window(results, request.window) end
   separate_varied(results, request.by)
   sort_groups(results)
   for _, group in ipairs(results.groups) do

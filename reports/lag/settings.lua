@@ -78,6 +78,26 @@ local function find_or_default(group, kind, name)
     or kind == "config" and find(group, "origin", "release") and default or nil
 end
 
+--- Returns the configuration keys that differ from their defaults. If the workloads of manifests have several such
+--- values of a key, these are joined by commas.
+---@param group lag.Group
+---@return table<string, string>
+function settings.changed_config(group)
+  local config, is_listed = {}, {}
+  for _, setting in ipairs(group.settings) do
+    local key = setting.kind == "config" and setting.name
+      or setting.kind == "field" and not setting.name:find(" role$") and setting.name:match(" (.*)")
+    local default = SIMULATED_DEFAULTS[key] or native.image_config[key]
+      or native.config_defaults[key]
+    local is_key = default or setting.kind == "config"
+    if is_key and setting.value ~= default and not is_listed[key .. "=" .. setting.value] then
+      is_listed[key .. "=" .. setting.value] = true
+      config[key] = (config[key] and config[key] .. "," or "") .. setting.value
+    end
+  end
+  return config
+end
+
 --- Returns true if the group's manifests have a mistake that those of its baseline lack.
 ---@param group lag.Group
 ---@return boolean

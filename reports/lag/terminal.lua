@@ -4,10 +4,13 @@ local document = require "reports.lag.document"
 local format = require "sim.base.lua.format"
 local grid = require "reports.lag.grid"
 local layout = require "reports.lag.layout"
+local list = require "sim.base.lua.list"
+local metric_table = require "reports.lag.metric_table"
 
 local terminal = {}
 
 local TONES = { pass = "good", fail = "bad", error = "bad" }
+local CLOSING_LINES = 2 -- They name --verbose, and the page of --out.
 
 --- Breaks a sentence before words, so that no new line begins like a command of a CI system.
 local function wrap(text)
@@ -45,29 +48,97 @@ local function print_section(screen, section)
   end
 end
 
+local function split(text, separator)
+  local pieces = {}
+  for piece in (text .. separator):gmatch("(.-)" .. separator) do pieces[#pieces + 1] = piece end
+  return pieces
+end
+
+--- Returns the lines of each part of a table. A table that is too wide for a terminal has several.
+local function split_table(source, paint)
+  local parts = source.rows[1] and split(grid.terminal(source, paint, 1), "\n\n") or {}
+  return list.map(parts, function(part) return split(part, "\n") end)
+end
+
+--- An answer with a limit on its lines omits these kinds of items, in this order.
+local RANKS = { blank = 1, subject = 2, footnote = 3, minor = 4, warning = 5,
+  legend = 6, row = 7, harm = 8 }
+
+--- Returns the answer as items, each of which may have several lines.
+local function list_items(made, screen)
+  local items = {}
+  local function add(text, kind) items[#items + 1] = { text = text, rank = RANKS[kind] } end
+  local verdict = made.verdict:upper()
+  local first = wrap(verdict .. "  " .. made.text)
+  add(screen.paint(TONES[made.verdict], verdict) .. first:sub(#verdict + 1))
+  for _, note in ipairs(made.notes) do
+    add(screen.paint(note.tone, wrap("  " .. note.text)),
+      note.tone == "bad" and "harm" or "warning")
+  end
+  for index, line in ipairs(made.context) do
+    add(wrap(("%-10s %s"):format(line.label, line.text)), index == 1 and "subject")
+  end
+  if not made.table.grid.rows[1] then add("", "blank") end
+  for _, part in ipairs(split_table(made.table.grid, screen.paint)) do
+    add("", "blank")
+    add(part[1])
+    for index, row in ipairs(made.table.grid.rows) do
+      add(part[index + 1], row[1].importance or "row")
+    end
+  end
+  for index, text in ipairs(made.table.notes) do
+    add(wrap(text), index > 1 and "footnote" or "legend")
+  end
+  if made.time then add(wrap(made.time.text)) end
+  add("", "blank")
+  for _, text in ipairs(made.warnings) do add(wrap("warning: " .. text), "warning") end
+  for _, command in ipairs(made.commands) do add(command.label .. ": " .. command.text) end
+  if made.accept then add("accept: --accept " .. format.shell_word(made.accept)) end
+  return items
+end
+
+--- Omits items until at most `lines_max` lines are left.
+local function fit(items, lines_max)
+  local function count(item) return select(2, item.text:gsub("\n", "")) + 1 end
+  local excess = -lines_max
+  for index, item in ipairs(items) do excess, item.index = excess + count(item), index end
+  local optional = list.sort_by(list.filter(items, function(item) return item.rank end),
+    function(item) return item.rank, -item.index end)
+  for _, item in ipairs(optional) do
+    if excess > 0 then item.is_omitted, excess = true, excess - count(item) end
+  end
+  return list.filter(items, function(item) return not item.is_omitted end)
+end
+
 ---@param source table the document of report.lua, with `colours` and `is_verbose`
 ---@return string
 function terminal.render(source)
   local report = document.load(source)
   local made, screen = layout.of(report, tostring), new_screen(report.colours)
-  local verdict = made.verdict:upper()
-  local first = wrap(verdict .. "  " .. made.text)
-  screen.raw(screen.paint(TONES[made.verdict], verdict) .. first:sub(#verdict + 1))
-  for _, note in ipairs(made.notes) do screen.text("  " .. note.text, note.tone) end
-  for _, line in ipairs(made.context) do screen.text(("%-10s %s"):format(line.label, line.text)) end
-  screen.raw("")
-  screen.grid(made.table.grid)
-  for _, text in ipairs(made.table.notes) do screen.text(text) end
-  if made.time then screen.text(made.time.text) end
-  screen.raw("")
-  for _, text in ipairs(made.warnings) do screen.text("warning: " .. text) end
-  for _, command in ipairs(made.commands) do screen.raw(command.label .. ": " .. command.text) end
-  if made.accept then screen.raw("accept: --accept " .. format.shell_word(made.accept)) end
-  if not report.is_verbose then screen.raw("--verbose shows the details") end
+  local items = list_items(made, screen)
+  local lines_max = not report.is_verbose and report.lines_max or math.huge
+  local shown = fit(items, lines_max - CLOSING_LINES)
+  for _, item in ipairs(shown) do screen.raw(item.text) end
+  local omitted = list.filter(items,
+    function(item) return item.is_omitted and item.rank >= RANKS.minor end)
+  if not report.is_verbose then
+    screen.raw("--verbose shows the details" .. (omitted[1]
+      and (", and %d more of its warnings, notes and rows"):format(#omitted) or ""))
+  end
   for _, section in ipairs(report.is_verbose and made.sections or {}) do
     print_section(screen, section)
   end
   return table.concat(screen.lines, "\n") .. "\n"
+end
+
+--- Returns the table for the summary of a sweep: the lines of each of its parts, its notes, and the grid.
+---@param source table the document of report.lua
+---@return string[][], string[], grid.Grid
+function terminal.table(source)
+  local report = document.load(source)
+  local made = metric_table.of(report, layout.choose_scenarios(report))
+  return split_table(made.grid, function(_, text) return text end), list.map(made.notes, wrap),
+    made.grid
 end
 
 --- Returns the answer that a sweep prints below its summary, or "" if it compared nothing.

@@ -215,8 +215,8 @@ end
 
 --- Each row has its label, the member of a scenario that it needs, and the function that makes a cell.
 local ROWS = {
-  { "backlog", "load", backlog_cell },
-  { "capacity", "load", capacity_cell },
+  { "backlog", "load", backlog_cell, is_major = true },
+  { "capacity", "load", capacity_cell, is_major = true },
   { "bottleneck", "load", bottleneck_cell },
   { "its utilization", "load", utilization_cell },
   { "load", "load", function(row) return rate_cell(row.load.bytes_per_s) end, is_varying = true },
@@ -237,7 +237,7 @@ function varied_words.rows(scenarios)
       texts[#texts + 1] = cells[at] and cells[at].text or nil
     end
     return list.group(texts, tostring)[row.is_varying and 2 or 1]
-      and { label = row[1], cells = cells }
+      and { label = row[1], cells = cells, importance = not row.is_major and "minor" or nil }
   end)
 end
 

@@ -4,6 +4,7 @@
 #include "protocol/base/nearest.h"
 #include "sim/base/json_value.h"
 #include "sim/cli/commands/commands.h"
+#include "sim/cli/commands/settings_file.h"
 #include "sim/run/process.h"
 
 static int unknown_command(const char *name)
@@ -61,6 +62,7 @@ int main(int argc, char **argv)
             sim_process_prepare();
         }
         const int code = cli_execute(command, argc - 1, argv + 1);
+        cli_settings_file_mention();
         if (code != CLI_EXIT_PASS && code != CLI_EXIT_FAIL) {
             cli_remove_unused_folders();
         }

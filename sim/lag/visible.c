@@ -5,6 +5,16 @@
 #include "sim/base/csv.h"
 #include "sim/lag/course.h"
 
+/* A band holds the waits of a quarter of an octave. With the stages of each band, a report can divide the time of the
+ * writes that exceed any limit. */
+#define BAND_BITS  2
+#define BAND_COUNT (64 << BAND_BITS)
+
+struct band {
+    uint64_t count;
+    rp_time_ns stages_ns[SIM_VISIBLE_STAGE_COUNT];
+};
+
 /* The samples of one window, or those of the whole run. */
 struct part {
     struct sim_lag_statistics sums;
@@ -13,6 +23,7 @@ struct part {
     SIM_ARRAY(struct lag_entry) waits;
     uint64_t stage_counts[SIM_VISIBLE_STAGE_COUNT];
     rp_time_ns stages_ns[SIM_VISIBLE_STAGE_COUNT];
+    struct band bands[BAND_COUNT];
 };
 
 struct reporter {
@@ -26,6 +37,15 @@ struct reporter {
 static bool has_time(const struct sim_visible_sample *sample)
 {
     return sample->wait_ns != RP_TIME_NEVER || sample->end == SIM_LAG_MISSING;
+}
+
+static size_t band_of(rp_time_ns wait_ns)
+{
+    size_t shift = 0;
+    while (wait_ns >> shift >= 2 << BAND_BITS) {
+        shift += 1;
+    }
+    return (shift << BAND_BITS) + (wait_ns >> shift);
 }
 
 static void add_sample(const struct reporter *reporter, struct part *part,
@@ -53,7 +73,10 @@ static void add_sample(const struct reporter *reporter, struct part *part,
     if (sample->wait_ns > counts->longest.wait_ns) {
         counts->longest = *sample;
     }
+    struct band *band = &part->bands[band_of(sample->wait_ns)];
+    band->count += 1;
     for (size_t stage = 0; stage < SIM_VISIBLE_STAGE_COUNT; stage += 1) {
+        band->stages_ns[stage] += sample->stages_ns[stage];
         part->stage_counts[stage] += sample->stages_ns[stage] != 0;
         part->stages_ns[stage] += sample->stages_ns[stage];
     }
@@ -64,6 +87,24 @@ static json_t *append_row(json_t *list, struct rp_view window)
     json_t *row = json_pack("{so ss}", "window", lag_view_json(window), "node", "");
     json_array_append_new(list, row);
     return row;
+}
+
+/* Returns a row for each band that has samples, the slowest first: their number, and the microseconds of each stage. */
+static json_t *bands_json(const struct part *part)
+{
+    json_t *rows = json_array();
+    for (size_t index = BAND_COUNT; index-- > 0;) {
+        const struct band *band = &part->bands[index];
+        if (band->count == 0) {
+            continue;
+        }
+        json_t *row = json_pack("[o]", sim_json_count(band->count));
+        for (size_t stage = 0; stage < SIM_VISIBLE_STAGE_COUNT; stage += 1) {
+            json_array_append_new(row, sim_json_count(band->stages_ns[stage] / 1000));
+        }
+        json_array_append_new(rows, row);
+    }
+    return rows;
 }
 
 /* Computes the part's quantiles, adds its rows to the report, and frees its waits. */
@@ -88,6 +129,7 @@ static void report_part(struct reporter *reporter, struct part *part, size_t win
                                           sim_json_count(counts->late_count), "slowest_s",
                                           lag_seconds(counts->longest.wait_ns)));
     json_object_update_new(row, lag_course_json(&part->course));
+    json_object_set_new(row, "bands", bands_json(part));
     for (size_t stage = 0; stage < SIM_VISIBLE_STAGE_COUNT; stage += 1) {
         if (part->stage_counts[stage] != 0) {
             row = append_row(reporter->report->stages, name);

@@ -38,10 +38,13 @@ static void free_run(struct script *script)
 }
 
 /* Adds the option from which a set came. */
-static void add_set(json_t *arguments, const char *set)
+static void add_set(const struct script_options *options, json_t *arguments, const char *set)
 {
     static const char config[] = SCRIPT_SET_CONFIG, limit[] = SCRIPT_SET_LIMIT;
-    if (strncmp(set, config, strlen(config)) == 0) {
+    static const char release[] = "release=";
+    if (options->has_release_option && strncmp(set, release, strlen(release)) == 0) {
+        sim_arguments_add(arguments, "--release", set + strlen(release));
+    } else if (strncmp(set, config, strlen(config)) == 0) {
         sim_arguments_add(arguments, "--config", set + strlen(config));
     } else if (strncmp(set, limit, strlen(limit)) == 0) {
         sim_arguments_add(arguments, "--at-most", set + strlen(limit));
@@ -50,27 +53,35 @@ static void add_set(json_t *arguments, const char *set)
     }
 }
 
-json_t *script_arguments(const struct script_options *options)
+static void add_pairs(json_t *arguments, const json_t *pairs)
 {
-    json_t *arguments = sim_arguments_new("run", options->path);
-    char seed[24];
-    (void)snprintf(seed, sizeof seed, "%llu", (unsigned long long)options->seed);
-    sim_arguments_add(arguments, "--seed", seed);
-    const json_t *pairs = json_object_get(options->manifests, "options");
     for (size_t index = 0; index < json_array_size(pairs); index += 1) {
         const json_t *pair = json_array_get(pairs, index);
         sim_arguments_add(arguments, json_string_value(json_array_get(pair, 0)),
                           json_string_value(json_array_get(pair, 1)));
     }
+}
+
+json_t *script_arguments(const struct script_options *options)
+{
+    json_t *arguments =
+        sim_arguments_new("run", options->typed_path != NULL ? options->typed_path : options->path);
+    char seed[24];
+    (void)snprintf(seed, sizeof seed, "%llu", (unsigned long long)options->seed);
+    sim_arguments_add(arguments, "--seed", seed);
+    add_pairs(arguments, json_object_get(options->manifests, "options"));
+    add_pairs(arguments, json_object_get(options->load, "options"));
     /* The overrides belong to the manifests, so even a run without sets of its own needs them. */
     json_t *overrides = json_object_get(options->manifests, "overrides");
     for (void *at = json_object_iter(overrides); at != NULL;
          at = json_object_iter_next(overrides, at)) {
-        add_set(arguments, json_object_iter_key(at));
+        add_set(options, arguments, json_object_iter_key(at));
     }
     for (size_t index = 0; index < options->set_count; index += 1) {
-        if (json_object_get(overrides, options->sets[index]) == NULL) {
-            add_set(arguments, options->sets[index]);
+        if (json_object_get(overrides, options->sets[index]) == NULL &&
+            json_object_get(json_object_get(options->load, "implied"), options->sets[index]) ==
+                NULL) {
+            add_set(options, arguments, options->sets[index]);
         }
     }
     for (size_t index = 0; index < options->without_count; index += 1) {

@@ -19,12 +19,15 @@
 /* What the user asked for on the command line; all borrowed for the call. */
 struct script_options {
     const char *path;        /* of the scenario; also the place of the files it names */
+    const char *typed_path;  /* the name by which the user found the file, or NULL */
     const char *text;        /* of the file, as sim_text_read gives it; NULL: it is read */
     const char *const *sets; /* each "key=value", as after --set, or with a prefix from above */
     size_t set_count;
     /* The cluster of --manifests, or NULL: an import.Supply (sim/tools/import/manifest/supply.lua), with the further
      * member `options`, the [name, value] pairs that read these manifests. It is never changed. */
     struct json_t *manifests;
+    /* The run_load.Run (sim/tools/check/model/run_load.lua) from which some sets come, or NULL. */
+    const struct json_t *load;
     uint64_t seed;
     uint64_t permutation_key; /* of simultaneous events; 0: first in, first out */
     /* Checkers that are switched off; for tests of checkers, and for `check`. */
@@ -33,6 +36,7 @@ struct script_options {
     /* Skips the observers that no verdict of an operation of `check` reads: coverage, and all checkers but
      * that of last-copy. The events of the run stay the same. It is ignored if the scenario needs the checkers. */
     bool is_lean;
+    bool has_release_option;            /* The set of the release came from --release. */
     bool is_measure_only, is_for_plots; /* see enum sim_purpose */
     /* A diagnosis sets these. No command line reproduces them. */
     rp_defect_set removed_defects; /* in addition to `cluster.without` */

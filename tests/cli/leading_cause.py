@@ -12,6 +12,16 @@ REASON_SHOWN = 200  # The terminal truncates a long reason.
 LONG_WORD = re.compile(r"(\S{80})\S.*")  # It also ends at a word that exceeds its line.
 
 
+def name_property(heading: str) -> str:
+    """Returns the property that the heading of a sweep's failure stands for."""
+    if heading.endswith(("` was broken", "` was violated")):
+        return heading.split("`")[-2]
+    if heading.endswith("a wait timed out"):
+        return "liveness"
+    is_own = heading.endswith(("a check failed", "a limit was exceeded", "writes were lost"))
+    return "scenario-check" if is_own else heading
+
+
 def main() -> int:
     """Compares the files in the working folder, and returns the exit code."""
     folders = sorted(pathlib.Path("runs").iterdir())
@@ -23,7 +33,7 @@ def main() -> int:
         page = (folder / "run/index.html").read_text()
         properties = {
             failure.get("type"),
-            terminal.split(" in 1 run of ")[0].split()[-1],
+            name_property(terminal.split(" in 1 run of ")[0]),
             page.split('<h3 class="bad">')[1].split("<")[0].split()[0],
         }
         reason = result["reason"][:REASON_SHOWN]

@@ -63,12 +63,12 @@ def printed_by_run(summary: str) -> Figures:
 
 
 def printed_by_report(report: str) -> Figures:
-    """Returns the column "worst run" of the table."""
+    """Returns the worst value in each row of the table: that of the worst run, in any window."""
     figures: Figures = {}
     for text, name in (BEFORE | AFTER).items():
         label = LABELS.get(name, text)
-        if found := re.search(rf"^{label}(?: \(.*\))? +{VALUE} +{VALUE} +\d+$", report, re.MULTILINE):
-            figures[name] = parse(found[2])
+        if found := re.search(rf"^{label}(?: \(measured.*?\))?((?: +\(?{VALUE}\)?)+) +\d+$", report, re.MULTILINE):
+            figures[name] = max(parse(value) for value in re.findall(VALUE, found[1]))
         elif re.search(rf"Zero in every run:[^.]* {label}[,.]", " ".join(report.split())):
             figures[name] = 0
     return figures

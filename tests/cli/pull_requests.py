@@ -173,6 +173,15 @@ def check_config(sources: str) -> None:
     assert code == 1 and has(lines, "lacks `fetch-depth: 2`"), lines
 
 
+def check_settings(sources: str) -> None:
+    code, lines = run_job(sources, {"replisim.toml": 'config = ["arc.toml"]\n'})
+    assert code == 1 and lines[0].startswith("### replisim check: REVIEW"), lines
+    assert find_accepting(lines) == "replisim-accept: config/replisim.toml" and has(lines, "replisim.toml gives --config arc.toml")
+    code, lines = run_job(sources, {"team.toml": 'config = "arc.toml"\n', "arc.toml": "[cluster]\n"},
+                          "replisim-accept: config/team.toml", options="--settings team.toml")
+    assert code == 1 and find_accepting(lines) == "replisim-accept: config/arc.toml", lines
+
+
 def check_broken_steps(sources: str) -> None:
     code, lines = run_job(sources, {"scenarios/load.lua": SCENARIO % ("load", "c:nap()")})
     assert code == 2 and lines[0].startswith("### replisim check: ERROR") and has(lines, "replisim run scenarios/load.lua"), lines
@@ -220,7 +229,7 @@ def main() -> None:
     os.mkdir("repository")
     os.chdir("repository")
     make_repository(program)
-    for check in (check_harmless, check_harm, check_config, check_broken_steps, check_cache, check_commands):
+    for check in (check_harmless, check_harm, check_config, check_settings, check_broken_steps, check_cache, check_commands):
         check(sources)
 
 

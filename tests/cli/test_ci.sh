@@ -15,7 +15,7 @@ for file in README.md docs/guides/rotations.md docs/guides/lag.md docs/reference
     # shellcheck disable=SC2016 # "$program" as it stands in scripts
     # Lines that go on behind a backslash are one; a command ends at the first separator.
     sed -e ':more' -e '/\\$/{N;s/\\\n *//;b more' -e '}' "$sources/$file" |
-        grep -oE '(replisim|"\$program"|\$program) (check|run|sweep|merge|shrink|explain|diff|report) [^|;&`)>]*' |
+        grep -oE '(replisim|"\$program"|\$program) (check|lag|run|sweep|merge|shrink|explain|diff|report) [^|;&`)>]*' |
         while read -r _ command rest; do
             for word in $rest; do
                 case $word in

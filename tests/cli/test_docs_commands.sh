@@ -30,11 +30,11 @@ check_wording()
 {
     for output in "$steps"/*.out; do
         command=$(cat "${output%.out}.sh")
-        echo "$command" | grep -Eq '^replisim (run|sweep|report) |quickstart' || continue
+        echo "$command" | grep -Eq '^replisim (run|sweep|lag|report) |quickstart' || continue
         found=$(sed 's/ready but behind//' "$output" | grep -E "(^| )($synonyms)([ ,.:;]|\$)") &&
             fail "$command uses a synonym: $found"
         case $command in
-        *'replisim report '*) [ "$(wc -l <"$output")" -le 25 ] || fail "$command is too long: $(cat "$output")" ;;
+        *'replisim report '* | *'replisim lag '*) [ "$(wc -l <"$output")" -le 25 ] || fail "$command is too long: $(cat "$output")" ;;
         esac
     done
 }

@@ -6,9 +6,9 @@ set -eu
 
 has() { grep -Eq -- "$2" "$1" || fail "$1 lacks $2"; }
 
-# The README's picture is the one that its command draws.
+# The README's picture is the one that the guide's command draws.
 # shellcheck disable=SC2046 # a list of words
-run $(sed -n 's/^\$ replisim \(sweep model-rollout .*--vary.*\)/\1/p' "$sources/README.md")
+run $(sed -n 's/^\$ replisim \(sweep model-rollout .*--vary.*\)/\1/p' "$sources/docs/guides/lag.md")
 has out.txt '^effect: .*=300 to 30, better: slowest visible write from 118 s'
 has lag/index.html '^<h1>.*</span> 40 of 40 runs failed; writes never became visible .*; From [a-z_]*=300 to 30, better: slowest visible write from 118 s to [0-9.]+ s'
 has lag/report.md '^!\[.*\]\(over-time.svg\)'

@@ -49,8 +49,8 @@ done
 
 title="a sweep that passes"
 run sweep outcome.lua --seeds 1..3 --vary replication_enabled=true,false --at-most never_visible=3
-has out.txt '; writes never became visible' 'pass, writes never visible'
-grep '^  outcome  *of' out.txt | head -n 1 | grep -q '=false' || fail "the worst harm is not first: $(cat out.txt)"
+has out.txt '; writes never became visible'
+grep -Eq '^never visible +0 +3' out.txt || fail "$title: the table lacks a value: $(cat out.txt)"
 
 # answers PATTERN OPTION...: the first line of the report of a sweep matches.
 answers()
@@ -79,10 +79,10 @@ for file in report.txt sweep/index.html sweep/report.md; do
         'Zero in every run: refused writes, lost writes, never visible'
     sed 's/<[^>]*>/ /g; s/|/ /g' "$file" | grep -Eq 'not visible in time +5 +5 +1' || fail "$title: $file has no table"
 done
-for file in job.md junit.xml; do
-    has "$file" 'A limit was exceeded' '0 in every run: refused, lost, never visible'
-    grep -Eq 'acknowledged +20 +20  1' "$file" || fail "$title: $file has no table: $(cat "$file")"
-done
+has job.md 'a limit was exceeded in 3 runs' 'Zero in every run: refused writes, lost writes, never visible'
+grep -Eq 'not visible in time +5 +5 +1' job.md || fail "$title: job.md has no table: $(cat job.md)"
+has junit.xml 'A limit was exceeded' '0 in every run: refused, lost, never visible'
+grep -Eq 'acknowledged +20 +20  1' junit.xml || fail "$title: junit.xml has no table: $(cat junit.xml)"
 sqlite3 sweep/results.db 'SELECT max_s, seed FROM outcome JOIN run ON id = run ORDER BY 1' | tr '|\n' , >stored.txt
 run report sweep/results.db --json
 holds out.txt "$title" "[round(r['scenarios'][0]['outcome']['max_s'][key], 6) for key in ('median', 'worst', 'seed')]

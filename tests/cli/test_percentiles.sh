@@ -41,7 +41,8 @@ for options in '--seeds 1..7' '--seeds 6' '--seeds 4..7 --set fails=7'; do
     rm -f a.db
     # shellcheck disable=SC2086
     sweep one.lua $options --db a.db --junit a.xml --verbose
-    has a.xml "$(grep '^  visible ' out.txt || echo none)"
+    tr -s ' ' <a.xml >junit.txt
+    has junit.txt "$(tr -s ' ' <out.txt | grep '^visible p50 ' || echo none)"
     swept=$(percentiles)
     run report a.db --verbose
     same "${swept#*;*;}" "$(reported_lag)" "$options: lag in the sweep and the report"

@@ -41,7 +41,7 @@ says()
 
 # ---- The lags of a sweep stay aligned in columns, however long the names are ----
 sed 's/"one"/"a-scenario-with-quite-a-long-name"/' one.lua >long.lua
-run sweep one.lua long.lua --seeds 1
+run sweep one.lua long.lua --seeds 1 --verbose
 [ "$(sed -n 's/ p50 [0-9].*/|/p' out.txt | awk '{ print length }' | uniq | wc -l)" -eq 1 ] ||
     fail "lags of a sweep are no columns: $(cat out.txt)"
 

@@ -300,7 +300,7 @@ says '^  reason  *The cluster has no leader in the final checks ' "no leader aft
 run sweep --verbose outage.lua refill.lua --seeds 1..2 --junit junit.xml
 precedes '^  visible ' '^  lag ' "a sweep"
 says '^    refill  .* max 2[0-9.]* s \(seed [12]\)$' "a sweep"
-says '^.{15}no writer +2[0-9]' "a sweep"
+says '^no writer +2[0-9]' "a sweep"
 says '^ +max +2[0-9.]* s' "JUnit" junit.xml
 says 'no writer +2[0-9]' "JUnit" junit.xml
 run sweep outage.lua --seeds 1..9 --db a.db --json

@@ -66,22 +66,22 @@ title="a table"
 export GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=job.md
 run sweep many/s1.lua many/s2.lua --seeds 1..2 --vary n=0,2
 unset GITHUB_ACTIONS
-grep -Eq '^  scenario . n +0 +2$' out.txt || fail "$title: no header: $(cat out.txt)"
-grep -Eq '^  s1 +pass +pass$' out.txt || fail "$title: no row of s1: $(cat out.txt)"
-grep -Eq '^  s2 +pass +FAIL 2/2$' out.txt || fail "$title: no row of s2: $(cat out.txt)"
-# shellcheck disable=SC2016 # Markdown
-has job.md '| `s2` | pass | FAIL 2/2 |'
+grep -Eq '^scenario +s1 n=0 +s1 n=2 +s2 n=0 +s2 n=2$' out.txt || fail "$title: no header: $(cat out.txt)"
+for file in out.txt job.md; do
+    grep -Eq '^failed runs +0 of 2 +0 of 2 +0 of 2 +2 of 2$' $file || fail "$title: $file lacks a row: $(cat $file)"
+done
+has out.txt 'a check failed in 2 runs of s2 n=2'
 
 title="a table with more rows than fit"
 run sweep many --seeds 1 --vary n=29,30
 fits 1 40
-grep -Eq '^  s30 +pass +FAIL 1/1$' out.txt || fail "$title: a failure is omitted: $(cat out.txt)"
-has out.txt 'and 21 more rows'
+grep -Eq '^s30 n=30 +1 of 1' out.txt || fail "$title: a failure is omitted: $(cat out.txt)"
+grep -Eq 'shows [0-9]+ more rows' out.txt || fail "$title: omitted rows are not counted: $(cat out.txt)"
 
 title="a table with more columns than fit"
 run sweep many/s1.lua many/s2.lua --seeds 1 --vary "n=$(seq -s, 30)"
 fits 1 40
-grep -Eq '^  2 +pass +FAIL 1/1$' out.txt || fail "$title: the table is not transposed: $(cat out.txt)"
+grep -Eq '^s2 n=2 +1 of 1' out.txt || fail "$title: the table is not transposed: $(cat out.txt)"
 
 title="many reasons"
 for index in $(seq 30); do sed -i "s/n = 0/n = $index/" "many/s$index.lua"; done

@@ -90,8 +90,8 @@ run report new.db --at-most refused=0 --at-most restarts=0
 expect 0 '' 'limits of report on counts'
 
 title='the table of a sweep'
-has sweep.txt 'median run            worst run  seed' '0 in every run: refused, lost, never visible'
-grep -Eq '^  outages +dead endpoint +8 s +8 s  1$' sweep.txt || fail "$title: $(cat sweep.txt)"
+has sweep.txt 'median run  worst run  seed' 'Zero in every run: refused writes, lost writes, never visible'
+grep -Eq '^dead endpoint +8 s +8 s +1$' sweep.txt || fail "$title: $(cat sweep.txt)"
 
 # ---- Limits ----
 cat >harm.lua <<'END'

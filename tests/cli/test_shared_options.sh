@@ -37,12 +37,12 @@ while read -r option expected; do
     actual=$(sed -n "s/^$option //p" options.txt | paste -s -d ' ')
     [ "$actual" = "$expected" ] || fail "$option is an option of: $actual"
 done <<'END'
---release check conform describe diff explain fuzz import-k8s matrix node run shrink sweep
+--release check conform describe diff explain fuzz import-k8s lag matrix node run shrink sweep
 --junit check conform fuzz run sweep
---out calibrate check explain fuzz import-k8s report run shrink sweep
--o calibrate check explain fuzz import-k8s report run shrink sweep
+--out calibrate check explain fuzz import-k8s lag report run shrink sweep
+-o calibrate check explain fuzz import-k8s lag report run shrink sweep
 --without explain run shrink sweep
---verbose check explain import-k8s report run sweep
+--verbose check explain import-k8s lag report run sweep
 --budget check diff explain fuzz run shrink sweep
 --timeout check diff explain matrix run shrink sweep
 --time fuzz

@@ -53,8 +53,9 @@ sed -n 's/^  replisim //p' overview.txt | cmp -s - uses.txt || fail "-h and --he
 eval "run $(sed -n 1p uses.txt)"
 expect 1 '' "the example of rotations"
 grep -q '^  defect ' out.txt || fail "the example of rotations names no defect: $(cat out.txt)"
-eval "run_without_plots $(sed -n 3p uses.txt)"
-expect 0 '' "the example of a lag report"
+# shellcheck disable=SC2317 # The example calls it.
+replisim() { PATH=/nonexistent "$program" "$@"; }
+eval "replisim $(sed -n 3p uses.txt)" >out.txt 2>&1 || fail "the example of a lag report: $(cat out.txt)"
 [ -s lag/index.html ] || fail "the example of a lag report writes no report"
 
 finish

@@ -38,10 +38,11 @@ COMMANDS = (
     "report before.db --against after.db --gate visible.max=10% --out gate",
     "report varied.db --out varied",
     "report varied.db --at-most visible.max=1m --out varied-limit",
+    "lag arc.yaml --data 100MiB --writes 2/s --seeds 3 --at-most visible.p99=10s --out lag",
 )
 # Each page, and a part of its answer.
 PAGES = {"limit": "over the limit of 10 s", "comparison": "better: ", "gate": "worse: ", "varied": "better: ",
-         "varied-limit": "over the limit of 60 s", "load": "sustains rate="}
+         "varied-limit": "over the limit of 60 s", "load": "sustains rate=", "lag": "in the window rollout"}
 
 PARTS = {"the answer": ".report > h1", "the chart": ".report > figure svg", "the table": ".report > section table"}
 SHOWN = "[...document.querySelectorAll('%s')].find((part) => part.checkVisibility())"
@@ -95,6 +96,7 @@ def main() -> int:
     with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as name:
         scratch = Path(name)
         (scratch / "load.lua").write_text(LOAD, encoding="utf-8")
+        (scratch / "arc.yaml").write_bytes(subprocess.check_output([sys.argv[1], "check", "--example"]))
         for command in COMMANDS:
             ended = subprocess.run([sys.argv[1], *command.split()], cwd=scratch, capture_output=True, check=False)
             assert ended.returncode <= 1, (command, ended.stderr)

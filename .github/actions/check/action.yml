@@ -38,7 +38,7 @@ inputs:
 
 outputs:
   exit-code:
-    description: The exit code of `replisim check`, or 1 for a file of `--config` that may be edited; empty if nothing ran.
+    description: The exit code of `replisim check`, or 1 for replisim.toml or a file of `--config` that may be edited; empty if nothing ran.
     value: ${{ steps.check.outputs.exit-code }}
   directory:
     description: The directory with check.json, junit.xml, index.html, the patches, and the databases of the scenarios.

@@ -133,13 +133,18 @@ git_at()
 
 # Both sides of `from` read the pull request's file of --config, so an edit of it is not judged. Adds the name of a file
 # that is or may be edited to `open_configs`, unless it is accepted. The first parent of a pull request's checkout is its base branch.
-# shellcheck disable=SC2016 # The backquotes are Markdown.
+# usage: note_config_edit FILE [OPTION]
 note_config_edit()
 {
-    local real item=config/${1#./} reason='The pull request edits this file of `--config`, and both sides read the new one.'
-    real=$(realpath -- "$1") item=${item//[^A-Za-z0-9\/._-]/_}
-    if ! git_at "$real" ls-files --error-unmatch || ! git_at "$real" log -1 'HEAD^1'; then
-        reason='Edits of this file of `--config` cannot be found: it is not in git, or the checkout lacks `fetch-depth: 2`.'
+    local real item=config/${1#./} option=${2:---config}
+    local reason="The pull request edits this file of \`$option\`, and both sides read the new one."
+    real=$(realpath -m -- "$1") item=${item//[^A-Za-z0-9\/._-]/_}
+    [ -z "${noted[$item]:-}" ] || return 0
+    noted[$item]=true
+    if [ ! -e "$1" ]; then
+        reason="The pull request removes this file of \`$option\`."
+    elif ! git_at "$real" ls-files --error-unmatch || ! git_at "$real" log -1 'HEAD^1'; then
+        reason="Edits of this file of \`$option\` cannot be found: it is not in git, or the checkout lacks \`fetch-depth: 2\`."
         if [[ " ${words[*]} " == *' --no-strict '* ]]; then
             warn "\`$item\`: $reason"
             return
@@ -156,6 +161,21 @@ note_config_edit()
     fi
 }
 
+# Does the same for the settings file, and for each file whose name is a string in it, which covers its key `config`.
+note_settings_edit()
+{
+    local path
+    if [ -f "$1" ]; then
+        note_config_edit "$1" --settings
+        while IFS= read -r path; do
+            [[ $path == /* ]] || path=$(dirname -- "$1")/$path
+            [ ! -f "$path" ] || note_config_edit "$path"
+        done < <(tr -d '\0' <"$1" | sed 's/^[[:space:]]*#.*//' | tr "\"'," '\n')
+    elif git cat-file -e "HEAD^1:./$1" 2>/dev/null; then
+        note_config_edit "$1" --settings
+    fi
+}
+
 # Fails the check because of `open_configs`. If the answer fails too, its line of names to accept gets these as well.
 fail_on_configs()
 {
@@ -168,7 +188,7 @@ fail_on_configs()
     else
         notes+=($'To accept this, add a line to the description:\n```\n'"$line"$'\n```')
     fi
-    echo "::error::An edit of a file of --config is not judged: $open_configs"
+    echo "::error::An edit of a configuration file is not judged: $open_configs"
     printf '### replisim check: %s\n\nApart from the edit of a configuration file, %s\n' "$verdict" "${answer#'### '}" >"$result"
     code=1
 }
@@ -215,7 +235,8 @@ refuse()
 check()
 {
     local arguments=() words=() options=() notes=() open_configs='' budget=${INPUT_BUDGET:-} word code=0
-    local -A accepted=()
+    local settings=replisim.toml
+    local -A accepted=() noted=()
     # A directory of the repository would be uploaded with the results.
     [[ ! -e $name && ! -L $name ]] || refuse "$name already exists; give the action another name"
     echo "The step ended early." >"$errors"
@@ -227,13 +248,15 @@ check()
         echo "::warning::The baseline does not exist, so every finding is new. Commit check.json of the artifact $name."
     fi
     read_description
-    read -r -d '' -a words < <(sed -zE 's/(--budget|--config)\s+/\1=/g' <<<"$INPUT_OPTIONS") || true
+    read -r -d '' -a words < <(sed -zE 's/(--budget|--config|--settings)\s+/\1=/g' <<<"$INPUT_OPTIONS") || true
     for word in "${words[@]}"; do
         if [[ $word == --config=* && -f ${word#*=} && $event == pull_request* && -n ${INPUT_FROM:-} ]]; then
             note_config_edit "${word#*=}"
         fi
         if [[ $word == --budget=?* ]]; then budget=${word#*=}; else options+=("$word"); fi
+        [[ $word != --settings=* ]] || settings=${word#*=}
     done
+    [[ $event != pull_request* || -z ${INPUT_FROM:-} ]] || note_settings_edit "$settings"
     [ -z "${INPUT_SCENARIOS:-}" ] || add_scenarios
     add_cache
     for word in "${!accepted[@]}"; do arguments+=("--accept=$word"); done

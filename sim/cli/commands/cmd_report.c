@@ -1,4 +1,5 @@
 /* replisim report: summarizes the replication lag of many runs, and compares it with earlier results. */
+#include <sqlite3.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -20,6 +21,7 @@ static struct {
     const char *window, *by, *out; /* may be NULL */
     const char *form;              /* NULL for the terminal */
     const char *sweep_verdict;     /* NULL unless a sweep writes its pages */
+    json_t *additions;             /* NULL, or further members of the request */
     double fresh_s;
     bool is_unpaired, is_verbose;
 } given = {.fresh_s = 1};
@@ -206,7 +208,7 @@ static bool write_report_folder(json_t *document)
 {
     struct search_reruns reruns = {cli_default_jobs(64), .now = cli_watch_now,
                                    .is_interrupted = cli_watch_is_interrupted,
-                                   .run = cli_run_without_page};
+                                   .run = cli_run_without_page, .locate = cli_scenario_locate};
     struct sim_builder error = {0};
     cli_watch_begin(0);
     if (!search_reruns_run(&reruns, json_object_get(document, "scenarios"), &error)) {
@@ -264,6 +266,7 @@ static int make_report(const char *form, json_t **outcome_out)
 {
     json_t *request = request_to_json(form);
     struct sim_builder error = {0};
+    (void)json_object_update(request, given.additions);
     const int status = cli_report_make(request, outcome_out, &error);
     json_decref(request);
     (void)fputs(shown_s > 0 ? "\r\x1b[K" : "", stderr);
@@ -295,6 +298,32 @@ int cli_report_write_pages(const char *database, const char *folder, const char 
     return code;
 }
 
+static int open_given_results(const char *path, struct many_database *database_out,
+                              char note_out[REPORT_NOTE_BYTES])
+{
+    (void)path;
+    note_out[0] = '\0';
+    *database_out = (struct many_database){sweep_db_handle(open_results), false};
+    return REPORT_OK;
+}
+
+json_t *cli_report_of_db(struct sweep_db *db)
+{
+    json_t *request = request_to_json("terminal"), *outcome = NULL, *table = NULL;
+    struct sim_builder ignored = {0};
+    (void)json_object_set_new(request, "paths", json_pack("[s]", "the results"));
+    open_results = db;
+    if (many_report_make(request, open_given_results, &outcome, &ignored) == REPORT_OK) {
+        table = json_incref(json_object_get(outcome, "document"));
+    }
+    (void)sqlite3_exec(sweep_db_handle(db), "ROLLBACK", NULL, NULL, NULL);
+    open_results = NULL;
+    sim_builder_clear(&ignored);
+    json_decref(outcome);
+    json_decref(request);
+    return table;
+}
+
 static int report_command(void)
 {
     const char *form = given.form != NULL ? given.form : "terminal";
@@ -324,7 +353,8 @@ static const struct cli_option option_rows[] = {
      .help = "accepts a row that fails its gate, as in rollout/no_writer; repeatable, or separated "
              "by commas. A failed gate prints the names"},
     {"--at-most", "WHAT=LIMIT", .take = parse_at_most_option, .complete = cli_complete_limits,
-     .help = "fails if WHAT exceeds LIMIT in any run, as in lag.p99=10s; repeatable. It also fails "
+     .help = "fails if WHAT exceeds LIMIT in any run, as in lag.p99=10s; repeatable. A limit on "
+             "visible also applies to each window. It also fails "
              "on failed runs, and on lost or never visible writes that no limit allows"},
     {"--unpaired", .flag = &given.is_unpaired,
      .help = "allows the two sides to have different seeds"},
@@ -362,7 +392,6 @@ static const struct cli_option option_rows[] = {
 
 const struct cli_command cli_report_command = {
     .name = "report",
-    .group = "Measure replication lag",
     .summary = "summarizes the replication lag of many runs, and detects regressions",
     .usage = "FILE... [OPTION...]",
     .prose =
@@ -393,3 +422,9 @@ const struct cli_command cli_report_command = {
     .complete = cli_complete_files,
     .run = report_command,
 };
+
+int cli_report_measured(int argc, char **argv, json_t *additions)
+{
+    given.additions = additions;
+    return cli_execute_inner(&cli_report_command, argc, argv);
+}

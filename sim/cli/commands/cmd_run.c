@@ -88,6 +88,7 @@ static bool take_scenario(const char *word)
                           given.script.path, word);
     }
     given.script.path = cli_scenario_locate(word);
+    given.script.typed_path = cli_scenario_typed_path(word, given.script.path);
     return true;
 }
 
@@ -140,6 +141,8 @@ static struct script_options given_script(void)
     script.sets = given.sets.list;
     script.set_count = given.sets.count;
     script.manifests = given.sets.manifests;
+    script.load = cli_load_of(&given.manifests.load, 0, 0);
+    script.has_release_option = cli_has_option("--release");
     script.withouts = given.withouts.items;
     script.without_count = given.withouts.count;
     return script;
@@ -341,6 +344,10 @@ static void print_outcome(struct run *run, const char *out)
                                             .is_repeated = run->is_repeated,
                                             .hashes = &run->hashes};
         cli_summary_print(outcome->result, &summary);
+    }
+    if (!given.is_quiet) {
+        cli_view(given.is_json || is_wrong ? stderr : stdout, "context.rows",
+                 cli_load_lines(&given.manifests.load));
     }
     if (!given.is_json && outcome->result != NULL && outcome->result->states != NULL) {
         cli_view(stdout, "states.all", json_incref(outcome->result->states));
@@ -626,5 +633,6 @@ const struct cli_command cli_run_command = {
 int cli_run_without_page(int argc, char **argv)
 {
     given.script.is_for_plots = true;
+    cli_settings_file_forget();
     return cli_execute(cli_command_find("run"), argc, argv);
 }

@@ -7,16 +7,20 @@ extern const struct cli_command cli_run_command, cli_sweep_command, cli_report_c
     cli_explain_command, cli_shrink_command, cli_import_k8s_command, cli_list_command,
     cli_describe_command, cli_matrix_command, cli_diff_command, cli_merge_command, cli_fuzz_command,
     cli_node_command, cli_flush_command, cli_delete_command, cli_status_command,
-    cli_conform_command, cli_calibrate_command, cli_check_command, cli_new_command;
+    cli_conform_command, cli_calibrate_command, cli_check_command, cli_new_command, cli_lag_command;
 
 const struct cli_command *const cli_commands[] = {
-    &cli_check_command,    &cli_import_k8s_command, &cli_list_command,
-    &cli_describe_command, &cli_new_command,        &cli_run_command,
-    &cli_sweep_command,    &cli_merge_command,      &cli_matrix_command,
-    &cli_explain_command,  &cli_shrink_command,     &cli_diff_command,
-    &cli_report_command,   &cli_calibrate_command,  &cli_fuzz_command,
-    &cli_conform_command,  &cli_node_command,       &cli_status_command,
-    &cli_flush_command,    &cli_delete_command,     NULL,
+    &cli_check_command,     &cli_import_k8s_command,
+    &cli_list_command,      &cli_describe_command,
+    &cli_new_command,       &cli_run_command,
+    &cli_sweep_command,     &cli_merge_command,
+    &cli_matrix_command,    &cli_explain_command,
+    &cli_shrink_command,    &cli_diff_command,
+    &cli_lag_command,       &cli_report_command,
+    &cli_calibrate_command, &cli_fuzz_command,
+    &cli_conform_command,   &cli_node_command,
+    &cli_status_command,    &cli_flush_command,
+    &cli_delete_command,    NULL,
 };
 
 const struct cli_command *cli_command_find(const char *name)

@@ -13,6 +13,20 @@ const struct cli_command *cli_command_find(const char *name);
 /* Executes `replisim run`, with --out writing only the result files. Returns the exit code. */
 int cli_run_without_page(int argc, char **argv);
 
+/* What `replisim lag` learns from its sweep. */
+struct cli_measured {
+    uint64_t seed_count;  /* the number that the sweep chose, or 0 with --seeds */
+    json_t *lines;        /* owned; see cli_load_lines */
+    bool has_fewer_files; /* The runs could not afford all files that the load makes. */
+};
+/* Executes `replisim sweep` without its pages. If every run has a result, it prints no summary and returns 0. */
+int cli_sweep_measure(int argc, char **argv, struct cli_measured *measured_out);
+/* Executes `replisim report` with further members of its lag.Request, which it borrows. Returns the exit code. */
+int cli_report_measured(int argc, char **argv, json_t *additions);
+
+struct sweep_db;
+/* Returns a new document of the report on an open database, or NULL if no run has a result. */
+json_t *cli_report_of_db(struct sweep_db *db);
 /* Writes the pages of `replisim report DATABASE --out FOLDER`, without printing the report. Returns the exit code. */
 int cli_report_write_pages(const char *database, const char *folder, const char *verdict,
                            bool is_quiet);

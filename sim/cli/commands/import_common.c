@@ -37,8 +37,9 @@ bool cli_check_release(const char *value)
 static const char *advise_rendering(const struct cli_inputs *inputs, const char *what,
                                     const char *command)
 {
+    const bool needs_option = inputs->is_option && strcmp(cli_command_name, "lag") != 0;
     return cli_keep(sim_format("is %s; render it first: %s | replisim %s %s-", what, command,
-                               cli_command_name, inputs->is_option ? "SCENARIO --manifests " : ""));
+                               cli_command_name, needs_option ? "SCENARIO --manifests " : ""));
 }
 
 static bool has_manifest_ending(const char *path)

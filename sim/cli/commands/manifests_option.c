@@ -85,10 +85,19 @@ json_t *cli_manifests_list_options(const struct cli_manifests *manifests)
     for (size_t index = 0; index < given->config_count; index += 1) {
         add_options(options, "--config", &given->configs[index].file, 1);
     }
+    add_options(options, "--settings", &(const char *){cli_settings_file_override()}, 1);
     return options;
 }
 
-/* Returns the supply for these sets and a combination's `own`, or NULL after printing an error. */
+static void rewind_inputs(const struct cli_inputs *inputs)
+{
+    for (size_t index = 0; index < inputs->paths.count; index += 1) {
+        (void)fseek(inputs->files[index].stream, 0, SEEK_SET);
+    }
+}
+
+/* Returns the supply for these sets and a combination's `own`, or NULL after printing an error. A load gets the
+ * model of the same manifests. */
 static json_t *import_for_sets(const struct cli_manifests *manifests,
                                const struct cli_inputs *inputs, const struct cli_sets *sets,
                                json_t *own)
@@ -101,10 +110,17 @@ static json_t *import_for_sets(const struct cli_manifests *manifests,
     }
     (void)json_array_extend(texts, own);
     options.sets = texts;
-    for (size_t index = 0; index < inputs->paths.count; index += 1) {
-        (void)fseek(inputs->files[index].stream, 0, SEEK_SET);
-    }
+    rewind_inputs(inputs);
     json_t *supply = import_supply(inputs->files, inputs->paths.count, &options, &result);
+    if (supply != NULL && manifests->load.request != NULL) {
+        rewind_inputs(inputs);
+        json_t *model =
+            import_model_of_files(inputs->files, inputs->paths.count, &options, &result);
+        if (json_array_append_new(json_object_get(manifests->load.request, "models"), model) != 0) {
+            json_decref(supply);
+            supply = NULL;
+        }
+    }
     json_decref(texts);
     if (supply == NULL) {
         (void)cli_error("%s", result.error);
@@ -131,8 +147,8 @@ static bool import_combinations(struct cli_manifests *manifests, const struct cl
     return is_imported;
 }
 
-bool cli_manifests_resolve(struct cli_manifests *manifests, struct cli_sets *sets,
-                           const char *const *paths, size_t path_count, const json_t *combinations)
+static bool resolve_sets(struct cli_manifests *manifests, struct cli_sets *sets,
+                         const char *const *paths, size_t path_count, const json_t *combinations)
 {
     struct import_options *options = &manifests->choice.options;
     cli_import_choice_finish(&manifests->choice);
@@ -159,4 +175,23 @@ bool cli_manifests_resolve(struct cli_manifests *manifests, struct cli_sets *set
         import_combinations(manifests, &inputs, sets, combinations);
     cli_inputs_close(&inputs);
     return is_imported;
+}
+
+bool cli_manifests_resolve(struct cli_manifests *manifests, struct cli_sets *sets,
+                           const char *const *paths, size_t path_count, const json_t *combinations)
+{
+    const bool has_manifests = manifests->paths.count > 0;
+    const bool reads_file = has_manifests || cli_settings_file_is_in_use();
+    if ((reads_file && !cli_settings_file_take(has_manifests ? CLI_SETTINGS_MANIFESTS : 0)) ||
+        !cli_load_begin(&manifests->load, paths, path_count, sets, combinations, reads_file) ||
+        !resolve_sets(manifests, sets, paths, path_count, combinations) ||
+        !cli_load_plan(&manifests->load)) {
+        return false;
+    }
+    const json_t *load_sets = json_object_get(cli_load_of(&manifests->load, 0, 0), "sets");
+    for (size_t index = 0; combinations == NULL && index < json_array_size(load_sets); index += 1) {
+        *SIM_APPEND_IN(sim_libc_alloc(), sets->list, sets->count, sets->capacity) =
+            json_string_value(json_array_get(load_sets, index));
+    }
+    return true;
 }

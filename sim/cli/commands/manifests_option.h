@@ -3,12 +3,15 @@
 #define REPLISIM_SIM_CLI_COMMANDS_MANIFESTS_OPTION_H
 
 #include "sim/cli/commands/import_common.h"
+#include "sim/cli/commands/load_options.h"
+#include "sim/cli/commands/settings_file.h"
 
 struct cli_manifests {
     struct cli_words paths;
     struct cli_import_choice choice;
     const char *output; /* a file that the command will replace, or NULL */
     uint64_t digest;    /* of what is simulated, in all combinations of --vary */
+    struct cli_load load;
 };
 
 /* clang-format off */
@@ -19,11 +22,14 @@ struct cli_manifests {
              "file, folder, or - for standard input; repeatable. The scenario then declares " \
              "none of them. --release, --config KEY=VALUE and --set cluster.readers=N override " \
              "them"}, \
-    CLI_SELECTION_OPTIONS(&(manifests)->choice)
+    CLI_SELECTION_OPTIONS(&(manifests)->choice), \
+    CLI_SETTINGS_OPTION, \
+    CLI_SCENARIO_LOAD_OPTIONS
 /* clang-format on */
 
 /* Takes the place of cli_sets_resolve. With --manifests, it imports them into `sets->manifests`, once for each of the
- * `combinations` of --vary, which may be NULL. Returns false after printing an error. */
+ * `combinations` of --vary, which is NULL for a single run. It also reads the settings file, and plans the load. The
+ * load of a single run is added to `sets`. Returns false after printing an error. */
 bool cli_manifests_resolve(struct cli_manifests *manifests, struct cli_sets *sets,
                            const char *const *paths, size_t path_count, const json_t *combinations);
 

@@ -79,6 +79,13 @@ static const char *find_problem(const json_t *document, const struct cli_sweep_e
     return is_under_floor(document, ending) ? "under_floor" : NULL;
 }
 
+bool cli_sweep_has_all_results(const json_t *document)
+{
+    return !has_rows(document, "not_reached") &&
+           sim_json_get_count(document, "runs") ==
+               count_runs(document, SWEEP_END_PASS) + count_runs(document, SWEEP_END_FAIL);
+}
+
 struct cli_sweep_verdict cli_sweep_judge(const json_t *document,
                                          const struct cli_sweep_ending *ending)
 {

@@ -24,5 +24,7 @@ struct cli_sweep_verdict {
 /* `document` is that member of the result of sweep_summarize. */
 struct cli_sweep_verdict cli_sweep_judge(const json_t *document,
                                          const struct cli_sweep_ending *ending);
+/* Returns true if every planned run has either passed or failed. */
+bool cli_sweep_has_all_results(const json_t *document);
 
 #endif

@@ -27,7 +27,8 @@ enum cli_exit {
 /* Prints one message to standard error; gives CLI_EXIT_WRONG. */
 int cli_error(const char *format, ...) __attribute__((format(printf, 1, 2)));
 extern const char *cli_command_name; /* of the running command */
-/* Prints "replisim COMMAND: " and a message to standard error. Returns false. */
+extern const char *cli_error_place; /* "FILE:LINE: " while an option is read from a file, else "" */
+/* Prints "replisim COMMAND: ", that place and a message to standard error. Returns false. */
 bool cli_refuse(const char *format, ...) __attribute__((format(printf, 1, 2)));
 /* Prints the message in `error` likewise, and clears it. Returns false. */
 bool cli_refuse_with(struct sim_builder *error);
@@ -181,6 +182,8 @@ const struct path_list *cli_scenarios_match(const char *word);
 bool cli_is_library_folder(const char *word);
 /* Returns the name or path that a misspelled `word` resembles, or NULL. */
 const char *cli_scenario_nearest(const char *word);
+/* Returns `word` if it is another name for the file at `path`, which printed commands then use. Otherwise NULL. */
+const char *cli_scenario_typed_path(const char *word, const char *path);
 /* Locates `word` and adds that file, or all *.lua below that folder except those named "_...".
  * Returns false after printing an error. */
 bool cli_scenarios_find(struct path_list *scenarios, const char *word);

@@ -205,6 +205,30 @@ static bool convert(const struct cli_option *row, const char *value)
                                       : true;
 }
 
+static struct cli_given given;
+
+const struct cli_given *cli_given_options(void)
+{
+    return &given;
+}
+
+bool cli_has_option(const char *name)
+{
+    for (size_t index = 0; index < given.count; index++) {
+        if (strcmp(given.items[index].name, name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool cli_give_option(const struct cli_option *row, const char *value)
+{
+    *SIM_APPEND(given) = (struct cli_given_option){long_name(row), value};
+    record(row, value);
+    return claim_input(row, value) && convert(row, value);
+}
+
 /* ---- Arguments ------------------------------------------------------------------------------- */
 
 struct parser {
@@ -259,8 +283,7 @@ static bool parse_option(struct parser *parser, const char *argument)
         return cli_refuse("%s is given twice", long_name(row));
     }
     parser->has_value[index] = value != NULL;
-    record(row, value);
-    return claim_input(row, value) && convert(row, value);
+    return cli_give_option(row, value);
 }
 
 static bool parse_word(const struct cli_command *command, const char *word)
@@ -279,6 +302,8 @@ bool cli_parse(const struct cli_command *command, int argc, char **argv)
     RP_ASSERT(argc >= 1);
     struct parser parser = {.command = command, .next = argv + 1, .end = argv + argc};
     bool is_valid = true, has_options_ended = false;
+    given.command = command;
+    given.count = 0;
     while (is_valid && parser.next < parser.end) {
         const char *argument = *parser.next++;
         if (has_options_ended && command->claim_trailing != NULL &&
@@ -312,6 +337,11 @@ static bool prepare_output_files(const struct cli_command *command)
 int cli_execute(const struct cli_command *command, int argc, char **argv)
 {
     cli_command_name = command->name;
+    return cli_execute_inner(command, argc, argv);
+}
+
+int cli_execute_inner(const struct cli_command *command, int argc, char **argv)
+{
     bool is_parsed = (command->parse != NULL ? command->parse : cli_parse)(command, argc, argv);
     return is_parsed && prepare_output_files(command) ? command->run() : CLI_EXIT_WRONG;
 }

@@ -97,8 +97,25 @@ struct cli_command {
 /* Parses the arguments after argv[0], checks the output files and creates their folders, and runs the command.
  * Returns the exit code. */
 int cli_execute(const struct cli_command *command, int argc, char **argv);
+/* Does the same as a part of the running command, whose name stays in the messages. */
+int cli_execute_inner(const struct cli_command *command, int argc, char **argv);
 /* Stores the arguments after argv[0] in their targets. Returns false after printing an error. */
 bool cli_parse(const struct cli_command *command, int argc, char **argv);
+
+/* The command that was parsed last, and the options that it has got, in their order. */
+struct cli_given {
+    const struct cli_command *command;
+    struct cli_given_option {
+        const char *name;  /* the spelling with two dashes */
+        const char *value; /* NULL for a flag */
+    } * items;
+    size_t count, capacity;
+};
+const struct cli_given *cli_given_options(void);
+/* Returns whether that command has got the option. */
+bool cli_has_option(const char *name);
+/* Gives it one more option, as if that had been typed. Returns false after printing an error. */
+bool cli_give_option(const struct cli_option *row, const char *value);
 
 /* Returns the first row with this name or alias, or NULL. */
 const struct cli_option *cli_option_find(const struct cli_command *command, struct rp_view name);

@@ -277,6 +277,11 @@ const char *cli_scenarios_locate(const char *word)
     return cli_is_missing(word) ? resolve_unique_scenario(word) : word;
 }
 
+const char *cli_scenario_typed_path(const char *word, const char *path)
+{
+    return strcmp(word, path) != 0 && strcmp(cli_scenario_locate(word), path) == 0 ? word : NULL;
+}
+
 bool cli_is_library_folder(const char *word)
 {
     const bool is_name = word[0] != '\0' && word[0] != '.' && strchr(word, '/') == NULL;

@@ -10,7 +10,7 @@
 #include "sim/cli/common/cli.h"
 #include "sim/cli/common/version.h"
 
-const char *cli_command_name = "";
+const char *cli_command_name = "", *cli_error_place = "";
 
 bool cli_fail_with(struct sim_builder *error)
 {
@@ -35,7 +35,7 @@ int cli_error(const char *format, ...)
 bool cli_refuse_with(struct sim_builder *error)
 {
     char *text = sim_builder_take(error);
-    cli_error("replisim %s: %s", cli_command_name, text);
+    cli_error("replisim %s: %s%s", cli_command_name, cli_error_place, text);
     free(text);
     return false;
 }

@@ -24,6 +24,11 @@ static json_t *read_parameters(const struct path_list *scenarios)
         }
         script_about_clear(&about);
     }
+    if (json_is_true(
+            json_object_get(all, "check_load"))) { /* The other load options are parameters too. */
+        json_object_update_missing_new(
+            all, json_pack("{sn sn sn sn}", "writes", "data", "ingest", "file-size"));
+    }
     return all;
 }
 

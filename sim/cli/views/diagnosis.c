@@ -66,16 +66,15 @@ void cli_diagnose_sweep(json_t *document, const struct sweep_drive_spec *spec)
     const json_t *reasons = json_object_get(document, "reasons");
     const size_t count =
         json_array_size(reasons) < REASONS_MAX ? json_array_size(reasons) : REASONS_MAX;
-    const char **sets = sim_calloc(spec->script.set_count + SWEEP_VARIED_MAX, sizeof *sets);
+    const char **sets = sim_calloc(spec->script.set_count + SWEEP_OWN_SETS_MAX, sizeof *sets);
     for (size_t at = 0; at < count; at++) {
         json_t *reason = json_array_get(reasons, at);
         const size_t index = sim_json_get_count(reason, "index") - 1;
         RP_ASSERT(index < spec->plan->scenario_count);
         struct script_options script = spec->script;
-        script.path = spec->sources[index].path;
-        script.text = spec->sources[index].text;
         script.seed = seed_of(reason);
-        sweep_add_sets(&script, spec->plan->scenarios[index].sets, spec->variants, sets);
+        sweep_prepare_script(&script, &spec->sources[index], spec->plan->scenarios[index].sets,
+                             spec->variants, sets);
         if (strcmp(sim_json_get_text(reason, "end"), sweep_end_name(SWEEP_END_FAIL)) == 0) {
             json_t *found = cli_diagnose(&script, json_object_get(reason, "example"), reason);
             json_object_set_new(reason, "diagnosis", json_pack("o?", found));

@@ -140,8 +140,10 @@ lean: true if `check` skipped all properties but the guarantees, `last-copy` and
 visible_seconds: `visible` in the form of `lag_seconds`, with one sample for each write. Those that
   never became visible or were never acknowledged are `missing`. null in live runs
 visible_parts, visible_stages: like `lag_parts` and `stages`, by the window of the acknowledgement,
-  with an empty `node`. A part also has `{unacknowledged, late, slowest_s, cut_short}` and its
-  `course`
+  with an empty `node`. A part also has `{unacknowledged, late, slowest_s, cut_short, bands}` and
+  its `course`
+bands: the writes that became visible, in groups of similar times, the slowest first. A row has
+  their number, and then their total microseconds in each stage, in the order of `visible.csv`
 cut_short: the samples whose rows were removed after they had waited longer than `lag_tolerance`, or
   than all others. They count as `arrived`, so their time is a lower bound
 lower_bounds: `{ceiling}` by the name of each metric that is only a lower bound; null is no ceiling.

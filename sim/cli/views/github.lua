@@ -3,7 +3,6 @@ local answer = require "reports.check.answer"
 local clients = require "reports.run.clients"
 local outcome = require "reports.run.outcome"
 local scenarios = require "reports.check.scenarios"
-local sweep_table = require "sim.cli.views.sweep_table"
 local sweep_view = require "sim.cli.views.sweep"
 local terminal = require "sim.cli.views.terminal"
 local upgrade = require "reports.check.upgrade"
@@ -71,7 +70,6 @@ function github.page(out, sweep)
   local fence = ("~"):rep(16)
   sweep.is_quiet, sweep.is_verbose = false, false
   out.raw("### replisim sweep\n")
-  if sweep.varied then sweep_table.markdown(out, sweep) end
   out.raw("%stext", fence)
   sweep_view.summary(out, sweep)
   sweep.is_verbose = true

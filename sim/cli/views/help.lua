@@ -39,7 +39,7 @@ Test pod rotations in CI; Arc fails this example (docs/guides/rotations.md):
 Fuzz the fetch protocol (docs/guides/fuzzing.md):
   replisim fuzz --budget 10
 Report replication lag (docs/guides/lag.md):
-  replisim sweep model-rollout --release arc-26.09 --seeds 1..20 --no-verdict --out lag
+  replisim check --example | replisim lag - --data 1GiB --writes 2/s --out lag
 ]]
 
 local OVERVIEW = INTRODUCTION .. [[

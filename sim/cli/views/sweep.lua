@@ -1,12 +1,13 @@
 -- The summary of a sweep: one screen, or everything with --verbose.
 local clients = require "reports.run.clients"
+local context = require "sim.cli.views.context"
 local coverage = require "sim.cli.views.coverage"
 local each_step = require "sim.cli.views.each_step"
 local format = require "sim.base.lua.format"
 local guarantees = require "reports.run.guarantees"
 local outcome = require "reports.run.outcome"
+local report = require "reports.lag.terminal"
 local screen = require "sim.cli.views.screen"
-local sweep_table = require "sim.cli.views.sweep_table"
 local terminal = require "sim.cli.views.terminal"
 local times = require "sim.cli.views.sweep_times"
 local verdict = require "sim.cli.views.verdict"
@@ -19,7 +20,7 @@ local view = {}
 
 local SCREEN_LINES = 38 -- The command may add a line about a folder's name, and one about --out.
 local EFFECT_LINES = 3 -- With --vary and --out, it also adds the effect.
-local MAIN_REASONS, TABLE_ROWS_SHOWN, NAMES_SHOWN = 3, 10, 6
+local MAIN_REASONS, ESSENTIAL_ROWS, NAMES_SHOWN = 3, 14, 6
 local GROUPS_SHOWN = 500 -- The summary page of a GitHub job holds 1 MiB.
 local ENDS = {
   pass = "passed", fail = "failed", error = "had an error in the scenario",
@@ -27,6 +28,12 @@ local ENDS = {
   inconclusive = "were inconclusive",
   memory = "ran out of memory", sanitizer = "were stopped by a sanitizer",
   lost = "ended without a result",
+}
+local HEADINGS = { -- by the beginning of a place
+  ["expect/at"] = "a limit was exceeded", ["expect/lost"] = "writes were lost",
+  ["story/check"] = "a check failed", ["story/always"] = "a check failed",
+  ["story/wait"] = "a wait timed out", ["story/eventually"] = "a wait timed out",
+  ["manifests/mistake"] = "the manifests had a mistake",
 }
 local STOPS = {
   budget = ": the time budget ran out", interrupted = ": the sweep was interrupted",
@@ -41,7 +48,7 @@ local function rows_shown(sweep) return sweep.is_verbose and 12 or 2 end
 local function describe_gaps(sweep)
   local unrun, missing = sweep.unrun_count, 0
   if unrun > 0 then
-    return (": %d of %d %s not run"):format(unrun, #sweep.outcomes,
+    return (": %d of %d %s not run"):format(unrun, sweep.scenarios * sweep.combinations,
       sweep.varied and "combinations" or "scenarios")
   end
   for _, range in ipairs(sweep.not_reached) do missing = missing + (tonumber(range.runs) + 0.0) end
@@ -126,10 +133,16 @@ local function list_scenarios(group, limit)
   return list_names(group.scenarios[1] and group.scenarios or { group.scenario }, limit, "")
 end
 
+--- Returns what happened in the runs of a group.
+local function describe_failure(group)
+  if group.property == "" then return group["end"] end
+  if guarantees.ORDER[group.property] then return ("`%s` was broken"):format(group.property) end
+  return HEADINGS[group.place:match("^%l+/%l*")] or ("`%s` was violated"):format(group.property)
+end
+
 --- Prints the runs that failed for one reason, with an example.
 local function print_reason(out, group, position)
-  local title = group.property == "" and group["end"] or group.property
-  out.raw("\n  %s in %s of %s", out.paint("red", title), count(group.runs, "run"),
+  out.raw("\n  %s in %s of %s", out.paint("red", describe_failure(group)), count(group.runs, "run"),
     list_scenarios(group, 2))
   out.line("  reason       %s",
     group.reason ~= "" and group.reason or violations.sentence(group):match("[^\n]*"))
@@ -226,6 +239,29 @@ local function print_next_command(out, sweep)
   end
 end
 
+--- Prints the table of `replisim report`. A wide table has several parts, of which a screen needs only the first. Of a
+--- long one, it prefers the rows with a failure.
+local function print_table(out, sweep)
+  if sweep.is_too_large_for_table then
+    out.raw("  table        omitted for this many runs; `replisim report` prints it from --db")
+  end
+  if not sweep.report then return end
+  local parts, notes, grid = report.table(sweep.report)
+  for number, line in ipairs(parts[1] or {}) do
+    local is_bad = map(grid.rows[number - 1] or {}, function(cell) return cell.tone == "bad" end)[1]
+    local is_essential = number == 1 or #grid.rows <= ESSENTIAL_ROWS
+    out.item(is_essential and "essential" or is_bad and "high" or "medium", "row")
+    out.command("%s", line)
+  end
+  for index = 2, #parts do
+    out.item("low", "table")
+    out.raw("")
+    for _, line in ipairs(parts[index]) do out.command("%s", line) end
+  end
+  out.item("high")
+  for _, line in ipairs(notes) do out.raw("%s", line) end
+end
+
 --- Prints what the runs have in common: the warnings, the guarantees and the measurements.
 local function print_totals(out, sweep)
   local names_scenario = sweep.scenarios * sweep.combinations > 1
@@ -236,11 +272,14 @@ local function print_totals(out, sweep)
   if not sweep.is_quiet or document.reason or #sweep.warnings > 0 then
     verdict.remarks(out, document, function()
       if sweep.is_quiet then return end
-      times.outcomes(out, sweep)
+      print_table(out, sweep)
+      out.item("essential")
+      verdict.rows(out, guarantees.rows(sweep.guarantees))
       out.item(sweep.outcome[1] and "verbose" or "high")
       verdict.rows(out, { { "guarantees", guarantees.of_runs(sweep.guarantees, names_scenario) } })
     end)
   end
+  if not sweep.is_quiet then context.rows(out, sweep.context) end
   verdict.late_warnings(out, document)
   times.overload(out, sweep)
   if not sweep.is_quiet then
@@ -289,11 +328,6 @@ local function print_summary(out, sweep)
   out.item("essential")
   if not sweep.is_quiet then print_sweep_header(out, sweep) end
   verdict.previews(out, sweep.remarks)
-  out.item("essential")
-  if sweep.varied and not sweep.is_quiet then
-    sweep_table.print(out, sweep, not sweep.is_verbose and TABLE_ROWS_SHOWN or nil)
-    if not sweep.reasons[1] or sweep.is_verbose then out.raw("") end
-  end
   if not sweep.is_verbose then print_reasons(out, sweep) end
   print_undecided(out, sweep)
   print_totals(out, sweep)

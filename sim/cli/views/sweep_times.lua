@@ -1,11 +1,8 @@
--- The outcomes, delays and overload in the summary of a sweep. A delay of nil is infinite.
+-- The delays and the overload in the summary of a sweep. A delay of nil is infinite.
 local delays = require "reports.run.delays"
 local format = require "sim.base.lua.format"
-local guarantees = require "reports.run.guarantees"
 local list = require "sim.base.lua.list"
-local outcome = require "reports.run.outcome"
 local terminal = require "sim.cli.views.terminal"
-local verdict = require "sim.cli.views.verdict"
 local times = {}
 
 local SCENARIOS_SHOWN, COMBINATIONS_SHOWN = 6, 100
@@ -48,17 +45,6 @@ local function print_delay(out, delay, sweep)
       sweep.each_step and "" or (" (seed %s)"):format(row.worst_seed),
       row.missing > 0 and ", " .. out.paint("red", row.missing .. " missing") or "")
   end)
-end
-
---- Prints the outcome of each scenario, the worst harm first.
----@param out terminal.Output
----@param sweep sweep.Summary
-function times.outcomes(out, sweep)
-  for index, row in ipairs(sweep.outcome) do
-    out.item(index == 1 and "essential" or "medium", "outcome")
-    verdict.rows(out, outcome.titled_rows(row.scenario, row.figures, row.runs))
-    verdict.rows(out, guarantees.rows(row.guarantees))
-  end
 end
 
 ---@param out terminal.Output

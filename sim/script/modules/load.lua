@@ -1,5 +1,5 @@
 -- The module "replisim.load", with which a scenario takes its data, writes and hardware from parameters that
--- `replisim check --scenarios` sets (docs/reference/simulation.md, "The load of check"). It runs in the sandbox.
+-- the load options set (docs/reference/simulation.md, "The load of check"). It runs in the sandbox.
 local parse = require("replisim.facts").parse
 
 local load = {}

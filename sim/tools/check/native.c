@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "protocol/base/panic.h"
 #include "protocol/base/quantity.h"
 #include "sim/base/walk_cost.h"
 #include "sim/base/lua/host.h"
@@ -265,6 +266,7 @@ static int report(lua_State *lua)
 }
 
 struct main_call {
+    const char *module, *function;
     struct preflight_host *host;
     json_t *request, *response;
 };
@@ -290,7 +292,7 @@ static void call_main(lua_State *lua, void *context)
     lua_call(lua, 1, 1);
     lua_pushlightuserdata(lua, call->host);
     luaL_setfuncs(lua, functions, 1);
-    sim_lua_push_function(lua, "sim.tools.check.main", "check");
+    sim_lua_push_function(lua, call->module, call->function);
     sim_lua_push_json(lua, call->request);
     lua_call(lua, 1, 1);
     call->response = sim_lua_to_json(lua);
@@ -298,6 +300,17 @@ static void call_main(lua_State *lua, void *context)
 
 json_t *preflight_check(json_t *request, struct preflight_host *host, struct sim_builder *error_out)
 {
-    struct main_call call = {host, request, NULL};
+    struct main_call call = {"sim.tools.check.main", "check", host, request, NULL};
     return sim_lua_run(call_main, &call, error_out) == 0 ? call.response : NULL;
+}
+
+json_t *preflight_run_load(const char *function, json_t *request)
+{
+    struct main_call call = {"sim.tools.check.model.run_load", function, NULL, request, NULL};
+    struct sim_builder error = {0};
+    if (sim_lua_run(call_main, &call, &error) != 0) {
+        rp_panic(__FILE__, __LINE__, error.bytes);
+    }
+    json_decref(request);
+    return call.response;
 }

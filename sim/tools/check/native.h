@@ -39,5 +39,7 @@ struct preflight_host {
  * internal error, returns NULL and appends a message to `error_out`. */
 json_t *preflight_check(json_t *request, struct preflight_host *host,
                         struct sim_builder *error_out);
+/* Calls a function of model/run_load.lua, and releases the request. The caller owns the result. */
+json_t *preflight_run_load(const char *function, json_t *request);
 
 #endif

@@ -46,7 +46,7 @@ struct import_options {
     const char *volumes; /* "local" or "network"; NULL lets the name of the storage class decide */
     bool is_strict;      /* refuse what would otherwise be replaced by a guess with a warning */
     const char *command; /* the subcommand for advice in errors; NULL stands for import-k8s */
-    const json_t *sets;  /* only for import_supply: an array with the sets of the run */
+    const json_t *sets;  /* only for --manifests: an array with the sets of the run */
     /* The remaining members apply only to incidents. */
     const char *const *replicas; /* N or PATTERN=N, checked by import_is_replicas_rule */
     size_t replicas_count;

@@ -38,9 +38,11 @@ static bool is_replisim_subcommand(const json_t *arguments, const char *command)
  * database. */
 static bool is_safe_run_command(const json_t *arguments)
 {
-    static const char *const known[] = {"--seed",      "--set",       "--config",    "--without",
-                                        "--decisions", "--at-most",   "--manifests", "--select",
-                                        "--namespace", "--container", "--role"};
+    static const char *const known[] = {
+        "--seed",      "--set",     "--config",    "--without",   "--decisions", "--at-most",
+        "--manifests", "--select",  "--namespace", "--container", "--role",      "--release",
+        "--settings",  "--data",    "--file-size", "--ingest",    "--writes",    "--measurements",
+        "--disk",      "--network", "--iops",      "--cache",     "--window"};
     const json_t *options = json_object_get(arguments, "options");
     bool is_safe =
         is_replisim_subcommand(arguments, "run") && report_text(arguments, "path", "")[0] != '-';
@@ -77,13 +79,13 @@ static bool give_up(const struct rerun_job *job, const char *subject, const char
     return false;
 }
 
-static bool can_rerun_job(const struct rerun_job *job)
+static bool can_rerun_job(const struct search_reruns *reruns, const struct rerun_job *job)
 {
     const char *path = report_text(job->arguments, "path", "");
     if (!is_safe_run_command(job->arguments) && !is_report_command(job->arguments)) {
         return give_up(job, "the results", " do not say how to reproduce the run.");
     }
-    return access(path, R_OK) == 0 ||
+    return access(reruns->locate(path), R_OK) == 0 ||
            give_up(job, path, " was not found. Create the report where the sweep ran.");
 }
 
@@ -167,7 +169,7 @@ static void run_jobs(struct search_reruns *reruns, struct rerun_job *jobs, size_
             (void)process_pool_wait(pool, 1);
         }
         if (!reruns->is_interrupted() && worst_run_text(job, "fingerprint") != NULL &&
-            can_rerun_job(job) && process_pool_start(pool, job, note) != 0) {
+            can_rerun_job(reruns, job) && process_pool_start(pool, job, note) != 0) {
             give_up(job, note, "");
         }
     }

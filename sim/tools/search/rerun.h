@@ -12,6 +12,7 @@ struct search_reruns {
     double (*now)(void); /* seconds of a monotonic clock */
     bool (*is_interrupted)(void);
     int (*run)(int argc, char **argv); /* Executes `replisim run`, and returns its exit code. */
+    const char *(*locate)(const char *word); /* Returns the path that `run` takes a name for. */
 
     /* A temporary folder with a subfolder for each run, which the caller removes. */
     char folder[200];

@@ -159,6 +159,14 @@ function flushes.of(model, load, age_min_s)
   return plan
 end
 
+--- Returns what is known without the settings of the writers: each write may make a file, and all files are merged.
+---@param load preflight.Load with `writes_per_s`
+---@return table
+function flushes.without_manifests(load)
+  return { writes_per_s = load.writes_per_s, measurements = load.measurements, rows = ROWS_DEFAULT,
+    files_per_s = load.writes_per_s * load.measurements, unmerged_count = 0 }
+end
+
 --- Returns the flushes of an operation. In an upgrade, the clients keep the busier of the two sets of writers busy.
 ---@param context preflight.Context
 ---@param is_upgrade? boolean

@@ -89,6 +89,10 @@ local function parse_iops(text)
   return count
 end
 
+local function parse_cache(text)
+  return (text == "0" or text == "0MiB") and 0 or parse("--cache", "size", text)
+end
+
 local function parse_window(text)
   local bytes = parse("--window", "size", text)
   if bytes < WINDOW_MIN or bytes > WINDOW_MAX then
@@ -228,7 +232,7 @@ local function choose(given, model, target, stored)
     disk_bytes_per_s = disk_bytes_per_s,
     network_bytes_per_s = parse("--network", "rate", given.network or hardware.NETWORK),
     disk_iops = given.iops and parse_iops(given.iops) or iops,
-    cache_bytes = (cache == "0" or cache == "0MiB") and 0 or parse("--cache", "size", cache),
+    cache_bytes = parse_cache(cache),
     window_bytes = parse_window(given.window or hardware.WINDOW),
     writes_per_s = given.writes and parse_writes(given.writes),
     measurements = parse_measurements(given.measurements or "1"), fixed_model = target or model,
@@ -260,6 +264,29 @@ local function choose(given, model, target, stored)
   return chosen
 end
 
+local function catch_refusal(...)
+  local is_chosen, result = pcall(...)
+  if is_chosen then return result end
+  if type(result) ~= "table" then error(result, 0) end
+  return nil, result.refusal
+end
+
+local PARSERS = {
+  data = function(text) return parse("--data", "size", text) end,
+  ["file-size"] = function(text) return parse("--file-size", "size", text) end,
+  ingest = function(text) return parse_ingest(text, FILE_BYTES_DEFAULT) end,
+  disk = function(text) return parse("--disk", "rate", text) end,
+  network = function(text) return parse("--network", "rate", text) end,
+  cache = parse_cache, iops = parse_iops, window = parse_window, writes = parse_writes,
+  measurements = parse_measurements,
+}
+
+--- Returns the value of one option, or nil and a message.
+---@param name string the option without its dashes
+---@param text string
+---@return number?, string?
+function load.parse_option(name, text) return catch_refusal(PARSERS[name], text) end
+
 --- Returns the load, or nil and a message that names the option to change.
 ---@param given table<string, string> the texts of the options, under the names of `Load.defaults`
 ---@param model preflight.Model
@@ -267,10 +294,7 @@ end
 ---@param stored? preflight.Load that of a baseline, which replaces the defaults
 ---@return preflight.Load?, string?
 function load.choose(given, model, target, stored)
-  local is_chosen, result = pcall(choose, given, model, target, stored)
-  if is_chosen then return result end
-  if type(result) ~= "table" then error(result, 0) end
-  return nil, result.refusal
+  return catch_refusal(choose, given, model, target, stored)
 end
 
 --- Returns an item for the list of what was not judged, if the runs cannot afford the true load.

@@ -23,6 +23,9 @@ local UNITS = { { "GiB", 1 << 30 }, { "GB", 1000000000 }, { "MiB", 1 << 20 }, { 
 ---@field sets string[] each "NAME=VALUE", as after --set
 ---@field text string the load that was asked for
 ---@field reduction? string in what the runs have less than that
+---@field has_fewer_files boolean the runs cannot afford all new files of the load
+---@field cost number the writes a second of a run, where each measurement counts as one
+---@field unmerged_count integer
 
 --- Returns a size exactly, in the largest unit that divides it.
 local function exact_size(bytes)
@@ -71,7 +74,7 @@ local function count_files(context, refill_s)
       limit(math.max(room_bytes, bytes / 2), "to fit the volumes of " .. workload.name)
     end
   end
-  limit(refill_s * cap.refill_rate(chosen), LONG_REFILL)
+  if refill_s < math.huge then limit(refill_s * cap.refill_rate(chosen), LONG_REFILL) end
   return count, reason
 end
 
@@ -101,7 +104,8 @@ function scenario_load.of(context, params, writes_per_s)
     measurements = not chosen.defaults.measurements and chosen.measurements or params.measurements,
   })
   if asked.writes_per_s == 0 then return nil end -- The runs report the invalid rate.
-  local plan = flushes.of(context.model, asked)
+  local plan = context.model.workloads[1] and flushes.of(context.model, asked)
+    or flushes.without_manifests(asked)
   local writes = choose_writes(asked, plan.affordable or plan)
   local writes_per_ingest = writes.writes_per_s * chosen.ingest_every_s
   local refills = params.refills
@@ -122,6 +126,7 @@ function scenario_load.of(context, params, writes_per_s)
   local has_own_rate = writes.writes_per_s == load.parse_frequency(params.rate)
   return {
     sets = list_sets(params, {
+      { "assumed_load", params.assumed_load and "false" }, -- These sets are the whole load.
       { "files", file_count }, { "file_size", chosen.file_bytes, "size" },
       { "rate", not has_own_rate and describe_rate(writes.writes_per_s) },
       { "bytes", math.ceil(chosen.ingest_bytes / writes_per_ingest), "size" },
@@ -136,6 +141,8 @@ function scenario_load.of(context, params, writes_per_s)
     }),
     text = format.bytes(chosen.data_bytes) .. ", " .. describe_writes(asked),
     reduction = reductions[1] and table.concat(reductions, "; "),
+    has_fewer_files = plan.affordable ~= nil, cost = writes.writes_per_s * writes.measurements,
+    unmerged_count = context.model.is_arc and unmerged_count or 0,
   }
 end
 

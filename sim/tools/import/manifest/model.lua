@@ -9,6 +9,7 @@ local limits = require "sim.tools.import.manifest.limits"
 local list = require "sim.base.lua.list"
 local native = require "sim.tools.import.native"
 local network = require "sim.tools.import.manifest.network"
+local overrides = require "sim.tools.import.manifest.overrides"
 local problems = require "sim.tools.import.problems"
 local public = require "sim.tools.import.public"
 local read = require "sim.tools.import.manifest.read"
@@ -184,6 +185,7 @@ end
 --- The model includes the ConfigMaps and Secrets that are used, so that its objects can be imported again.
 ---@return table
 function model.of_files()
+  if native.options.sets then overrides.apply() end
   local controllers, documents = read.controllers(true)
   dependencies.mark(controllers, documents)
   local described = model.describe(controllers, list_objects(documents))

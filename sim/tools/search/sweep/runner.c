@@ -49,18 +49,29 @@ static void find_next(struct drive *drive)
 
 static size_t sets_per_task(const struct sweep_drive_spec *spec)
 {
-    return spec->script.set_count + SWEEP_VARIED_MAX;
+    return spec->script.set_count + SWEEP_OWN_SETS_MAX;
 }
 
-void sweep_add_sets(struct script_options *options, const json_t *own, const json_t *variants,
-                    const char **room)
+void sweep_prepare_script(struct script_options *options, const struct sweep_source *source,
+                          const json_t *own, const json_t *variants, const char **room)
 {
-    RP_ASSERT(json_array_size(own) <= SWEEP_VARIED_MAX);
+    const json_t *load_sets = json_object_get(source->load, "sets");
+    RP_ASSERT(json_array_size(own) + json_array_size(load_sets) <= SWEEP_OWN_SETS_MAX);
+    options->path = source->path;
+    options->typed_path = source->typed_path;
+    options->text = source->text;
+    options->load = source->load;
     for (size_t index = 0; index < options->set_count; index++) {
         room[index] = options->sets[index];
     }
+    for (size_t index = 0; index < json_array_size(load_sets); index++) {
+        room[options->set_count++] = json_string_value(json_array_get(load_sets, index));
+    }
     for (size_t index = 0; index < json_array_size(own); index++) {
-        room[options->set_count++] = json_string_value(json_array_get(own, index));
+        const char *set = json_string_value(json_array_get(own, index));
+        if (json_object_get(json_object_get(source->load, "replaced"), set) == NULL) {
+            room[options->set_count++] = set;
+        }
     }
     options->sets = room;
     char *key = sweep_key("", own);
@@ -139,11 +150,9 @@ static void start_next(struct drive *drive)
         .virtual_s = &drive->virtual_s[task - drive->tasks],
     };
     *task->virtual_s = 0;
-    task->script.path = spec->sources[item.scenario].path;
-    task->script.text = spec->sources[item.scenario].text;
     task->script.seed = item.seed;
-    sweep_add_sets(&task->script, item.sets, spec->variants,
-                   drive->sets + (size_t)(task - drive->tasks) * sets_per_task(spec));
+    sweep_prepare_script(&task->script, &spec->sources[item.scenario], item.sets, spec->variants,
+                         drive->sets + (size_t)(task - drive->tasks) * sets_per_task(spec));
     drive->has_next = false;
     struct sweep_gathered cached;
     if (sweep_cache_find(spec->cache, task, &cached)) {

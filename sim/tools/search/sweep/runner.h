@@ -33,7 +33,7 @@ struct sweep_drive_spec {
     const struct sweep_plan *plan;
     const struct sweep_source *sources; /* by scenario */
     struct script_options script;       /* sets and withouts of every run */
-    const json_t *variants;             /* see sweep_add_sets; may be NULL */
+    const json_t *variants;             /* see sweep_prepare_script; may be NULL */
     uint32_t jobs;
     double timeout_s;              /* real time of a run; 0: no limit */
     double budget_s;               /* real time of all; INFINITY: no limit; 0: nothing is run */
@@ -49,10 +49,13 @@ struct sweep_drive_spec {
     void (*tick)(const struct sweep_state *state);           /* ten times a second or so */
 };
 
-/* Appends a run's own sets to those of `options`. The new list is `room`, which must hold SWEEP_VARIED_MAX more. If
- * `variants` has the sweep_key of these sets, with the path "", the run gets that member as its manifests. */
-void sweep_add_sets(struct script_options *options, const json_t *own, const json_t *variants,
-                    const char **room);
+#define SWEEP_OWN_SETS_MAX (SWEEP_VARIED_MAX + 16) /* The load has at most 16. */
+
+/* Completes `options` with the scenario, the sets of its load, and the run's own sets. The new list of sets is `room`,
+ * which must hold SWEEP_OWN_SETS_MAX more. If `variants` has the sweep_key of the own sets, with the path "", the run
+ * gets that member as its manifests. */
+void sweep_prepare_script(struct script_options *options, const struct sweep_source *source,
+                          const json_t *own, const json_t *variants, const char **room);
 
 /* A worker that is on its way when the sitting is stopped is killed: its run was not reached. After
  * SWEEP_STOP_BROKEN the note tells why, and what was gathered until then is kept. */

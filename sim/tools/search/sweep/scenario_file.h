@@ -6,6 +6,7 @@
 #ifndef REPLISIM_SIM_SEARCH_SWEEP_SCENARIO_FILE_H
 #define REPLISIM_SIM_SEARCH_SWEEP_SCENARIO_FILE_H
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stddef.h>
 
@@ -17,6 +18,9 @@ struct sweep_source {
     char *text;             /* owned; NULL: cannot be read as a text */
     char digest[33];        /* hexadecimal */
     struct path_list names; /* of c:sometimes, sorted */
+    /* The caller may set these members, which are borrowed. */
+    const char *typed_path; /* see script_options */
+    const json_t *load;     /* a run_load.Run of sim/tools/check/model/run_load.lua */
 };
 
 /* A file that cannot be read has no text and a digest of its path. */

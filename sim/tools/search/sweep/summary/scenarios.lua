@@ -24,7 +24,7 @@ function scenarios.new(planned)
     name = name, base_name = planned.name, varied = planned.varied, path = planned.path,
     written_names = planned.written_names,
     is_reached = {}, name_count = 0, times = {}, lost_bytes = 0, overloads = {},
-    tolerating_runs = 0, figures = {},
+    figures = {},
     case = {
       scenario = name, path = planned.path, runs = 0, passed = 0, errors = 0, seconds = 0,
       lost_runs = 0, lost_files = 0, lost_writes = 0, failures = {}, losses = {}, guarantees = {},
@@ -165,38 +165,6 @@ function scenarios.undecided_row(scenario)
   if not run or case.undecided_runs < case.runs then return nil end
   return { scenario = run.scenario, path = scenario.path, runs = case.runs,
     reason = run.reason, ["repeat"] = run["repeat"] }
-end
-
----@class summary.Outcome
----@field name string
----@field base_name string
----@field path string
----@field values string those of --vary, separated by spaces
----@field runs integer
----@field passed integer
----@field is_measure_only boolean?
----@field is_undecided boolean each run is
----@field errors integer runs without a verdict
----@field lost_runs integer
----@field figures outcome.Figures?
----@field tolerating_runs integer runs that passed with a violation
----@field is_unjudged boolean? some run judged no guarantee
----@field is_partial boolean some planned runs are missing
-
----@param scenario summary.Scenario
----@param is_partial boolean
----@return summary.Outcome
-function scenarios.outcome(scenario, is_partial)
-  local case, values = scenario.case, {}
-  for _, value in pairs(scenario.varied or {}) do values[#values + 1] = value end
-  return {
-    name = scenario.name, base_name = scenario.base_name, path = scenario.path,
-    values = table.concat(values, " "), runs = case.runs, passed = case.passed,
-    errors = case.errors, lost_runs = case.lost_runs, figures = case.figures,
-    tolerating_runs = scenario.tolerating_runs, is_partial = is_partial,
-    is_unjudged = scenario.is_unjudged, is_measure_only = scenario.is_measure_only,
-    is_undecided = scenarios.undecided_row(scenario) ~= nil,
-  }
 end
 
 --- Appends the conditions of c:sometimes that no run met, including those that only the scenario's text names.

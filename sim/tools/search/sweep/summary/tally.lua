@@ -121,10 +121,8 @@ function tally.add(sum, index, run)
   local judged = result.guarantees(run.guarantees)
   guarantees.add(document.guarantees, judged, run)
   guarantees.add(scenario.case.guarantees, judged, run)
-  if guarantees.has_measure_only(judged) then
-    scenario.is_measure_only = true
-  elseif guarantees.are_unjudged(judged) then
-    document.unjudged_runs, scenario.is_unjudged = document.unjudged_runs + 1, true
+  if guarantees.are_unjudged(judged) and not guarantees.has_measure_only(judged) then
+    document.unjudged_runs = document.unjudged_runs + 1
   end
   runs.keep_worst_reason(document, run)
   runs.keep_worst_limits(document.limits, run)
@@ -133,7 +131,6 @@ function tally.add(sum, index, run)
     groups.add(sum.groups, sum.reasons, scenario.path, run)
   elseif run.has_violations then
     sum.tolerating_runs = sum.tolerating_runs + 1
-    scenario.tolerating_runs = scenario.tolerating_runs + 1
   end
   if scenario.case.runs == 0 then table.insert(sum.started, scenario) end
   scenarios.add(scenario, run)
@@ -182,7 +179,7 @@ function tally.finish(sum, totals)
     scenario.time_rows, case.figures =
       scenarios.time_rows(scenario), outcome.combine(scenario.figures)
     return next(case.figures) and { scenario = case.scenario, path = case.path, runs = case.runs,
-      figures = case.figures, guarantees = case.guarantees }
+      figures = case.figures }
   end)
   list.sort_by(document.outcome, function(row) return outcome.harm(row.figures) end)
   for _, name in ipairs { "visible", "lag", "refill", "no_reader", "no_writer", "incomplete",
@@ -194,11 +191,9 @@ function tally.finish(sum, totals)
   document.lost = sum_losses(list.map(sum.started, scenarios.loss_row))
   document.groups = groups.sorted(sum.groups)
   document.reasons = groups.worst_first(groups.sorted(sum.reasons))
-  document.outcomes = list.map(sum.scenarios, function(scenario, index)
-    return scenarios.outcome(scenario, totals.scenarios[index].unreached ~= 0)
+  document.unrun_count = #list.map(sum.scenarios, function(scenario, index)
+    return scenario.case.runs == 0 and totals.scenarios[index].unreached ~= 0
   end)
-  document.unrun_count =
-    #list.filter(document.outcomes, function(each) return each.runs == 0 and each.is_partial end)
   document.is_measure_only = guarantees.has_measure_only(document.guarantees)
   document.not_reached = list.map(totals.missing, function(range)
     local scenario = sum.scenarios[range.index]
