@@ -17,7 +17,8 @@ TEST(even_gaps_draw_nothing)
 /* The mean, and the share of the gaps above each multiple of half the mean, are within four standard errors. */
 TEST(poisson_gaps_are_exponential)
 {
-    constexpr int GAP_COUNT = 200000, STEP_COUNT = 12;
+    constexpr int GAP_COUNT = 200000;
+    constexpr int STEP_COUNT = 12;
     struct sim_rng rng;
     double sum_s = 0, above[STEP_COUNT] = {0};
     sim_rng_init(&rng, 1, "test", rp_view_text(NULL), 0);
