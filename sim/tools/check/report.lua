@@ -11,6 +11,7 @@ local kustomize = require "sim.tools.check.delivery.kustomize"
 local list = require "sim.base.lua.list"
 local patch = require "sim.tools.check.model.patch"
 local ruling = require "sim.tools.check.runs.ruling"
+local value = require "sim.tools.import.value"
 local words = require "reports.lag.words"
 local operations = require "sim.tools.check.runs.operations"
 local releases = require "sim.base.lua.releases"
@@ -53,11 +54,11 @@ local function split_lines(text)
 end
 
 --- Returns a deep copy in which every string is one line of valid UTF-8.
-local function printable(value)
-  if type(value) == "string" then return native.one_line(value) end
-  if type(value) ~= "table" then return value end
+local function printable(member)
+  if type(member) == "string" then return native.one_line(member) end
+  if type(member) ~= "table" then return member end
   local copy = {}
-  for key, member in next, value do copy[key] = printable(member) end
+  for key, child in next, member do copy[key] = printable(child) end
   return copy
 end
 
@@ -359,8 +360,9 @@ local function name_field(context, place)
   for key in field:gmatch("[^.]+") do
     local position = patch.is_list(member) and tonumber(key)
     member = type(member) == "table" and member[position or key] or nil
-    local label = patch.is_map(member) and type(member.name) == "string" and member.name
-    name = name .. (position and ("[%s]"):format(label or position - 1) or "." .. key)
+    local label = value.text(member, "name")
+    local element = position and ("[%s]"):format(label ~= "" and label or position - 1)
+    name = name .. (element or "." .. key)
   end
   field = name:gsub("^%.", ""):gsub("^spec%.template%.spec%.", "")
   return object and native.one_line(edits.key(object):gsub("/", " ", 1) .. field:gsub("^.", ", %0"))
