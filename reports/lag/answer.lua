@@ -100,6 +100,9 @@ local function describe_undecided(report, limits, quote)
   end)
   table.insert(statements, report.is_understated and { tone = "warn",
     text = "no limit counts as met, because the runs had fewer files than the load makes" } or nil)
+  table.insert(statements, report.empty_window and { tone = "warn",
+    text = ("no limit counts as met, because the window %s has no writes")
+      :format(quote(report.empty_window)) } or nil)
   local idle = list.filter(report.scenarios,
     function(scenario) return scenario.is_undecided and scenario.undecided end)[1]
   if idle and not (first and is_undecided[first.scenario]) then
@@ -256,7 +259,7 @@ function answer.of(report, quote)
   local is_incomplete = report.verdict == "incomplete" and unfinished
   if is_incomplete then table.insert(statements, 1, { text = unfinished }) end
   local made = list.copy(table.remove(statements, 1) or describe_delay(report, quote))
-  local may_be_met = not (is_incomplete or report.is_understated)
+  local may_be_met = not (is_incomplete or report.is_understated or report.empty_window)
   if are_met(limits) and may_be_met then
     made.text = made.text .. (limits[2] and "; all limits are met"
       or ("; the limit on %s is met"):format(words.metric(limits[1].figure)))

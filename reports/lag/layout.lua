@@ -5,6 +5,7 @@ local answer = require "reports.lag.answer"
 local comparison_view = require "reports.lag.comparison_view"
 local format = require "sim.base.lua.format"
 local list = require "sim.base.lua.list"
+local loads = require "reports.lag.loads"
 local metric_table = require "reports.lag.metric_table"
 local outcome = require "reports.run.outcome"
 local palette = require "reports.run.palette"
@@ -94,7 +95,7 @@ local function describe_setup(report, scenario)
     { text = machine.writers and machine.readers
       and counted(machine.writers, "writer") .. ", " .. counted(machine.readers, "reader") },
     { text = scenario.writes },
-    { text = found and format.bytes(found.bytes_per_s) .. "/s" },
+    { text = loads.has_rate(found) and format.bytes(found.bytes_per_s) .. "/s" },
   }, function(phrase) return phrase.text and phrase end)
   local first_setting = #phrases + 1
   for key, value in pairs(scenario.config) do -- The buffer often decides the delay, so it comes first.

@@ -33,7 +33,7 @@ function verdict.of(report)
   local is_gated = report.comparison and report.comparison.is_gated
   if not (is_gated or report.judges_runs) then return "measured" end
   local applies = is_gated and judge_gates(report) or {}
-  if report.is_understated then applies.undecided = true end
+  if report.is_understated or report.empty_window then applies.undecided = true end
   applies.incomplete = report.unfinished[1] ~= nil
   if has_any(report.limits, "exceeded") then applies.fail = true end
   for _, scenario in ipairs(report.scenarios) do

@@ -11,6 +11,8 @@ local windows = {}
 
 local BY_WINDOW = list.set_of("visible lag late never_visible missing") -- Outages have no window.
 
+local function applies_to_windows(limit) return limit.figure:find("^visible%.") ~= nil end
+
 --- Gives each group the member `windows`: the same group for each window in which its runs have writes.
 ---@param results lag.Results
 ---@param request lag.Request
@@ -26,6 +28,21 @@ function windows.read(results, request)
         list.filter(own.runs, function(run) return run.visible and run.visible.copies > 0 end)
       own.name, own.window = group.name, native.printable(alike[1])
       group.windows[#group.windows + 1] = own.runs[1] and own
+    end
+  end
+end
+
+--- Returns the name of a window in which no run of some group has a write, if a limit applies to it.
+---@param results lag.Results
+---@param limits lag.Gate[]
+---@return string?
+function windows.find_empty(results, limits)
+  for _, group in ipairs(list.filter(limits, applies_to_windows)[1] and results.groups or {}) do
+    for _, window in ipairs(results.windows) do
+      local name = native.printable(window)
+      if not list.filter(group.windows, function(part) return part.window == name end)[1] then
+        return name
+      end
     end
   end
 end
@@ -46,8 +63,6 @@ function windows.summarize(group, has_means)
         function(row) return row.figure == "visible.p99" end)[1] }
   end)
 end
-
-local function applies_to_windows(limit) return limit.figure:find("^visible%.") ~= nil end
 
 --- Returns the results of a limit in the windows, the worst first.
 local function check_windows(group, limit)

@@ -99,6 +99,27 @@ run lag brief.lua arc.yaml --data 1MiB --writes 40/s --measurements 20 --config 
 expect 3 '' "$title"
 has out.txt 'UNDECIDED  no limit counts as met' 'reduced    only'
 
+title="a window without writes meets no limit"
+cat >idle.lua <<'END'
+return { name = "idle", closing = "short",
+  cluster = { release = "26.09.4", writers = 3, config = { ["ingest.max_buffer_age_ms"] = 20000 } },
+  run = function(c)
+    local clients = c:clients{ rate = "2/s" }
+    c:window("steady") c:sleep("30s") clients:stop() c:sleep("5s") c:window("late") c:sleep("30s")
+  end }
+END
+run lag idle.lua --seeds 1 --at-most visible.p99=1m
+expect 3 '' "$title"
+one_line
+has answer.txt 'the window late has no writes'
+title="a few files show no rate"
+lacks answer.txt 'writes/s' 'is met'
+
+title="a limit that is never measured leaves earlier results"
+run lag idle.lua --seeds 1 --at-most wrong_rows=0 --out page
+expect 2 'lag does not measure this' "$title"
+[ -s page/index.html ] || fail "$title: no page"
+
 title="a run without a result"
 echo 'return { name = "wrong", run = function(c) c:sleep("1s") assert(c.seed == 1, "planted") end }' >wrong.lua
 run lag wrong.lua --seeds 2

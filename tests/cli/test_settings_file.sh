@@ -57,7 +57,7 @@ run explain idle.lua --manifests arc.yaml --at-most visible.p50=1ms --tries 1
 has out.txt '--set rate=1/s'
 has err.txt 'replisim.toml gives'
 run run own.lua --manifests arc.yaml
-has out.txt 'replisim.toml gives nothing; unused, since the scenario has its own load: --data'
+has out.txt 'replisim.toml gives nothing; unused by this scenario: --data'
 run run idle.lua
 lacks out.txt replisim.toml
 run sweep idle.lua own.lua --manifests arc.yaml --seeds 1 --measure-only
@@ -106,4 +106,10 @@ run lag arc.yaml
 expect 2 'replisim.toml gives --select nothing' "an error that only the manifests show"
 run lag arc.yaml --settings missing.toml
 expect 2 'missing.toml: No such file' "a missing file"
+title="a file of config in a directory whose name looks like a setting"
+mkdir env=prod
+echo 'config = "arc.toml"' >env=prod/s.toml
+printf '[cluster]\nreplication_pull_workers = 3\n' >env=prod/arc.toml
+run lag arc.yaml --data 1MiB --writes 1/s --seeds 1 --settings env=prod/s.toml
+expect 0 '' "$title"
 finish

@@ -6,6 +6,7 @@
 
 #include "sim/base/arguments.h"
 #include "sim/base/json_value.h"
+#include "sim/base/limit.h"
 #include "sim/base/process/pool.h"
 #include "sim/base/process/temporary.h"
 #include "sim/cli/commands/manifests_option.h"
@@ -152,6 +153,24 @@ static int measure(const char *folder)
     return code;
 }
 
+/* Returns false after printing an error if a limit needs the checks that --measure-only omits. */
+static bool are_limits_measurable(void)
+{
+    const struct cli_given *options = cli_given_options();
+    for (size_t index = 0; index < options->count; index++) {
+        const struct cli_given_option option = options->items[index];
+        struct sim_limit limit;
+        if (strcmp(option.name, "--at-most") == 0 &&
+            sim_limit_parse(option.value, &limit, (char[SIM_LIMIT_NOTE_BYTES]){0}) &&
+            (limit.measure == SIM_MEASURE_WRONG_ROWS || limit.measure == SIM_MEASURE_GUARANTEES)) {
+            return cli_refuse(
+                "--at-most %s: lag does not measure this; judge it with replisim sweep",
+                option.value);
+        }
+    }
+    return true;
+}
+
 static int lag_command(void)
 {
     if (given.scenario == NULL && given.manifests.count == 0 && !cli_has_option("--manifests")) {
@@ -160,7 +179,7 @@ static int lag_command(void)
         return CLI_EXIT_WRONG;
     }
     given.scenario = given.scenario != NULL ? given.scenario : BUNDLED_SCENARIO;
-    if (!cli_settings_file_take(CLI_SETTINGS_LIMITS)) {
+    if (!cli_settings_file_take(CLI_SETTINGS_LIMITS) || !are_limits_measurable()) {
         return CLI_EXIT_WRONG;
     }
     if (given.out != NULL) {

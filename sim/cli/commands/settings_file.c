@@ -83,7 +83,8 @@ static bool refuse_key(const char *key, bool is_option)
 static const char *resolve_path(const char *path)
 {
     const int folder_bytes = path[0] == '/' ? 0 : (int)(path_name(file.path) - file.path);
-    return cli_keep(sim_format("%.*s%s", folder_bytes, file.path, path));
+    const char *joined = cli_keep(sim_format("%.*s%s", folder_bytes, file.path, path));
+    return cli_is_pair(joined) ? cli_keep(sim_format("./%s", joined)) : joined;
 }
 
 static bool add_value(const struct cli_option *row, const char *key, const char *value)
@@ -284,14 +285,15 @@ json_t *cli_settings_file_lines(void)
         const struct setting *setting = &file.settings.items[index];
         if (setting->is_taken) {
             sim_builder_format(&taken, " %s %s", setting->name, setting->value);
-        } else if (setting->part == CLI_SETTINGS_LOAD && !setting->is_offered) {
+        } else if ((setting->part & (CLI_SETTINGS_LOAD | CLI_SETTINGS_MANIFESTS)) != 0 &&
+                   !setting->is_offered) {
             sim_builder_format(&unused, " %s %s", setting->name, setting->value);
         }
     }
-    const char *text = cli_keep(
-        sim_format("%s gives%s%s%s", file.path, taken.bytes != NULL ? taken.bytes : " nothing",
-                   unused.bytes != NULL ? "; unused, since the scenario has its own load:" : "",
-                   unused.bytes != NULL ? unused.bytes : ""));
+    const char *text = cli_keep(sim_format("%s gives%s%s%s", file.path,
+                                           taken.bytes != NULL ? taken.bytes : " nothing",
+                                           unused.bytes != NULL ? "; unused by this scenario:" : "",
+                                           unused.bytes != NULL ? unused.bytes : ""));
     sim_builder_clear(&taken);
     sim_builder_clear(&unused);
     return json_pack("[{ss so}]", "label", "settings", "text", sim_json_text(text));
