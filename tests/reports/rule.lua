@@ -222,7 +222,7 @@ function tests.rare_harm_and_never_are_not_overlooked()
     { "p90_s", only(2, 3, 50, 5), only(1, 1, never, 5), "pass" },
     { "p90_s", only(4, 9, 50, 5), only(1, 2, never, 5), "unproven" },
     { "lost", only(1, 4, 2), only(5, 8, 2), "pass" },
-    { "lost", only(1, 4, 2), only(5, 9, 2), "unproven" },
+    { "lost", only(1, 4, 2), only(5, 9, 2), "more seeds" },
     { "lost", only(1, 30, 40), only(1, 30, 41), "fail" },
     { "no_reader_s", only(1, 15, 10), only(8, 22, 300), "fail" },
     { "p90_s", only(1, 30, 7200), only(1, 30, never), "fail" },
@@ -235,10 +235,12 @@ function tests.rare_harm_and_never_are_not_overlooked()
     local verdict, tables, headline =
       report({ { new_group("a", { [key] = old }), new_group("a", { [key] = new }) } }, { "all" })
     if verdict == "pass" and tables[1].needs_seeds and headline:find("^unproven") then
-      verdict = "unproven"
+      local suspects = list.filter(tables[1].rows, function(row) return row.is_suspect end)
+      verdict = suspects[1] and "unproven" or "more seeds"
     end
     assert(verdict == expected, ("case %d: %s"):format(index, verdict))
-    assert(verdict == "pass" or tables[1]["repeat"], ("case %d has no command"):format(index))
+    assert(verdict == "pass" or verdict == "more seeds" or tables[1]["repeat"],
+      ("case %d has no command"):format(index))
   end
 end
 
