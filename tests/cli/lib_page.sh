@@ -5,6 +5,7 @@
 #   ```console  Each command after "$ " must print the lines below it, in order; "..." stands for any text. It must
 #               exit with 1 if one of these lines begins with FAIL, and otherwise with 0.
 #   ```lua      A block that begins with "-- NAME.lua" is saved as that file.
+#   ```toml     Likewise for "# NAME.toml".
 #
 # No command may print a warning or a hint. One that ends in "&" must start a node, and the next command runs when that
 # node is ready.
@@ -30,7 +31,7 @@ split_page()
         function begin_command() { name = sprintf("%s/%03d", folder, ++count); printf "" >(name ".shown") }
         function add(line) { print line >(name ".sh"); is_continued = line ~ /\\$/ }
         /^```/ { if (is_file) add("END_OF_FILE"); kind = substr($0, 4); is_file = 0; first = NR + 1; next }
-        NR == first && (kind == "lua" && /^-- [^ ]*\.lua$/ || kind == "sh" && /^# [^ ]*\.sh$/) {
+        NR == first && (kind == "lua" && /^-- [^ ]*\.lua$/ || kind ~ /^(sh|toml)$/ && /^# [^ ]*\.(sh|toml)$/) {
             begin_command(); add("cat >" $2 " <<\\END_OF_FILE"); is_file = 1
         }
         is_file || is_continued { add($0); next }

@@ -209,10 +209,13 @@ def check_cache(sources: str) -> None:
 
 
 def check_commands(sources: str) -> None:
-    """Runs the command of the guide and the README."""
+    """Runs the command of the README, which is that of the guide with its load as options."""
     guide = pathlib.Path(f"{sources}/docs/guides/rotations.md").read_text(encoding="utf-8")
-    command, = set(re.findall(r"^\$ (replisim check .*\\\n.*)", guide, flags=re.M))
-    assert command in pathlib.Path(f"{sources}/README.md").read_text(encoding="utf-8")
+    readme = pathlib.Path(f"{sources}/README.md").read_text(encoding="utf-8")
+    command, = re.findall(r"^(replisim check .*\\\n.*)", readme, flags=re.M)
+    short, = set(re.findall(r"^\$ (replisim check .*)", guide, flags=re.M))
+    load = [f"--{key} {value}" for key, value in re.findall(r'^(\w+) = "?([^" ]+)', guide, flags=re.M)]
+    assert command.replace("\\", "").split() == " ".join([short, *load]).split(), command
     env = os.environ | {"PATH": os.environ["RUNNER_TEMP"] + "/replisim-program/bin:" + os.environ["PATH"]}
     for values, code in (("team: other", 0), ("age: 8000", 1)):
         render(sources, {"prod.yaml": values, "scenarios/named.lua": ""})
