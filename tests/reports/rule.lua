@@ -229,7 +229,7 @@ function tests.rare_harm_and_never_are_not_overlooked()
     { "p90_s", only(1, 30, never), only(1, 30, 7200), "pass" },
     { "p90_s", only(1, 3, never, 5), only(1, 3, never, 15), "fail" },
     { "p90_s", only(1, 2, never, 5), only(1, 30, 50), "fail" },
-    { "p90_s", only(1, 3, never, 5), only(4, 7, never, 5), "pass" },
+    { "p90_s", only(1, 3, never, 5), only(4, 7, never, 5), "more seeds" },
   } do
     local key, old, new, expected = table.unpack(case)
     local verdict, tables, headline =
