@@ -50,12 +50,25 @@ done | sort -u | diff declared.txt - || fail "-h omits common options"
 "$program" --help | sed -n 's/^  replisim //p' >uses.txt
 sed -n 's/^  replisim //p' overview.txt | cmp -s - uses.txt || fail "-h and --help begin differently"
 [ "$(wc -l <uses.txt)" -eq 3 ] || fail "not three uses: $(cat uses.txt)"
+[ "$(sed -n 2p uses.txt)" = fuzz ] || fail "the second use is not fuzz: $(cat uses.txt)"
+"$program" check --example >OLD.yaml
+cp OLD.yaml NEW.yaml
+cp OLD.yaml MANIFESTS.yaml
+printf 'data = "1GiB"\nwrites = "2/s"\n' >replisim.toml # A small load saves time.
 eval "run $(sed -n 1p uses.txt)"
-expect 1 '' "the example of rotations"
-grep -q '^  defect ' out.txt || fail "the example of rotations names no defect: $(cat out.txt)"
-# shellcheck disable=SC2317 # The example calls it.
-replisim() { PATH=/nonexistent "$program" "$@"; }
-eval "replisim $(sed -n 3p uses.txt)" >out.txt 2>&1 || fail "the example of a lag report: $(cat out.txt)"
-[ -s lag/index.html ] || fail "the example of a lag report writes no report"
+expect 0 '' "the check of unchanged manifests"
+eval "run $(sed -n 3p uses.txt)"
+expect 0 '' "the lag report"
+grep -q visible out.txt || fail "the lag report has no times: $(cat out.txt)"
+
+# The manual describes a shared option once, but still names every option under each of its commands.
+"$program" --manual --markdown >manual.md
+[ "$(grep -c 'selects only controllers in this namespace' manual.md)" -eq 1 ] || fail "the manual repeats --namespace"
+for command in $("$program" --complete "" | cut -f 1 | grep -v '^-'); do
+    "$program" "$command" --help | grep -Eo '^  --[-a-z0-9]+' | tr -d ' ' >options.txt
+    sed -n "/^## $command\$/,/^## /p" manual.md | sed -n -e 's/^- as for //p' -e 's/^- \(.-[^:]*\).*/\1/p' |
+        grep -Eo -e '--[-a-z0-9]+' >named.txt || true
+    ! grep -vxFf named.txt options.txt || fail "the manual omits these options of $command"
+done
 
 finish

@@ -28,18 +28,19 @@ local help = {}
 
 local OPTION_COLUMN = 23
 local SHORT_EXAMPLE_COUNT = 3
+local REPEATED_LENGTH_MAX = 40 -- The manual repeats a description this short, because a reference saves nothing.
 
 local INTRODUCTION = [[
-A simulator and test harness for the peer file replication of the Arc database. It runs its
-own C implementation of that protocol (release `current`) and models of Arc's releases, not
-Arc's code.
-
-Test pod rotations in CI; Arc fails this example (docs/guides/rotations.md):
-  replisim sweep model-rollout --release arc-26.09 --seeds 1..20
+Test a change of your Kubernetes manifests in CI (docs/guides/rotations.md):
+  replisim check NEW.yaml --from OLD.yaml
 Fuzz the fetch protocol (docs/guides/fuzzing.md):
-  replisim fuzz --budget 10
+  replisim fuzz
 Report replication lag (docs/guides/lag.md):
-  replisim check --example | replisim lag - --data 1GiB --writes 2/s --out lag
+  replisim lag MANIFESTS.yaml
+
+replisim is a simulator and test harness for the peer file replication of the Arc database. It runs
+its own C implementation of that protocol (release `current`) and models of Arc's releases, not
+Arc's code. `replisim check --example` prints sample manifests.
 ]]
 
 local OVERVIEW = INTRODUCTION .. [[
@@ -155,7 +156,7 @@ local PLAIN = {
   terms = function(rows)
     local column = 0
     for _, row in ipairs(rows) do column = math.max(column, #row.term + 4) end
-    if rows[1].term:match("^%-") then column = OPTION_COLUMN end
+    if rows[1].term:match("^%-") or rows[1].is_reference then column = OPTION_COLUMN end
     return table.concat(terminal.map(rows, function(row)
       return terminal.wrap("  " .. row.term, row.definition, column)
     end), "\n")
@@ -180,14 +181,55 @@ local MARKDOWN = {
   end,
   terms = function(rows)
     return table.concat(terminal.map(rows, function(row)
-      return ("- `%s`: %s\n"):format(row.term:match("(.-) *$"), escape_for_markdown(row.definition))
+      local form = row.is_reference and "- %s: %s\n" or "- `%s`: %s\n"
+      return form:format(row.term:match("(.-) *$"), escape_for_markdown(row.definition))
     end))
   end,
 }
 
-local function render(text, format)
-  local parts = terminal.map(parse(text), function(block) return format[block.kind](block) end)
+local function render_blocks(blocks, format)
+  local parts = terminal.map(blocks, function(block) return format[block.kind](block) end)
   return table.concat(parts, "\n") .. "\n"
+end
+
+local function render(text, format) return render_blocks(parse(text), format) end
+
+--- Returns the blocks of a command for the manual. Options that an earlier command has described are only named,
+--- in a row at the end of their group. An option of the load has the same meaning everywhere, whatever its text.
+---@param command cli.Command
+---@param owners table<string, string> the command that describes each option so far; this function adds to it
+---@param reference string the label of such a row, in which NAME stands for the earlier command
+local function manual_blocks(command, owners, reference)
+  local blocks, is_load = parse(command_text(command)), false
+  -- `describe` comes before `run`, but readers look for the options of a scenario under `run`.
+  if command.name == "describe" then return blocks end
+  for index, block in ipairs(blocks) do
+    if block.kind == "paragraph" then is_load = block[#block]:lower():find("^load[ ,]") ~= nil end
+    if block.kind == "terms" and block[1].term:find("^%-") then
+      local rows, repeats = { kind = "terms" }, {}
+      for _, row in ipairs(block) do
+        local key = row.term .. "\n" .. row.definition
+        row.owner = is_load and owners[row.term] or owners[key]
+        if row.owner then
+          repeats[#repeats + 1] = row
+        else
+          rows[#rows + 1] = row
+          if #row.definition > REPEATED_LENGTH_MAX then owners[key] = command.name end
+          if is_load then owners[row.term] = command.name end
+        end
+      end
+      for _, group in ipairs(terminal.group(repeats, function(row) return row.owner end)) do
+        local names = {}
+        for _, row in ipairs(group) do
+          for name in row.term:gmatch("%-%-[%w-]+") do names[#names + 1] = name end
+        end
+        rows[#rows + 1] = { is_reference = true, term = reference:gsub("NAME", group[1].owner),
+          definition = table.concat(names, ", ") }
+      end
+      blocks[index] = rows
+    end
+  end
+  return blocks
 end
 
 local function usage(command, indent)
@@ -195,14 +237,14 @@ local function usage(command, indent)
   return prefix .. command.usage:gsub("\n", "\n" .. indent .. prefix)
 end
 
-local function command_help(command)
-  return "usage: " .. usage(command, "       ") .. "\n\n" .. render(command_text(command), PLAIN)
+local function command_help(command, blocks)
+  return "usage: " .. usage(command, "       ") .. "\n\n" .. render_blocks(blocks, PLAIN)
 end
 
 ---@param out terminal.Output
 ---@param command cli.Command
 function help.command(out, command)
-  out.write(command_help(command))
+  out.write(command_help(command, parse(command_text(command))))
 end
 
 ---@param out terminal.Output
@@ -245,9 +287,11 @@ end
 ---@param program cli.Program
 function help.manual(out, program)
   local sections = { escape_for_roff(render(overview_text(program.commands), PLAIN)) }
+  local owners = {}
   for _, command in ipairs(program.commands) do
     local heading = ('.SH "REPLISIM %s"\n'):format(command.name:upper())
-    sections[#sections + 1] = heading .. escape_for_roff(command_help(command))
+    local blocks = manual_blocks(command, owners, "as for NAME:")
+    sections[#sections + 1] = heading .. escape_for_roff(command_help(command, blocks))
   end
   out.write(MANUAL:format(table.concat(sections)))
 end
@@ -257,9 +301,10 @@ end
 ---@param program cli.Program
 function help.markdown(out, program)
   local overview = render(overview_text(program.commands), MARKDOWN)
+  local owners = {}
   local sections = terminal.map(program.commands, function(command)
     return ("## %s\n\n```\n%s\n```\n\n%s"):format(command.name, usage(command, ""),
-      render(command_text(command), MARKDOWN))
+      render_blocks(manual_blocks(command, owners, "as for [`NAME`](#NAME)"), MARKDOWN))
   end)
   out.raw("<!-- Generated by replisim --manual --markdown. Do not edit. -->\n# Commands\n")
   overview = overview:gsub("\n%- `(%l[%w-]*)`", "\n- [`%1`](#%1)")
