@@ -68,12 +68,19 @@ awk '
 run sweep examples --seeds 1..2 --quiet
 expect 0 '' "examples of docs/reference/scenario-api.md, by their lines"
 
-# docs/reference/fields.md has every top-level field of a result.
+# docs/reference/fields.md has every top-level field of a result, except those that only replisim reads.
+internal="arguments closing course judges_clients measured reach t_conv_s warnings_first"
 echo 'return { name = "fields", run = function(c) c:statefulset{ name = "arc" } c:flush() end }' >fields.lua
 "$program" run fields.lua --json | python3 -c 'import json, sys; print(*json.load(sys.stdin), sep="\n")' >keys.txt
 [ "$(wc -l <keys.txt)" -ge 30 ] || fail "the result has too few fields: $(cat keys.txt)"
 sed -n '/^## result.json/,/^## service/p' "$sources/docs/reference/fields.md" | cut -d '|' -f 2 >fields.txt
 while read -r key; do
-    grep -qF "\`$key\`" fields.txt || fail "sim/cli/views/fields.lua lacks the field $key"
+    case " $internal " in
+    *" $key "*) ! grep -qF "\`$key\`" fields.txt || fail "the internal field $key is documented" ;;
+    *) grep -qF "\`$key\`" fields.txt || fail "sim/cli/views/fields.lua lacks the field $key" ;;
+    esac
 done <keys.txt
+for key in $internal; do
+    grep -qx "$key" keys.txt || fail "a result no longer has the internal field $key"
+done
 finish

@@ -37,6 +37,7 @@ storage.hash speed of hashing
 orphan_storage c:reconcile
 wasted_bytes largest pairs
 last-copy property: data lost
+kept Known to be violated by
 last-copy may stop with the last copy
 result.json fingerprint
 index.html opens offline

@@ -37,9 +37,9 @@ function defect_cards.releases(card)
     and "fixed in " .. version(card.fixed_in, card.fixed_in_preview) or "no fix is known")
 end
 
---- Returns the rows of a card in plain text.
+--- Returns the rows of a card in plain text. A row with `is_default` only says that nothing is known.
 ---@param name string
----@return { label: string, text: string }[]
+---@return { label: string, text: string, is_default?: boolean }[]
 function defect_cards.rows(name)
   local card = defect_cards.get(name)
   local stops = releases.find_full_stop(card.since, card.fixed_in)
@@ -51,12 +51,12 @@ function defect_cards.rows(name)
     { label = "releases", text = defect_cards.releases(card) .. (advice or "") },
     { label = "meanwhile", text = card.meanwhile },
     { label = "in production", text = card.signs },
-    { label = "evidence", text = card.run
+    { label = "evidence", is_default = not card.run, text = card.run
       and ("Run with Arc's cluster packages at commit 6de7a98, just before 26.09.1: %s. Other \z
         versions were only read."):format(card.run)
       or "Read in Arc's source. No run of Arc's code is on record for it." },
     { label = "source", text = card.source },
-    { label = "Arc's notes", text = card.notes == false
+    { label = "Arc's notes", is_default = card.notes == false, text = card.notes == false
       and "No description was found, but Arc's notes were read only in part."
       or "Arc describes it in " .. card.notes .. "." },
   }

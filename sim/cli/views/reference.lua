@@ -25,8 +25,9 @@ local function by_release(rows)
   end)
 end
 
-local function property_entry(row)
-  local lines = { sentence(row.about), row.details }
+--- Returns the lines on the releases that are known to violate a property.
+local function known_violations(row)
+  local lines = {}
   for _, known in ipairs(by_release(row.broken_by or {})) do
     -- The text has the form "[wire ]SECTIONS: REASON; SECTIONS: REASON".
     local wire, reasons = known[2]:match("^(%a*) ?(.*)")
@@ -40,7 +41,12 @@ local function property_entry(row)
       or "- Where to find this defect in the source of %s: %s."
     lines[#lines + 1] = form:format(source.release, source.text)
   end
-  return { name = row.name, kind = "property: " .. row.rank, text = table.concat(lines, "\n") }
+  return table.concat(lines, "\n")
+end
+
+local function property_entry(row)
+  return { name = row.name, kind = "property: " .. row.rank,
+    text = table.concat({ sentence(row.about), row.details }, "\n") }
 end
 
 local function config_entry(row)
@@ -131,7 +137,7 @@ local ENTRIES = {
   config = config_entry, releases = release_entry, measures = measure_entry, defects = defect_entry,
   properties = function(row)
     local entry = property_entry(row)
-    entry.text = entry.text .. "\n" .. (row.judged or "")
+    entry.text = table.concat({ entry.text, known_violations(row), row.judged }, "\n")
     return entry
   end,
   faults = function(row)
@@ -297,6 +303,9 @@ A property is a rule that every run checks, unless its entry says otherwise;
 [models of Arc](arc-models.md). Numbers in parentheses are sections of
 [behaviour.md](../internals/behaviour.md), and the [glossary](../internals/architecture.md#glossary)
 defines the terms.
+
+`replisim describe PROPERTY` lists the releases that are known to violate a property, with the
+reasons. `replisim describe RELEASE` lists the properties that a release is known to violate.
 ]])
   local ranks = by_rank(tables)
   out.raw("\n| rank | properties |\n| --- | --- |")
@@ -338,6 +347,10 @@ Language models wrote this page from Arc's source, release notes and manual. The
 of [replisim's models](arc-models.md); peer replication began with 26.05.1. Arc's server program
 never ran, so the workarounds and the signs in production are untested. Source files are under
 `internal/cluster/` unless their path begins with `internal/` or `cmd/`.
+
+An entry has **Evidence** only if a run of Arc's code is on record; the other defects were found by
+reading its source. It has **Arc's notes** only if a description was found there, but those notes
+were read only in part.
 ]])
   out.raw("\n| defect | harm | releases |\n| --- | --- | --- |")
   for _, row in ipairs(tables.defects) do
@@ -347,7 +360,7 @@ never ran, so the workarounds and the signs in production are untested. Source f
   for _, row in ipairs(tables.defects) do
     out.raw("\n## %s\n", row.name)
     for _, part in ipairs(defect_cards.rows(row.name)) do
-      out.raw("- **%s** %s", sentence(part.label), part.text)
+      if not part.is_default then out.raw("- **%s** %s", sentence(part.label), part.text) end
     end
     out.raw("- **Scenario.** `%s`", defect_cards.get(row.name).scenario)
   end
@@ -376,18 +389,23 @@ end
 
 --- Prints docs/reference/fields.md.
 ---@param out terminal.Output
----@param tables table
-function reference.fields(out, tables)
-  calls.begin_page(out, "fields", "Result fields",
-    "[results.md](results.md) explains the files.\n")
+function reference.fields(out)
+  calls.begin_page(out, "fields", "Result fields", [[
+This page lists the fields that your scripts can read; [results.md](results.md) explains the files
+and metrics. Results also contain fields for replisim's own reports. Those are not listed here, and
+any release may change or remove them.
+
+`{a, b}` is an object with the fields `a` and `b`, or a list of such objects. `a.b` is the field `b`
+of `a`, or of each of its elements. Names that end in `_s` are in seconds. Gates use the
+same names for metrics as limits do.
+]])
   for _, section in ipairs(FIELDS) do
     out.raw("\n## %s\n\n| name | meaning |\n| --- | --- |", section[1])
     for _, row in ipairs(field_rows(section)) do out.raw("| %s | %s |", row.names, row.text) end
   end
-  out.raw("\n## Observations\n\n| kind | meaning | fields |\n| --- | --- | --- |")
-  for _, row in ipairs(tables.observations) do
-    out.raw("| `%s` | %s | %s |", row.name, row.about, observation_fields(row))
-  end
+  out.raw("\n## Observations\n\n%s", [[
+An observation is an event that a node records in a trace. `replisim list observations` lists the
+kinds, and `replisim describe KIND` prints the fields of one kind and their possible values.]])
 end
 
 return reference
