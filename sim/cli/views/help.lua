@@ -199,6 +199,7 @@ local function render(text, format) return render_blocks(parse(text), format) en
 ---@param command cli.Command
 ---@param owners table<string, string> the command that describes each option so far; this function adds to it
 ---@param reference string the label of such a row, in which NAME stands for the earlier command
+---@return table[]
 local function manual_blocks(command, owners, reference)
   local blocks, is_load = parse(command_text(command)), false
   -- `describe` comes before `run`, but readers look for the options of a scenario under `run`.
