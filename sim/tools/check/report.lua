@@ -362,7 +362,7 @@ local function name_field(context, place)
     member = type(member) == "table" and member[position or key] or nil
     local label = value.text(member, "name")
     local element = position and ("[%s]"):format(label ~= "" and label or position - 1)
-    name = name .. (element or "." .. key)
+    name = name .. (element or ("." .. key))
   end
   field = name:gsub("^%.", ""):gsub("^spec%.template%.spec%.", "")
   return object and native.one_line(edits.key(object):gsub("/", " ", 1) .. field:gsub("^.", ", %0"))
