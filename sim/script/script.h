@@ -19,8 +19,8 @@
 /* What the user asked for on the command line; all borrowed for the call. */
 struct script_options {
     const char *path;        /* of the scenario; also the place of the files it names */
-    const char *typed_path;  /* the name by which the user found the file, or NULL */
     const char *text;        /* of the file, as sim_text_read gives it; NULL: it is read */
+    const char *typed_path;  /* the name by which the user found the file, or NULL */
     const char *const *sets; /* each "key=value", as after --set, or with a prefix from above */
     size_t set_count;
     /* The cluster of --manifests, or NULL: an import.Supply (sim/tools/import/manifest/supply.lua), with the further

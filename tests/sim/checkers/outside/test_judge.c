@@ -232,7 +232,7 @@ static void install_lie(void *context, struct sim_world *world)
 TEST(falsified_evidence_is_a_violation, .end = ROWS(LIES))
 {
     lie = &LIES[_i];
-    run((struct script_options){"honest.lua", HONEST, .world_begins = install_lie}, NULL);
+    run((struct script_options){"honest.lua", .text = HONEST, .world_begins = install_lie}, NULL);
     assert_violated(lie->property, lie->what);
     script_outcome_clear(&outcome);
 }
