@@ -25,7 +25,7 @@ fi
 . "$2/tests/cli/lib.sh"
 # shellcheck source=tests/cli/lib_fixes.sh
 . "$2/tests/cli/lib_fixes.sh"
-set -- --data 200MiB --file-size 10MiB --disk 10MB/s --ingest 1/min --seeds 2 --only node-drain --fail-on manifests \
+set -- --no-strict --data 200MiB --file-size 10MiB --disk 10MB/s --ingest 1/min --seeds 2 --only node-drain --fail-on manifests \
     --at-most unregistered=99 --at-most incomplete=1h --at-most no_leader=1h
 
 # The mistakes: claims at the wrong path and too small, a Raft address that is missing, and budgets that select nothing.

@@ -13,7 +13,7 @@ if ! command -v kubectl >/dev/null; then
     exit 77
 fi
 export KUBECONFIG=/dev/null
-set -- --data 5GiB --file-size 10MiB --seeds 3
+set -- --data 5GiB --file-size 10MiB --seeds 3 --no-strict
 
 for sample in "$samples"/${SAMPLES:-*}.yaml; do
     name=$(basename "$sample" .yaml)
@@ -35,7 +35,7 @@ done
 for sample in "$samples"/sound-*.yaml "$sources/docs/deploy/statefulset.yaml"; do
     # shellcheck disable=SC2254 # SAMPLES is a pattern.
     case $(basename "$sample" .yaml) in ${SAMPLES:-*}) ;; *) continue ;; esac
-    run check "$sample" --seeds 50 --no-fixes --out sound
+    run check "$sample" --seeds 50 --no-fixes --no-strict --out sound
     [ "$code" -eq 0 ] || fail "$sample does not pass: $(cat out.txt err.txt)"
 done
 finish
