@@ -75,7 +75,7 @@ local function list_improvements(check)
     for metric, contrast in pairs(operation.contrast or {}) do
       local label = (outcome.NAMED[metric] or {}).label or metric
       texts[#texts + 1] = contrast == "smaller" and not is_ended[metric]
-        and ("lower %s in %s"):format(label, operation.title) or nil
+        and ('lower "%s" in %s'):format(label, operation.title) or nil
     end
   end
   for _, each in ipairs(check.verdict == "fail" and (check.scenarios or {}).each or {}) do

@@ -19,7 +19,7 @@ local LINES_MAX = 40 -- that are not blank or folded
 local function prose(text)
   return (text:gsub("%S+", function(word)
     local before, core, after = word:match("^(%(?)(.-)([,.:;)]*)$")
-    local is_plain = core:find("^%w[%w,'/-]*$") or core:find("^[%d.]*$")
+    local is_plain = core:find([[^"?%w[%w,'/-]*"?$]]) or core:find("^[%d.]*$")
     return is_plain and word or before .. grid.code(core) .. after
   end))
 end
