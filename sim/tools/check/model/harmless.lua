@@ -1,6 +1,6 @@
 -- The edits that need no review although they change nothing that is simulated or reported. Any other such edit of an
 -- object that the cluster depends on is not judged.
-local limits = require "sim.tools.import.manifest.limits"
+local limits = require "sim.tools.import.workload.limits"
 local list = require "sim.base.lua.list"
 local patch = require "sim.tools.check.model.patch"
 local ties = require "sim.tools.import.fields.ties"

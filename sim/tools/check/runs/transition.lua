@@ -1,7 +1,7 @@
 -- Finds what goes wrong between two sets of manifests, although each may be sound and no run shows it.
 local edits = require "sim.tools.check.model.edits"
 local harmless = require "sim.tools.check.model.harmless"
-local limits = require "sim.tools.import.manifest.limits"
+local limits = require "sim.tools.import.workload.limits"
 local list = require "sim.base.lua.list"
 local native = require "sim.tools.check.model.native"
 local patch = require "sim.tools.check.model.patch"

@@ -1,7 +1,7 @@
 -- Classes the settings that no simulation or check reads, as harmless or as not judged. The keys are those of Arc's
 -- internal/config/config.go, written as variables without ARC_.
 local job = require "sim.tools.import.job"
-local limits = require "sim.tools.import.manifest.limits"
+local limits = require "sim.tools.import.workload.limits"
 local native = require "sim.tools.import.native"
 local spelling = require "sim.tools.import.spelling"
 local value = require "sim.tools.import.value"

@@ -1,6 +1,5 @@
 -- Finds the resource limits and timeouts that a change cuts and that no run simulates.
 local list = require "sim.base.lua.list"
-local setting = require "sim.tools.import.manifest.setting"
 local value = require "sim.tools.import.value"
 
 local limits = {}
@@ -84,7 +83,7 @@ function limits.list_cuts(old, new)
   end
   for variable in pairs(list.copy(list.copy(old.settings, new.settings),
     list.copy(old.ignored_settings, new.ignored_settings))) do
-    local before, after = setting.of(old, variable), setting.of(new, variable)
+    local before, after = old.settings[variable] or {}, new.settings[variable] or {}
     local is_cut = (limits.is_listed(variable) or variable:find("^ARC_.*TIMEOUT"))
       and not (before.pair or after.pair)
       and limits.is_cut(old.ignored_settings[variable] or before.identity,
