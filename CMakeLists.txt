@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 4.4)
-project(replisim VERSION 0.5.0 LANGUAGES C
+project(replisim VERSION 0.6.0 LANGUAGES C
         DESCRIPTION "Deterministic simulation and protocol testing of peer file replication")
 
 if((CMAKE_C_COMPILER_ID STREQUAL GNU AND CMAKE_C_COMPILER_VERSION VERSION_LESS 16) OR

@@ -1,7 +1,7 @@
 # An image with replisim and its scenarios, for docker run, Kubernetes and GitHub Actions.
 #
-#   docker build -f docs/ci/Dockerfile -t registry.example.com/replisim:0.5.0 .
-#   docker run --rm registry.example.com/replisim:0.5.0 run pod-rotation
+#   docker build -f docs/ci/Dockerfile -t registry.example.com/replisim:0.6.0 .
+#   docker run --rm registry.example.com/replisim:0.6.0 run pod-rotation
 #
 # The first stage makes the Debian package, the second installs it with the libraries that it asks for.
 FROM debian:13-slim AS build

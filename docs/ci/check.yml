@@ -57,7 +57,7 @@ jobs:
           options: ${{ env.LOAD }}
           budget: 60m
           # To skip the build, name the tarball of the same release:
-          # tarball: https://github.com/OWNER/replisim/releases/download/v0.5.0/replisim-0.5.0-linux-x86_64.tar.gz
+          # tarball: https://github.com/OWNER/replisim/releases/download/v0.6.0/replisim-0.6.0-linux-x86_64.tar.gz
           # sha256: CHECKSUM
 
   nightly:

@@ -33,7 +33,7 @@ jobs:
           fetch-depth: 2
       - name: install
         env:
-          TARBALL: https://github.com/OWNER/replisim/releases/download/v0.5.0/replisim-0.5.0-linux-x86_64.tar.gz
+          TARBALL: https://github.com/OWNER/replisim/releases/download/v0.6.0/replisim-0.6.0-linux-x86_64.tar.gz
           SHA256: CHECKSUM
         run: |
           mkdir "$RUNNER_TEMP/replisim"

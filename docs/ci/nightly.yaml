@@ -49,7 +49,7 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           containers:
             - name: sweep
-              image: registry.example.com/replisim:0.5.0
+              image: registry.example.com/replisim:0.6.0
               securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
               command: ["sh", "-c"]
               # Each night has a folder of its own, and a hundred seeds that no other night has. A pod that

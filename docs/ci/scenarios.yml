@@ -17,7 +17,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 75
     container:
-      image: registry.example.com/replisim:0.5.0
+      image: registry.example.com/replisim:0.6.0
       # The image's own user may not write to the checkout.
       options: --user root
     steps:

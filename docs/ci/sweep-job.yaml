@@ -51,7 +51,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: shard
-          image: registry.example.com/replisim:0.5.0
+          image: registry.example.com/replisim:0.6.0
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           command: ["sh", "-c"]
           # What the runs found is judged when all shards are joined (--no-verdict).

@@ -27,7 +27,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: merge
-          image: registry.example.com/replisim:0.5.0
+          image: registry.example.com/replisim:0.6.0
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           command: ["sh", "-c"]
           # With a budget of 0, the sweep only summarizes the merged database. A missing shard fails it.

@@ -62,7 +62,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: node
-          image: registry.example.com/replisim:0.5.0 # docs/ci/Dockerfile
+          image: registry.example.com/replisim:0.6.0 # docs/ci/Dockerfile
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
