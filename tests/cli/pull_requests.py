@@ -212,7 +212,7 @@ def check_commands(sources: str) -> None:
     """Runs the command of the README, which is that of the guide with its load as options."""
     guide = pathlib.Path(f"{sources}/docs/guides/rotations.md").read_text(encoding="utf-8")
     readme = pathlib.Path(f"{sources}/README.md").read_text(encoding="utf-8")
-    command, = re.findall(r"^(replisim check .*\\\n.*)", readme, flags=re.M)
+    command, = re.findall(r"^\$ (replisim check .*\\\n.*)", readme, flags=re.M)
     short, = set(re.findall(r"^\$ (replisim check .*)", guide, flags=re.M))
     load = [f"--{key} {value}" for key, value in re.findall(r'^(\w+) = "?([^" ]+)', guide, flags=re.M)]
     assert command.replace("\\", "").split() == " ".join([short, *load]).split(), command

@@ -65,7 +65,7 @@ done
 
 # ---- The pages ----
 enter readme
-run_page "$sources/README.md" 2 "tests/run.sh${slow:+|$slow}"
+run_page "$sources/README.md" 8 "${slow:+^replisim (check new|fuzz)}"
 check_wording
 [ "$(command -v replisim)" = "$PWD/build/release/sim/cli/replisim" ] || fail "the README does not set PATH"
 sh sim/quickstart.sh | grep -qF "export PATH=\"$PWD/build/release/sim/cli:" || fail "the quick start does not show PATH"

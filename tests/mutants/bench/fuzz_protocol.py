@@ -2,9 +2,8 @@
 
 usage: fuzz_protocol.py [--budget SECONDS] PATCH...
 
-Without --budget, the command is that of the README."""
+The default budget is 10 s, a sixth of that of the command."""
 import argparse
-import re
 import shutil
 import subprocess
 import sys
@@ -30,22 +29,20 @@ def install(defect: Defect, prefix: Path) -> Path:
     return Path(shutil.copy(Planted(defect, PROGRAM_BUILD, prefix / "program").made(PROGRAM), prefix / "bin"))
 
 
-def is_found(defect: Defect, options: list[str]) -> bool:
+def is_found(defect: Defect, budget: str) -> bool:
     with tempfile.TemporaryDirectory() as scratch:
         program = install(defect, Path(scratch))
         print(f"== {defect.name}: {defect.about}", flush=True)
-        ended = subprocess.run([program, "fuzz", *options, "--corpus", "corpus"], cwd=scratch, check=False)
+        ended = subprocess.run([program, "fuzz", "--budget", budget, "--corpus", "corpus"], cwd=scratch, check=False)
         return ended.returncode == 1
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--budget")
+    parser.add_argument("--budget", default="10")
     parser.add_argument("patches", nargs="+")
     given = parser.parse_args()
-    of_readme = re.findall(r"^replisim fuzz (.*)", (ROOT / "README.md").read_text(encoding="utf-8"), re.MULTILINE)[0]
-    options = ["--budget", given.budget] if given.budget else of_readme.split()
-    missed = [patch for patch in given.patches if not is_found(read_defect(patch), options)]
+    missed = [patch for patch in given.patches if not is_found(read_defect(patch), given.budget)]
     print(f"{len(given.patches) - len(missed)} of {len(given.patches)} found")
     for patch in missed:
         print(f"FAILED: not found: {patch}")
