@@ -195,7 +195,7 @@
 
 ---@class (exact) replisim.Cluster.assume_files
 ---@field count? replisim.Count # files in the file manifest besides the simulated ones
----@field rate? replisim.Frequency # registrations, each of which makes Arc before 27.01 sort all paths again
+---@field rate? replisim.Frequency # registrations; before 27.01 each makes Arc sort again, which slows catch-up
 
 ---@class (exact) replisim.Cluster.compact
 ---@field inputs? replisim.Count

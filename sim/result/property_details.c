@@ -151,10 +151,10 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "dropped. The node may wait longer while two running pods advertise one address.",
     [SIM_PROP_STAYS_READY] =
         "A ready node may become unready if it has no room for a file that replaces others, or if "
-        "its disk was ever full and such a file is missing. It also may while a leader contradicts "
-        "its log, if a volume was restored or the cluster has Arc nodes. And it may if its "
-        "manifest has forgotten deletions that it never applied, or any while a merged or replaced "
-        "file is missing (1.7).\nWith `max_staleness`, a "
+        "its disk was ever full and such a file is missing. After a volume was restored, or "
+        "with Arc nodes, it may be unready while a leader contradicts its log. It may also become "
+        "unready if its manifest has forgotten deletions (1.7), and it either never applied them "
+        "or lacks a merged or replaced file.\nWith `max_staleness`, a "
         "node may become unready if for that long it has lacked a file, or a fault has kept it "
         "from the leader, the log or its disk. Verifying files can justify that too, in a scrub or "
         "after a start without catch-up. If `max_staleness` is at most 10 s or the disk is full, "
@@ -309,8 +309,6 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
     [SIM_PROP_STAYS_DELETED] =
         "This applies to `current` under a leader of `current`, for the "
         "deletions and registrations that the manifest still remembers (1.7).",
-    [SIM_PROP_SAME_SEED_SAME_TRACE] =
-        "Only `replisim run --check-determinism` checks it, by running twice.",
 };
 
 const char *sim_property_details(enum sim_property property)

@@ -34,8 +34,6 @@ and others in the [models of Arc's releases](arc-models.md). This command prints
 replisim list scenarios --markdown scenarios/reference
 ```
 
-Each row says what the scenario shows, and which [property](properties.md) each release violates, which
-`replisim matrix NAME` verifies. For recent releases, it also says where the defect is in Arc's source, or what fixed it.
-There, `arc` stands for [version](arc-models.md#arcs-versions) 26.09.1, and `arc-26.09` for 26.09.4. A release that a row
+In that table, `arc` stands for [version](arc-models.md#arcs-versions) 26.09.1, and `arc-26.09` for 26.09.4. A release that a row
 does not name may still fail that scenario through another defect. Arc fails some scenarios of other folders too.
 END

@@ -56,9 +56,8 @@ function defect_cards.rows(name)
         versions were only read."):format(card.run)
       or "Read in Arc's source. No run of Arc's code is on record for it." },
     { label = "source", text = card.source },
-    { label = "Arc's notes", is_default = card.notes == false, text = card.notes == false
-      and "No description was found, but Arc's notes were read only in part."
-      or "Arc describes it in " .. card.notes .. "." },
+    { label = "Arc's notes", text = card.notes and "Arc describes it in " .. card.notes .. "."
+      or "No description was found, but Arc's notes were read only in part." },
   }
 end
 

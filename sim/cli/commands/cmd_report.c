@@ -360,9 +360,9 @@ static const struct cli_option option_rows[] = {
      .help = "allows the two sides to have different seeds"},
     {.prose =
          "\n"
-         "WHAT is " CLI_METRICS ". A limit is refused if a run lacks its metric, as "
-         "older databases, traces and live runs lack visible. A gate can also allow a percentage "
-         "more of a count of the outcome other than lost, or of checks.\n\n"
+         "WHAT is " CLI_METRICS ". A limit is refused if a run lacks its metric; older databases, "
+         "traces and live runs lack visible. A gate on checks, or on a count of the outcome other "
+         "than lost, can also be a percentage, as in refused=5%.\n\n"
          "Runs are paired by scenario, seed and the values of `sweep --vary`. A metric is worse if "
          "its mean rose by more than its allowance, and chance is excluded. A gate on a count, "
          "such as lost=3, compares the sums of all runs, and needs no proof. Without `all`, a gate "
@@ -379,7 +379,7 @@ static const struct cli_option option_rows[] = {
              "worst run of each scenario, and with --against the baseline's run with that seed, so "
              "use the folder in which the sweep ran"},
     {CLI_VERBOSE, .flag = &given.is_verbose,
-     .help = "also prints what the page folds: failures, lag by node, hardware and settings"},
+     .help = "also prints the details: failures, lag by node, hardware and settings"},
     CLI_HEADING("formats that replace the summary on standard output:"),
     {"--markdown", .take = parse_output_format_option,
      .help = "Markdown that fits into a GitHub comment"},

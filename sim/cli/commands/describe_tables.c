@@ -45,13 +45,11 @@ static const struct {
      "n:hostile{ kind = \"corrupt-body\", p = 0.5, for_ = \"1m\" }"},
     {"nemesis", "Random faults",
      "`c:nemesis` draws these faults from the seed. It performs an action only if `faults` names "
-     "it, "
-     "or is `{ \"everything\" }`.",
+     "it, or is `{ \"everything\" }`.",
      "c:nemesis{ faults = { \"partition\", \"kill\" }, every = \"5s..30s\", until_ = \"10m\" }"},
     {"attacker", "Attackers",
      "An attacker can connect to nodes. With `on_path` it also reads and changes the messages "
-     "between "
-     "two nodes. It knows the shared secret only with `member`.",
+     "between two nodes. It knows the shared secret only with `member`.",
      "local a = c:attacker{ on_path = { x, y } }"},
 };
 #define GROUP_COUNT (sizeof groups / sizeof groups[0])

@@ -105,7 +105,7 @@ local function flatten(options, prefix, rows)
   for _, option in ipairs(options) do
     local types = type_of(option, "table"):gsub("|fun%(params: table, drawn.*", "")
     rows[#rows + 1] = { key = option.key, path = prefix .. option.key,
-      summary = option.summary or "", type = types:gsub("replisim%.", ""),
+      summary = option.summary, type = types:gsub("replisim%.", ""),
       default = option.required and "required" or option.default }
     flatten(option.options, prefix .. option.key .. ".", rows)
   end
@@ -128,7 +128,7 @@ local function option_item(row, label)
   local default = row.default and
     (row.default == "required" and ", " or ", default ") .. row.default
   return ("- %s (%s%s)%s"):format(label, row.type, default or "",
-    row.summary ~= "" and ": " .. row.summary or "")
+    row.summary and ": " .. row.summary or "")
 end
 
 local function call_entry(call)
@@ -177,24 +177,38 @@ function calls.find(document, word)
   return entries
 end
 
---- Prints a table of options. A long table only names the options that `seen` has from an earlier one.
+local function key_list(options)
+  return table.concat(map(options, function(option) return "`" .. option.key .. "`" end), ", ")
+end
+
+--- Prints a table of options. It only names the options and inner tables that `seen` has from an earlier long one.
 local function write_options(out, owner, options, seen)
-  local repeated = {}
-  local fresh = map(options, function(option)
-    local identity = option.key .. type_of(option, "table") .. tostring(option.summary)
-    local is_repeated = #options > 20 and seen[identity]
-    repeated[#repeated + 1] = is_repeated and { key = option.key, owner = seen[identity] } or nil
-    seen[identity] = seen[identity] or #options > 20 and owner
-    return not is_repeated and option
-  end)
-  if #fresh > 0 then out.raw("\n| key | type | default | meaning |\n| --- | --- | --- | --- |") end
-  for _, row in ipairs(flatten(fresh, "", {})) do
-    out.raw("| `%s` | `%s` | %s | %s |", row.path, row.type:gsub("|", "\\|"),
-      row.default or "", row.summary)
+  local repeated, rows, is_long = {}, {}, #options > 10
+  for _, option in ipairs(options) do
+    local lines, inner = flatten({ option }, "", {}), key_list(option.options)
+    local head, identity = lines[1], option_item(lines[1], option.key)
+    if is_long and seen[identity] and option.key ~= "for_" then
+      repeated[#repeated + 1], lines = { key = option.key, owner = seen[identity] }, {}
+    elseif #option.options > 5 and seen[inner] then
+      lines, head.summary = { head }, ("has the same keys as `%s`"):format(seen[inner])
+    elseif #option.options > 20 then
+      lines, head.summary = { head }, ("%s. `replisim describe %s.%s` explains its keys: %s")
+        :format(head.summary, owner, option.key, inner)
+    end
+    seen[identity], seen[inner] = seen[identity] or is_long and owner, seen[inner] or option.key
+    table.move(lines, 1, #lines, #rows + 1, rows)
   end
-  for _, rows in ipairs(group(repeated, function(row) return row.owner end)) do
-    out.raw("\nAs in [%s](#%s): `%s`.", rows[1].owner, rows[1].owner:gsub("[:.]", ""),
-      table.concat(map(rows, function(row) return row.key end), "`, `"))
+  local function cell(field, text) -- Omits a column that is empty in every row.
+    return map(rows, function(row) return row[field] end)[1] and " " .. (text or "") .. " |" or ""
+  end
+  local heading = "| key | type |" .. cell("default", "default") .. cell("summary", "meaning")
+  if #rows > 0 then out.raw("\n%s\n%s", heading, (heading:gsub("[^|]+", " --- "))) end
+  for _, row in ipairs(rows) do
+    out.raw("| `%s` | `%s` |%s%s", row.path, row.type:gsub("|", "\\|"),
+      cell("default", row.default), cell("summary", row.summary))
+  end
+  for _, keys in ipairs(group(repeated, function(row) return row.owner end)) do
+    out.raw("\nAs in [%s](#%s): %s.", keys[1].owner, keys[1].owner:gsub("[:.]", ""), key_list(keys))
   end
 end
 
@@ -203,14 +217,8 @@ end
 ---@param document api.Document
 function calls.markdown(out, document)
   calls.begin_page(out, "calls", "Scenario keys and calls", [[
-[scenario-api.md](scenario-api.md) explains the concepts and how values are written. `?` marks
-what may be omitted or nil. The word in parentheses after a signature tells `replisim shrink` what
-the call does. Calls marked "drill" also work on [real nodes](node.md#run-a-drill).
-
-A call that a fault prevents, such as `n:remove` of a file that has not arrived, returns nil and the
-reason, and the run warns of it. Use `assert` to make that an error. Before the first fault, and
-inside `pcall` or `xpcall`, the call raises an error. A flush that fails returns a short or empty
-list, which is true in Lua, so test its length: `assert(#c:flush{ files = 3 } == 3)`.
+[scenario-api.md](scenario-api.md#values) explains how values are written, and how calls fail. `?`
+marks what may be omitted or nil. A "drill" call also works on [real nodes](node.md#run-a-drill).
 
 ## Scenario
 ]])
@@ -230,8 +238,8 @@ list, which is true in Lua, so test its length: `assert(#c:flush{ files = 3 } ==
     end
     for _, call in ipairs(document.calls) do
       if call.object == object[1] then
-        out.raw("\n### %s\n\n%s (%s%s)\n\n%s", name_of(call), signature(call), call.kind,
-          call.works_in_drills and ", drill" or "", (explanation(call):gsub("\n", "\n\n")))
+        out.raw("\n### %s\n\n%s%s\n\n%s", name_of(call), signature(call),
+          call.works_in_drills and " (drill)" or "", (explanation(call):gsub("\n", "\n\n")))
         write_options(out, name_of(call), call.options, seen)
       end
     end

@@ -7,8 +7,8 @@ local FIGURES = table.concat(list.map(outcome.DEFINITIONS, function(each)
   if each.key:find("^former_") then return "" end -- Only reports on old results have these.
   local name = ""
   if each.plus then
-    name = (" Limits, gates and summaries use the sum of this field and `outcome.%s`, under the \z
-      name `%s`."):format(each.plus, each.name)
+    name = (" The metric `%s`, which summaries print and limits and gates judge, is this number \z
+      plus `outcome.%s`."):format(each.name, each.plus)
   elseif each.name then
     name = (" Limits call it `%s`."):format(each.name)
   end

@@ -13,7 +13,7 @@ local reference = {}
 ---@field kind string
 ---@field text string paragraphs in Markdown, one on each line
 ---@field rows? { label: string, text: string }[] labelled paragraphs
----@field facts? string[][] rows of a label and a value
+---@field facts? string[][] rows of a label and a value; config.md omits those with `follows_rule`
 
 local function sentence(text) return text:sub(1, 1):upper() .. text:sub(2) .. "." end
 local function code(text) return "`" .. text .. "`" end
@@ -44,20 +44,16 @@ local function known_violations(row)
   return table.concat(lines, "\n")
 end
 
-local function property_entry(row)
-  return { name = row.name, kind = "property: " .. row.rank,
-    text = table.concat({ sentence(row.about), row.details }, "\n") }
-end
-
 local function config_entry(row)
   local facts = {
     { "value", row.type .. (row.unit ~= "" and ", in " .. row.unit or "") },
     { "default", row.default == "" and '""' or row.default },
-    { "TOML key", (row.name:find(".", 1, true) and "" or "cluster.") .. row.name },
-    { "variable", row.variable },
+    { "TOML key", (row.name:find("%.") and "" or "cluster.") .. row.name, follows_rule = true },
+    { "variable", row.variable, follows_rule = true },
   }
   facts[#facts + 1] = row.max > 0 and { "range", "1 to " .. row.max } or nil
-  facts[#facts + 1] = row.rule ~= "" and { "special", row.rule } or nil
+  facts[#facts + 1] = row.rule ~= "" and
+    { "special", row.rule, follows_rule = row.rule == "<= 0: " .. row.default } or nil
   for _, alias in ipairs(row.aliases) do facts[#facts + 1] = { "alias", alias } end
   local text = sentence(row.about)
   for _, use in ipairs(row.uses) do
@@ -136,9 +132,9 @@ end
 local ENTRIES = {
   config = config_entry, releases = release_entry, measures = measure_entry, defects = defect_entry,
   properties = function(row)
-    local entry = property_entry(row)
-    entry.text = table.concat({ entry.text, known_violations(row), row.judged }, "\n")
-    return entry
+    return { name = row.name, kind = "property: " .. row.rank,
+      text = table.concat({ sentence(row.about), row.details or "", known_violations(row),
+        row.judged }, "\n") }
   end,
   faults = function(row)
     local call = row.example:match("[%w.]+:" .. row.name) or row.example:match("[%w.]+:[%w_]+")
@@ -249,16 +245,6 @@ function reference.describe(out, tables)
   end
 end
 
-local function write_section(out, entry)
-  out.raw("\n### %s\n\n%s", entry.name, (entry.text:gsub("\n", "\n\n")))
-  if entry.facts then
-    out.raw("\n%s.", table.concat(map(entry.facts, function(fact)
-      return sentence(fact[1]):sub(1, -2) .. ": " ..
-        (fact[2]:find("^[^ ]*[._][^ ]*$") and code(fact[2]) or fact[2])
-    end), ". "))
-  end
-end
-
 local function by_rank(tables)
   local ranks = terminal.group(tables.properties, function(row) return row.rank end)
   table.sort(ranks, function(left, right) return left[1].order < right[1].order end)
@@ -297,26 +283,21 @@ end
 ---@param tables table
 function reference.properties(out, tables)
   calls.begin_page(out, "properties", "Properties", [[
-A property is a rule that every run checks, unless its entry says otherwise;
-[invariants.md](invariants.md) explains when. Properties are ranked by what a violation costs.
-`current` is replisim's own implementation, and the other releases are
-[models of Arc](arc-models.md). Numbers in parentheses are sections of
-[behaviour.md](../internals/behaviour.md), and the [glossary](../internals/architecture.md#glossary)
-defines the terms.
+A property is a rule that [every run checks](invariants.md), unless its entry says otherwise. Only
+`--check-determinism` checks `same-seed-same-trace`. Properties are ranked by what a violation
+costs. Numbers in parentheses are sections of [behaviour.md](../internals/behaviour.md), and the
+[glossary](../internals/architecture.md#glossary) defines the terms.
 
-`replisim describe PROPERTY` lists the releases that are known to violate a property, with the
-reasons. `replisim describe RELEASE` lists the properties that a release is known to violate.
+The rules of protocol hygiene have exceptions, and their checks have blind spots; `replisim describe
+PROPERTY` prints both, and the releases that are known to violate a property. `replisim describe
+RELEASE` lists the properties that a release is known to violate.
 ]])
-  local ranks = by_rank(tables)
-  out.raw("\n| rank | properties |\n| --- | --- |")
-  for _, rows in ipairs(ranks) do
-    out.raw("| %s | %s |", rows[1].rank, table.concat(map(rows, function(row)
-      return ("[%s](#%s)"):format(row.name, row.name)
-    end), ", "))
-  end
-  for _, rows in ipairs(ranks) do
+  for _, rows in ipairs(by_rank(tables)) do
     out.raw("\n## %s", sentence(rows[1].rank):sub(1, -2))
-    for _, row in ipairs(rows) do write_section(out, property_entry(row)) end
+    for _, row in ipairs(rows) do
+      local details = row.rank ~= "protocol hygiene" and row.details and "\n" .. row.details or ""
+      out.raw("\n### %s\n\n%s%s", row.name, sentence(row.about), (details:gsub("\n", "\n\n")))
+    end
   end
 end
 
@@ -328,11 +309,27 @@ function reference.config(out, tables)
 A [real node](node.md) reads these keys from its TOML file, its environment and `--config`.
 A scenario sets them in `cluster.config`. `replisim node` turns `enabled` and `replication_enabled`
 on by default. A simulation of Arc has the [settings of Arc's image](arc-models.md#settings).
-A key applies to all releases unless a list under it says otherwise.
+In a TOML file, a key without a dot belongs to `[cluster]`. A key's environment variable is `ARC_`
+followed by its section and name in upper case, as in `ARC_CLUSTER_SEEDS` and `ARC_WAL_ENABLED`.
+An integer of 0 or less selects the default, unless the entry has other special values.
+
+A key applies to all releases unless a list under it says otherwise. The list under the first key
+of the sections `reconciliation`, `ingest` and `wal` applies to the whole section.
 
 ## Keys
 ]])
-  for _, row in ipairs(tables.config) do write_section(out, config_entry(row)) end
+  local seen = {}
+  for _, row in ipairs(tables.config) do
+    local entry, section = config_entry(row), row.name:match("^.*%.") or row.name
+    local text = entry.text:gsub("\n[^\n]*", function(remark)
+      seen[section .. remark] = seen[section .. remark] or row
+      return seen[section .. remark] == row and "\n" .. remark or ""
+    end)
+    out.raw("\n### %s\n\n%s\n\n%s.", row.name, text, table.concat(map(entry.facts, function(fact)
+      return not fact.follows_rule and sentence(fact[1]):sub(1, -2) .. ": " ..
+        (fact[2]:find("^[^ ]*[._][^ ]*$") and code(fact[2]) or fact[2])
+    end), ". "))
+  end
 end
 
 --- Prints docs/reference/defects.md.
@@ -341,28 +338,25 @@ end
 function reference.defects(out, tables)
   calls.begin_page(out, "defects", "Defects of Arc", [[
 Failed runs and [`replisim check`](check.md) name these defects of clusters on local storage.
-`replisim describe NAME` prints one of them.
+`replisim list defects` prints an overview. `replisim describe NAME` also shows where a defect is in
+Arc's source, and where Arc's release notes or manual describe it.
 
 Language models wrote this page from Arc's source, release notes and manual. The releases are those
 of [replisim's models](arc-models.md); peer replication began with 26.05.1. Arc's server program
-never ran, so the workarounds and the signs in production are untested. Source files are under
-`internal/cluster/` unless their path begins with `internal/` or `cmd/`.
-
-An entry has **Evidence** only if a run of Arc's code is on record; the other defects were found by
-reading its source. It has **Arc's notes** only if a description was found there, but those notes
-were read only in part.
+never ran, so the workarounds and the signs in production are untested. An entry has **Evidence**
+only if a run of Arc's code is on record; the other defects were found by reading its source.
+**To upgrade from a version before 26.09.2, stop all pods first.**
 ]])
-  out.raw("\n| defect | harm | releases |\n| --- | --- | --- |")
   for _, row in ipairs(tables.defects) do
     local card = defect_cards.get(row.name)
-    out.raw("| [%s](#%s) | %s | %s |", row.name, row.name, card.harm, defect_cards.releases(card))
-  end
-  for _, row in ipairs(tables.defects) do
     out.raw("\n## %s\n", row.name)
     for _, part in ipairs(defect_cards.rows(row.name)) do
-      if not part.is_default then out.raw("- **%s** %s", sentence(part.label), part.text) end
+      if not (part.is_default or part.label == "source" or part.label == "Arc's notes") then
+        out.raw("- **%s** %s", sentence(part.label),
+          part.label == "releases" and defect_cards.releases(card) or part.text)
+      end
     end
-    out.raw("- **Scenario.** `%s`", defect_cards.get(row.name).scenario)
+    out.raw("- **Scenario.** `%s`", card.scenario)
   end
 end
 
@@ -371,18 +365,19 @@ end
 ---@param tables table
 function reference.faults(out, tables)
   calls.begin_page(out, "faults", "Faults", [[
-A scenario injects these faults with the [calls](calls.md) in the examples. All faults end when its
-`run` function returns.
+A scenario injects these faults with [calls](calls.md). All faults end when its `run` function
+returns. `replisim describe NAME` prints an example of a fault, and how a node should react to it.
 ]])
   local other = { name = "other", title = "Network, processes and files" }
   for _, group in ipairs({ other, table.unpack(tables.groups) }) do
-    local members = group_members(group, tables)
-    out.raw("\n## %s\n\n%s%s", group.title, group.about and group.about .. "\n\n" or "",
-      members[1].effect and "| fault | what happens | effect | example |\n| --- | --- | --- | --- |"
+    local has_examples = group == other or group.name == "attacker"
+    out.raw("\n## %s\n\n%s%s", group.title,
+      group.about and ("%s For example: `%s`.\n\n"):format(group.about, group.example) or "",
+      has_examples and "| fault | what happens | effect | example |\n| --- | --- | --- | --- |"
       or "| kind | what happens |\n| --- | --- |")
-    for _, row in ipairs(members) do
+    for _, row in ipairs(group_members(group, tables)) do
       out.raw("| `%s` | %s |%s", row.name, row.about,
-        row.effect and (" %s | `%s` |"):format(row.effect, row.example) or "")
+        has_examples and (" %s | `%s` |"):format(row.effect, row.example) or "")
     end
   end
 end
@@ -399,7 +394,8 @@ any release may change or remove them.
 of `a`, or of each of its elements. Names that end in `_s` are in seconds. Gates use the
 same names for metrics as limits do.
 ]])
-  for _, section in ipairs(FIELDS) do
+  -- The words of summaries are not fields; only `describe` explains them.
+  for _, section in ipairs(map(FIELDS, function(s) return s[1] ~= "Summaries" and s end)) do
     out.raw("\n## %s\n\n| name | meaning |\n| --- | --- |", section[1])
     for _, row in ipairs(field_rows(section)) do out.raw("| %s | %s |", row.names, row.text) end
   end

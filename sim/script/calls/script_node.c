@@ -618,11 +618,11 @@ const struct script_call script_node_calls[] = {
         "n:replace", node_replace, FAULT, CHANGES, "Replaces the pod, and returns its successor.",
         .options = replace_options, .result = "replisim.Node?, string?",
         .details =
-            "The call returns immediately. `current` may spend all but 5 s of "
-            "`grace` (half of less than 10 s) on handing files over, unless "
+            "The call returns immediately. `current` may hand files over until 5 s before the end "
+            "of `grace`, or for half of a `grace` below 10 s, unless "
             "`shutdown_timeout` is set or the node has a controller.\n"
             "The successor is down until the old process has ended. With a stable identity it "
-            "equals `n`, but is another key in a table, and `n` stands for the old process "
+            "equals `n` but is a different key in a Lua table, and `n` refers to the old process "
             "meanwhile. If the volume is lost too, both have an empty disk from this call on."),
     SCRIPT_CALL("n:clock", node_clock, FAULT, CHANGES,
                 "Skews the wall clock. An empty table corrects it.", .effect = SCRIPT_LASTS,
