@@ -73,6 +73,9 @@ start arc --role writer --release arc-26.09 --config replication_pull_workers=16
 fuzz arc --release arc-26.09 --seed 1 --cases 30 --strict
 arc_control=$control
 
+start default --role writer
+fuzz default --seed 1 --json
+
 start killed --role writer
 fuzz killed --seed 1
 until_true 30 has_test_file killed || fail "the node fetches nothing"
@@ -91,6 +94,7 @@ wait $runs
 
 # ---- Correct nodes pass, and keep none of the files ----
 has arc '^exit code 0$' 'cases +30 '
+has default '^exit code 0$' '"untested": ?\[\]'
 has paused '^exit code 0$' 'cases +2[01] '
 for address in "$arc_control" "$control"; do
     run status --json --node "$address"

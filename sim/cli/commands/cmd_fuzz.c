@@ -16,9 +16,10 @@
 #include "sim/cli/common/verdict.h"
 #include "sim/tools/node/test_node.h"
 
-#define DEFAULT_SECONDS 60.0
-#define OPEN_FILES_MIN  1024 /* With fewer, a node may rightly close connections. */
-#define JOBS_MAX        256
+#define DEFAULT_SECONDS        60.0
+#define DEFAULT_LISTEN_SECONDS 120.0 /* The test of a puller's time limits takes this long. */
+#define OPEN_FILES_MIN         1024  /* With fewer, a node may rightly close connections. */
+#define JOBS_MAX               256
 
 static struct {
     /* These are NULL or 0 if not given. */
@@ -466,7 +467,9 @@ static int fuzz_peer(void)
         return cli_error("replisim fuzz: --file and --unregistered name the same file");
     }
     const bool is_limited_by_cases = given.case_count_max != UINT64_MAX;
-    given.seconds = given.seconds > 0 || is_limited_by_cases ? given.seconds : DEFAULT_SECONDS;
+    if (given.seconds <= 0 && !is_limited_by_cases) {
+        given.seconds = cli_peer.listen != NULL ? DEFAULT_LISTEN_SECONDS : DEFAULT_SECONDS;
+    }
     json_t *baseline = given.baseline != NULL ? read_baseline(given.baseline) : NULL;
     if (given.baseline != NULL && baseline == NULL) {
         return CLI_EXIT_WRONG;
@@ -761,10 +764,10 @@ static int fuzz_command(void)
 static const struct cli_option option_rows[] = {
     {"--list", .flag = &given.is_list, .help = "lists the targets"},
     {CLI_BUDGET, .alias = "--time", .seconds = &given.seconds,
-     .help =
-         "searches for this much real time; default 60s. The cases in progress, the fixed cases "
-         "and the confirmation of a suspicion may take 40 s more, or 120 s with --listen or "
-         "for a leak (docs/reference/fuzzer.md)"},
+     .help = "searches for this much real time; default 60s, or 120s with --listen. The cases in "
+             "progress, the fixed cases "
+             "and the confirmation of a suspicion may take 40 s more, or 120 s with --listen or "
+             "for a leak (docs/reference/fuzzer.md)"},
     {CLI_OUT_FOLDER, .folder = &given.out,
      .help = "folder for the files of findings; default: the current folder"},
     {"--corpus", "DIR", .folder = &given.corpus,
