@@ -110,6 +110,9 @@ HARMLESS: dict[str, Edit] = {
     "a slower readiness probe for the writers": probe("writer", "readiness", periodSeconds=6),
     "a third reader": spec("reader", replicas=3),
 }
+# `incomplete` is the time in which any pod lacks rows, so each further pod that restarts adds to it. With 120 other seeds,
+# a third reader raises its mean from 8.4 s to 10.2 s, across the limit of 10 s. No other finding may be worse.
+TRUE_RISES = {"a third reader": ["--accept", "rolling-restart/incomplete/arc-reader"]}
 
 
 def check(program: str, objects: Objects, *options: str) -> Any:
@@ -134,7 +137,7 @@ def main() -> int:
     for name, edit in {**REGRESSIONS, **HARMLESS}.items():
         edited = copy.deepcopy(objects)
         edit(edited)
-        result = check(program, edited, "--baseline", "baseline.json")
+        result = check(program, edited, "--baseline", "baseline.json", *TRUE_RISES.get(name, []))
         is_right = result["verdict"] == ("pass" if name in HARMLESS else "fail")
         is_retimed = timing(result) != timing(baseline)
         wrong += not is_right
