@@ -3,7 +3,7 @@
 #
 #   ```sh       Each command must exit with 0. A block that begins with "# NAME.sh" is saved as that file instead.
 #   ```console  Each command after "$ " must print the lines below it, in order; "..." stands for any text. It must
-#               exit with 1 if one of these lines begins with FAIL, and otherwise with 0.
+#               exit with 1 if one of these lines begins with FAIL, with 3 for UNDECIDED, and otherwise with 0.
 #   ```lua      A block that begins with "-- NAME.lua" is saved as that file.
 #   ```toml     Likewise for "# NAME.toml".
 #
@@ -80,7 +80,8 @@ run_step()
         page_pids="$page_pids $!"
         await_ready "$1.out" || code=1
     fi
-    [ "$code" -eq "$(grep -c -m 1 '^FAIL' "$1.shown")" ] || fail "$page: $(cat "$1.sh"): exit code $code: $(cat "$1.out")"
+    shown_code=$(awk '/^FAIL/ { code = 1 } /^UNDECIDED/ { code = 3 } END { print code + 0 }' "$1.shown")
+    [ "$code" -eq "$shown_code" ] || fail "$page: $(cat "$1.sh"): exit code $code: $(cat "$1.out")"
     ! grep -Eq '^(warning|hint):' "$1.out" || fail "$page: $(cat "$1.sh") warns: $(cat "$1.out")"
     missing=$(first_unprinted "$1.shown" "$1.out")
     [ -z "$missing" ] || fail "$page: $(cat "$1.sh") does not print '$missing': $(cat "$1.out")"

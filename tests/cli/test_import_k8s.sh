@@ -20,9 +20,9 @@ replay()
     expect 0 "^  replisim run $name.lua$" "import of $name"
     cp err.txt "$name.txt"
     run run "$name.lua" --set after=5s --trace trace.jsonl
-    # Only in the replay of crash_loop does no probe agree, which leaves it undecided.
+    # Most probes of these two replays disagree, which leaves them undecided.
     case $name in
-    crash_loop) expect 3 '] 0 of 3 probes agree with Kubernetes' "run of $name" ;;
+    crash_loop | rolling_update) expect 3 'probes agree with Kubernetes' "run of $name" ;;
     *) expect 0 'probes agree with Kubernetes' "run of $name" ;;
     esac
     zero=$(sed -n 's/^-- Time 0 is .*T\(..\):\(..\):\(..\)Z.*/\1 \2 \3/p' "$name.lua")
@@ -45,7 +45,7 @@ replay rolling_update --pods "$data/rolling_update.pods.json" <<'END'
 09:30:55 stop writer-1
 09:31:09 life-begins writer-1
 END
-# The real pods took longer to be ready. That is told, and fails nothing.
+# The real pods took longer to be ready.
 has err.txt 'arc-2 was not ready in Kubernetes, and is ready here' '3 of 8 probes agree'
 has rolling_update.txt 'DNSConfigForming (1)' 'other applications (--select): web' '9 events of sidecars and init'
 has rolling_update.lua '["arc-2"] = "reader-2"' 'stop{ grace = "45s" }' 'DNSConfigForming (1)'

@@ -60,7 +60,7 @@ local COMPARE_RESULT = [[
     c:metric("probes that differ", differing)
     if 2 * differing > compared then
       c:warn("This replay did not reproduce the incident: most probes disagree with Kubernetes.",
-        { first = true, undecided = differing == compared })
+        { first = true, undecided = true })
     end
 ]]
 
