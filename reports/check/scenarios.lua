@@ -11,7 +11,7 @@ scenarios.TITLE = "Scenarios"
 local NAMES_MAX = 3
 local NOT_JUDGED = { error = true, incomplete = true }
 local NOT_COMPARED = {
-  unchanged = "Not compared, because nothing that they simulate has changed. They have no errors.",
+  unchanged = "Not compared or judged, because nothing that they simulate has changed.",
   cached = "Their runs are cached as the baseline of later checks.",
 }
 

@@ -267,13 +267,14 @@ static void sync_container(struct kube_pod *pod)
 }
 
 /* Kubernetes might never have let an unready pod recover. The API may not have the kubelet's latest result yet. */
-static void warn_if_unready_at_end(const struct kube_pod *pod)
+static void note_if_unready_at_end(const struct kube_pod *pod)
 {
+    struct sim_result *result = &pod->kube->world->run->result;
     if (!pod->is_ready || !pod->passes_readiness) {
-        sim_warnings_add_named(&pod->kube->world->run->result.warnings, "Pod ", pod->name,
+        result->has_released_unready_pod = true;
+        sim_warnings_add_named(&result->warnings, "Pod ", pod->name,
                                " was not ready when the scenario ended. The final checks run "
-                               "without Kubernetes, so only a wait in the scenario, such as "
-                               "set:wait, can show that it recovers.",
+                               "without Kubernetes, so they cannot show that it recovers.",
                                false);
     }
 }
@@ -334,7 +335,7 @@ bool kube_kubelet_sync(struct kube_pod *pod)
     }
     detect_container_changes(pod);
     if (pod->kube->is_over && !pod->is_deleted) {
-        warn_if_unready_at_end(pod);
+        note_if_unready_at_end(pod);
         release_node_from_kubelet(pod);
         return true;
     }

@@ -22,6 +22,7 @@ struct sim_expect {
     struct sim_limit at_most[SIM_MEASURE_COUNT]; /* by measure */
     /* The scenario has replaced the default limit on lost writes, or on the other writes that never become visible. */
     bool allows_lost, allows_never_visible;
+    bool limits_unregistered; /* The scenario itself limits `unregistered`. */
 };
 
 /* Adds a limit. Of two limits on one measure the stricter one applies. */

@@ -27,8 +27,16 @@ play "$one storage = { latency = \"50ms\" }," 'local paths = c:flush{ files = 51
 passes "slow files keep the schedule" 0
 play "$slow" 'c:flush{ files = 40, bytes = "5MB", every = "100ms" } c:flush{ files = 50, bytes = "5MB", every = "50ms" }'
 passes "every falls short" 1 'rate of 600 files a minute, and achieved 60 to 70 % .* keeps its schedule'
+run run t.lua --at-most visible.max=1h
+expect 3 '' "a limit on a time, although the load has slowed down"
 play "$slow" 'c:check(#c:flush{ files = 40, bytes = "20MB", rate = "600/min" } == 40, "all are stored")'
 passes "the disk is too slow for the rate" 1 'rate of 600 files a minute, and achieved 40 to 50 % .* too slow'
+run run t.lua --at-most visible.max=1h
+expect 0 '' "a limit on a time, and a load that keeps its schedule"
+play "$one" 'c:node("writer-1"):kill() c:clients{ rate = "1/s" } c:sleep(20)'
+expect 3 '' "every write is refused"
+run run t.lua --at-most refused=20
+expect 0 '' "a limit allows that every write is refused"
 play "$slow" 'c:go(function() c:flush{ files = 1000, bytes = "20MB", rate = "600/min" } end) c:sleep(5)'
 passes "load that the end of the scenario interrupts" 1
 play "$one" 'c:flush{ files = 10, every = "1ms" } c:flush{ files = 3, every = "1s..100s" }

@@ -1,6 +1,6 @@
 #!/bin/sh
 # The final checks run without Kubernetes, which frees a pod that would never have become ready. A run that ends with an
-# unready pod must warn about that, and the wait that the warning advises must decide whether the pod recovers.
+# unready pod is therefore undecided, and the wait that it advises must decide whether the pod recovers.
 # usage: test_unready_at_end.sh PROGRAM SOURCES BUILD
 set -eu
 . "$2/tests/cli/lib.sh"
@@ -26,7 +26,8 @@ LUA
 warns()
 {
     simulate "$2" "$3"
-    expect 0 '' "$1"
+    expect 3 '' "$1"
+    grep -q "^UNDECIDED" out.txt || fail "$1: $(cat out.txt)"
     grep -q "$WARNING" out.txt || fail "$1: no warning: $(cat out.txt)"
     simulate "$2" "$3 set:wait('3m')"
     expect "$4" '' "$1, with a wait"
@@ -44,6 +45,10 @@ warns "a surge pod waits for its volume" "$published" \
     set:rollout{ wait = false } c:sleep("20s")' 1
 warns "the pod has only just been deleted" "$published" "$delete" 0
 warns "the process has only just been killed" "$published" 'set:pod(1):kill()' 0
+
+simulate "$published" "$delete"
+run run case.lua --at-most unready=1
+expect 0 '' "a limit allows the unready pod"
 
 simulate "$published" 'set:patch{ replicas = 1 }'
 expect 0 '' "a pod is scaled in"

@@ -47,9 +47,12 @@ static void warn_if_slow(struct script *script, const struct sim_flush_result *r
     const rp_time_ns gap_ns = drawn_ns > pace->mean_ns ? drawn_ns : pace->mean_ns;
     const rp_time_ns elapsed_ns = sim_world_true_now(script->world) - pace->start_ns;
     const uint64_t count = result->path_count > 0 ? result->path_count : 1;
-    if (pace->mean_ns == 0 || script->has_slow_load ||
-        elapsed_ns / 100 * SLOW_LOAD_PERCENT / count <= gap_ns ||
+    if (pace->mean_ns == 0 || elapsed_ns / 100 * SLOW_LOAD_PERCENT / count <= gap_ns ||
         elapsed_ns - count * gap_ns < SLOW_LOAD_LATE_NS) {
+        return;
+    }
+    script->world->run->result.was_load_slowed |= !pace->is_open_loop;
+    if (script->has_slow_load) {
         return;
     }
     const int percent = (int)(result->path_count * pace->mean_ns / (elapsed_ns / 10)) * 10;

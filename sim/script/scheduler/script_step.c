@@ -123,7 +123,7 @@ const struct script_call script_step_calls[] = {
         SCRIPT_PARAMETERS({"event", SCRIPT_TEXT}), .options = fault_options, .needs_options = true,
         .details =
             "The call returns immediately, and the node need not exist yet. The final checks wait "
-            "until the fault has healed. The verdict warns if the event never came."),
+            "until the fault has healed. If the event never comes, the run is UNDECIDED."),
     {0},
 };
 

@@ -22,8 +22,11 @@ return {
   name = "default-limits",
   about = "A limit replaces only its own default.",
   -- `measure` and `limit` form a limit of the scenario's own.
-  params = { loses = "none", strands = false, measure = "", limit = "0" },
-  cluster = { writers = 1, readers = 1, voters = 1, leader = "writer-1" },
+  params = { loses = "none", strands = false, replicates = true, measure = "", limit = "0" },
+  cluster = function(params)
+    return { writers = 1, readers = 1, voters = 1, leader = "writer-1",
+      config = { replication_enabled = params.replicates } }
+  end,
   closing = "short",
   expect = function(params)
     return { at_most = params.measure ~= "" and { [params.measure] = params.limit } or nil }
