@@ -130,7 +130,7 @@ local function describe_harm(check)
     and filter(answer.open_items(check), function(each) return each.is_known_harm end)[1]
   local sentence = worst and worst.sentence or scenario and scenarios.sentence(check, scenario)
     or item and item.text:gsub("%.?$", ".", 1)
-  return sentence and (sentence .. " "):match("^(.-)[.;] ")
+  return sentence and (sentence .. " "):match("^(.-)[.;] ") or nil
 end
 
 --- Returns the counts that are not zero, such as "2 findings in your manifests" and "1 in Arc 26.09.4".

@@ -97,10 +97,11 @@ function change.rows(check)
   local summary = check.change
   if not summary then return {} end
   local way_back = WAYS_BACK[check.upgrade.release_change]
+  local are_scenarios_compared = check.scenarios and check.scenarios.mode == "compared"
   return { { "changed", describe_edits(summary.edits, EDITS_MAX) },
     { "no effect", describe_edits(summary.other_edits, OTHER_EDITS_MAX) },
     { "not run", { not summary.is_simulated and (check.verdict == "pass" and UNAFFECTED
-      or "The verdict follows from the manifests alone.") or nil } },
+      or not are_scenarios_compared and "The verdict follows from the manifests alone.") or nil } },
     { "if merged", { describe_merging(check) } }, { "improves", { list_improvements(check) } },
     { "sidecar", { summary.alters_sidecar and "A changed sidecar is assumed to start." or nil } },
     { "version", { way_back and ("%s replaces %s. %s%s%s"):format(check.release_title,

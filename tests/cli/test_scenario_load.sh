@@ -67,4 +67,18 @@ for value in 0 2.5; do
     run check arc.yaml --scenarios invalid --data 20MiB --only pod-crash --seeds 1
     expect 2 "params.measurements: expected a whole number from 1 to 1000, got $value" "a check with $value measurements"
 done
+
+# ---- A volume that limits the data on one side limits it on the other too ----
+small=$sources/tests/data/check/arc-small-claim.yaml
+sed 's/storage: 5Gi/storage: 15Gi/' "$small" >large.yaml
+for sides in "$small --from large.yaml" "large.yaml --from $small"; do
+    # shellcheck disable=SC2086 # a list of words
+    run check $sides --data 5GiB --file-size 256MiB --ingest 1GB/day --writes 1/s --seeds 1 --only steady --no-strict \
+        --accept upgrade/refused/arc-reader --out sides
+    for side in old new; do
+        sqlite3 sides/$side.db "SELECT DISTINCT json_extract(result, '$.params.files') FROM document" >$side.txt
+    done
+    { [ -s old.txt ] && cmp -s old.txt new.txt; } || fail "$sides: $(cat old.txt) and $(cat new.txt) files"
+done
+has out.txt 'PASS  1 scenario passed, 1 finding accepted'
 finish

@@ -108,9 +108,14 @@ end
 local function plan_scenario(request, file, sides)
   local plan = { name = file.name, path = file.path, is_built_in = file.source ~= nil, runs = 0,
     sweeps = {}, file = file, sides = sides }
+  local function load_of(side, other)
+    return scenario_load.of(side.context, file.params or {},
+      plan.is_built_in and choose_rate(sides) or nil, other)
+  end
+  local smallest -- All sides get the same data, since one with less would recover sooner.
+  for _, side in ipairs(sides) do smallest = load_of(side, smallest) end
   for _, side in ipairs(sides) do
-    local load = scenario_load.of(side.context, file.params or {},
-      plan.is_built_in and choose_rate(sides) or nil)
+    local load = load_of(side, smallest)
     -- The templates ask for short final checks themselves.
     local sets = request.is_full and { load and "closing=full" } or list.copy(SHORTENING)
     load = load or {}
@@ -264,7 +269,8 @@ local function probe_row(request, context, plan, row)
     local name = "undone-" .. side_count
     local digest = native.add_manifests { name = name, objects = native.strip(model.objects) }
     local side = { name = name, manifests = name, context = list.copy(context, { model = model }) }
-    local sweep = plan_scenario(request, plan.file, { plan.sides[1], side }).sweeps[2]
+    local sides = list.extend({ side }, plan.sides)
+    local sweep = plan_scenario(request, plan.file, sides).sweeps[1]
     local is_same = digest == request.digests.target
       and table.concat(sweep.sets, " ") == table.concat(plan.sweeps[2].sets, " ")
     if is_same or not digest then return nil end

@@ -26,6 +26,8 @@ local UNITS = { { "GiB", 1 << 30 }, { "GB", 1000000000 }, { "MiB", 1 << 20 }, { 
 ---@field has_fewer_files boolean the runs cannot afford all new files of the load
 ---@field cost number the writes a second of a run, where each measurement counts as one
 ---@field unmerged_count integer
+---@field file_count integer
+---@field file_reason? string why `file_count` is below that of the load
 
 --- Returns a size exactly, in the largest unit that divides it.
 local function exact_size(bytes)
@@ -91,12 +93,13 @@ local function list_sets(params, values)
   end)
 end
 
---- Returns nil if the scenario keeps its own load. The result depends only on the manifests and the options.
+--- Returns nil if the scenario keeps its own load. The result depends only on the arguments.
 ---@param context preflight.Context of one side
 ---@param params table<string, any> the defaults that the scenario declares
 ---@param writes_per_s? number replaces the scenario's own rate, which applies without --writes
+---@param other? preflight.ScenarioLoad that of a side to compare with, whose data is not exceeded
 ---@return preflight.ScenarioLoad?
-function scenario_load.of(context, params, writes_per_s)
+function scenario_load.of(context, params, writes_per_s, other)
   if params.check_load ~= true or not params.refills then return nil end
   local chosen = context.load
   local asked = list.copy(chosen, {
@@ -112,6 +115,9 @@ function scenario_load.of(context, params, writes_per_s)
     + (params.replaces_pods ~= false and cap.count_refills(context.model) or 0)
   local refill_s = cap.refill_s(context, writes, refills)
   local file_count, reason = count_files(context, refill_s)
+  if other and other.file_count < file_count then
+    file_count, reason = other.file_count, other.file_reason
+  end
   local all_unmerged = math.min(plan.unmerged_count + chosen.file_count - file_count, UNMERGED_MAX)
   local unmerged_count, walk_s =
     count_unmerged(context.model, plan, all_unmerged, file_count, WALK_SHARE * refill_s)
@@ -143,6 +149,7 @@ function scenario_load.of(context, params, writes_per_s)
     reduction = reductions[1] and table.concat(reductions, "; "),
     has_fewer_files = plan.affordable ~= nil, cost = writes.writes_per_s * writes.measurements,
     unmerged_count = context.model.is_arc and unmerged_count or 0,
+    file_count = file_count, file_reason = reason,
   }
 end
 
