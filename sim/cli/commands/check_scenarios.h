@@ -10,7 +10,7 @@
  * Returns false after printing an error. */
 bool cli_check_find_scenarios(const char *folder, const char *out, json_t *files);
 
-/* Likewise for the built-in scenarios. */
+/* Appends the built-in scenarios to `files`. Returns false after printing an error. */
 bool cli_check_find_built_in(json_t *files);
 
 /* Returns the import.Supply of `model`, or NULL after printing an error. `manifests` has its paths, and `release`
