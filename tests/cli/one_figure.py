@@ -42,7 +42,8 @@ def replisim(*arguments: str) -> subprocess.CompletedProcess[str]:
     """Runs the program with a gnuplot that only keeps its scripts."""
     done = subprocess.run([program, *arguments], capture_output=True, text=True, check=False,
                           env={**os.environ, "PATH": f"{os.getcwd()}:{os.environ['PATH']}"})
-    assert done.returncode in (0, 1) or '"undecided"' in done.stdout, (arguments, done.stderr)
+    is_undecided = done.stdout.startswith("UNDECIDED") or '"undecided"' in done.stdout
+    assert done.returncode in (0, 1) or is_undecided, (arguments, done.stderr)
     return done
 
 

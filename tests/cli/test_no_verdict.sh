@@ -19,7 +19,7 @@ end }
 LUA
 }
 
-# prevented FAULT CALL REASON [CLUSTER]: the call returns nil and the reason, the run warns, and pcall sees an error.
+# prevented FAULT CALL REASON [CLUSTER [LIMIT]]: the call returns nil and the reason, the run warns, and pcall sees an error.
 prevented()
 {
     scenario "$1
@@ -28,7 +28,7 @@ prevented()
   local result, reason = $2
   c:check(reason:find('$3') and (result == nil or next(result) == nil), reason)" "${4:-}" \
         'at_most = { lost = "any", never_visible = "any" }, may_have_no_effect = true'
-    run run s.lua
+    run run s.lua ${5:+--at-most "$5"}
     expect 0 '' "$2"
     has out.txt "^  warning +s.lua:6: [cn]:[a-z_]+ had no effect: .*$3" "$2"
 }
@@ -61,8 +61,8 @@ for call in 'old:start()' 'old:restart()' 'old:replace()' 'old:flush()' 'old:rew
     prevented "$replaced" "$call" 'was replaced by a pod'
 done
 adopted='c:statefulset{ name = "r", nodes = { reader }, machines = { "a" } }'
-prevented "$adopted c:machine('a'):power_off()" 'reader:evict()' 'has no power'
-prevented "$adopted c:machine('a'):cordon() reader:delete_pod() c:sleep('1m')" 'c:machine(reader)' 'not scheduled'
+prevented "$adopted c:machine('a'):power_off()" 'reader:evict()' 'has no power' '' unready=1
+prevented "$adopted c:machine('a'):cordon() reader:delete_pod() c:sleep('1m')" 'c:machine(reader)' 'not scheduled' '' unready=1
 
 mistake 'reader:remove(path) reader:remove("db/misspelt")' 'n:remove: no such file'
 mistake 'reader:remove(c:flush()[1])' 'n:remove: no such file'

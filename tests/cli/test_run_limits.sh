@@ -17,7 +17,7 @@ return {
   end,
 }
 END
-run run writes.lua --set length=5s --quiet
+run run writes.lua --set length=5s --at-most refused=5000000 --quiet
 expect 0 '' "five million writes"
 run run writes.lua --measure-only
 expect 2 'limit of 5 million writes' "more writes"

@@ -379,8 +379,8 @@ TEST(guarantee_is_tolerated_only_with_a_tolerated_cause, .end = ROWS(causes))
 #define LOST           "loses=visible"
 #define LOST_INVISIBLE "loses=invisible"
 #define STRANDED       "strands=true"
-/* The first write is registered, but the reader never fetches it. */
-#define UNFETCHED "replicates=false"
+/* The leader is gone too, so the stranded write is not registered. */
+#define UNREGISTERED STRANDED, "leader=reader-1"
 
 #define OPTION(limit)            (SCRIPT_SET_LIMIT limit)
 #define SCENARIO(measure, limit) ("measure=" measure), ("limit=" limit)
@@ -423,10 +423,10 @@ static const struct default_row default_rows[] = {
     {{LOST, SCENARIO("avoidable_loss", "1")}, "pass", ""},
     {{LOST, OPTION("avoidable_loss=1")}, "fail", "lost "},
     {{STRANDED, SCENARIO("avoidable_loss", "1")}, "fail", "never_visible "},
-    {{STRANDED, SCENARIO("unregistered", "1")}, "pass", ""},
-    {{UNFETCHED, SCENARIO("unregistered", "0")}, "fail", "never_visible "},
-    {{UNFETCHED, SCENARIO("unregistered", "1")}, "fail", "never_visible "},
-    {{STRANDED, OPTION("unregistered=1")}, "fail", "never_visible "},
+    {{UNREGISTERED, SCENARIO("unregistered", "1")}, "pass", ""},
+    {{UNREGISTERED, OPTION("unregistered=1")}, "fail", "never_visible "},
+    {{STRANDED, SCENARIO("unregistered", "0")}, "fail", "never_visible "},
+    {{STRANDED, SCENARIO("unregistered", "1")}, "fail", "never_visible "},
     {{LOST, SCENARIO("unregistered", "1")}, "fail", "lost "},
 
     /* Other limits replace nothing, and the command line can forbid what the scenario allows. */

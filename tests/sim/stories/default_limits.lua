@@ -22,10 +22,10 @@ return {
   name = "default-limits",
   about = "A limit replaces only its own default.",
   -- `measure` and `limit` form a limit of the scenario's own.
-  params = { loses = "none", strands = false, replicates = true, measure = "", limit = "0" },
+  params = { loses = "none", strands = false, leader = "writer-1", measure = "", limit = "0" },
   cluster = function(params)
-    return { writers = 1, readers = 1, voters = 1, leader = "writer-1",
-      config = { replication_enabled = params.replicates } }
+    return { writers = 1, readers = 1, voters = params.leader == "writer-1" and 1 or 2,
+      leader = params.leader }
   end,
   closing = "short",
   expect = function(params)

@@ -198,8 +198,9 @@ function cases.listed_file_counts_as_registered(c, writer)
   expect_registered(c, 2)
 end
 
--- These cases remove a file, leave files unregistered, or make a rewrite stale.
+-- These cases interrupt a flush, remove a file, leave files unregistered, or make a rewrite stale.
 local LIMITS = {
+  kill_before_append = { refused = 1 },
   stale_rewrite_is_refused = { lost = 1 },
   journal_keeps_base_of_rewrite = { lost = 1 },
   missing_file_is_dropped = { lost = 1 },

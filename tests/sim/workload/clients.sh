@@ -13,7 +13,7 @@ sees()
     shift 4
     for setting in "$@"; do
         case $setting in
-        lost=* | never_visible=*) options="$options --at-most $setting" ;;
+        lost=* | never_visible=* | refused=* | unready=*) options="$options --at-most $setting" ;;
         how=* | after=* | wal=* | fault=*) options="$options --set $setting" ;;
         *) options="$options --config $setting" ;;
         esac
@@ -38,16 +38,16 @@ sees 6 none files arc-26.09 ingest.max_buffer_age_ms=1400
 sees 15 none files arc-26.09 ingest.max_buffer_size=2000
 sees 2 none measurements arc-26.09
 sees 0 none standby arc-26.09 never_visible=3
-sees 3 none standby current flush_leader_timeout=5
-sees 3 none service arc-26.09 how=single
-sees 0 none service arc-26.09 how=all
-sees 0 none service arc-26.09 how=readers
+sees 3 none standby current flush_leader_timeout=5 refused=3
+sees 3 none service arc-26.09 how=single refused=3 unready=1
+sees 0 none service arc-26.09 how=all unready=1
+sees 0 none service arc-26.09 how=readers unready=1
 
 # ends CODE LIMIT CASE HOW [NEVER_VISIBLE]: with these limits, the case ends with CODE.
 ends()
 {
     run run "$sources/tests/sim/stories/clients.lua" --at-most "$2" --set release=arc-26.09 \
-        --set "case=$3" --set "how=$4" --at-most "never_visible=${5:-0}" --json
+        --set "case=$3" --set "how=$4" --at-most "never_visible=${5:-0}" --at-most unready=1 --json
     expect "$1" '' "$*"
     [ "$1" -eq 0 ] || grep -Fq "\"${2%=*}\":\"exceeded\"" out.txt || fail "$*: the limit is not exceeded"
 }
@@ -58,8 +58,8 @@ ends 1 incomplete=5s queries all 10
 ends 0 incomplete=0 queries readers 10
 
 # Graceful stops
-sees 3 none last_flush arc-26.09 how=stay
-sees 1 none last_flush arc-26.09 how=leave
+sees 3 none last_flush arc-26.09 how=stay unready=1
+sees 1 none last_flush arc-26.09 how=leave unready=1
 sees 0 none stop arc-26.09 $slow
 sees 0 none stop 26.09.3 $slow
 sees 1 none stop 26.09.2 $slow never_visible=1
@@ -112,9 +112,9 @@ sees 0 wal-unsynced append arc-26.09 wal=writer fault=lose_unsynced how=process
 sees 0 wal-stalled append arc-26.09 wal=writer fault=stuck after=1 how=process
 warned 'log was on a slow or stuck disk'
 sees 0 none append arc-26.09 wal=writer fault=slow after=1 how=process
-sees 1 none append arc-27.01 wal=writer fault=full wal.ack_mode=queued
-sees 1 none append arc-27.01 wal=writer fault=write_error
-sees 1 none append arc-27.01 wal=writer fault=sync_error
+sees 1 none append arc-27.01 wal=writer fault=full wal.ack_mode=queued refused=1
+sees 1 none append arc-27.01 wal=writer fault=write_error refused=1
+sees 1 none append arc-27.01 wal=writer fault=sync_error refused=1
 sees 0 wal-failed append arc-27.01 wal=writer fault=write_error after=7 wal.ack_mode=queued
 sees 0 wal-unsynced append arc-27.01 wal=writer fault=lie_about_sync after=1 how=power
 sees 1 none append current wal=writer fault=full after=7
@@ -149,8 +149,8 @@ sees 1 none early_replay arc-26.09 wal=writer after=20 never_visible=1
 sees 3 none http arc-26.09
 sees 0 none http arc-26.09 auth.enabled=false
 sees 0 none http 26.05.1
-sees 1 none ready_write 26.09.2
-sees 0 none ready_write 26.06.3
+sees 1 none ready_write 26.09.2 unready=2
+sees 0 none ready_write 26.06.3 unready=3
 sees 1 none stream arc-26.09 wal=all
 sees 0 none stream arc-26.09 wal=writer
 sees 0 none stream arc-26.09 wal=reader

@@ -29,6 +29,6 @@ passes barrier_is_refused --config ingest_fence_after_ms=1
 passes follower_does_not_count --config health_check_interval=2
 passes forward_uses_idle_connection
 passes forward_hangs
-passes forward_hangs --config write_forward_timeout_ms=2000 --set acknowledged=0
+passes forward_hangs --config write_forward_timeout_ms=2000 --set acknowledged=0 --at-most refused=1
 
 finish
