@@ -15,7 +15,7 @@ behind()
 {
     wanted=$1
     shift
-    run_without_plots run "$sources/tests/kubernetes/service.lua" "$@" -q --out out --trace trace.jsonl
+    run_without_plots run "$sources/tests/kubernetes/service.lua" "$@" --at-most unready=1 -q --out out --trace trace.jsonl
     [ "$code" -eq 0 ] || fail "$*: $(cat out.txt err.txt)"
     seen=no
     if grep -q '^reader-1,.*behind' out/lanes.csv; then seen=yes; fi

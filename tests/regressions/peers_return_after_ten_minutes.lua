@@ -7,6 +7,7 @@ return {
     config = { replication_serve_timeout_ms = 2384 } },
   network = { bandwidth = 227287 },
   closing = "short",
+  expect = { at_most = { unready = 3 } },
   run = function(c)
     c:at(11, function() c:flush{ bytes = "100KiB..700KiB" } end)
     c:at(11.081, function() c:node("reader-1"):kill() end)

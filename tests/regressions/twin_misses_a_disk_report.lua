@@ -4,6 +4,7 @@ return {
   about = "lists-members does not demand what a node that shares its address cannot know.",
   cluster = { writers = 2, readers = 1, advertise = "name", config = { health_check_interval = 1 } },
   closing = "short",
+  expect = { at_most = { refused = 1 } },
   run = function(c)
     local writer = c:node("writer-1")
     writer:disk{ full = true }

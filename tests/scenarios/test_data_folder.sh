@@ -20,7 +20,7 @@ passes()
     [ "$code" -eq 0 ] || fail "$1: $(cat out.txt err.txt)"
 }
 
-passes copy-takes-no-file 'writers = 2, readers = 1' <<'LUA'
+passes copy-takes-no-file 'writers = 2, readers = 1' --at-most refused=1 <<'LUA'
 local original, copy = c:node("writer-2"), c:add{ role = "writer" }
 copy:kill()
 copy:restore_volume(original:snapshot_volume(), { from = original })

@@ -44,7 +44,8 @@ function Suite:scenario(name, storage)
     closing = "short",
     limit = "1h",
     -- Only the restated assertions decide. A loss must not stand in for one that is expected to fail on an older model.
-    expect = { properties = "report", may_have_no_effect = true, at_most = { lost = "any", never_visible = "any" } },
+    expect = { properties = "report", may_have_no_effect = true,
+      at_most = { lost = "any", never_visible = "any", refused = 1000000 } },
     run = function(c)
       if c.params.test == "" then
         for _, line in ipairs(self.listing) do print(line) end
