@@ -59,8 +59,8 @@ train 1000 tests/bench/readers.lua --set readers=40
 
 # `check` has workers too. With this budget it only writes its scenarios, and exits with 3.
 $launcher "$instrumented/sim/cli/replisim" check tests/data/check/arc-no-query-gate.yaml --data 1GiB --budget 1us \
-    --config ingest.max_buffer_age_ms=100 --out "$instrumented/check" >"$log" 2>&1 ||
-    [ $? -eq 3 ]
+    --no-strict --config ingest.max_buffer_age_ms=100 --out "$instrumented/check" >"$log" 2>&1 ||
+    [ $? -eq 3 ] || { echo "error: check wrote no scenarios for the training (see $log)" >&2 && exit 1; }
 for operation in rolling-restart node-loss delete-all; do
     train 1000 "$instrumented/check/$operation.lua" --without kept --without readable --without nothing-else \
         --without available
