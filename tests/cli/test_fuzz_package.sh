@@ -20,8 +20,9 @@ tar -xzf "$sources"/build/package/*.tar.gz -C tarball --strip-components=1
 # An empty library makes the tarball use its own ones.
 mkdir unusable
 : >unusable/libm.so.6
-dpkg-deb -f "$sources"/build/package/*.deb Depends | grep -qF 'libstdc++6' ||
-    fail "the package does not ask for the library that libFuzzer needs"
+dpkg-deb -f "$sources"/build/package/*.deb Depends | grep -qF libssl3 ||
+    fail "the package does not ask for the libraries that it needs"
+! readelf -d deb/usr/libexec/replisim/fuzz_* | grep -E 'libstdc|libgcc' || fail "a target needs the compiler's libraries"
 
 for target in $("$program" fuzz --list | sed 's/ .*//'); do
     diff -r "$sources/tests/fuzz/corpus/$target" "deb/usr/share/replisim/tests/fuzz/corpus/$target" ||

@@ -24,6 +24,8 @@ function(replisim_link_fuzzer target)
     target_compile_options(fuzz_${target} PRIVATE ${replisim_path_options})
     # Position-dependent programs are smaller, and the kernel never maps them where the sanitizer needs its heap.
     target_link_options(fuzz_${target} PRIVATE -fsanitize=fuzzer -no-pie -Wl,--wrap=pthread_getattr_np)
+    # On a host with a newer GCC, the shared versions come from no Debian package, so packages could not depend on them.
+    target_link_options(fuzz_${target} PRIVATE -static-libstdc++ -static-libgcc)
 endfunction()
 
 if(REPLISIM_FUZZ)
