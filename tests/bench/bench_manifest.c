@@ -134,7 +134,8 @@ static bool is_same(const struct rp_manifest *left, const struct rp_manifest *ri
            rp_manifest_deletion_count(left) == rp_manifest_deletion_count(right);
 }
 
-static void snapshot_round_trip(const struct subject *subject)
+/* Returns the CPU seconds for taking a snapshot and restoring it. */
+static double snapshot_round_trip(const struct subject *subject, size_t *size_bytes_out)
 {
     struct subject target;
     struct rp_block *block = NULL;
@@ -149,11 +150,23 @@ static void snapshot_round_trip(const struct subject *subject)
     printf("manifest: a snapshot of %zu files is %zu bytes, taken in %.2f s, restored in %.2f s\n",
            rp_manifest_file_count(subject->manifest), block->length_bytes, taken_s - begin_s,
            restored_s - taken_s);
-    bench_print_metric("snapshot_bytes", (double)block->length_bytes /
-                                             (double)rp_manifest_file_count(subject->manifest));
-    bench_print_seconds("snapshot_cpu", restored_s - begin_s);
+    *size_bytes_out = block->length_bytes;
     rp_block_release(block);
     subject_close(&target);
+    return restored_s - begin_s;
+}
+
+/* Registering the same files uses memory in the same way, and has a metric of its own. */
+static void measure_snapshots(const struct subject *subject, double fill_s)
+{
+    double round_trips_s[ROUND_COUNT];
+    size_t size_bytes = 0;
+    for (unsigned round = 0; round < ROUND_COUNT; round++) {
+        round_trips_s[round] = snapshot_round_trip(subject, &size_bytes);
+    }
+    bench_print_metric("snapshot_bytes",
+                       (double)size_bytes / (double)rp_manifest_file_count(subject->manifest));
+    bench_print_metric("snapshot_cpu", bench_median(round_trips_s, ROUND_COUNT) / fill_s);
 }
 
 int main(void)
@@ -183,7 +196,7 @@ int main(void)
     printf("manifest: paging takes %.1f ms, and %.2f times that during %u mutations\n",
            rest_s * 1e3, ratio, mutations);
     bench_print_metric("paging", ratio);
-    snapshot_round_trip(&subject);
+    measure_snapshots(&subject, fill_s);
     rp_buffer_clear(&command);
     subject_close(&subject);
     return 0;

@@ -7,6 +7,7 @@
 #include <sched.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <time.h>
@@ -22,6 +23,7 @@
 #define RUNS         (BENCH_IS_OPTIMISED ? 30 : 4)
 #define ROUNDS       3
 #define SHORT_ROUNDS 21
+#define FORKED_BYTES ((size_t)4 << 20)
 
 static double wall_now(void)
 {
@@ -161,10 +163,32 @@ static struct times swept(const struct sweep_source *source, uint32_t jobs)
     return times;
 }
 
+/* Returns the CPU seconds of a process that is forked, fills new memory and exits. Like isolation, that is work of the
+ * kernel, whose speed differs much between hosts. */
+static double measure_fork(void)
+{
+    const double begin_s = cpu_now();
+    for (int run = 0; run < RUNS; run++) {
+        int status = 0;
+        const pid_t child = fork();
+        RP_ASSERT(child >= 0);
+        if (child == 0) {
+            void *memory = mmap(NULL, FORKED_BYTES, PROT_READ | PROT_WRITE,
+                                MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+            RP_ASSERT(memory != MAP_FAILED);
+            (void)madvise(memory, FORKED_BYTES, MADV_NOHUGEPAGE); /* Some kernels have none. */
+            memset(memory, 1, FORKED_BYTES);
+            _exit(EXIT_SUCCESS);
+        }
+        RP_ASSERT(waitpid(child, &status, 0) == child && status == 0);
+    }
+    return (cpu_now() - begin_s) / RUNS;
+}
+
 static void measure_overhead(void)
 {
     struct sweep_source source;
-    double overheads_s[SHORT_ROUNDS], bare_s[SHORT_ROUNDS];
+    double overheads_s[SHORT_ROUNDS], bare_s[SHORT_ROUNDS], forks_s[SHORT_ROUNDS];
     cpu_set_t all;
     RP_ASSERT(sched_getaffinity(0, sizeof all, &all) == 0);
     sweep_source_read(REPLISIM_SOURCE_DIR "/tests/bench/idle.lua", &source);
@@ -173,12 +197,14 @@ static void measure_overhead(void)
     for (int round = 0; round < SHORT_ROUNDS; round++) {
         bare_s[round] = bare(&source).cpu_s / RUNS;
         overheads_s[round] = swept(&source, 1).cpu_s / RUNS - bare_s[round];
+        forks_s[round] = measure_fork();
     }
     RP_ASSERT(sched_setaffinity(0, sizeof all, &all) == 0);
     double overhead_s = bench_median(overheads_s, SHORT_ROUNDS);
-    printf("sweep: %.1f ms a bare run; isolation and storage add %.1f ms\n",
-           bench_median(bare_s, SHORT_ROUNDS) * 1e3, overhead_s * 1e3);
-    bench_print_seconds("overhead", fmax(overhead_s, 0) * 1024);
+    double fork_s = bench_median(forks_s, SHORT_ROUNDS);
+    printf("sweep: %.1f ms a bare run; isolation and storage add %.1f ms; a fork takes %.1f ms\n",
+           bench_median(bare_s, SHORT_ROUNDS) * 1e3, overhead_s * 1e3, fork_s * 1e3);
+    bench_print_metric("overhead", fmax(overhead_s, 0) / fork_s);
     sweep_source_clear(&source);
 }
 

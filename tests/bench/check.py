@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 sys.dont_write_bytecode = True
-from cost import Cost, measure, measure_check, print_metric, print_seconds
+from cost import Cost, measure, measure_check, measure_memory_baseline, print_metric
 
 SOURCES = Path(__file__).resolve().parents[2]
 SAMPLES = SOURCES / "tests/data/check"
@@ -75,10 +75,10 @@ class Bench:
         default = [self.write(sample.name, enlarge_volumes(sample.read_text())), "--config", f"{RESCAN}=300"]
         operation_count = len(self.options.only.split(",") if self.options.only else OPERATIONS)
         for manifest in self.given or [default]:
-            cost = self.check(manifest, 1024)
-            print(f"{Path(manifest[0]).name}, 1 TiB: {cost}")
+            before_s, cost, after_s = measure_memory_baseline(), self.check(manifest, 1024), measure_memory_baseline()
+            print(f"{Path(manifest[0]).name}, 1 TiB: {cost}; the baseline takes {before_s:.1f} s and {after_s:.1f} s")
             if not self.given:
-                print_seconds("cpu", cost.cpu_s / operation_count)
+                print_metric("cpu", cost.cpu_s / operation_count / ((before_s + after_s) / 2))
                 print_metric("memory", cost.memory_mib)
 
     def draw_case(self, rng: random.Random, number: int) -> list[str]:

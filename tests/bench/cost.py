@@ -5,6 +5,7 @@ import os
 import subprocess
 import sys
 from dataclasses import dataclass
+from pathlib import Path
 
 
 @dataclass
@@ -34,6 +35,11 @@ def measure_check(command: list[str]) -> Cost:
     if not cost.output or json.loads(cost.output)["verdict"] in ("error", "incomplete"):
         sys.exit(f"FAILED: {' '.join(command)}")
     return cost
+
+
+def measure_memory_baseline() -> float:
+    """Uses a process of its own, since the peak memory of this one would count for later commands."""
+    return float(subprocess.check_output([sys.executable, Path(__file__).with_name("baselines.py"), "memory"]))
 
 
 def print_metric(name: str, value: float) -> None:

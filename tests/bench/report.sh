@@ -54,16 +54,30 @@ INSERT INTO slow_copy SELECT n.i, m.i, 'reader-1', 'db/cpu/2026/11/22/00/cpu-' |
 END
 echo "$runs runs of five nodes, $(($(wc -c <many.db) / 1048576)) MiB"
 
-# measure NAME ARGUMENT...
+# Prints the CPU seconds that sqlite3 needs for the synthetic rows. Like a report, it is bound by reading and memory.
+measure_baseline()
+{
+    /usr/bin/time -f '%U %S' -o took.txt sqlite3 many.db "PRAGMA temp_store = MEMORY;
+        SELECT count(*) FROM (SELECT * FROM stage UNION SELECT * FROM stage);
+        SELECT count(*) FROM (SELECT * FROM slow_copy UNION SELECT * FROM slow_copy);
+        SELECT count(*) FROM (SELECT * FROM lag_part UNION SELECT * FROM lag_part)" >/dev/null
+    awk '{ print $1 + $2 }' took.txt
+}
+
+# measure NAME ARGUMENT...: prints the metrics of the median of three rounds.
 measure()
 {
     name=$1
     shift
-    /usr/bin/time -f '%U %S %M' -o took.txt "$program" report many.db "$@" >said.txt
-    awk -v name="$name" '{
-        printf "report, %s: %.2f s\n", name, $1 + $2
-        print "metric", name "_cpu", $1 + $2, "s"
-        print "metric", name "_memory", $3 / 1024 }' took.txt
+    for _ in 1 2 3; do
+        baseline_s=$(measure_baseline)
+        /usr/bin/time -f '%U %S %M' -o took.txt "$program" report many.db "$@" >said.txt
+        awk -v baseline="$baseline_s" '{ print ($1 + $2) / baseline, $1 + $2, $3 / 1024 }' took.txt
+    done >rounds.txt
+    sort -g rounds.txt | awk -v name="$name" 'NR == 2 {
+        printf "report, %s: %.2f s\n", name, $2
+        print "metric", name "_cpu", $1
+        print "metric", name "_memory", $3 }'
 }
 
 measure text

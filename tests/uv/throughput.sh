@@ -87,9 +87,12 @@ came()
 }
 
 # fetch_once COUNT BYTES: lets a new reader fetch the files, and appends a line to the file `results` with the columns of
-# the table from `start s` on.
+# the table from `start s` on. For small files, two further columns have the wall and CPU time of a plain copy.
 fetch_once()
 {
+    plain=
+    [ "$2" -gt 4096 ] || plain=$(python3 -B "$here/../bench/baselines.py" copy made plain)
+    rm -rf plain
     # shellcheck disable=SC2086 # a list of words
     start writer --role writer $settings
     writer_pid=$pid
@@ -109,16 +112,17 @@ fetch_once()
         fail "$(find reader/files -name '*.parquet' | wc -l) of $1 files came"
         finish
     fi
-    echo "$1 $2 $began_s $(came) $writer_cpu $(cpu "$writer_pid") $(cpu "$pid") $(peak "$writer_pid") $(peak "$pid")" |
+    echo "$1 $2 $began_s $(came) $writer_cpu $(cpu "$writer_pid") $(cpu "$pid") $(peak "$writer_pid") $(peak "$pid") $plain" |
         awk '{ start = $5 - $3; fetch = $1 == 1 ? start : $5 - $4
-            print start, fetch, $1 * $2 / fetch / 1e6, $7 - $6, $8, $9, $10 }' >>results
+            print start, fetch, $1 * $2 / fetch / 1e6, $7 - $6, $8, $9, $10, $11, $12 }' >>results
     kill -KILL "$writer_pid" "$pid"
     stop "$writer_pid"
     stop "$pid"
     rm -rf writer reader
 }
 
-# measure NAME FOLDER COUNT BYTES: prints the round with the median `fetch`. Its metrics are times for 1 GiB.
+# measure NAME FOLDER COUNT BYTES: prints the round with the median `fetch`. The metrics of small files, which are work
+# of the kernel, are ratios to the plain copy. The others are times for 1 GiB.
 measure()
 {
     [ -z "$only" ] || [ "$only" = "$1" ] || return 0
@@ -134,7 +138,10 @@ measure()
     sort -g -k 2,2 results | awk -v name="$1" -v count="$3" -v bytes="$4" '{ rounds[NR] = $0 } END {
         $0 = rounds[int((NR + 1) / 2)]
         printf "%-12s %6d %10s %8.2f %8.2f %8.0f %8.2f %8.2f %8d %8d\n", name, count, bytes, $1, $2, $3, $4, $5, $6, $7
-        if (NR > 1) {
+        if (name == "small") {
+            print "metric small_wall", $2 / $8
+            print "metric small_cpu", ($4 + $5) / $9
+        } else if (NR > 1) {
             print "metric", name "_wall", $2 * 2^30 / (count * bytes), "s"
             print "metric", name "_cpu", ($4 + $5) * 2^30 / (count * bytes), "s"
         }
