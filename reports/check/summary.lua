@@ -324,7 +324,7 @@ local function describe_items(check, level)
     end), NAMES_MAX)
   names[#names + 1] = more > 0 and ("%d more"):format(more) or nil
   names[#names + 1] = accepted > 0 and accepted .. " accepted" or nil
-  names[#names + 1] = known > 0 and known .. " as before" or nil
+  names[#names + 1] = known > 0 and words.counted(known, "item") .. " as before" or nil
   texts[#texts + 1] = names[1] and table.concat(names, ", ")
   return { "not judged", texts }
 end

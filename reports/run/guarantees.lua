@@ -89,7 +89,7 @@ local function describe(counts, describe_runs)
   return list.map(groups, function(group)
     local names = list.map(group, function(count) return count.name end)
     local is_brief = #names == 4 and group[1].reason -- The reason makes the line long.
-    return line(group[1], is_brief and "all four" or table.concat(names, ", "))
+    return line(group[1], is_brief and "all four guarantees" or table.concat(names, ", "))
   end)
 end
 

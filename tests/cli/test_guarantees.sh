@@ -43,7 +43,7 @@ has out.txt '  guarantees   broken: kept, readable' ' held: nothing-else' 'held 
 run run case.lua --set kind=outside --without query-complete --at-most never_visible=1 --out page --verbose
 expect 0 '' "outside the fault model"
 for file in out.txt page/index.html; do
-    has "$file" 'not judged: all four, because a disk ignored syncs' 'the run left the fault model at ' \
+    has "$file" 'not judged: all four guarantees, because a disk ignored syncs' 'the run left the fault model at ' \
         'kept was not met, which does not fail the run: writer-1: '
 done
 has page/index.html '&lt;b&gt;%s.parquet'
@@ -62,7 +62,7 @@ run_without_plots report all.db --out report
 GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary.md sweep --db all.db --resume --verbose
 for file in out.txt summary.md report/index.html; do
     has "$file" 'broken in 2 runs (first: case kind=broken, seed 1): kept, readable' 'broken but tolerated in 2 runs' \
-        'held in 6 runs: nothing-else' 'seed 1): all four, because a disk' 'not judged and not met in 2 runs'
+        'held in 6 runs: nothing-else' 'seed 1): all four guarantees, because a disk' 'not judged and not met in 2 runs'
 done
 sweep --db all.db --resume --json
 tail -n 1 out.txt >sweep.json
