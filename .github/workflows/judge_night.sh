@@ -18,7 +18,10 @@ undecided="
     SELECT 'Each run of ' || scenario || ' is undecided.' FROM run GROUP BY path HAVING min(verdict IS 'undecided');"
 # The fault model excuses some losses, and a regression must not hide among them.
 excuses="
-    SELECT sum(lost_files > 0) || ' runs lost files, which is over 2 %.' FROM run HAVING avg(coalesce(lost_files, 0) > 0) > 0.02;
+    SELECT count(DISTINCT run) || ' runs lost files, which is over 2 %.' FROM lost_file WHERE cause <> 'reverted'
+        HAVING count(DISTINCT run) > 0.02 * (SELECT count(*) FROM run);
+    SELECT count(DISTINCT run) || ' runs lost a deletion of rows, which is over 2 %.' FROM lost_file WHERE cause = 'reverted'
+        HAVING count(DISTINCT run) > 0.02 * (SELECT count(*) FROM run);
     SELECT sum(status = 'not-judged') || ' runs were not judged, which is over 0.25 %.'
         FROM guarantee WHERE name = 'kept' HAVING avg(status = 'not-judged') > 0.0025;"
 # The limit on failures leaves room for chance above the rate in docs/reference/measurements.md.

@@ -23,6 +23,13 @@ failures()
         INSERT INTO violation SELECT value, 1, 'rule-' || (value % $2), '', '', 0, '', 0, '' FROM generate_series(1, $1)"
 }
 
+# losses FIRST LAST CAUSE: prints the SQL that makes these runs lose two files each.
+losses()
+{
+    echo "REPLACE INTO document (run, result, extra) SELECT value,
+        '{\"lost\": {\"files\": [{\"cause\": \"$3\"}, {\"cause\": \"$3\"}]}}', '{}' FROM generate_series($1, $2)"
+}
+
 # judge KIND SQL [REASON]: judges the sweep after a change. It must be rejected for this reason alone, or else pass.
 judge()
 {
@@ -43,11 +50,12 @@ for kind in bundled ordinary; do
     judge $kind "$(failures 11 3)"
     [ "$(grep -c '^failed (rule-.): replisim run idle.lua --seed ' out.txt)" -eq 11 ] || fail "commands: $(cat out.txt)"
 done
-judge ordinary "UPDATE run SET lost_files = 3 WHERE id <= 40"
-judge ordinary "UPDATE run SET lost_files = 1 WHERE id <= 41" '41 runs lost files, which is over 2 %.'
+judge ordinary "$(losses 1 40 volume); $(losses 41 80 reverted)"
+judge ordinary "$(losses 1 41 volume)" '41 runs lost files, which is over 2 %.'
+judge ordinary "$(losses 1 41 reverted)" '41 runs lost a deletion of rows, which is over 2 %.'
 judge ordinary "UPDATE guarantee SET status = 'not-judged' WHERE run <= 5"
 judge ordinary "UPDATE guarantee SET status = 'not-judged' WHERE run <= 6" '6 runs were not judged, which is over 0.25 %.'
-judge bundled "UPDATE run SET lost_files = 1; UPDATE guarantee SET status = 'not-judged'"
+judge bundled "$(losses 1 2000 volume); UPDATE guarantee SET status = 'not-judged'"
 judge wide "$(failures 2 1); UPDATE run SET vacuous = id < 20"
 judge wide "$(failures 3 3)" '3 runs failed, which is at least 63 in 50,000.'
 judge wide "UPDATE run SET vacuous = id <= 20" '20 runs were vacuous, which is at least 1 %.'
