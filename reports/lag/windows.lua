@@ -13,15 +13,23 @@ local BY_WINDOW = list.set_of("visible lag late never_visible missing") -- Outag
 
 local function applies_to_windows(limit) return limit.figure:find("^visible%.") ~= nil end
 
+local function is_about_copies(limit)
+  return limit.figure == "missing" or limit.figure:find("^lag%.") ~= nil
+end
+
 --- Gives each group the member `windows`: the same group for each window in which its runs have writes.
 ---@param results lag.Results
 ---@param request lag.Request
 function windows.read(results, request)
-  for _, group in ipairs(results.groups) do group.windows = {} end
+  local limits = list.copy(request.limits)
+  for _, group in ipairs(results.groups) do
+    group.windows = {}
+    list.extend(limits, group.own_limits or {})
+  end
+  local depth = list.filter(limits, is_about_copies)[1] and details.METRICS or details.WRITES
   for _, alike in ipairs(list.group(request.window and {} or results.windows, tostring)) do
     local part = read.results(request.paths,
-      list.copy(request, { window = alike[1], may_be_empty = true, has_pages = false }),
-      details.METRICS)
+      list.copy(request, { window = alike[1], may_be_empty = true, has_pages = false }), depth)
     for _, group in ipairs(results.groups) do
       local own = part.by_key[group.key] or { runs = {} }
       own.runs =
