@@ -18,8 +18,8 @@ if [ "$*" = --recorded ]; then
     shift
 fi
 [ $# -gt 0 ] || set -- hmac-replay-accepted:46 puller-delete-during-pull:2 handover-skipped:2 \
-    fsm-restore-no-enqueue:34 resume-tail-only-hash:9 stat-error-removes-file:6 \
-    merge-in-force-early:39 raft-ack-before-durable:1 gate-without-barrier:13 recovery-skipped:3
+    fsm-restore-no-enqueue:38 resume-tail-only-hash:9 stat-error-removes-file:6 \
+    merge-in-force-early:34 raft-ack-before-durable:1 gate-without-barrier:20 recovery-skipped:15
 sound=$sources/build/check/sim/cli/replisim
 generator=$sources/scenarios/nemesis/everything.lua
 scratch=$(mktemp -d)
