@@ -106,8 +106,8 @@ function comparison.table(check)
     end
   end
   local title = check.change and "Old -> new manifests" or "Now -> with the fixes"
-  return grid.new(title, rows, columns), ("%s, in the worst runs. * unavoidable, or allowed by --at-most\n\z
-    One value: no difference was proven."):format(title)
+  return grid.new(title, rows, columns), ("%s, in the worst runs. \z
+    * unavoidable, or allowed by --at-most\nOne value: no difference was proven."):format(title)
 end
 
 return comparison

@@ -266,7 +266,7 @@ return {
   end,
 }
 END
-PATH=/nonexistent "$program" run --verbose stall.lua --out stall >out.txt 2>err.txt
+PATH=/nonexistent "$program" run --verbose stall.lua --at-most refused=2 --out stall >out.txt 2>err.txt
 says '^  warning  *Writes waited for an answer' "hanging writes"
 says '^  no writer  .* for at least (19|20)[0-9.]* s, .* had not ended' "hanging writes"
 says '^  writes  .* 2 unanswered' "hanging writes"
