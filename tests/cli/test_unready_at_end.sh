@@ -93,6 +93,10 @@ for returns in true false; do
         --set returns=$returns --set readers=1 --set delay=600
 done
 
+sed 's/shortcuts = true,/& expect = { judge = "clients", at_most = { ["visible.p90"] = "10s" } },/' pending.lua >limited.lua
+run run limited.lua
+expect 0 '' "a limit that the unready pod cannot affect"
+
 run run pending.lua
 grep -q 'incomplete answers 0 s so far' out.txt || fail "an outage that has not begun: $(cat out.txt)"
 ! grep -q 'at least 0 s' out.txt || fail "a lower bound of 0 s: $(cat out.txt)"
