@@ -47,7 +47,7 @@ static void ask_peers(void *context)
         rp_manifest_file(node->manifest, wait->entry->path) == NULL) {
         wait->entry = next_recent_file(node, wait->entry);
     }
-    wait->is_over = wait->entry == NULL || rp_peers_state_count(node->peers, RP_PEER_HEALTHY) <= 1;
+    wait->is_over = wait->entry == NULL || !rp_peers_has_two_healthy(node->peers);
     if (wait->is_over) {
         node_stop_advance(node);
     } else {

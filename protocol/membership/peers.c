@@ -563,13 +563,13 @@ size_t rp_peers_count(const struct rp_peers *peers)
     return rp_table_count(&peers->by_id);
 }
 
-size_t rp_peers_state_count(const struct rp_peers *peers, enum rp_peer_state state)
+bool rp_peers_has_two_healthy(const struct rp_peers *peers)
 {
     size_t cursor = 0, count = 0;
-    for (const struct rp_peer *peer; (peer = rp_peers_next(peers, &cursor)) != NULL;) {
-        count += peer->state == state;
+    for (const struct rp_peer *peer; count < 2 && (peer = rp_peers_next(peers, &cursor)) != NULL;) {
+        count += peer->state == RP_PEER_HEALTHY;
     }
-    return count;
+    return count == 2;
 }
 
 size_t rp_peers_role_count(const struct rp_peers *peers, struct rp_view role)

@@ -217,7 +217,8 @@ const struct rp_peer *rp_peers_next(const struct rp_peers *peers, size_t *cursor
 size_t rp_peers_strangers(const struct rp_peers *peers,
                           const struct rp_peer *strangers_out[RP_PEER_COUNT_MAX]);
 size_t rp_peers_count(const struct rp_peers *peers);
-size_t rp_peers_state_count(const struct rp_peers *peers, enum rp_peer_state state);
+/* The node itself counts as one. A node asks after every event, so the search ends at the second. */
+bool rp_peers_has_two_healthy(const struct rp_peers *peers);
 size_t rp_peers_role_count(const struct rp_peers *peers, struct rp_view role);
 
 /* "healthy", ...; constant. RP_PEER_OTHER gives "other". */

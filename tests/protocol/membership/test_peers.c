@@ -171,13 +171,14 @@ TEST(registered_nodes_are_found_until_removed)
     size_t cursor = 0;
     add("self", "s:1", "healthy");
     add("b", "b:1", "joining");
+    ck_assert(!rp_peers_has_two_healthy(peers));
     add("a", "a:1", "healthy");
     ck_assert_uint_eq(rp_peers_count(peers), 3);
     ck_assert(rp_peers_next(peers, &cursor)->is_self);
     ck_assert(rp_view_equal(rp_peers_next(peers, &cursor)->id, rp_view_text("b")));
     ck_assert(rp_view_equal(rp_peers_next(peers, &cursor)->id, rp_view_text("a")));
     ck_assert_ptr_null(rp_peers_next(peers, &cursor));
-    ck_assert_uint_eq(rp_peers_state_count(peers, RP_PEER_HEALTHY), 2);
+    ck_assert(rp_peers_has_two_healthy(peers));
     ck_assert_uint_eq(rp_peers_role_count(peers, rp_view_text("reader")), 3);
     ck_assert_uint_eq(rp_peers_role_count(peers, rp_view_text("writer")), 0);
     ck_assert_ptr_eq(rp_peers_get_by_raft_id(peers, 7), rp_peers_get(peers, rp_view_text("a")));
