@@ -180,7 +180,13 @@ local function describe_sample(test, sample)
   return shown, sample.mean / (test.figure.unit == "share" and math.max(sample.total, 1) or 1)
 end
 
-local function new_row(test, sides)
+local function list_pairs(test)
+  return list.map(test.is_unpaired and {} or test.new.runs, function(run, index)
+    return { seed = run.seed, old = test.old.values[index], new = test.new.values[index] }
+  end)
+end
+
+local function new_row(test, sides, has_pairs)
   local figure, gate = test.figure, test.figure.gate
   local is_named = gate and not gate.is_implied
   local is_absent = not (test.old.values[1] or test.new.values[1])
@@ -196,9 +202,7 @@ local function new_row(test, sides)
     is_close = test.is_close, is_provisional = test.is_provisional,
     deserves_seeds = test.deserves_seeds, is_proven_alone = test.is_proven_alone,
     is_suspect = test.is_suspect, is_named = is_named, least_change = figure.least.amount }
-  row.pairs = list.map(test.is_unpaired and {} or test.new.runs, function(run, index)
-    return { seed = run.seed, old = test.old.values[index], new = test.new.values[index] }
-  end)
+  row.pairs = has_pairs and list_pairs(test) or nil
   row.worst_before, row.worst_now = test.old.greatest, test.new.greatest
   local example
   example, row.risen_count = find_rises(test)
@@ -250,11 +254,12 @@ end
 --- Returns one table for each match, those with the gravest row first. `repeat` reproduces the harm of that row.
 ---@param judged table[] the result of comparison.judge
 ---@param is_gated boolean?
+---@param has_pairs boolean? Each row lists the values of each seed, which takes much memory in a large sweep.
 ---@return { scenario: string, rows: lag.Row[], [string]: any }[]
-function comparison.tables(judged, is_gated)
+function comparison.tables(judged, is_gated, has_pairs)
   return list.sort_by(list.map(judged, function(sides)
     local match = sides.match
-    local rows = list.map(sides.tests, function(test) return new_row(test, sides) end)
+    local rows = list.map(sides.tests, function(test) return new_row(test, sides, has_pairs) end)
     local lead = list.sort_by(list.extend({}, rows),
       function(row) return gravity(row, is_gated) end)[1] or {}
     local rank = gravity(lead, is_gated)

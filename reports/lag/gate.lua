@@ -36,7 +36,7 @@ function gate.id(scenario, name) return scenario:gsub("[^%w._-]", "-") .. "/" ..
 ---@param made table the report, with its `comparisons`
 ---@param matches lag.Match[] the scenarios that can fail as a whole; `old` is nil for an added one
 ---@param accepts string[] the values of --accept
----@param omits_mistakes boolean? see lag.Request
+---@param omits_mistakes boolean? A new mistake in the manifests fails no scenario.
 function gate.apply(made, matches, accepts, omits_mistakes)
   local is_named = list.set_of((table.concat(accepts, " "):gsub(",", " ")))
   made.failing, made.accepted, made.problems = {}, {}, {}

@@ -43,6 +43,7 @@ local read = {}
 ---@field digests table the digests of --manifests in the order of reading, and the position of each
 ---@field runs lag.Run[] in the order of reading
 ---@field windows string[] the names of c:window in each database
+---@field has_writes table<string, true> the windows in which some run has timed a write
 ---@field unfinished string[] the paths of the databases whose sweep lacks runs or shards
 ---@field is_traced boolean Some runs come from traces, and have names instead of seeds.
 ---@field [string] any
@@ -232,6 +233,10 @@ local function read_database(results, path, request, depth)
   for name in native.rows("t", "SELECT name FROM stretch GROUP BY name ORDER BY min(number)") do
     results.windows[#results.windows + 1] = name ~= "" and name or nil
   end
+  for name in native.rows("t", [[SELECT DISTINCT stretch FROM visible_part
+    WHERE arrived + after_story + missing > 0]]) do
+    results.has_writes[name] = true
+  end
   if is_traced and first then -- All traced runs of a database form one group.
     results.is_traced, first.is_traced = true, true
     read_trace_notes(first.notes)
@@ -315,14 +320,14 @@ end
 ---@return lag.Results
 function read.results(paths, request, depth)
   local results = { groups = {}, by_key = {}, runs = {}, windows = {}, varied = {}, is_swept = {},
-    digests = {}, sweeps = {}, is_traced = false }
+    has_writes = {}, digests = {}, sweeps = {}, is_traced = false }
   for _, path in ipairs(paths) do read_database(results, path, request, depth) end
   results.unfinished = completeness.list_unfinished(results.sweeps)
   if #results.runs == 0 and not (request.against[1] and results.groups[1]) then
     native.refuse(paths[1] .. ": no run has finished with a result yet")
   end
   if request.by then check_by(results, request.by) end
-  if request.window and not request.may_be_empty then check_window(results, request.window) end
+  if request.window then check_window(results, request.window) end
   separate_varied(results, request.by)
   sort_groups(results)
   for _, group in ipairs(results.groups) do

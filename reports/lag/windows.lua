@@ -27,9 +27,11 @@ function windows.read(results, request)
     list.extend(limits, group.own_limits or {})
   end
   local depth = list.filter(limits, is_about_copies)[1] and details.METRICS or details.WRITES
-  for _, alike in ipairs(list.group(request.window and {} or results.windows, tostring)) do
+  local names = list.filter(request.window and {} or results.windows,
+    function(name) return results.has_writes[name] end)
+  for _, alike in ipairs(list.group(names, tostring)) do
     local part = read.results(request.paths,
-      list.copy(request, { window = alike[1], may_be_empty = true, has_pages = false }), depth)
+      list.copy(request, { window = alike[1], has_pages = false }), depth)
     for _, group in ipairs(results.groups) do
       local own = part.by_key[group.key] or { runs = {} }
       own.runs =

@@ -309,7 +309,7 @@ json_t *preflight_report(const struct preflight_host *host, const json_t *option
                   is_compared ? list_database(&host->sweeps, "old") : json_array(), "names",
                   json_object_get(options, "names"), "gates", json_object_get(options, "gates"),
                   "accepts", json_object_get(options, "accepts"), "limits", "fresh_s", 1.0, "form",
-                  "terminal", "omits_mistakes", true);
+                  "terminal", "is_for_check", true);
     json_t *outcome = NULL;
     struct sim_builder error = {0};
     if (host->sweeps.make_report(request, &outcome, &error) != 0) {
