@@ -90,6 +90,14 @@ local function list_defects(verb, names)
   return names[1] and (" Defects that %s: %s."):format(verb, table.concat(names, ", ")) or ""
 end
 
+--- Returns what the verdict rests on if no operation was simulated.
+local function explain_not_run(check)
+  if check.change.is_simulated then return nil end
+  if check.verdict == "pass" then return UNAFFECTED end
+  if check.scenarios and check.scenarios.mode == "compared" then return nil end
+  return "The verdict follows from the manifests alone."
+end
+
 --- Returns the rows with which the answer opens. There are none without --from.
 ---@param check table
 ---@return html.Row[]
@@ -97,11 +105,9 @@ function change.rows(check)
   local summary = check.change
   if not summary then return {} end
   local way_back = WAYS_BACK[check.upgrade.release_change]
-  local are_scenarios_compared = check.scenarios and check.scenarios.mode == "compared"
   return { { "changed", describe_edits(summary.edits, EDITS_MAX) },
     { "no effect", describe_edits(summary.other_edits, OTHER_EDITS_MAX) },
-    { "not run", { not summary.is_simulated and (check.verdict == "pass" and UNAFFECTED
-      or not are_scenarios_compared and "The verdict follows from the manifests alone.") or nil } },
+    { "not run", { explain_not_run(check) } },
     { "if merged", { describe_merging(check) } }, { "improves", { list_improvements(check) } },
     { "sidecar", { summary.alters_sidecar and "A changed sidecar is assumed to start." or nil } },
     { "version", { way_back and ("%s replaces %s. %s%s%s"):format(check.release_title,
