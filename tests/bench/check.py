@@ -63,7 +63,9 @@ class Bench:
         for index, manifest in enumerate([self.manifests[0][:1], *self.given]):
             for rescan_s in (10, 300):
                 arguments = [*manifest, "--config", f"{RESCAN}={rescan_s}"]
-                small, medium, large = (self.check(arguments, gib) for gib in (10, 100, 1024))
+                # The smallest check takes a fraction of a second, so a single time varies too much.
+                small = sorted((self.check(arguments, 10) for _ in range(5)), key=lambda cost: cost.cpu_s)[2]
+                medium, large = (self.check(arguments, gib) for gib in (100, 1024))
                 print(f"{Path(manifest[0]).name}, rescans every {rescan_s} s: {small}; {medium}; {large}")
                 if index == 0:
                     print_metric(f"100GiB_rescan_{rescan_s}s", medium.cpu_s / small.cpu_s)
