@@ -20,6 +20,7 @@ local comparison = {}
 ---@field is_suspect boolean? a rise is not proven but deserves a look, or the figure is no longer measured
 ---@field closed boolean the row fails its gate
 ---@field is_undecided boolean? the row keeps its gate from passing
+---@field is_newly_open boolean? most new values are only lower bounds, and no old one is
 ---@field is_close boolean? the means differ by no more than the allowance
 ---@field is_proven_alone boolean? the rise would be proven if the row shared its risk with no other
 ---@field is_provisional boolean? only a few runs with new harm make the row worse
@@ -56,7 +57,7 @@ end
 
 --- Reads a figure from the runs that have it. With `partners`, the run at the same position there must have it too.
 local function read_sample(runs, read, partners)
-  local sample = { values = {}, runs = {}, total = 0, greatest = 0 }
+  local sample = { values = {}, runs = {}, total = 0, greatest = 0, bound_count = 0 }
   for index, run in ipairs(runs) do
     local value, is_bound, total = read(run)
     if value and (not partners or read(partners[index])) then
@@ -64,6 +65,7 @@ local function read_sample(runs, read, partners)
       table.insert(sample.runs, run)
       sample.total, sample.greatest = sample.total + (total or 0), math.max(sample.greatest, value)
       sample.is_bound = sample.is_bound or is_bound
+      sample.bound_count = sample.bound_count + (is_bound and 1 or 0)
     end
   end
   sample.total = sample.total / math.max(#sample.values, 1)
@@ -88,7 +90,9 @@ local function new_test(figure, part, sides)
     test.old, test.new = read_sample(sides.old, read), read_sample(sides.new, read)
     test.is_unpaired = true
   end
-  test.may_be_understated = sides.is_partial
+  test.is_newly_open = test.old.values[1] ~= nil and not test.old.is_bound
+    and 2 * test.new.bound_count > #test.new.values
+  test.may_be_understated = sides.is_partial or test.is_newly_open
   test.has_harm = math.max(test.old.greatest, test.new.greatest) > 0
   test.is_new_loss = figure.is_loss and test.old.values[1] ~= nil
     and test.new.greatest > 0 and test.old.greatest == 0
@@ -216,10 +220,12 @@ local function new_row(test, sides, has_pairs)
   local is_unknown = test.pairs == 0 and #sides.old * #sides.new > 0 and needs_both_sides
   local is_allowed = is_named and not test.is_suspect
   local is_open_loss = test.is_new_loss and not (test.is_exceeded or is_allowed)
-  if is_unknown or is_open_loss then
+  row.is_newly_open = test.is_newly_open and not test.is_exceeded
+  if is_unknown or is_open_loss or row.is_newly_open then
     row.is_suspect, row["repeat"] = true, row["repeat"] or sides.new[1]["repeat"]
   end
-  row.is_undecided = row.is_gated and (is_unknown or is_open_loss or test.is_weak)
+  row.is_undecided =
+    row.is_gated and (is_unknown or is_open_loss or row.is_newly_open or test.is_weak)
   row.tested_before, row.before = describe_sample(test, test.old)
   row.tested_now, row.now = describe_sample(test, test.new)
   return row

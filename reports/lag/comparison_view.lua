@@ -216,6 +216,8 @@ function view.headline(report, quote)
   local scope = gravest and gravest[1].kind == "better" and " for other rows" or ""
   add("too few seeds%s", count_with(rows, "is_weak") > 0 and scope)
   add("try %d seeds", seeds_needed > 0 and seeds_needed)
+  add("%s", seeds_needed == 0 and gravest and gravest[1].row.is_newly_open
+    and "let the scenario wait until that ends")
   add_count("%s added", facts.only_new)
   add_count("%s removed", facts.only_old)
   add_count("%s ended early on both sides", count_early(report))

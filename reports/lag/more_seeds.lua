@@ -42,7 +42,8 @@ end
 local function advise_seeds(compared)
   local seed_count = 0
   for _, row in ipairs(compared.rows) do
-    if row.is_undecided and row.verdict ~= "not compared" then
+    local is_hopeless = row.verdict == "not compared" or row.is_newly_open and not row.seeds_needed
+    if row.is_undecided and not is_hopeless then
       local needed = row.seeds_needed or 0
       seed_count = math.max(seed_count, needed > compared.seeds and needed or 2 * compared.seeds)
     end

@@ -19,6 +19,7 @@ local rule = {}
 ---@field total number the mean number of writes, attacks or copies, if the figure counts some of those
 ---@field greatest number
 ---@field is_bound boolean? some value is a lower bound
+---@field bound_count integer how many are
 ---@field mean number set by rule.test; that of the finite values, or math.huge if there are none
 ---@field never_count integer set by rule.test
 

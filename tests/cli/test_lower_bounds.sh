@@ -76,4 +76,25 @@ run sweep cut.lua --set kind=disk --seeds 1..2 --db open.db
 run sweep cut.lua --seeds 1..2 --db exact.db
 run report open.db --against exact.db --gate visible.max=5%
 grep -q 'ry [0-9]* seeds' out.txt || fail "more seeds can confirm a rise to a lower bound: $(cat out.txt)"
+
+cat >stuck.lua <<'END'
+return {
+  name = "stuck", params = { stuck = "19.9s" }, cluster = { writers = 1, readers = 2 },
+  run = function(c)
+    c:node("reader-1"):disk{ stuck = c.params.stuck }
+    c:flush{ files = 5, bytes = "4KiB" }
+    c:sleep("20s")
+  end,
+}
+END
+run sweep stuck.lua --seeds 1..12 --db brief.db
+run sweep stuck.lua --seeds 1..12 --set stuck=1h --db endless.db
+run report endless.db --against brief.db --gate all
+expect 3 '' "a gate on waits that only the new runs leave open"
+tr -d '\n' <out.txt | grep -q '^UNDECIDED .* to at least 20 s.*let the scenario wait' || fail "newly open waits: $(cat out.txt)"
+! grep -q 'more seeds' out.txt || fail "more seeds cannot decide open waits: $(cat out.txt)"
+run report endless.db --against brief.db --gate behind=5% --accept stuck/behind
+expect 0 '' "accepted open waits"
+run report brief.db --against endless.db --gate all
+expect 0 '' "waits that only the baseline leaves open"
 finish
