@@ -135,6 +135,9 @@ bool members_asks_leave(const struct rp_members *members, const struct rp_contac
  * time). The leader's own vote is confirmed until it has left. */
 bool members_has_confirmed(const struct rp_members *members, uint64_t raft_id,
                            rp_time_ns within_ns);
+/* Nodes often end together. Returns false, and polls the member, if a request to leave is recent and the member has not
+ * answered a poll since then. */
+bool members_confirm_survival(struct rp_members *members, uint64_t raft_id);
 /* It said that it stops, or was let go, and was not back since. NULL is nobody heard of. */
 bool members_has_departed(const struct rp_members *members, const struct rp_contact *contact);
 /* It said that it stops, and may be gone. */

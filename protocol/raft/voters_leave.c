@@ -289,17 +289,36 @@ static bool is_proven_alive(const struct rp_members *members, uint64_t raft_id)
     return is_counted_on(members, raft_id) && (has_answered || raft_id == members->raft->id);
 }
 
+static void poll_member(struct rp_members *members, uint64_t raft_id)
+{
+    struct rp_contact *contact = rp_contacts_find(&members->contacts, raft_id);
+    if (contact != NULL &&
+        !is_poll_current(members, contact->polled_ns, members->election_timeout_ns)) {
+        contact->polled_ns = members_now(members);
+        send_number(members, raft_id, RP_AUX_POLL, contact->polled_ns);
+    }
+}
+
+bool members_confirm_survival(struct rp_members *members, uint64_t raft_id)
+{
+    const bool is_stop_recent =
+        members->stop_seen_ns != 0 &&
+        members_now(members) - members->stop_seen_ns < members->election_timeout_ns;
+    if (!is_stop_recent || is_proven_alive(members, raft_id)) {
+        return true;
+    }
+    poll_member(members, raft_id);
+    return false;
+}
+
 static void poll_voters(struct rp_members *members, uint64_t leaving_id)
 {
     const struct raft_configuration *configuration = &members->raft->configuration;
     for (unsigned i = 0; i < configuration->n; i++) {
         const struct raft_server *server = &configuration->servers[i];
-        struct rp_contact *contact = rp_contacts_find(&members->contacts, server->id);
         bool is_other = server->id != leaving_id && server->id != members->raft->id;
-        if (server->role == RAFT_VOTER && is_other && contact != NULL &&
-            !is_poll_current(members, contact->polled_ns, members->election_timeout_ns)) {
-            contact->polled_ns = members_now(members);
-            send_number(members, server->id, RP_AUX_POLL, contact->polled_ns);
+        if (server->role == RAFT_VOTER && is_other) {
+            poll_member(members, server->id);
         }
     }
 }
