@@ -44,8 +44,10 @@ option(REPLISIM_USE_CCACHE "Compile with ccache if it is installed" ${REPLISIM_T
 if(REPLISIM_TESTS)
     pkg_check_modules(CHECK REQUIRED IMPORTED_TARGET check)
     # Some 150 programs are linked, and mold needs a tenth of the time.
-    find_program(REPLISIM_MOLD mold)
-    if(REPLISIM_MOLD)
+    # Not every version works: mold 2.37 cannot read the linker scripts of GCC 16.
+    include(CheckLinkerFlag)
+    check_linker_flag(C -fuse-ld=mold REPLISIM_MOLD_WORKS)
+    if(REPLISIM_MOLD_WORKS)
         add_link_options(-fuse-ld=mold)
     endif()
 endif()
