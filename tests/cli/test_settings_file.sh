@@ -70,7 +70,7 @@ run lag idle.lua arc.yaml --seeds 1 --at-most visible.p50=1h
 expect 0 '' "an objective that overrides the file"
 run check arc.yaml --only pod-crash --seeds 1 --no-fixes --out checked
 has out.txt 'replisim.toml gives --data 20MiB --writes 1/s'
-same "$(jq -c '[.load.data_bytes, .load.writes_per_s]' checked/check.json)" '[20971520,1]'
+same "$(jq '[.load.data_bytes, .load.writes_per_s] == [20971520, 1]' checked/check.json)" true
 
 title="configuration"
 mkdir ci
