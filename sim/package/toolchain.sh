@@ -1,6 +1,6 @@
 #!/bin/sh
 # Installs GCC 16 and CMake 4.4 from conda-forge, for systems whose own packages are older. FOLDER/bin then has the
-# usual commands. The compiler uses the system's C library and headers, like the libraries that replisim links.
+# usual commands. They use the system's C library and headers, like the libraries that replisim links.
 #
 # usage: sh sim/package/toolchain.sh FOLDER      (an absolute path)
 set -eu
@@ -15,7 +15,8 @@ mkdir "$1/bin"
 for tool in "$1"/gcc/bin/*-conda-linux-gnu-*; do
     name=${tool##*-conda-linux-gnu-}
     case $name in
-    cc | gcc | c++ | g++)
+    # Clang runs the linker that is on the PATH.
+    cc | gcc | c++ | g++ | ld | ld.*)
         # shellcheck disable=SC2016 # for the script that is written
         printf '#!/bin/sh\nexec "${0%%/*}/../gcc/bin/%s" --sysroot=/ "$@"\n' "${tool##*/}" >"$1/bin/$name"
         chmod +x "$1/bin/$name"
