@@ -270,19 +270,26 @@ static bool pursue_expel(struct rp_members *members, struct wish *wish)
     return members_remove_if_allowed(members, wish->raft_id);
 }
 
-/* Ends the wishes that are late, and pursues the others if `can_change` is set. True: a change is under way. */
-static bool pursue_wishes(struct rp_members *members, bool can_change)
+/* Returns true if a change of the configuration has begun. */
+static bool pursue_wishes(struct rp_members *members)
+{
+    for (struct wish *wish = members->wishes, *next; wish != NULL; wish = next) {
+        next = wish->next;
+        if (wish->kind == WISH_ADMIT ? pursue_admit(members, wish) : pursue_expel(members, wish)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void end_late_wishes(struct rp_members *members)
 {
     for (struct wish *wish = members->wishes, *next; wish != NULL; wish = next) {
         next = wish->next;
         if (members_now(members) >= wish->deadline_ns) {
             wish_end(members, wish, RP_ERR_TIMEOUT);
-        } else if (can_change && (wish->kind == WISH_ADMIT ? pursue_admit(members, wish)
-                                                           : pursue_expel(members, wish))) {
-            return true;
         }
     }
-    return false;
 }
 
 static void end_wishes(struct rp_members *members, int error)
@@ -303,7 +310,8 @@ static bool may_change(const struct rp_members *members)
            members->raft->last_applied >= members->leader_from_index;
 }
 
-static void arm_next(struct rp_members *members)
+/* Every deadline up to `handled_ns` must have been handled. Otherwise the timer would fire again without end. */
+static void arm_next(struct rp_members *members, rp_time_ns handled_ns)
 {
     rp_time_ns next_ns = RP_TIME_NEVER;
     if (members_lead(members)) {
@@ -319,6 +327,7 @@ static void arm_next(struct rp_members *members)
         next_ns = members->leave_retry_at_ns < next_ns ? members->leave_retry_at_ns : next_ns;
         next_ns = members->leave_deadline_ns < next_ns ? members->leave_deadline_ns : next_ns;
     }
+    RP_ASSERT(next_ns > handled_ns);
     if (next_ns != RP_TIME_NEVER) {
         run_at(members, next_ns);
     }
@@ -330,22 +339,23 @@ static void on_timer(void *context)
     if (members->is_stopped) {
         return;
     }
+    const rp_time_ns began_ns = members_now(members);
     members->is_answer_awaited = false;
     members_go_on_handing(members);
     members_pursue_transfer(members);
     members_pursue_leave(members);
     if (!members_lead(members)) {
         end_wishes(members, RP_ERR_NOT_LEADER);
-    } else if (may_change(members)) {
+    }
+    end_late_wishes(members);
+    if (members_lead(members) && may_change(members)) {
         if (members->is_vote_by_join) {
-            (void)(members_run_by_join(members) || pursue_wishes(members, true));
-        } else if (!members_give_leave(members) && !pursue_wishes(members, true)) {
+            (void)(members_run_by_join(members) || pursue_wishes(members));
+        } else if (!members_give_leave(members) && !pursue_wishes(members)) {
             members_run_policy(members);
         }
-    } else {
-        (void)pursue_wishes(members, false);
     }
-    arm_next(members);
+    arm_next(members, began_ns);
 }
 
 void rp_members_leader_changed(struct rp_members *members)

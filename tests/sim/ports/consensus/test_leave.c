@@ -365,3 +365,31 @@ TEST(three_voters_remain, .end = 4)
     ck_assert_int_eq(leaver.outcome.error, RP_ERR_TIMEOUT);
     cluster_close(&cluster);
 }
+
+/* A deadline that is left in the past would make the leader's timer fire without end. */
+TEST(admission_times_out_during_a_poll)
+{
+    struct cluster cluster;
+    struct leaver leaver;
+    cluster_open(&cluster, 23, 3);
+    cluster_boot(&cluster, 3);
+    cluster_run(&cluster, RP_NS_PER_S);
+    struct node *leader = cluster_leader(&cluster);
+    cluster.nodes[(leader->number + 1) % 3].is_mute = true; /* It never answers the poll. */
+    ask(&cluster, &leaver, &cluster.nodes[(leader->number + 2) % 3]);
+    cluster_run(&cluster, 10 * RP_NS_PER_MS);
+
+    struct outcome admission = {.request = {.done = outcome_done, .context = &admission}};
+    const struct rp_member member = {
+        .raft_id = 77, .node_id = rp_view_text("late"), .raft_address = rp_view_text("late:9200")};
+    const rp_time_ns deadline_ns = sim_clock_now(leader->clock) + 10 * RP_NS_PER_MS;
+    leader->port.admit(leader->port.state, &admission.request, &member, deadline_ns);
+    for (unsigned event = 0; event < 1000 && !admission.is_done; event++) {
+        ck_assert(sim_event_queue_step(cluster.queue));
+    }
+    ck_assert(admission.is_done);
+    ck_assert_int_eq(admission.error, RP_ERR_TIMEOUT);
+    ck_assert_uint_eq(sim_clock_now(leader->clock), deadline_ns);
+    ck_assert(!leaver.outcome.is_done);
+    cluster_close(&cluster);
+}
