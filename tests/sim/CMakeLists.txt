@@ -139,6 +139,7 @@ replisim_add_test(sim.sweep_merge SOURCES tools/search/test_sweep_merge.c tools/
 replisim_add_test(sim.sweep_plan SOURCES tools/search/test_sweep_plan.c LINK replisim_sweep LABELS unit)
 replisim_add_test(sim.sweep_explore SOURCES tools/search/test_sweep_explore.c LINK replisim_sweep PkgConfig::JANSSON LABELS unit)
 replisim_add_test(sim.heap SOURCES engine/test_heap.c LINK replisim_sim LABELS unit)
+replisim_add_test(sim.line SOURCES engine/test_line.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.trace SOURCES engine/test_trace.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.trace_chrome SOURCES engine/test_trace_chrome.c LINK replisim_script LABELS sim)
 replisim_add_test(sim.transfers SOURCES lag/test_transfers.c LINK replisim_script LABELS sim)
