@@ -111,7 +111,8 @@ def check_rows(path: str, *empty_tables: str) -> None:
     old, new = sqlite3.connect("original.db"), sqlite3.connect(path)
     last_seed, = old.execute("SELECT max(seed) FROM run").fetchone()
     tables = [name for name, in old.execute("SELECT name FROM sqlite_master WHERE type = 'table' AND name != 'sweep'")]
-    is_early = "wait_part" not in tables
+    has_present_names = "per_node" in tables
+    is_early = not has_present_names and "wait_part" not in tables
     for table in tables:
         columns = [row[1] for row in old.execute(f"PRAGMA table_info({table})")
                    if row[1] not in ("id", "run", "sweep") and (table, row[1]) not in DROPPED_COLUMNS]
@@ -120,7 +121,7 @@ def check_rows(path: str, *empty_tables: str) -> None:
             rows = [row[:2] + tuple(early_value(table, value) for value in row[2:]) for row in rows]
         if is_early and table == "outcome":
             columns = [early_figure(column) for column in columns]
-        kept = read_rows(new, TABLES.get(table, table), columns, last_seed)
+        kept = read_rows(new, table if has_present_names else TABLES.get(table, table), columns, last_seed)
         if not (rows or table in empty_tables) or sorted(rows, key=repr) != sorted(kept, key=repr):
             sys.exit(f"the table {table} differs")
 
