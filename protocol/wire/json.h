@@ -21,6 +21,7 @@
 
 #include "protocol/base/buffer.h"
 #include "protocol/base/types.h"
+#include "protocol/base/utf8.h"
 
 /* wire.md 4.6. The zero time is 0001-01-01T00:00:00Z: unix_s = RP_TIME_ZERO_UNIX_S. */
 #define RP_TIME_ZERO_UNIX_S (INT64_C(-62135596800))
@@ -118,11 +119,6 @@ RP_MUST_USE int rp_json_walk_next(struct rp_json_walk *walk, struct rp_arena *ar
                                   struct rp_view *key_out, struct rp_view *value_out);
 
 /* ---- Pieces ---------------------------------------------------------------------------------- */
-
-/* Length of the well-formed UTF-8 sequence at `at`, which is before `end`; 0: malformed. */
-size_t rp_utf8_length(const uint8_t *at, const uint8_t *end);
-/* Only valid UTF-8 survives the JSON of a command, which replaces other bytes by U+FFFD. */
-bool rp_utf8_is_valid(struct rp_view text);
 
 /* A quoted string with the reference's escapes. Errors: RP_ERR_TOO_LARGE, RP_ERR_NOMEM. */
 RP_MUST_USE int rp_json_append_text(struct rp_buffer *json_out, struct rp_view text);
