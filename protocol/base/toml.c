@@ -1,16 +1,21 @@
 #include "protocol/base/toml.h"
 
+#include <errno.h>
 #include <inttypes.h>
+#include <math.h>
 #include <openssl/crypto.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "protocol/base/bytes.h"
+#include "protocol/base/calendar.h"
 #include "protocol/base/error.h"
-#include "protocol/base/quantity.h"
+#include "protocol/base/utf8.h"
 
 #define NOTE_BYTES   160
 #define NUMBER_BYTES 32
 #define END          (-1)
+#define ROOT_TABLE   0
 
 /* ---- Characters -------------------------------------------------------------------------------- */
 
@@ -24,9 +29,9 @@ static int peek_char(const struct rp_toml_parser *toml)
     return peek_char_at(toml, 0);
 }
 
-static bool is_line_end(int byte)
+static bool is_at_line_end(const struct rp_toml_parser *toml)
 {
-    return byte == '\n' || byte == '\r';
+    return peek_char_at(toml, peek_char(toml) == '\r') == '\n';
 }
 
 static bool is_bare_key_char(int byte)
@@ -38,7 +43,10 @@ static bool is_bare_key_char(int byte)
 /* Records an error, unless there is an earlier one. */
 static bool record_syntax_error(struct rp_toml_parser *toml, const char *cause)
 {
-    toml->cause = toml->cause == NULL ? cause : toml->cause;
+    if (toml->error == 0) {
+        toml->error = RP_ERR_SYNTAX;
+        (void)snprintf(toml->cause, sizeof toml->cause, "%s", cause);
+    }
     return false;
 }
 
@@ -49,18 +57,24 @@ static bool consume_char(struct rp_toml_parser *toml, int byte)
     return is_there;
 }
 
-static bool is_at_triple_quote(const struct rp_toml_parser *toml, int quote)
+static bool is_at(const struct rp_toml_parser *toml, const char *text)
 {
-    return peek_char(toml) == quote && peek_char_at(toml, 1) == quote &&
-           peek_char_at(toml, 2) == quote;
+    return rp_view_starts_with(rp_view_skip(toml->text, toml->at), rp_view_text(text));
+}
+
+static bool consume_text(struct rp_toml_parser *toml, const char *text)
+{
+    bool is_there = is_at(toml, text);
+    toml->at += is_there ? strlen(text) : 0;
+    return is_there;
 }
 
 /* Consumes a line end. "\r\n" counts as one. */
 static bool consume_line_end(struct rp_toml_parser *toml)
 {
-    bool is_there = is_line_end(peek_char(toml));
+    bool is_there = is_at_line_end(toml);
     if (is_there) {
-        toml->at += peek_char(toml) == '\r' && peek_char_at(toml, 1) == '\n' ? 2 : 1;
+        toml->at += peek_char(toml) == '\r' ? 2 : 1;
         toml->line += 1;
     }
     return is_there;
@@ -73,11 +87,23 @@ static void skip_blanks(struct rp_toml_parser *toml)
     }
 }
 
+/* Consumes one character of a string or a comment. */
+static bool consume_text_char(struct rp_toml_parser *toml)
+{
+    const uint8_t *at = toml->text.bytes + toml->at;
+    if ((*at < ' ' && *at != '\t') || *at == 0x7f) {
+        return record_syntax_error(toml, "a string or a comment has a control character");
+    }
+    const size_t length = rp_utf8_length(at, toml->text.bytes + toml->text.length_bytes);
+    toml->at += length;
+    return length > 0 || record_syntax_error(toml, "the text is not valid UTF-8");
+}
+
 static void skip_comment(struct rp_toml_parser *toml)
 {
     bool is_comment = peek_char(toml) == '#';
-    while (is_comment && peek_char(toml) != END && !is_line_end(peek_char(toml))) {
-        toml->at += 1;
+    while (is_comment && peek_char(toml) != END && !is_at_line_end(toml)) {
+        is_comment = consume_text_char(toml);
     }
 }
 
@@ -121,7 +147,7 @@ static bool consume_line_continuation(struct rp_toml_parser *toml)
 {
     size_t at = toml->at;
     skip_blanks(toml);
-    if (!is_line_end(peek_char(toml))) {
+    if (!is_at_line_end(toml)) {
         toml->at = at;
         return false;
     }
@@ -155,7 +181,7 @@ static bool parse_escape_sequence(struct rp_toml_parser *toml, bool has_lines)
 /* Reads one character of a string, or one line break. */
 static bool parse_string_char(struct rp_toml_parser *toml, int quote, bool has_lines)
 {
-    if (peek_char(toml) == END || (is_line_end(peek_char(toml)) && !has_lines)) {
+    if (peek_char(toml) == END || (is_at_line_end(toml) && !has_lines)) {
         return record_syntax_error(toml, "a string has no closing quote");
     }
     if (consume_line_end(toml)) {
@@ -165,30 +191,35 @@ static bool parse_string_char(struct rp_toml_parser *toml, int quote, bool has_l
     if (quote == '"' && consume_char(toml, '\\')) {
         return parse_escape_sequence(toml, has_lines);
     }
-    append_value_byte(toml, (uint8_t)peek_char(toml));
-    toml->at += 1;
-    return true;
+    size_t at = toml->at;
+    const bool is_valid = consume_text_char(toml);
+    for (; at < toml->at; at += 1) {
+        append_value_byte(toml, toml->text.bytes[at]);
+    }
+    return is_valid;
 }
 
-/* Reads a multi-line string. Up to two quotes may precede the closing three. */
-static bool parse_multiline_string(struct rp_toml_parser *toml, int quote)
+/* Reads the rest of a multi-line string. Up to two quotes may precede the closing three. */
+static bool parse_multiline_string(struct rp_toml_parser *toml, const char *quotes)
 {
-    toml->at += 3;
     (void)consume_line_end(toml);
-    while (!is_at_triple_quote(toml, quote) || peek_char_at(toml, 3) == quote) {
-        if (!parse_string_char(toml, quote, true)) {
+    while (!consume_text(toml, quotes)) {
+        if (!parse_string_char(toml, quotes[0], true)) {
             return false;
         }
     }
-    toml->at += 3;
+    for (int count = 0; count < 2 && consume_char(toml, quotes[0]); count += 1) {
+        append_value_byte(toml, (uint8_t)quotes[0]);
+    }
     return true;
 }
 
-static bool parse_string(struct rp_toml_parser *toml)
+static bool parse_string(struct rp_toml_parser *toml, bool may_have_lines)
 {
-    int quote = peek_char(toml);
-    if (is_at_triple_quote(toml, quote)) {
-        return parse_multiline_string(toml, quote);
+    const int quote = peek_char(toml);
+    const char *quotes = quote == '"' ? "\"\"\"" : "'''";
+    if (may_have_lines && consume_text(toml, quotes)) {
+        return parse_multiline_string(toml, quotes);
     }
     toml->at += 1;
     while (!consume_char(toml, quote)) {
@@ -199,41 +230,88 @@ static bool parse_string(struct rp_toml_parser *toml)
     return true;
 }
 
-/* ---- Numbers and booleans ---------------------------------------------------------------------- */
+/* ---- Numbers, dates and booleans --------------------------------------------------------------- */
 
-/* Rewrites 0x1f, 0o17 or 0b11, which was put at `begin`, in decimal digits. */
-static bool rewrite_integer_as_decimal(struct rp_toml_parser *toml, size_t begin)
+static bool is_digit_at(const struct rp_toml_parser *toml, size_t ahead, int base)
 {
-    int64_t number = 0;
-    char *word = (char *)toml->value + begin;
-    if (rp_quantity_parse_go_integer(rp_view_text(word), &number) != 0) {
-        return record_syntax_error(toml, "invalid or out-of-range number");
+    return rp_hex_value((uint8_t)peek_char_at(toml, ahead)) < base;
+}
+
+/* Consumes at least one digit. Single underscores may separate digits. */
+static bool consume_digits(struct rp_toml_parser *toml, int base)
+{
+    const bool has_digit = is_digit_at(toml, 0, base);
+    while (is_digit_at(toml, 0, base)) {
+        toml->at += peek_char_at(toml, 1) == '_' && is_digit_at(toml, 2, base) ? 2 : 1;
     }
-    toml->value_bytes = begin + (size_t)snprintf(word, NUMBER_BYTES, "%" PRId64, number);
+    return has_digit;
+}
+
+static bool consume_sign(struct rp_toml_parser *toml)
+{
+    return consume_char(toml, '+') || consume_char(toml, '-');
+}
+
+static bool consume_decimal(struct rp_toml_parser *toml)
+{
+    (void)consume_sign(toml);
+    if (consume_text(toml, "inf") || consume_text(toml, "nan")) {
+        return true;
+    }
+    if (!(consume_char(toml, '0') || consume_digits(toml, 10)) ||
+        (consume_char(toml, '.') && !consume_digits(toml, 10))) {
+        return false;
+    }
+    if (!consume_char(toml, 'e') && !consume_char(toml, 'E')) {
+        return true;
+    }
+    (void)consume_sign(toml);
+    return consume_digits(toml, 10);
+}
+
+/* Consumes `prefix` and two digits. Returns their value, or -1 if they are missing or above `max`. */
+static int consume_field(struct rp_toml_parser *toml, const char *prefix, int64_t max)
+{
+    if (!consume_text(toml, prefix) || !is_digit_at(toml, 0, 10) || !is_digit_at(toml, 1, 10)) {
+        return -1;
+    }
+    const int field = 10 * (peek_char(toml) - '0') + peek_char_at(toml, 1) - '0';
+    toml->at += 2;
+    return field <= max ? field : -1;
+}
+
+static bool consume_hour_and_minute(struct rp_toml_parser *toml)
+{
+    return consume_field(toml, "", 23) >= 0 && consume_field(toml, ":", 59) >= 0;
+}
+
+static bool consume_time(struct rp_toml_parser *toml)
+{
+    if (!consume_hour_and_minute(toml) || consume_field(toml, ":", 60) < 0) {
+        return false;
+    }
+    if (is_digit_at(toml, 1, 10) && consume_char(toml, '.')) {
+        while (is_digit_at(toml, 0, 10)) {
+            toml->at += 1;
+        }
+    }
     return true;
 }
 
-/* Returns true for "inf", "nan" or a decimal number with at most one point and one exponent. */
-static bool is_number(const char *word)
+/* Consumes a date, which a time and then an offset may follow. */
+static bool consume_date(struct rp_toml_parser *toml)
 {
-    const char *at = word + (*word == '+' || *word == '-');
-    size_t whole = strspn(at, "0123456789"), part = 0;
-    if (strcmp(at, "inf") == 0 || strcmp(at, "nan") == 0) {
+    const int century = consume_field(toml, "", 99), year = consume_field(toml, "", 99);
+    const int month = consume_field(toml, "-", 12);
+    if (month < 1 || consume_field(toml, "-", rp_days_in_month(100 * century + year, month)) < 1) {
+        return false;
+    }
+    if (!is_digit_at(toml, 1, 10) ||
+        !(consume_char(toml, 'T') || consume_char(toml, 't') || consume_char(toml, ' '))) {
         return true;
     }
-    at += whole;
-    if (*at == '.') {
-        part = strspn(at + 1, "0123456789");
-        at += part + 1;
-        whole = part == 0 ? 0 : whole;
-    }
-    if (whole > 0 && (*at == 'e' || *at == 'E')) {
-        at += at[1] == '+' || at[1] == '-' ? 2 : 1;
-        part = strspn(at, "0123456789");
-        at += part;
-        whole = part;
-    }
-    return whole > 0 && *at == '\0';
+    return consume_time(toml) && (consume_char(toml, 'Z') || consume_char(toml, 'z') ||
+                                  !consume_sign(toml) || consume_hour_and_minute(toml));
 }
 
 /* Matches the input against a pattern in which "0" stands for any digit. */
@@ -248,29 +326,62 @@ static bool matches_digit_pattern(const struct rp_toml_parser *toml, const char 
     return true;
 }
 
-static bool parse_unquoted_value(struct rp_toml_parser *toml, enum rp_toml_kind *kind_out)
+/* Appends the text that was consumed since `begin`, without underscores. Returns it with a final NUL. */
+static char *append_word(struct rp_toml_parser *toml, size_t begin)
 {
-    const size_t begin = toml->value_bytes;
-    const bool is_date =
-        matches_digit_pattern(toml, "0000-00-00") || matches_digit_pattern(toml, "00:00:00");
-    (void)consume_char(toml, '+');
-    while (is_bare_key_char(peek_char(toml)) || peek_char(toml) == '.' || peek_char(toml) == '+' ||
-           peek_char(toml) == ':' || (is_date && matches_digit_pattern(toml, " 00:"))) {
-        if (peek_char(toml) != '_') {
-            append_value_byte(toml, (uint8_t)peek_char(toml));
+    char *word = (char *)toml->value + toml->value_bytes;
+    for (size_t at = begin + (toml->text.bytes[begin] == '+'); at < toml->at; at += 1) {
+        if (toml->text.bytes[at] != '_') {
+            append_value_byte(toml, toml->text.bytes[at]);
         }
-        toml->at += 1;
     }
     toml->value[toml->value_bytes] = '\0';
-    const char *word = (const char *)toml->value + begin;
-    bool is_boolean = strcmp(word, "true") == 0 || strcmp(word, "false") == 0;
-    *kind_out = is_date ? RP_TOML_DATE : is_boolean ? RP_TOML_BOOLEAN : RP_TOML_NUMBER;
-    if (word[0] == '0' && (word[1] == 'x' || word[1] == 'o' || word[1] == 'b')) {
-        return rewrite_integer_as_decimal(toml, begin);
+    return word;
+}
+
+/* Checks that the last word of the value fits in 64 bits, and rewrites an integer in decimal digits. */
+static bool normalize_number(struct rp_toml_parser *toml, char *word, int base)
+{
+    if (base == 10 && strpbrk(word, ".eEn") != NULL) {
+        return strchr(word, 'n') != NULL || isfinite(strtod(word, NULL));
     }
-    return is_date || is_boolean || is_number(word) ||
-           record_syntax_error(toml,
-                               "expected a value: a string in quotes, a number, true or false");
+    errno = 0;
+    const long long integer = strtoll(base == 10 ? word : word + 2, NULL, base);
+    const bool is_in_range = errno == 0;
+    toml->value_bytes -= strlen(word);
+    toml->value_bytes += (size_t)snprintf(word, NUMBER_BYTES, "%lld", integer);
+    return is_in_range;
+}
+
+static bool parse_unquoted_value(struct rp_toml_parser *toml, enum rp_toml_kind *kind_out)
+{
+    const size_t begin = toml->at;
+    const bool is_date = matches_digit_pattern(toml, "0000-00-00");
+    int base = 10;
+    bool is_valid = true;
+    if (is_date || matches_digit_pattern(toml, "00:00")) {
+        *kind_out = RP_TOML_DATE;
+        is_valid = (is_date ? consume_date(toml) : consume_time(toml)) ||
+                   record_syntax_error(toml, "invalid date or time");
+    } else if (consume_text(toml, "true") || consume_text(toml, "false")) {
+        *kind_out = RP_TOML_BOOLEAN;
+    } else {
+        *kind_out = RP_TOML_NUMBER;
+        base = consume_text(toml, "0x")   ? 16
+               : consume_text(toml, "0o") ? 8
+               : consume_text(toml, "0b") ? 2
+                                          : 10;
+        is_valid = base == 10 ? consume_decimal(toml) : consume_digits(toml, base);
+    }
+    if (!is_valid || is_bare_key_char(peek_char(toml)) || is_at(toml, ".") || is_at(toml, ":")) {
+        return record_syntax_error(
+            toml, is_digit_at(toml, 0, 10) && base == 10 && *kind_out == RP_TOML_NUMBER
+                      ? "a number has a leading zero"
+                      : "expected a value: a string in quotes, a number, true or false");
+    }
+    char *word = append_word(toml, begin);
+    return *kind_out != RP_TOML_NUMBER || normalize_number(toml, word, base) ||
+           record_syntax_error(toml, "a number does not fit in 64 bits");
 }
 
 /* ---- Keys -------------------------------------------------------------------------------------- */
@@ -293,8 +404,8 @@ static bool parse_key_segment(struct rp_toml_parser *toml)
                record_syntax_error(toml, "expected a name: [table] or key = value");
     }
     toml->value_bytes = 0;
-    if (is_at_triple_quote(toml, quote) || !parse_string(toml)) {
-        return record_syntax_error(toml, "invalid key");
+    if (!parse_string(toml, false)) {
+        return false;
     }
     for (size_t row = 0; row < toml->value_bytes; row += 1) {
         append_key_byte(toml, toml->value[row]);
@@ -302,29 +413,52 @@ static bool parse_key_segment(struct rp_toml_parser *toml)
     return true;
 }
 
-/* Reads a dotted key such as a.b."c" and appends it to the table's name. */
-static bool parse_dotted_key(struct rp_toml_parser *toml)
+/* Defines the part of the key that starts at `begin`; see rp_toml_keys_define. */
+static bool define_key(struct rp_toml_parser *toml, size_t *table, size_t begin,
+                       enum rp_toml_use use)
 {
-    bool is_first = true;
+    const struct rp_view name = rp_view_make(toml->key + begin, toml->key_bytes - begin);
+    uint32_t line = toml->line;
+    toml->error = rp_toml_keys_define(&toml->keys, table, name, use, &line);
+    if (toml->error == RP_ERR_SYNTAX) {
+        for (size_t at = 0; at < toml->key_bytes; at += 1) {
+            toml->key[at] = toml->key[at] < ' ' || toml->key[at] > '~' ? '?' : toml->key[at];
+        }
+        (void)snprintf(toml->cause, sizeof toml->cause, "%.*s is already defined in line %" PRIu32,
+                       toml->key_bytes < 64 ? (int)toml->key_bytes : 64, (const char *)toml->key,
+                       line);
+    }
+    return toml->error == 0;
+}
+
+/* Reads a dotted key such as a.b."c", appends it to the table's name, and defines it in the table number `*table`. That
+ * becomes the number of the key's own table. */
+static bool parse_dotted_key(struct rp_toml_parser *toml, size_t *table, enum rp_toml_use use)
+{
+    const enum rp_toml_use prefix_use =
+        use == RP_TOML_USE_VALUE ? RP_TOML_USE_DOTTED : RP_TOML_USE_PARENT;
     do {
-        if (!is_first || toml->key_bytes > 0) {
+        if (*table != ROOT_TABLE) {
             append_key_byte(toml, '.');
         }
-        is_first = false;
+        const size_t begin = toml->key_bytes;
         skip_blanks(toml);
         if (!parse_key_segment(toml)) {
             return false;
         }
         skip_blanks(toml);
+        if (!define_key(toml, table, begin, is_at(toml, ".") ? prefix_use : use)) {
+            return false;
+        }
     } while (consume_char(toml, '.'));
     return true;
 }
 
 /* Reads "key =". */
-static bool parse_key_and_equals(struct rp_toml_parser *toml)
+static bool parse_key_and_equals(struct rp_toml_parser *toml, size_t *table)
 {
     bool is_taken =
-        parse_dotted_key(toml) &&
+        parse_dotted_key(toml, table, RP_TOML_USE_VALUE) &&
         (consume_char(toml, '=') || record_syntax_error(toml, "expected = after the key"));
     skip_blanks(toml);
     toml->value_bytes = 0;
@@ -335,17 +469,27 @@ static bool parse_key_and_equals(struct rp_toml_parser *toml)
 
 #define TOO_DEEP "arrays and inline tables are nested more than 64 levels deep"
 
-/* Reads what follows an element: a comma, which is optional before the closing bracket. */
+/* Skips the space between the elements of an array or an inline table. Only an array may span lines. */
+static void skip_element_space(struct rp_toml_parser *toml, int closing)
+{
+    (closing == ']' ? skip_blanks_and_comments : skip_blanks)(toml);
+}
+
+/* Reads what follows an element: a comma, or nothing before the closing bracket. */
 static bool consume_element_separator(struct rp_toml_parser *toml, int closing)
 {
-    skip_blanks_and_comments(toml);
+    skip_element_space(toml, closing);
     bool has_comma = consume_char(toml, ',');
-    skip_blanks_and_comments(toml);
+    skip_element_space(toml, closing);
+    if (closing == '}' && has_comma && is_at(toml, "}")) {
+        return record_syntax_error(toml, "an inline table cannot end with a comma");
+    }
     return has_comma || peek_char(toml) == closing ||
            record_syntax_error(
-               toml, closing == ']'
-                         ? "a list has no closing ], or no comma between two elements"
-                         : "an inline table has no closing }, or no comma between two keys");
+               toml,
+               closing == ']'
+                   ? "a list has no closing ], or no comma between two elements"
+                   : "an inline table has no closing } in its line, or no comma between two keys");
 }
 
 /* Parses a value. An inline table gets here only inside an array; its keys are then validated and discarded. */
@@ -353,7 +497,7 @@ static bool parse_value(struct rp_toml_parser *toml, size_t depth, enum rp_toml_
 {
     if (peek_char(toml) == '"' || peek_char(toml) == '\'') {
         *kind_out = RP_TOML_STRING;
-        return parse_string(toml);
+        return parse_string(toml, true);
     }
     if (peek_char(toml) != '[' && peek_char(toml) != '{') {
         return parse_unquoted_value(toml, kind_out);
@@ -362,13 +506,13 @@ static bool parse_value(struct rp_toml_parser *toml, size_t depth, enum rp_toml_
         return record_syntax_error(toml, TOO_DEEP);
     }
     const int closing = peek_char(toml) == '[' ? ']' : '}';
-    const size_t key_bytes = toml->key_bytes;
+    const size_t key_bytes = toml->key_bytes, table = ++toml->keys.table_count;
     *kind_out = RP_TOML_ARRAY;
     toml->at += 1;
-    skip_blanks_and_comments(toml);
+    skip_element_space(toml, closing);
     while (!consume_char(toml, closing)) {
         enum rp_toml_kind kind = RP_TOML_STRING;
-        if ((closing == '}' && !parse_key_and_equals(toml)) ||
+        if ((closing == '}' && !parse_key_and_equals(toml, &(size_t){table})) ||
             !parse_value(toml, depth + 1, &kind) || !consume_element_separator(toml, closing)) {
             return false;
         }
@@ -400,32 +544,34 @@ static bool parse_table_header(struct rp_toml_parser *toml)
     toml->at += 1;
     bool is_array = consume_char(toml, '[');
     toml->key_bytes = 0;
-    if (!parse_dotted_key(toml) || !consume_char(toml, ']') ||
-        (is_array && !consume_char(toml, ']'))) {
+    toml->scopes[0].table = ROOT_TABLE;
+    if (!parse_dotted_key(toml, &toml->scopes[0].table,
+                          is_array ? RP_TOML_USE_ELEMENT : RP_TOML_USE_TABLE) ||
+        !consume_text(toml, is_array ? "]]" : "]")) {
         return record_syntax_error(toml, "a table's name has no closing ]");
     }
     if (is_array) {
         append_key_byte(toml, '[');
         append_key_byte(toml, ']');
     }
-    toml->table_bytes = toml->key_bytes;
+    toml->scopes[0].key_bytes = toml->key_bytes;
     return consume_statement_end(toml);
 }
 
 /* Parses "key = value". Returns false after an error, and also when the value opens an inline table. */
 static bool parse_assignment(struct rp_toml_parser *toml, struct rp_toml_entry *entry)
 {
-    toml->key_bytes =
-        toml->inline_count == 0 ? toml->table_bytes : toml->inline_bytes[toml->inline_count - 1];
+    size_t table = toml->scopes[toml->inline_count].table;
+    toml->key_bytes = toml->scopes[toml->inline_count].key_bytes;
     entry->line = toml->line;
-    if (!parse_key_and_equals(toml)) {
+    if (!parse_key_and_equals(toml, &table)) {
         return false;
     }
     if (consume_char(toml, '{')) {
         if (toml->inline_count == RP_TOML_DEPTH_MAX) {
             return record_syntax_error(toml, TOO_DEEP);
         }
-        toml->inline_bytes[toml->inline_count++] = toml->key_bytes;
+        toml->scopes[++toml->inline_count] = (struct rp_toml_scope){table, toml->key_bytes};
         return false;
     }
     if (!parse_value(toml, 0, &entry->kind) || !consume_statement_end(toml)) {
@@ -444,32 +590,33 @@ static void format_syntax_error(const struct rp_toml_parser *toml, char note[NOT
     static const struct {
         const char *bytes, *name;
     } signs[] = {{"\xc2\xa0", "a no-break space (U+00A0)"},
+                 {"\xef\xbb\xbf", "a byte-order mark (U+FEFF)"},
                  {"\xe2\x80\x9c", "a typographic quote (U+201C)"},
                  {"\xe2\x80\x9d", "a typographic quote (U+201D)"},
                  {"\xe2\x80\x98", "a typographic quote (U+2018)"},
                  {"\xe2\x80\x99", "a typographic quote (U+2019)"}};
-    struct rp_view rest = rp_view_skip(toml->text, toml->at);
     const char *met = NULL;
     for (size_t row = 0; row < sizeof signs / sizeof signs[0]; row += 1) {
-        if (rp_view_starts_with(rest, rp_view_text(signs[row].bytes))) {
+        if (is_at(toml, signs[row].bytes)) {
             met = signs[row].name;
         }
     }
-    (void)snprintf(note, NOTE_BYTES, "%s%s%s", toml->cause, met == NULL ? "" : "; found ",
-                   met == NULL ? "" : met);
+    (void)snprintf(note, NOTE_BYTES, "%s%s%s",
+                   toml->error == RP_ERR_NOMEM ? "out of memory" : toml->cause,
+                   met == NULL ? "" : "; found ", met == NULL ? "" : met);
 }
 
 int rp_toml_next_entry(struct rp_toml_parser *toml, struct rp_toml_entry *entry_out,
                        bool *has_entry_out, char note_out[NOTE_BYTES])
 {
     *has_entry_out = false;
-    while (toml->cause == NULL && !*has_entry_out) {
-        skip_blanks_and_comments(toml);
-        if (peek_char(toml) == END && toml->inline_count == 0) {
-            return 0;
+    while (toml->error == 0 && !*has_entry_out) {
+        skip_element_space(toml, toml->inline_count > 0 ? '}' : ']');
+        if (toml->error != 0 || (peek_char(toml) == END && toml->inline_count == 0)) {
+            break;
         }
-        if (peek_char(toml) == END) {
-            (void)record_syntax_error(toml, "an inline table has no closing }");
+        if (peek_char(toml) == END || is_at_line_end(toml) || is_at(toml, "#")) {
+            (void)record_syntax_error(toml, "an inline table has no closing } in its line");
         } else if (toml->inline_count > 0 && consume_char(toml, '}')) {
             toml->inline_count -= 1;
             (void)consume_statement_end(toml);
@@ -479,11 +626,10 @@ int rp_toml_next_entry(struct rp_toml_parser *toml, struct rp_toml_entry *entry_
             *has_entry_out = parse_assignment(toml, entry_out);
         }
     }
-    if (*has_entry_out) {
-        return 0;
+    if (toml->error != 0) {
+        format_syntax_error(toml, note_out);
     }
-    format_syntax_error(toml, note_out);
-    return RP_ERR_SYNTAX;
+    return toml->error;
 }
 
 int rp_toml_read(struct rp_view text, const struct rp_alloc *alloc, rp_toml_take take_entry,
@@ -508,9 +654,8 @@ int rp_toml_read(struct rp_view text, const struct rp_alloc *alloc, rp_toml_take
 
 int rp_toml_init(struct rp_toml_parser *toml, const struct rp_alloc *alloc, struct rp_view text)
 {
-    bool has_mark = rp_view_starts_with(text, rp_view_text("\xef\xbb\xbf"));
-    *toml =
-        (struct rp_toml_parser){.alloc = alloc, .text = text, .at = has_mark ? 3 : 0, .line = 1};
+    *toml = (struct rp_toml_parser){.alloc = alloc, .text = text, .line = 1};
+    rp_table_init(&toml->keys.definitions, alloc);
     /* A number in another base may have more digits in decimal, at most twice as many. */
     toml->key = rp_allocate(alloc, text.length_bytes + 2);
     toml->value = rp_allocate(alloc, 2 * text.length_bytes + NUMBER_BYTES);
@@ -526,6 +671,7 @@ void rp_toml_clear(struct rp_toml_parser *toml)
     if (toml->value != NULL) {
         OPENSSL_cleanse(toml->value, 2 * toml->text.length_bytes + NUMBER_BYTES);
     }
+    rp_toml_keys_clear(&toml->keys);
     rp_release(toml->alloc, toml->key);
     rp_release(toml->alloc, toml->value);
     toml->key = NULL;

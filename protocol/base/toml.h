@@ -2,12 +2,12 @@
  * says the same as the environment does. The keys of an inline table are returned like those of any table. The keys of
  * an array of tables have "[]" after its name, as in "rule[].days".
  *
- * All valid TOML is read, and some that is not: keys are not checked for duplicates here. No message quotes a value,
- * which may be a secret. A byte-order mark, tabs and the line ends of other systems are accepted. */
+ * The reader accepts what Arc's releases accept, which is TOML 1.0 and the escape \e. No message quotes a value, which
+ * may be a secret. */
 #ifndef REPLISIM_PROTOCOL_BASE_TOML_H
 #define REPLISIM_PROTOCOL_BASE_TOML_H
 
-#include "protocol/base/types.h"
+#include "protocol/base/toml_keys.h"
 
 #define RP_TOML_DEPTH_MAX  64 /* nesting of arrays and inline tables */
 #define RP_TOML_NOTE_BYTES 192
@@ -34,10 +34,14 @@ struct rp_toml_parser {
     size_t at;
     uint32_t line;
     uint8_t *key, *value; /* owned; wiped on clear */
-    size_t table_bytes, key_bytes, value_bytes;
-    size_t inline_bytes[RP_TOML_DEPTH_MAX]; /* length of the key of each open inline table */
+    size_t key_bytes, value_bytes;
+    struct rp_toml_keys keys;
+    struct rp_toml_scope {
+        size_t table, key_bytes;
+    } scopes[1 + RP_TOML_DEPTH_MAX]; /* the table of the last header, then each open inline table */
     size_t inline_count;
-    const char *cause; /* describes the first error */
+    int error;       /* the first error */
+    char cause[112]; /* describes `error` */
 };
 
 /* The text must outlive the reader. Errors: RP_ERR_NOMEM. */
@@ -45,8 +49,8 @@ RP_MUST_USE int rp_toml_init(struct rp_toml_parser *toml, const struct rp_alloc 
                              struct rp_view text);
 void rp_toml_clear(struct rp_toml_parser *toml);
 
-/* Reads an assignment, valid until the next call. `has_entry_out` is false at the end. Errors: RP_ERR_SYNTAX
- * (`note_out` says what is wrong in line `toml->line`, without that number); nothing can be read after it. */
+/* Reads an assignment, valid until the next call. `has_entry_out` is false at the end. Errors: RP_ERR_NOMEM,
+ * RP_ERR_SYNTAX (`note_out` says what is wrong in line `toml->line`, without that number). An error ends the reading. */
 RP_MUST_USE int rp_toml_next_entry(struct rp_toml_parser *toml, struct rp_toml_entry *entry_out,
                                    bool *has_entry_out, char note_out[160]);
 

@@ -274,6 +274,14 @@ env="$env {name: TZ, valueFrom: {configMapKeyRef: {name: files, key: zone}}}"
 imports
 has s.lua 'is not valid TOML: line 2' 'ConfigMap files has no key zone'
 
+for text in '[log]\n[server]\n[log]' '[log]\nlevel = 1\nlevel = 2' '[server]\n\nport = 08000'; do
+    begin "Arc cannot read $text"
+    object ConfigMap files "data: {arc.toml: \"$text\"}"
+    mounts='{name: files, mountPath: /app/arc.toml, subPath: arc.toml}' volumes='{name: files, configMap: {name: files}}'
+    imports
+    has s.lua 'is not valid TOML: line 3'
+done
+
 # ---- Refusals ----
 
 for setting in ARC_STORAGE_BACKEND=minio ARC_STORAGE_BACKEND=azure SHARED_STORAGE_MODE=1; do

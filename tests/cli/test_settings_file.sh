@@ -98,7 +98,7 @@ refused '[lag.at-most]\ndata = "1GiB"' '2: data=1GiB in \[lag.at-most\]'
 refused 'data = 500' '1: --data 500: expected a size'
 refused 'data = 500GiB' '1: '
 refused 'data = ["1GiB"]' '1: data takes a string'
-refused 'data = "1GiB"\ndata = "2GiB"' '2: data is given twice'
+refused 'data = "1GiB"\ndata = "2GiB"' '2: data is already defined in line 1'
 refused 'role = "arc"' '1: --role arc: expected NAME=writer'
 refused 'select = ""' '1: select has an empty value'
 echo 'select = "nothing"' >replisim.toml

@@ -107,7 +107,7 @@ TEST(slips_are_told_by_line, .end = 12)
          "'reconciliation.grace_window_seconds'?)"},
         {"role = \"writer\"", "1: role: belongs in [cluster]"},
         {"[clutser]\nrole = \"writer\"", "2: [clutser]: unknown section (did you mean [cluster]?)"},
-        {"[cluster]\nseeds = \"a\"\n\nseeds = \"b\"", "4: seeds: is already set in line 2"},
+        {"[cluster]\nseeds = \"a\"\n\nSeeds = \"b\"", "4: seeds: is already set in line 2"},
         {"[reconciliation]\ngrace_window_seconds = 5\ngrace_window_hours = 5",
          "3: reconciliation.grace_window_seconds: is already set in line 2"},
         {"[cluster]\nreplication_pull_workers = \"many\"",
@@ -130,7 +130,7 @@ TEST(failed_allocation_is_an_error)
         memory.fail_at = memory.call_count + call;
         error = apply_config_text("[cluster]\nrole = \"writer\"\nnode_id = \"a\"");
         ck_assert(error == 0 || error == RP_ERR_NOMEM);
-        ck_assert_uint_lt(call, 10);
+        ck_assert_uint_lt(call, 20);
     }
     ck_assert_str_eq(config.node_id, "a");
 }

@@ -26,7 +26,7 @@ const char *cli_settings_file_path;
 /* One option of the file. The strings live until the process ends. */
 struct setting {
     const char *name, *value;
-    const char *key, *place; /* `place` is for cli_error_place */
+    const char *place; /* `place` is for cli_error_place */
     unsigned part;
     bool is_offered, is_taken;
 };
@@ -94,7 +94,7 @@ static bool add_value(const struct cli_option *row, const char *key, const char 
     }
     const bool is_path = row->folder != NULL || (row->config != NULL && !cli_is_pair(value));
     *SIM_APPEND(file.settings) = (struct setting){row->name, is_path ? resolve_path(value) : value,
-                                                  key, cli_error_place, .part = part_of(row->name)};
+                                                  cli_error_place, .part = part_of(row->name)};
     if (!cli_is_load_option(row->name)) {
         return true;
     }
@@ -113,7 +113,7 @@ static bool add_limit(const char *key, const char *value)
     char note[SIM_LIMIT_NOTE_BYTES];
     const char *text = cli_keep(sim_format("%s=%s", key + strlen(LIMITS_TABLE), value));
     *SIM_APPEND(file.settings) =
-        (struct setting){"--at-most", text, key, cli_error_place, .part = CLI_SETTINGS_LIMITS};
+        (struct setting){"--at-most", text, cli_error_place, .part = CLI_SETTINGS_LIMITS};
     return sim_limit_parse(text, &limit, note) ||
            cli_refuse("%.100s in [lag.at-most]: %s", text, note);
 }
@@ -124,11 +124,6 @@ static bool add_entry(const struct rp_toml_entry *entry)
     const char *value = cli_keep(sim_copy_view(entry->value));
     if (strlen(key) + strlen(value) < entry->key.length_bytes + entry->value.length_bytes) {
         return cli_refuse("%.100s has a zero byte", key);
-    }
-    for (size_t index = 0; index < file.settings.count; index++) {
-        if (strcmp(file.settings.items[index].key, key) == 0) {
-            return cli_refuse("%s is given twice", key);
-        }
     }
     if (strncmp(key, LIMITS_TABLE, strlen(LIMITS_TABLE)) == 0) {
         return add_limit(key, value);

@@ -64,7 +64,7 @@ TEST(assignments_are_read_with_their_table, .end = 18)
         {"# of Arc\n\n[cluster]\nrole = \"writer\" # who\n[server]\nport=8000\n",
          "4 cluster.role=writer|6 server.port=8000|"},
         {"[ a . \"b c\" ]\n d . 'e' = true", "2 a.b c.d.e=true|"},
-        {"[a]\nx = 1\n[b.c]\ny = 2\n[a]\nz = 3", "2 a.x=1|4 b.c.y=2|6 a.z=3|"},
+        {"[a]\nx = 1\n[b.c]\ny = 2\n[b]\nz = 3", "2 a.x=1|4 b.c.y=2|6 b.z=3|"},
         {"a = \"\"\nb = ''", "1 a=|2 b=|"},
         {"a = \"tab\\there, \\\"q\\\", \\u00e9 \\U0001F600\"",
          "1 a=tab\there, \"q\", \xc3\xa9 \xf0\x9f\x98\x80|"},
@@ -88,12 +88,12 @@ TEST(assignments_are_read_with_their_table, .end = 18)
     check_parse_case(&rows[_i]);
 }
 
-/* A byte order mark, tabs and the style of line endings do not change the result. */
+/* Tabs and the style of line endings do not change the result. */
 TEST(forms_of_saving_mean_nothing, .end = 3)
 {
     static const struct parse_case rows[] = {
-        {"\xef\xbb\xbf[a]\r\nb\t=\t1\t\r\nc = 2", "2 a.b=1|3 a.c=2|"},
-        {"[a]\rb = \"\"\"\r\nx\r\ny\"\"\"\r\n\r\nc = 2", "2 a.b=x\ny|6 a.c=2|"},
+        {"[a]\r\nb\t=\t1\t\r\nc = 2", "2 a.b=1|3 a.c=2|"},
+        {"[a]\nb = \"\"\"\r\nx\r\ny\"\"\"\r\n\r\nc = 2", "2 a.b=x\ny|6 a.c=2|"},
         {"a = 1 # the end has no line end", "1 a=1|"},
     };
     check_parse_case(&rows[_i]);
@@ -122,14 +122,15 @@ TEST(the_rest_is_refused_by_line_and_cause, .end = 23)
         {"a = \"\\hidden\"", 1, "invalid escape sequence; use '...' for a literal backslash"},
         {"a = \"\\ud800\"", 1, "\\u or \\U does not name a Unicode character"},
         {"a = \"\\u12\"", 1, "\\u needs four hexadecimal digits, and \\U eight"},
-        {"a = { b = 1\n", 1, "an inline table has no closing }, or no comma between two keys"},
-        {"a = { b = 1,", 1, "an inline table has no closing }"},
+        {"a = { b = 1\n", 1,
+         "an inline table has no closing } in its line, or no comma between two keys"},
+        {"a = { b = 1,", 1, "an inline table has no closing } in its line"},
         {"a = [{ b }]", 1, "expected = after the key"},
         {"\n[[a]", 2, "a table's name has no closing ]"},
         {"[a\nb = 1", 1, "a table's name has no closing ]"},
         {"a = [[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[", 1,
          "arrays and inline tables are nested more than 64 levels deep"},
-        {"a = 0xfffffffffffffffff", 1, "invalid or out-of-range number"},
+        {"a = 0xfffffffffffffffff", 1, "a number does not fit in 64 bits"},
         {"a = \xe2\x80\x9chidden\xe2\x80\x9d", 1,
          "expected a value: a string in quotes, a number, true or false; found a typographic "
          "quote "
@@ -149,7 +150,7 @@ TEST(the_rest_is_refused_by_line_and_cause, .end = 23)
 TEST(any_beginning_of_a_text_ends_well)
 {
     static const char WHOLE[] =
-        "\xef\xbb\xbf[a.\"b\"]\r\nc = \"\\u00e9\\t\"\r\nd = '''\r\nx''y'''\r\ne = [ 0x1f, 'z', # "
+        "[a.\"b\"]\r\nc = \"\\u00e9\\t\"\r\nd = '''\r\nx''y'''\r\ne = [ 0x1f, 'z', # "
         "1\n ]\nf = \"\"\"\\\n g\"\"\"";
     char told[1024];
     for (size_t length = 0; length < sizeof WHOLE; length += 1) {
@@ -160,13 +161,118 @@ TEST(any_beginning_of_a_text_ends_well)
     ck_assert_str_eq(told, "2 a.b.c=\xc3\xa9\t|3 a.b.d=x''y|5 a.b.e=31,z|7 a.b.f=g|");
 }
 
+static const struct parse_case REDEFINITIONS[] = {
+    {"a = 1\na = 2", "!2 a is already defined in line 1"},
+    {"a = 1\n'a' = 2", "!2 a is already defined in line 1"},
+    {"a = 1\n\"\\u0061\" = 2", "!2 a is already defined in line 1"},
+    {"a.'' = 1\na.\"\" = 2", "!2 a. is already defined in line 1"},
+    {"\"\\n\" = 1\n\"\\n\" = 2", "!2 ? is already defined in line 1"},
+    {"[log]\n[server]\n[ log ]", "!3 log is already defined in line 1"},
+    {"[a.b]\n[a]\n[a]", "!3 a is already defined in line 2"},
+    {"[a]\nb = 1\n[a.b]", "!3 a.b is already defined in line 2"},
+    {"a = 1\n[a.b]", "!2 a is already defined in line 1"},
+    {"a = 1\na.b = 2", "!2 a is already defined in line 1"},
+    {"a.b = 1\na = 2", "!2 a is already defined in line 1"},
+    {"a.b = 1\n[a]", "!2 a is already defined in line 1"},
+    {"[a.b]\n[a]\nb.c = 1", "!3 a.b is already defined in line 1"},
+    {"[a.b.c]\n[a]\nb.d = 1\n[a.b]", "!4 a.b is already defined in line 3"},
+    {"a = { b = 1, b = 2 }", "!1 a.b is already defined in line 1"},
+    {"a = { b = {}, b.c = 2 }", "!1 a.b is already defined in line 1"},
+    {"a = {}\na.b = 1", "!2 a is already defined in line 1"},
+    {"a = {}\n[a.b]", "!2 a is already defined in line 1"},
+    {"a = [{ b = 1, b = 2 }]", "!1 a.b is already defined in line 1"},
+    {"a = []\n[[a]]", "!2 a is already defined in line 1"},
+    {"[a]\n[[a]]", "!2 a is already defined in line 1"},
+    {"[a.b]\n[[a]]", "!2 a is already defined in line 1"},
+    {"[[a]]\n[a]", "!2 a is already defined in line 1"},
+    {"[[a]]\n[[a]]\nb = 1\nb = 2", "!4 a[].b is already defined in line 3"},
+    {"[[a.b]]\n[a]\nb.c = 1", "!3 a.b is already defined in line 1"},
+};
+
+/* Returns the error of a text as parse_toml_to_summary writes it, or "". */
+static const char *parse_error(const char *text, char summary[1024])
+{
+    parse_toml_to_summary(text, summary);
+    return summary + strcspn(summary, "!");
+}
+
+TEST(a_second_definition_is_refused_with_both_lines, .end = ROWS(REDEFINITIONS))
+{
+    char summary[1024];
+    ck_assert_str_eq(parse_error(REDEFINITIONS[_i].text, summary), REDEFINITIONS[_i].told);
+}
+
+TEST(similar_definitions_and_extreme_values_are_read)
+{
+    static const char *const texts[] = {
+        "a = 1\nA = 2",
+        "'a.b' = 1\na.b = 2",
+        "a.b = 1\na.c = 2\n[a.d]",
+        "[a]\nb = 1\n[c]\nb = 1",
+        "[a.b.c]\n[a]\nb.d = 1",
+        "[[a]]\n[a.b]\nc = 1\n[[a]]\n[a.b]\nc = 1",
+        "a = [{ b = 1 }, { b = 1 }]\nb = { a = { a = 1 } }",
+        "a = { b = [\n1, # one\n] }",
+        "a = [0, -0, +0.0, 0e0, 1e-0_7, 0x0_F, -nan, +inf, 1e308]",
+        "a = [9223372036854775807, -9223372036854775808]",
+        "a = [2028-02-29, 2027-12-31t23:59:60.25z, 2027-01-01 00:00:00-23:59]",
+        "a = '''\t\xc3\xa9''''' # \t\xf0\x9f\x98\x80",
+    };
+    char summary[1024];
+    for (size_t row = 0; row < ROWS(texts); row += 1) {
+        ck_assert_msg(*parse_error(texts[row], summary) == '\0', "%s: %s", texts[row], summary);
+    }
+}
+
+/* Each row has a part of a cause, and values that have this cause. */
+static const char *const MALFORMED_VALUES[][16] = {
+    {"leading zero", "007", "-01", "00.5"},
+    {"expected a value", "1__0", "_1", "1_", "0_1", "1_.0", "1._0", ".5", "1e", "1e_1", "1e1.5",
+     "+-1", "30s", "1.2.3"},
+    {"expected a value", "0x", "0x_1", "0X1", "+0x1", "-0b1", "0o8", "0b2", "in_f", "+true",
+     "tr_ue", "True"},
+    {"64 bits", "9223372036854775808", "-9223372036854775809", "0x8000000000000000", "1e309"},
+    {"invalid date", "2027-02-29", "2027-13-01", "2027-00-01", "2027-04-00", "24:00:00", "12:60:00",
+     "12:00:61", "12:00", "2027-01-01T12:00:00+1", "2027-01-01T12:00:00+24:00"},
+    {"expected a value", "2027-01-01T", "12:00:00.", "12:00:00Z", "2027-1-01"},
+    {"control character", "'\x01'", "\"\x7f\"", "'''\r'''", "1 # \x1b", "1\n# \r.",
+     "[1, # \x01\n]"},
+    {"UTF-8", "'\xe9'", "\"\xed\xa0\x80\"", "1 # \xc3"},
+    {"end of the line", "1\rb = 2", "'''x''''''"},
+    {"inline table", "{ b = 1, }", "{\nb = 1 }", "{ b = 1\n}", "{ # c\n}", "[{ b = 1, }]",
+     "[{ b = 1\n}]"},
+    {"byte-order mark", "1\n\xef\xbb\xbf[b]"},
+    {"expected", "{ '''b''' = 1 }", "{ b. = 1 }", "{ b c = 1 }"},
+};
+
+TEST(malformed_values_are_refused, .end = ROWS(MALFORMED_VALUES))
+{
+    char text[64], summary[1024];
+    for (const char *const *value = &MALFORMED_VALUES[_i][1]; *value != NULL; value += 1) {
+        (void)snprintf(text, sizeof text, "a = %s", *value);
+        ck_assert_msg(strstr(parse_error(text, summary), MALFORMED_VALUES[_i][0]) != NULL, "%s: %s",
+                      text, summary);
+    }
+}
+
+/* NOLINTNEXTLINE(readability-non-const-parameter): the signature is that of rp_toml_take. */
+static int ignore_entry(void *, const struct rp_toml_entry *, char[160])
+{
+    return 0;
+}
+
 TEST(failed_allocation_is_an_error)
 {
-    struct rp_toml_parser toml;
-    for (uint64_t call = 1; call <= 2; call += 1) {
+    const struct rp_view text =
+        rp_view_text("[a.b]\nc = { d.e = 1, f = [{ g = 2 }] }\n[[h]]\n[[h]]\ni = 3");
+    char note[RP_TOML_NOTE_BYTES];
+    int error = RP_ERR_NOMEM;
+    for (uint64_t call = 1; error != 0; call += 1) {
         test_alloc_init(&memory);
         memory.fail_at = call;
-        ck_assert_int_eq(rp_toml_init(&toml, &memory.alloc, rp_view_text("a = 1")), RP_ERR_NOMEM);
+        error = rp_toml_read(text, &memory.alloc, ignore_entry, NULL, note);
+        ck_assert(error == 0 ? call > 10
+                             : error == RP_ERR_NOMEM && strstr(note, "out of memory") != NULL);
         ck_assert_uint_eq(memory.live_count, 0);
     }
 }
