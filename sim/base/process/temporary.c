@@ -70,6 +70,14 @@ static void register_temporary_path(const char *path)
     slot->owner = getpid();
 }
 
+sigset_t process_block_signals(void)
+{
+    sigset_t all, former;
+    (void)sigfillset(&all);
+    (void)sigprocmask(SIG_BLOCK, &all, &former);
+    return former;
+}
+
 const char *process_temporary_root(void)
 {
     const char *root = getenv("TMPDIR");
@@ -78,10 +86,12 @@ const char *process_temporary_root(void)
 
 int process_temporary_file(char *pattern)
 {
+    const sigset_t former = process_block_signals(); /* A handler must find the new file. */
     const int file = mkstemp(pattern);
     if (file >= 0) {
         register_temporary_path(pattern);
     }
+    (void)sigprocmask(SIG_SETMASK, &former, NULL);
     return file;
 }
 

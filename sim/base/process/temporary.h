@@ -3,6 +3,11 @@
 #ifndef REPLISIM_SIM_BASE_PROCESS_TEMPORARY_H
 #define REPLISIM_SIM_BASE_PROCESS_TEMPORARY_H
 
+#include <signal.h>
+
+/* Blocks all signals, and returns the former mask for sigprocmask. */
+sigset_t process_block_signals(void);
+
 /* Returns TMPDIR, or else "/tmp". */
 const char *process_temporary_root(void);
 

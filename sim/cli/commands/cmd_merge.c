@@ -19,6 +19,7 @@ static int merge(void)
     }
     char note[SWEEP_NOTE_BYTES];
     struct sweep_merge_counts counts;
+    cli_watch_exit_on_interrupt();
     int status =
         sweep_db_merge(paths.items[0], paths.items + 1, paths.count - 1, is_forced, &counts, note);
     for (size_t index = 0; index < counts.unfinished.count; index += 1) {
@@ -59,9 +60,10 @@ const struct cli_command cli_merge_command = {
     .options = option_rows,
     .common_options = "--force",
     .epilogue = "exit codes:\n"
-                "  0  the databases were merged\n"
-                "  2  a database is unreadable or belongs to another sweep\n"
-                "  3  OUT.db could not be written\n",
+                "  0    the databases were merged\n"
+                "  2    a database is unreadable or belongs to another sweep\n"
+                "  3    OUT.db could not be written\n"
+                "  130  interrupted\n",
     .words = &paths,
     .complete = cli_complete_files,
     .run = merge,

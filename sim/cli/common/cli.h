@@ -123,6 +123,8 @@ struct sim_world;
 double cli_watch_now(void); /* seconds of a monotonic clock */
 /* From now on a time-out (0: none), SIGINT, SIGTERM and SIGHUP interrupt the world that is watched. */
 void cli_watch_begin(double timeout_s);
+/* Makes these signals remove the temporary files and end the process. */
+void cli_watch_exit_on_interrupt(void);
 /* In a worker: a time-out alone (0: none). */
 void cli_watch_alarm(double timeout_s);
 /* Before a scenario is loaded: a script that returns no control for a minute ends the program. */

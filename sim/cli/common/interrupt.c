@@ -143,15 +143,30 @@ void cli_watch_alarm(double timeout_s)
     }
 }
 
+static void handle_interrupts(void (*handler)(int))
+{
+    handle(SIGINT, handler);
+    handle(SIGTERM, handler);
+    if (signal(SIGHUP, SIG_IGN) != SIG_IGN) { /* nohup(1) stays in effect. */
+        handle(SIGHUP, handler);
+    }
+}
+
 void cli_watch_begin(double timeout_s)
 {
     handle(SIGALRM, on_alarm);
-    handle(SIGINT, on_interrupt);
-    handle(SIGTERM, on_interrupt);
-    if (signal(SIGHUP, SIG_IGN) != SIG_IGN) { /* nohup(1) stays in effect. */
-        handle(SIGHUP, on_interrupt);
-    }
+    handle_interrupts(on_interrupt);
     cli_watch_alarm(timeout_s);
+}
+
+static void exit_at_once(int)
+{
+    end_process(CLI_EXIT_INTERRUPTED);
+}
+
+void cli_watch_exit_on_interrupt(void)
+{
+    handle_interrupts(exit_at_once);
 }
 
 void cli_watch_script(const char *path)

@@ -420,6 +420,9 @@ int sweep_db_copy(const char *source_path, const char *target_path, char note_ou
         const bool is_copied =
             sweep_db_write(db, sweep_db_query(db, "VACUUM INTO ?", "s", target_path));
         status = sweep_db_outcome(db, is_copied, note_out);
+        if (!is_copied && sqlite3_errcode(db->handle) == SQLITE_FULL) {
+            snprintf(note_out, SWEEP_NOTE_BYTES, "%.300s: the disk is full", target_path);
+        }
         sweep_db_drop(db);
     }
     return status;

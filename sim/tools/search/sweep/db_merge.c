@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -200,7 +201,7 @@ static int outcome(const struct sweep_db *db, bool is_done, const char *target,
                    char note_out[SWEEP_NOTE_BYTES])
 {
     const int code = sqlite3_extended_errcode(db->handle);
-    if (!is_done &&
+    if (!is_done && db->status == SWEEP_ERR_WRITE &&
         (code == SQLITE_FULL || code == SQLITE_IOERR_WRITE || code == SQLITE_IOERR_TRUNCATE)) {
         return fail(target, SWEEP_ERR_WRITE, note_out, "cannot be written: the disk is full");
     }
@@ -224,24 +225,27 @@ static int add_source(struct sweep_db *db, const char *target, const char *path,
 }
 
 /* No journal: until it has its name nobody knows the file, and if this fails it is removed. */
-static int make_target(char *temporary, struct sweep_db **db_out)
+static int make_target(const char *target, char *temporary, struct sweep_db **db_out,
+                       char note_out[SWEEP_NOTE_BYTES])
 {
     int handle = process_temporary_file(temporary);
     mode_t mask = umask(0);
     umask(mask);
     if (handle < 0) {
-        return SWEEP_ERR_OTHER;
+        const bool is_full = errno == ENOSPC || errno == EDQUOT;
+        return fail(target, is_full ? SWEEP_ERR_WRITE : SWEEP_ERR_OTHER, note_out, strerror(errno));
     }
     (void)fchmod(handle, 0666 & ~mask);
     close(handle);
     struct sweep_db *db = *db_out = sweep_db_make(temporary);
+    const int flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_URI;
     const bool is_made =
-        sqlite3_open_v2(db->file, &db->handle, SQLITE_OPEN_READWRITE | SQLITE_OPEN_URI, NULL) ==
-            SQLITE_OK &&
+        (sqlite3_open_v2(db->file, &db->handle, flags, NULL) == SQLITE_OK ||
+         sweep_db_explain(db, SWEEP_ERR_WRITE)) &&
         sweep_db_exec(db, "PRAGMA trusted_schema = OFF; PRAGMA journal_mode = MEMORY;"
                           "PRAGMA synchronous = OFF") &&
         sweep_db_make_tables(db);
-    return is_made ? SWEEP_OK : SWEEP_ERR_WRITE;
+    return outcome(db, is_made, target, note_out);
 }
 
 static bool flush(const char *path)
@@ -249,6 +253,15 @@ static bool flush(const char *path)
     int handle = open(path, O_RDONLY | O_CLOEXEC);
     bool is_flushed = handle >= 0 && fsync(handle) == 0;
     return handle >= 0 && close(handle) == 0 && is_flushed;
+}
+
+/* Signals wait until the file has its name, because their handler would leave the lock files behind. */
+static int publish(const char *temporary, const char *target, char note_out[SWEEP_NOTE_BYTES])
+{
+    const sigset_t former = process_block_signals();
+    const int status = sweep_db_move(temporary, target, SWEEP_DB_PUBLISH, note_out);
+    (void)sigprocmask(SIG_SETMASK, &former, NULL);
+    return status;
 }
 
 int sweep_db_merge(const char *target, const char *const *sources, size_t source_count,
@@ -263,11 +276,8 @@ int sweep_db_merge(const char *target, const char *const *sources, size_t source
     }
     char *temporary = sim_format("%s.XXXXXX", target);
     struct sweep_db *db = NULL;
-    int status = make_target(temporary, &db);
+    int status = make_target(target, temporary, &db, note_out);
     const bool is_created = db != NULL;
-    if (status != SWEEP_OK) {
-        (void)fail(target, status, note_out, strerror(errno));
-    }
     for (size_t i = 0; i < source_count && status == SWEEP_OK; i++) {
         status = add_source(db, target, sources[i], is_forced, counts_out, note_out);
     }
@@ -278,7 +288,7 @@ int sweep_db_merge(const char *target, const char *const *sources, size_t source
     }
     sweep_db_drop(db);
     if (status == SWEEP_OK) {
-        status = flush(temporary) ? sweep_db_move(temporary, target, SWEEP_DB_PUBLISH, note_out)
+        status = flush(temporary) ? publish(temporary, target, note_out)
                                   : fail(target, SWEEP_ERR_WRITE, note_out, strerror(errno));
     }
     if (is_created) {

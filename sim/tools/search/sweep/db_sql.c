@@ -4,9 +4,11 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "sim/base/builder.h"
 #include "sim/base/memory.h"
+#include "sim/base/process/path.h"
 #include "sim/tools/search/sweep/db_internal.h"
 
 /* ---- Errors ------------------------------------------------------------------------------------ */
@@ -29,8 +31,8 @@ int sweep_db_outcome(const struct sweep_db *db, bool is_done, char note_out[SWEE
     return is_done ? SWEEP_OK : db->status;
 }
 
-/* Why the system refused, 0: nobody knows. SQLite keeps it for some calls only; a COMMIT's is with the file,
- * or with its journal. */
+/* Returns the errno of the last failure, or 0 if it is unknown. SQLite keeps that of a COMMIT with the file or its
+ * journal. A journal in memory has no xFileControl method. */
 static int system_errno(const struct sweep_db *db)
 {
     static const int files[] = {SQLITE_FCNTL_JOURNAL_POINTER, SQLITE_FCNTL_FILE_POINTER};
@@ -38,7 +40,7 @@ static int system_errno(const struct sweep_db *db)
     for (size_t i = 0; i < sizeof files / sizeof files[0] && number == 0; i++) {
         sqlite3_file *file = NULL;
         if (sqlite3_file_control(db->handle, "main", files[i], &file) == SQLITE_OK &&
-            file != NULL && file->pMethods != NULL) {
+            file != NULL && file->pMethods != NULL && file->pMethods->xFileControl != NULL) {
             (void)file->pMethods->xFileControl(file, SQLITE_FCNTL_LAST_ERRNO, &number);
         }
     }
@@ -47,20 +49,41 @@ static int system_errno(const struct sweep_db *db)
 
 static const char *reason(const struct sweep_db *db)
 {
-    int number = system_errno(db);
+    int number = sqlite3_errcode(db->handle) == SQLITE_FULL ? ENOSPC : system_errno(db);
     return number != 0 ? strerror(number) : sqlite3_errmsg(db->handle);
+}
+
+/* Returns the folder of SQLite's temporary files, which is the first usable one of its list. */
+static const char *temporary_folder(void)
+{
+    const char *folders[] = {getenv("SQLITE_TMPDIR"), getenv("TMPDIR"), "/var/tmp", "/usr/tmp",
+                             "/tmp"};
+    for (size_t i = 0; i < sizeof folders / sizeof folders[0]; i++) {
+        if (folders[i] != NULL && path_is_folder(folders[i]) &&
+            access(folders[i], W_OK | X_OK) == 0) {
+            return folders[i];
+        }
+    }
+    return ".";
+}
+
+static bool explain_temporary(struct sweep_db *db, int error, const char *cause)
+{
+    return sweep_db_fail(
+        db, error, "%s cannot be written in %.200s: %s; set TMPDIR to a folder with more space",
+        db->is_copy ? "has an older schema, and its temporary copy" : "a temporary file",
+        temporary_folder(), cause);
 }
 
 static bool explain_write(struct sweep_db *db, int error)
 {
-    int number = system_errno(db);
-    if (db->is_copy) {
-        return sweep_db_fail(db, error,
-                             "has an older schema, and its temporary copy cannot be written: %s; "
-                             "set TMPDIR to a folder with room for it",
-                             reason(db));
+    const int number = system_errno(db);
+    const bool is_full = sqlite3_errcode(db->handle) == SQLITE_FULL;
+    /* Reading writes only temporary files, such as those of a sort. */
+    if (db->is_temporary || db->is_copy || (is_full && error == SWEEP_ERR_READ)) {
+        return explain_temporary(db, error, reason(db));
     }
-    if (sqlite3_errcode(db->handle) == SQLITE_FULL || number == ENOSPC || number == EDQUOT) {
+    if (is_full || number == ENOSPC || number == EDQUOT) {
         return sweep_db_fail(
             db, error,
             "the disk is full; free some space, then continue with --resume: no run is lost");
@@ -94,7 +117,10 @@ bool sweep_db_explain(struct sweep_db *db, int error)
                              "is not a database, and was left unchanged; name another file");
     case SQLITE_CORRUPT:
         return sweep_db_fail(db, error, "is damaged; use a backup of it, or name a new file");
-    case SQLITE_CANTOPEN: return sweep_db_fail(db, error, "cannot be opened: %s", reason(db));
+    case SQLITE_CANTOPEN:
+        return db->is_temporary || db->is_copy
+                   ? explain_temporary(db, error, "no file can be created there")
+                   : sweep_db_fail(db, error, "cannot be opened: %s", reason(db));
     case SQLITE_READONLY:
     case SQLITE_PERM: return sweep_db_fail(db, error, "cannot be written: %s", reason(db));
     case SQLITE_FULL:
