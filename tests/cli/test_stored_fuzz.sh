@@ -103,6 +103,14 @@ fuzz --seed 6 --cases 150 --baseline server-6-baseline.json --json
 holds out.txt server-6-baseline.json 'r["findings"] == []' \
     'sorted(each["id"] for each in r["known"]) == ["server/unregistered/stored", "server/wrong-ack"]'
 
+serve mac-prefix,offset-at-end
+expect_accepted fuzz-server-7-113.json server-7-baseline.json
+fuzz --seed 7 --cases 150 --baseline server-7-baseline.json --json
+holds out.txt server-7-baseline.json 'r["findings"] == []' \
+    'sorted(each["id"] for each in r["known"]) == ["server/forgery/empty", "server/forgery/short", "server/offset-at-end"]'
+run conform "$address" --quick --node-id faulty --file db/a --unregistered db/stray --baseline conform-2-baseline.json --json
+expect_known conform-2-baseline.json
+
 # The steps that were found on replisim's own node make this server break the same rule.
 serve tells-mac
 fuzz --replay fuzz-server-3-51.json --json

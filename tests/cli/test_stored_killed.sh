@@ -1,7 +1,7 @@
 #!/bin/sh
 # Nodes recover from the data folders that a released version left when it was killed (killed.tar.gz, replaced.tar.gz,
-# stopped.tar.gz, forced.tar.gz and receipts.tar.gz in tests/data/stored). They register each acknowledged flush, unless
-# it was registered before.
+# stopped.tar.gz, crashed.tar.gz, forced.tar.gz and receipts.tar.gz in tests/data/stored). They register each
+# acknowledged flush, unless it was registered before.
 # usage: test_stored_killed.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -114,6 +114,18 @@ for node in $nodes; do
     grep -q '"cluster_id":"1a2e6df4492be041"' "$node.json" || fail "$node is in another cluster: $(cat "$node.json")"
     grep -q '"body_bytes":0[,}]' "$node.json" || fail "$node fetched stored files again: $(cat "$node.json")"
     [ "$(grep -c '"name":"restored"' "$node.jsonl")" -eq 1 ] || fail "$node did not load only its own snapshot"
+done
+kill_nodes
+
+# ---- With an unregistered flush, the nodes keep their cluster and fetch only that file ----
+unpack crashed
+expect_recovery "a crashed cluster"
+expect_registrations registered.txt unregistered.txt
+read -r _ _ size <unregistered.txt
+for row in writer-1:0 "writer-2:$size" "reader-1:$size"; do
+    node=${row%:*}
+    grep -q '"cluster_id":"1a2fb0c9af19f129"' "$node.json" || fail "$node is in another cluster: $(cat "$node.json")"
+    grep -q "\"body_bytes\":${row#*:}[,}]" "$node.json" || fail "$node fetched stored files again: $(cat "$node.json")"
 done
 kill_nodes
 
