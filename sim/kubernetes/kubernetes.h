@@ -239,5 +239,7 @@ enum sim_machine_fault {
  * all, but a destroyed Node stays destroyed. */
 void sim_machine_set_fault(struct sim_machine *machine, enum sim_machine_fault fault,
                            rp_time_ns duration_ns);
+/* Returns true if the Node has ever had a pod, and the fault would power it off or destroy it. */
+bool sim_machine_is_retired_by(const struct sim_machine *machine, enum sim_machine_fault fault);
 
 #endif

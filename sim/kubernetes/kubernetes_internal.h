@@ -40,6 +40,7 @@ struct sim_machine {
     bool is_draining;
     rp_time_ns drain_until_ns, evict_at_ns;
     json_t *drain_effect; /* borrowed; the record of the last drain, or NULL */
+    bool has_had_pod;
     uint32_t pod_count;
     uint32_t colocated_count; /* set by kube_count_pods_per_machine */
 };

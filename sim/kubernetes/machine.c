@@ -54,6 +54,11 @@ bool sim_machine_has_power(const struct sim_machine *machine)
            machine->fault != SIM_MACHINE_DESTROYED;
 }
 
+bool sim_machine_is_retired_by(const struct sim_machine *machine, enum sim_machine_fault fault)
+{
+    return machine->has_had_pod && fault >= SIM_MACHINE_OFF && fault > machine->fault;
+}
+
 void sim_machine_set_fault(struct sim_machine *machine, enum sim_machine_fault fault,
                            rp_time_ns duration_ns)
 {
@@ -199,6 +204,7 @@ void kube_bind_pod(struct kube_pod *pod, struct sim_machine *machine)
     RP_ASSERT(pod->machine == NULL && machine != NULL);
     pod->machine = machine;
     machine->pod_count += 1;
+    machine->has_had_pod = true;
     if (pod->controller->spec.is_claim_pinned) {
         pod->member->machine = machine;
     }

@@ -62,9 +62,13 @@ pair n:corrupt_snapshot corrupt_snapshot 'if not is_idle then c:snapshot(r) end 
     '' 'local is_idle = true'
 pair m:power_off machine 'c:statefulset{ name = "r", nodes = { r }, machines = { "a", "b" } }'\
 ' c:machine(is_idle and "b" or "a"):power_off()' '' 'local is_idle = true'
-# A drained machine has no pod, but still has a local volume unless the claim is remote.
-pair m:destroy machine 'c:statefulset{ name = "r", nodes = { r }, volumeClaimTemplates = { pinned = not is_idle } }'\
-' local m = c:machine(r) m:drain{} m:destroy()' '' 'local is_idle = true'
+# Rebooting or removing a Node that has had a pod has an effect, however the pod left it.
+for leave in 'm:drain{}' 'm:cordon() r:delete_pod()' 'm:cordon() r:delete_pod{ force = true }' 'r:evict()' 'set:scale(0)'; do
+    for call in power_off destroy; do
+        pair "m:$call" machine "local set = c:statefulset{ name = 'r', nodes = { r }, machines = { 'a', 'b', 'c' } }\
+ local m = c:machine(r) $leave c:sleep(40) c:machine(is_idle and 'c' or m.name):$call()" '' 'local is_idle = true'
+    done
+done
 pair c:fault_at trigger 'c:fault_at("download-verified", { node = "reader-1", kind = "pause", for_ = 1 })' "$copy"
 pair c:at trigger 'c:at(c:now() + 2, function() r:pause(1) end)' "$copy"
 pair c:every trigger 'c:every(2, function() end) c:sleep(1)' "$copy"
@@ -142,6 +146,14 @@ ends 0 'set:patch{ config = { replication_pull_workers = 8 } } set:rollout{}'
 ends 0 'c:machine(r):drain{ timeout = "2m" } set:wait()'
 ends 3 'set:patch{ podDisruptionBudget = { maxUnavailable = 0 } } c:machine(r):drain{ timeout = "20s" }'
 has 'm:drain had no effect: no pod was evicted' "a drain that a budget blocks"
+drained='local m = c:machine(r) m:drain{}
+'
+ends 0 "$drained m:power_off{ for_ = 30 } c:sleep(40) m:uncordon() set:wait()"
+ends 0 "$drained m:power_off()
+m:destroy() set:wait()"
+ends 3 "$drained m:disconnect{ for_ = 30 } set:wait()"
+ends 3 "$drained m:destroy()
+m:destroy() set:wait()"
 
 # A rollout that starts a pod on a disconnected Node is not the call that isolates it.
 scenario 'local set = c:deployment{ name = "r", role = "reader", machines = { "a" } }

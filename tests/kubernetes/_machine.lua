@@ -174,7 +174,7 @@ return function(t, rule)
     machine:destroy()
     t.same(node:pod().machine .. " " .. tostring(node:has(path)), "machine-4 false")
     set:wait()
-  end, t.without_effect("m:destroy"))
+  end)
 
   -- The 50 s default is documented at https://kubernetes.io/docs/reference/node/node-status/#condition.
   rule("a silent machine is noticed after 50 s, and its pods are given up 300 s later", TAINTS .. "#taint-based-evictions", function(c)

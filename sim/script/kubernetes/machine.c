@@ -49,18 +49,25 @@ static struct sim_machine *read_options_and_get_k8s_node(lua_State *lua, void *t
     return script_self(lua);
 }
 
+/* Rebooting or removing a Node whose pods have left completes their disruption, so it counts once. */
 static void count_disrupted_pods(lua_State *lua, const struct sim_machine *machine,
-                                 bool destroys_volumes)
+                                 enum sim_machine_fault fault)
 {
     struct sim_world *world = sim_machine_world(machine);
-    (void)script_expect_effect(lua, "machine", NULL);
+    json_t *record = script_expect_effect(lua, "machine", NULL);
+    const bool destroys_volumes = fault == SIM_MACHINE_DESTROYED;
+    bool is_empty = true;
     for (size_t index = 0; index < sim_world_pod_count(world); index += 1) {
         struct sim_pod *node = sim_world_pod_at(world, index);
         struct sim_kube_pod_status status;
         const bool has_pod = sim_kube_pod_status(node, &status) && status.machine == machine;
         if (has_pod || (destroys_volumes && sim_machine_has_volume_of(machine, node))) {
             sim_effect_add(script_expect_effect(lua, "machine", node));
+            is_empty = false;
         }
+    }
+    if (is_empty && sim_machine_is_retired_by(machine, fault)) {
+        sim_effect_add(record);
     }
 }
 
@@ -132,7 +139,7 @@ static int call_set_fault(lua_State *lua)
     struct outage_settings outage = {0, true};
     struct sim_machine *machine = read_options_and_get_k8s_node(lua, &outage);
     if (fault != SIM_MACHINE_SOUND) {
-        count_disrupted_pods(lua, machine, fault == SIM_MACHINE_DESTROYED);
+        count_disrupted_pods(lua, machine, (enum sim_machine_fault)fault);
     }
     sim_machine_set_fault(
         machine, outage.reaches_peers ? (enum sim_machine_fault)fault : SIM_MACHINE_ISOLATED,
