@@ -45,6 +45,7 @@ end
 --- Prepares the cluster for the scenario's `run` function.
 ---@param c table
 function manifests.set_up(c)
+  require("replisim.load").rollout_s = supply.rollout_s
   for _, warning in ipairs(supply.warnings) do c:warn(warning.text, { first = warning.first }) end
   for _, mistake in ipairs(simulated.mistakes) do fail_with(mistake) end
   for _, workload in ipairs(simulated.workloads) do

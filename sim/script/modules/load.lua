@@ -2,7 +2,7 @@
 -- the load options set (docs/reference/simulation.md, "The load of check"). It runs in the sandbox.
 local parse = require("replisim.facts").parse
 
-local load = {}
+local load = { rollout_s = 0 } -- --manifests sets this (import.Supply).
 
 local TIMEOUT_MIN_S, RESTART_S = 600, 300
 local OPERATION_BYTES = 256 * 1024 -- A file costs two disk operations besides one for each of these.
@@ -69,14 +69,15 @@ local function join_section(name, own)
   end
 end
 
---- Returns the seconds in which `refills` pods can walk and copy all files in turn, at half the expected speed.
+--- Returns the seconds in which a workload of the manifests can replace its pods, and `refills` pods can walk and copy
+--- all files in turn, at half the expected speed.
 local function choose_timeout(p)
   local bytes = parse("size", p.file_size, "file_size")
   local file_s = math.max(bytes / parse("rate", p.disk, "disk"),
     bytes / parse("rate", p.network, "network"),
     p.iops > 0 and (2 + bytes / OPERATION_BYTES) / p.iops or 0)
   local refill_s = p.walk_seconds + p.files * file_s
-  return math.max(TIMEOUT_MIN_S, math.ceil(RESTART_S + 2 * p.refills * refill_s))
+  return math.max(TIMEOUT_MIN_S, math.ceil(RESTART_S + load.rollout_s + 2 * p.refills * refill_s))
 end
 
 --- Adds the load to a scenario, and returns it. The clients start before `run`, which gets them as its second argument.

@@ -2,6 +2,7 @@
 local flushes = require "sim.tools.check.model.flushes"
 local list = require "sim.base.lua.list"
 local releases = require "sim.base.lua.releases"
+local replacement = require "sim.tools.import.manifest.replacement"
 local setting = require "sim.tools.import.manifest.setting"
 local steps = require "sim.tools.import.manifest.steps"
 
@@ -117,12 +118,11 @@ function scenario.replacement_s(context, is_upgrade)
   -- A node that verifies its files reads them at each start, on a disk that it may share with the ingest.
   local verify_s = 2 * context.load.data_bytes // context.load.store_bytes_per_s
   local hashes_once = is_upgrade and scenario.starts_hashing(context)
+  local function start_s_of(workload)
+    return (releases.by_name[workload.release].verifies_files or hashes_once) and verify_s or 0
+  end
   for _, model in ipairs({ context.model, context.target }) do
-    for _, workload in ipairs(model.workloads) do
-      local facts = releases.by_name[workload.release]
-      local start_s = (facts.verifies_files or hashes_once) and verify_s or 0
-      longest_s = math.max(longest_s, workload.replacement_s + start_s)
-    end
+    longest_s = math.max(longest_s, replacement.estimate(model.workloads, start_s_of).pod_s)
   end
   return longest_s
 end

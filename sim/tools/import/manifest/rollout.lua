@@ -3,13 +3,13 @@ local job = require "sim.tools.import.job"
 local list = require "sim.base.lua.list"
 local model = require "sim.tools.import.manifest.model"
 local read = require "sim.tools.import.manifest.read"
+local replacement = require "sim.tools.import.manifest.replacement"
 local roles = require "sim.tools.import.workload.roles"
 local scenario = require "sim.tools.import.workload.scenario"
 local steps = require "sim.tools.import.manifest.steps"
 
 local rollout = {}
 
-local DAY_S = 86400
 local TAIL_S = 20
 local FILE_BYTES = 65536
 
@@ -38,10 +38,8 @@ end
 ---@return {scenario: string, summary: string}
 function rollout.import()
   local controllers, documents = read.controllers()
-  local span_s, replacement_s, replaces_pods = 0, 0, false
+  local times, replaces_pods = replacement.estimate(controllers), false
   for _, controller in ipairs(controllers) do
-    span_s = span_s + math.min(controller.replicas * controller.replacement_s, DAY_S)
-    replacement_s = math.max(replacement_s, math.min(controller.replacement_s, DAY_S))
     replaces_pods = replaces_pods or controller.replicas > 0 and not controller.is_held
   end
   if not replaces_pods then
@@ -53,12 +51,12 @@ function rollout.import()
     rolled[#rolled + 1] = not controller.is_held and workloads[index] or nil
   end
   local application = roles.application_name(controllers[1].name)
-  local every_s = scenario.flush_every_s(span_s)
-  local heading = { application = application, purpose = "rollout", span_s = span_s,
+  local every_s = scenario.flush_every_s(times.total_s)
+  local heading = { application = application, purpose = "rollout", span_s = times.total_s,
     about = ("The pods of %s are replaced under load."):format(application),
     load = ("every = %d, bytes = %d, pieces = %d"):format(every_s, FILE_BYTES,
       steps.pieces(workloads, every_s, every_s)),
-    more_params = (", patience = %d"):format(steps.LONGEST_RETRY_S + replacement_s) }
+    more_params = (", patience = %d"):format(steps.LONGEST_RETRY_S + times.pod_s) }
   return {
     summary = ("%s: %s\n"):format(job.input_name, job.count(#documents, "object"))
       .. job.format_notes(false),

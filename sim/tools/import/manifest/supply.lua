@@ -10,6 +10,7 @@ local overrides = require "sim.tools.import.manifest.overrides"
 local problems = require "sim.tools.import.problems"
 local public = require "sim.tools.import.public"
 local read = require "sim.tools.import.manifest.read"
+local replacement = require "sim.tools.import.manifest.replacement"
 local setting = require "sim.tools.import.manifest.setting"
 local steps = require "sim.tools.import.manifest.steps"
 
@@ -21,6 +22,7 @@ local supply = {}
 ---@field overrides table<string, true> the sets of the run that the import has applied
 ---@field record table the member `manifests` of a result
 ---@field settings table<string, table> the configuration keys of each workload
+---@field rollout_s integer how long the slowest workload may take to replace its pods, apart from refills
 ---@field releases table<string, import.Rollout|string> by the name of another release; host.c adds it
 ---@field digest_with_releases string unlike the digest in `record`, it covers those; host.c adds it
 
@@ -174,6 +176,7 @@ function supply.import()
   local simulated = simulate(described)
   return { simulated = simulated, overrides = applied, warnings = list_warnings(),
     settings = list_settings(described.workloads),
+    rollout_s = replacement.estimate(described.workloads).workload_s,
     record = { digest = ("%016x"):format(native.hash(native.encode(simulated))),
       fields = describe_fields(described.workloads, simulated), mistakes = simulated.mistakes,
       not_simulated = list.map(job.unjudged, function(item) return item.name end) } }
