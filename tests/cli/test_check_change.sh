@@ -199,11 +199,20 @@ try --from base.yaml --strict --only pod-crash <<'END'
 1@accept change/main/memory @base "limit 'memory: 16Gi'"; edit s/16Gi/11Gi/
 0@^PASS@base "limit 'memory: 16Gi, cpu: 4'"; edit 's/16Gi, cpu: 4/12Gi, cpu: 8/'
 1@accept change/main/cpu @base "limit 'cpu: 900m'"; edit s/900m/600m/
-1@accept change/main/cpu @base "pod 'resources: {limits: {cpu: 8}}'"; limit 'cpu: 2'
+1@accept change/main/cpu,change/main/requests.cpu @base "pod 'resources: {limits: {cpu: 8}}'"; limit 'cpu: 2'
 1@accept change/main/memory @base :; limit 'memory: 1Gi'
 1@accept field/main/[^ ,]*memory @base "limit 'memory: 16Gi'"; edit s/16Gi/512Mi/
 0@^PASS@base :; limit 'memory: 4Gi, cpu: 2'
-0@^PASS@base "limit 'memory: 16Gi'"; edit '/resources: {requests: {cpu/d'
+0@^PASS@base "limit 'memory: 16Gi'; edit 's/100m/&, memory: 4Gi/'"; edit 's/, limits: {[^}]*}//'
+1@accept change/main/requests.cpu,change/main/requests.memory @base "limit 'memory: 16Gi'"; edit '/resources: {requests: {cpu/d'
+1@accept change/main/requests.cpu @base "limit 'cpu: 4'"; edit s/100m/70m/
+1@accept change/main/requests.memory @base "limit 'memory: 16Gi'"; edit 's/100m/&, memory: 64Mi/'
+0@^PASS@base "limit 'memory: 16Gi'"; edit 's/100m/80m, memory: 12Gi/'
+1@accept change/main/GOGC @base :; entry 'GOGC, value: "off"'
+1@accept change/main/GOGC @base :; entry 'GOGC, value: "-1"'
+1@accept change/main/GOGC @base "entry 'GOGC, value: \"off\"'; entry 'GOMEMLIMIT, value: 6GiB'"; edit '$d'
+0@^PASS@base :; entry 'GOGC, value: "200"'
+0@^PASS@base "entry 'GOGC, value: \"off\"'"; edit '$d'
 1@accept change/main/tmp.sizeLimit @base scratch_volume; edit s/8Gi/1Gi/
 1@accept sidecar/main/log @base "sidecar mail; edit 's/memory: 64Mi/cpu: 900m/'"; edit s/900m/10m/
 1@accept change/main/ARC_QUERY_TIMEOUT @base :; variable QUERY_TIMEOUT 1
@@ -223,6 +232,19 @@ try --from base.yaml --strict --only pod-crash <<'END'
 0@^PASS@base :; pod 'securityContext: {runAsUser: 1000}'; owner
 1@^FAIL Service api selects no pod; 1 finding.*accept [^ ,]*selector-api @base :; edit '3s/selector: {[^}]*}, //'
 1@^FAIL.*Service peers selects no pod@base :; edit '2s/selector: {[^}]*}/selector: {}/'
+END
+# probe KIND FIELDS
+probe() { edit "s|^        ports:|        $1Probe: {httpGet: {path: /health, port: 8000}, $2}\n&|"; }
+patient() { probe startup 'failureThreshold: 31, periodSeconds: 10'; probe liveness 'initialDelaySeconds: 30'; }
+try --from base.yaml --only pod-crash --fail-fast <<'END'
+1@allow 50 s for a start, instead of 300 s.*accept change/main/start-time @base patient; edit /startupProbe/d
+1@allow 200 s for a start@base patient; edit 's/Threshold: 31/Threshold: 21/'
+1@allow 150 s for a start@base patient; edit 's/periodSeconds: 10/periodSeconds: 5/'
+1@allow 20 s for a start, instead of 50 s@base "probe liveness 'initialDelaySeconds: 30'"; edit 's/, initialDelaySeconds: 30//'
+1@allow 50 s for a start, instead of no limit@base :; probe liveness 'initialDelaySeconds: 30'
+1@allow 20 s for a start, instead of 620 s@base "probe liveness 'initialDelaySeconds: 600'"; probe startup 'periodSeconds: 10'
+0@^PASS@base patient; edit 's/Threshold: 31/Threshold: 25/; s/, initialDelaySeconds: 30//'
+0@^PASS@base :; patient
 END
 # policy INGRESS [EGRESS [SELECTOR]]
 policy()

@@ -90,6 +90,8 @@ local releases = require "sim.base.lua.releases"
 ---@field version? string the value of --release, or else the tag of an Arc image
 ---@field memory_bytes integer the memory limit of the container, or 0
 ---@field limits table<string, number> see limits.of_pod
+---@field requests table<string, number> likewise
+---@field start_allowance_s? integer see limits.start_allowance_s
 ---@field user? integer the user of the container, if it is known
 ---@field has_init_container boolean
 ---@field replicas integer

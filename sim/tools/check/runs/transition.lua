@@ -256,6 +256,14 @@ local function doubt_workload(old, new, old_problems, new_items, add)
       add(name, "%s cuts %s by more than a quarter, or sets it low. This limit is not simulated.")
     end
   end
+  if limits.is_start_cut(old, new) then
+    local before = old.start_allowance_s and old.start_allowance_s .. " s" or "no limit"
+    add("start-time", ("The probes of %%s allow %d s for a start, instead of %s. Slow starts, \z
+      such as the replay of a long log, are not simulated."):format(new.start_allowance_s, before))
+  end
+  if new.release ~= "current" and limits.is_heap_loosened(old, new) then
+    add("GOGC", "%s lets its heap grow much further (%s). The use of memory is not simulated.")
+  end
   if old.user ~= new.user and new.has_init_container then
     add("user", "%s changes its %s. Its init containers may leave files that it cannot open.")
   end

@@ -123,6 +123,7 @@ end
 function model.describe_workload(controller)
   local setup = controller.setup
   local settings, shown_settings = describe_settings(setup)
+  local resource_limits, requests = limits.of_pod(controller)
   if setup:knows_data_directory() and setup:may_show("ARC_STORAGE_LOCAL_PATH") then
     controller.volume.directory = setup:data_directory()
   end
@@ -138,7 +139,9 @@ function model.describe_workload(controller)
       value.scalar(value.at(setup.container, "resources.limits.memory"))) or 0,
     write_routes = controller.write_routes, query_routes = controller.query_routes,
     wal = controller.wal, ignored_settings = describe_ignored(setup),
-    limits = limits.of_pod(controller), user = rules.user_of(setup, setup.container),
+    limits = resource_limits, requests = requests,
+    start_allowance_s = limits.start_allowance_s(setup.container),
+    user = rules.user_of(setup, setup.container),
     has_init_container = value.list(setup.pod, "spec.initContainers")[1] ~= nil,
     replicas = controller.replicas, role = controller.new_pod.role, node_ids = controller.node_ids,
     pods = list.map(setup.nodes,

@@ -1,4 +1,4 @@
--- Finds the resource limits and timeouts that a change cuts and that no run simulates.
+-- Finds the resource limits, requests and timeouts that a change cuts and that no run simulates.
 local list = require "sim.base.lua.list"
 local value = require "sim.tools.import.value"
 
@@ -22,6 +22,9 @@ local DEFAULTS = { QUERY_TIMEOUT = 300, SERVER_READ_TIMEOUT = 30, SERVER_WRITE_T
 local SMALL = { memory = 2 << 30, cpu = 1000, DATABASE_MEMORY_LIMIT = 1e9, GOMEMLIMIT = 1e9,
   COMPACTION_MEMORY_LIMIT = 5e8, INGEST_MAX_BUFFERED_BYTES = 1e9, DATABASE_MAX_CONNECTIONS = 4,
   DATABASE_THREAD_COUNT = 2, GOMAXPROCS = 2, timeout = 30 }
+local AMPLE_START_S = 300 -- an estimate, with which the first probe that can end a start is compared
+local PROBE_DEFAULTS =
+  { initialDelaySeconds = 0, periodSeconds = 10, failureThreshold = 3, timeoutSeconds = 1 }
 local UNITS = { [""] = 1, MS = 1e-3, S = 1, M = 60, H = 3600,
   B = 1, KB = 1e3, MB = 1e6, GB = 1e9, TB = 1e12, KIB = 1 << 10, MIB = 1 << 20, GIB = 1 << 30 }
 
@@ -52,15 +55,38 @@ function limits.is_listed(variable)
   return (DEFAULTS[name] or SMALL[name]) ~= nil
 end
 
---- Returns the limits of the node's container, or else of its pod, and those of volumes that hold no data files.
+--- Returns a number of a probe, or Kubernetes' default.
+---@param probe table
+---@param key "initialDelaySeconds"|"periodSeconds"|"failureThreshold"|"timeoutSeconds"
+---@return integer
+function limits.of_probe(probe, key)
+  local number = value.at(probe, key)
+  return math.type(number) == "integer" and number > 0 and math.min(number, value.INT32_MAX)
+    or PROBE_DEFAULTS[key]
+end
+
+--- Returns the earliest time after its start at which the kubelet kills a container that does not listen yet, or nil if
+--- it never does. The liveness probe runs only after the startup probe has succeeded (pkg/kubelet/prober/worker.go).
+---@param container table
+---@return integer?
+function limits.start_allowance_s(container)
+  local probe = value.at(container, "startupProbe") or value.at(container, "livenessProbe")
+  return probe and limits.of_probe(probe, "initialDelaySeconds")
+    + (limits.of_probe(probe, "failureThreshold") - 1) * limits.of_probe(probe, "periodSeconds")
+end
+
+--- Returns the limits of the node's container, or else of its pod, and those of volumes that hold no data files. Also
+--- returns the requests, under names such as "requests.cpu". A limit without a request is also the request.
 ---@param controller table
----@return table<string, number>
+---@return table<string, number> limits, table<string, number> requests
 function limits.of_pod(controller)
-  local setup, found = controller.setup, {}
+  local setup, found, requests = controller.setup, {}, {}
   for _, holder in ipairs { value.map(setup.pod, "spec"), setup.container } do
     for _, name in ipairs { "memory", "cpu", "ephemeral-storage" } do
       local amount = value.parse_amount(name, value.map(holder, "resources.limits")[name])
       if amount and name ~= controller.volume.limited_by then found[name] = amount end
+      local request = value.parse_amount(name, value.map(holder, "resources.requests")[name])
+      requests["requests." .. name] = request or amount or requests["requests." .. name]
     end
   end
   for _, volume in ipairs(value.list(setup.pod, "spec.volumes")) do
@@ -68,18 +94,49 @@ function limits.of_pod(controller)
     local bytes = value.parse_amount("memory", value.at(volume, "emptyDir.sizeLimit"))
     if name ~= controller.volume.name then found[name .. ".sizeLimit"] = bytes end
   end
-  return found
+  return found, requests
 end
 
---- Returns the names of the resources and variables whose limits a change of a workload cuts.
+--- Returns true if a change shortens the time that the probes allow for a start by more than a quarter.
+---@param old preflight.Workload
+---@param new preflight.Workload
+---@return boolean
+function limits.is_start_cut(old, new)
+  return (new.start_allowance_s or math.huge) < (old.start_allowance_s or AMPLE_START_S) * KEPT_MIN
+end
+
+--- Returns the multiple of its live data to which the heap of a Go program grows before it is collected.
+local function heap_growth(workload)
+  local percent = tonumber(workload.ignored_settings.GOGC or 100)
+  return percent and percent >= 0 and 1 + percent / 100 or math.huge
+end
+
+--- Returns true if a change turns Go's garbage collector off, lets the heap grow more than twice as far, or removes
+--- the GOMEMLIMIT that alone has triggered a collection.
+---@param old preflight.Workload
+---@param new preflight.Workload
+---@return boolean
+function limits.is_heap_loosened(old, new)
+  local function has_limit(workload) return parse(workload.ignored_settings.GOMEMLIMIT) ~= nil end
+  local loses_limit = has_limit(old) and not has_limit(new)
+  return heap_growth(new) > 2 * heap_growth(old) or loses_limit and heap_growth(new) == math.huge
+end
+
+--- Returns the names of the limits, requests and variables that a change of a workload cuts.
 ---@param old preflight.Workload
 ---@param new preflight.Workload
 ---@return string[]
 function limits.list_cuts(old, new)
-  local cuts = {}
+  local cuts, cut_limits = {}, {}
   for name, amount in pairs(new.limits) do
-    local is_cut = limits.is_cut(old.limits[name], amount, new.release ~= "current" and name or nil)
-    cuts[#cuts + 1] = is_cut and name or nil
+    if limits.is_cut(old.limits[name], amount, new.release ~= "current" and name or nil) then
+      cuts[#cuts + 1], cut_limits["requests." .. name] = name, amount
+    end
+  end
+  for name, before in pairs(old.requests) do
+    local after = new.requests[name] or 0
+    -- A request that equals a cut limit is not listed a second time.
+    cuts[#cuts + 1] = after < before * KEPT_MIN and after ~= cut_limits[name] and name or nil
   end
   for variable in pairs(list.copy(list.copy(old.settings, new.settings),
     list.copy(old.ignored_settings, new.ignored_settings))) do

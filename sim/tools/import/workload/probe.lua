@@ -1,6 +1,7 @@
 -- Maps the probes and the preStop hook of a container to those of a simulated pod.
 local Setup = require "sim.tools.import.workload.setup"
 local address = require "sim.tools.import.workload.address"
+local limits = require "sim.tools.import.workload.limits"
 local native = require "sim.tools.import.native"
 local releases = require "sim.base.lua.releases"
 local value = require "sim.tools.import.value"
@@ -141,14 +142,9 @@ end
 
 --- Lists a probe that would kill a real process while it starts, or during a short stall.
 local function check_timing(setup, name, spec)
-  local function setting(key, default)
-    local number = value.at(spec, key)
-    return math.type(number) == "integer" and number > 0 and math.min(number, value.INT32_MAX)
-      or default
-  end
-  local failing_s = (setting("failureThreshold", 3) - 1) * setting("periodSeconds", 10)
-  local start_s, stall_s = setting("initialDelaySeconds", 0) + failing_s,
-    failing_s + setting("timeoutSeconds", 1)
+  local start_s = limits.start_allowance_s(setup.container) or math.huge
+  local stall_s = limits.of_probe(spec, "timeoutSeconds")
+    + (limits.of_probe(spec, "failureThreshold") - 1) * limits.of_probe(spec, "periodSeconds")
   local guards_start = name == "startupProbe" or not value.has(setup.container, "startupProbe")
   local effect = guards_start and start_s < (START_S[setup.program] or 0)
       and ("needs %d s to start"):format(start_s + 1)
