@@ -246,6 +246,40 @@ try --from base.yaml --only pod-crash --fail-fast <<'END'
 0@^PASS@base patient; edit 's/Threshold: 31/Threshold: 25/; s/, initialDelaySeconds: 30//'
 0@^PASS@base :; patient
 END
+# An edit that an option overrides needs a review.
+age_in_toml() { toml; edit '/BUFFER_AGE/d; s/.query.*= 600/[ingest]\\nmax_buffer_age_ms = 5000/'; }
+age_in_map()
+{
+    edit '/BUFFER_AGE/d; s/^        ports:/        envFrom: [{configMapRef: {name: env}}]\n&/'
+    echo '--- {apiVersion: v1, kind: ConfigMap, metadata: {name: env}, data: {ARC_INGEST_MAX_BUFFER_AGE_MS: "5000"}}' >>new.yaml
+}
+try --from base.yaml --only pod-crash --config ingest.max_buffer_age_ms=5000 --config server.shutdown_timeout=20 <<'END'
+1@--config ingest.max_buffer_age_ms overrides.*accept change/main/ARC_INGEST_MAX_BUFFER_AGE_MS @base :; edit s/5000/60000/
+1@--config ingest.max_buffer_age_ms overrides@base :; edit /BUFFER_AGE/d
+1@--config ingest.max_buffer_age_ms overrides@base age_in_map; edit s/5000/60000/
+1@--config ingest.max_buffer_age_ms overrides@base age_in_toml; edit s/5000/60000/
+1@--config ingest.max_buffer_age_ms overrides@base 'edit /BUFFER_AGE/d'; toml
+1@--config server.shutdown_timeout overrides@base :; variable SERVER_SHUTDOWN_TIMEOUT 28
+0@affects nothing@base age_in_map; edit '$s/ data: {/&ARC_LOG_LEVEL: debug, /'
+0@affects nothing@base age_in_toml; edit '/name: IP/a\        - {name: ARC_INGEST_MAX_BUFFER_AGE_MS, value: "5000"}'
+END
+printf '[ingest]\nmax_buffer_age_ms = 5000\n[query]\ntimeout = 600\n' >image.toml
+try --from base.yaml --only pod-crash --config image.toml <<'END'
+1@--config image.toml overrides@base age_in_toml; edit s/5000/60000/
+1@ARC_QUERY_TIMEOUT, but --config image.toml overrides@base toml; edit s/600/5/
+1@arc.toml, but --config image.toml overrides@base :; toml
+0@affects nothing@base toml; edit 's/= 600/&\\n[log]\\nlevel = 1/; /name: IP/a\        - {name: ARC_LOG_LEVEL, value: debug}'
+END
+try --from base.yaml --only pod-crash --role main=writer --cache 4GiB --volumes network --release 26.09.4 <<'END'
+1@--role overrides@base :; edit 's/value: writer/value: reader/'
+1@--cache overrides@base "limit 'memory: 4Gi'"; edit s/4Gi/3Gi/
+1@--volumes overrides@base :; object v1 PersistentVolumeClaim data-main-0 'storageClassName: local-path, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}'
+1@--release overrides@base 'edit s/26.09.4/26.09.2/'; edit s/26.09.2/26.09.4/
+0@affects nothing@base "limit 'memory: 16Gi'; edit s/26.09.4/26.09.2/"; edit s/16Gi/14Gi/
+END
+try --from base.yaml --only pod-crash --to-release 26.09.4 --fail-fast <<'END'
+1@--to-release overrides@base 'edit s/26.09.4/26.09.3/'; edit s/26.09.3/27.01.1/
+END
 # policy INGRESS [EGRESS [SELECTOR]]
 policy()
 {

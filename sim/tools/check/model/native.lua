@@ -114,6 +114,8 @@ local releases = require "sim.base.lua.releases"
 ---@field headless_service? integer an index in `Model.objects`
 ---@field budgets integer[] the indexes of the PodDisruptionBudgets that limit its evictions
 ---@field ignored_settings table<string, string> the other variables, whose values may be credentials
+---@field stated table<string, string> see import.Setup; the values may be credentials
+---@field overriders table<string, string> likewise
 ---@field shown_settings table<string, string> the values of the known settings by variable, or "(hidden)"
 ---@field settings table<string, preflight.Setting> by variable, such as ARC_CLUSTER_SEEDS, even if a file sets it
 

@@ -1,5 +1,6 @@
 -- Finds what goes wrong between two sets of manifests, although each may be sound and no run shows it.
 local edits = require "sim.tools.check.model.edits"
+local hardware = require "sim.tools.import.manifest.hardware"
 local harmless = require "sim.tools.check.model.harmless"
 local limits = require "sim.tools.import.workload.limits"
 local list = require "sim.base.lua.list"
@@ -303,6 +304,22 @@ local function doubt_workload(old, new, old_problems, new_items, add)
   end
 end
 
+--- Adds an item for each edit of a workload that the runs do not show, because an option overrides it.
+local function doubt_overridden(context, old, new, add)
+  local template = "%%s changes its %%s, but %s overrides that, so the edit is not simulated."
+  for subject, option in pairs(list.copy(old.overriders, new.overriders)) do
+    if old.stated[subject] ~= new.stated[subject] then
+      add(subject, template:format((option:gsub("%%", "%%%%"))))
+    end
+  end
+  local old_cache, old_bytes = hardware.cache(context.model.workloads)
+  local new_cache, new_bytes = hardware.cache(context.target.workloads)
+  local shrinks_cache = new_cache ~= old_cache and new_bytes < old_bytes
+  if shrinks_cache and new.memory_bytes == new_bytes and not context.load.defaults.cache then
+    add("memory", "%s lowers its %s limit, and with it the page cache, but --cache overrides that.")
+  end
+end
+
 local function item_name(name) return "change/" .. name:gsub("[^%w/._-]", "_") end
 
 --- Returns the items for changed settings and placements, and for what the new pods rely on outside the input.
@@ -319,9 +336,11 @@ function transition.list_unjudged(context, all)
   for _, before in ipairs(old.workloads) do
     local name, after = before.name, find_workload(new, before.name)
     if after then
-      doubt_workload(before, after, old.problems, new.unjudged, function(subject, template)
+      local function add_subject(subject, template)
         add(name .. "/" .. subject, new.objects[after.object], template:format(name, subject))
-      end)
+      end
+      doubt_overridden(context, before, after, add_subject)
+      doubt_workload(before, after, old.problems, new.unjudged, add_subject)
     end
   end
   local was_absent, is_finding = list_absent(old), {}

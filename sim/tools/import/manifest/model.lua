@@ -139,6 +139,7 @@ function model.describe_workload(controller)
       value.scalar(value.at(setup.container, "resources.limits.memory"))) or 0,
     write_routes = controller.write_routes, query_routes = controller.query_routes,
     wal = controller.wal, ignored_settings = describe_ignored(setup),
+    stated = setup.stated, overriders = setup.overriders,
     limits = resource_limits, requests = requests,
     start_allowance_s = limits.start_allowance_s(setup.container),
     user = rules.user_of(setup, setup.container),

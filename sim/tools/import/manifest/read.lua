@@ -212,7 +212,9 @@ end
 --- Adds the controller's pods to `nodes`, and the names that --role may match to `names`.
 local function add_nodes(controller, nodes, names)
   local name, setup = controller.name, controller.setup
-  local role = roles.choose(name, name, setup.role or roles.from_pod(setup.pod, setup.container))
+  local stated = setup.role or roles.from_pod(setup.pod, setup.container) or roles.in_name(name)
+  local role = roles.choose(name, name, stated)
+  setup:record_override("role", stated, role ~= stated and "--role")
   controller.new_pod = { workload = controller, role = role }
   table.insert(nodes, controller.new_pod)
   table.insert(names, name)
@@ -222,6 +224,7 @@ local function add_nodes(controller, nodes, names)
     if controller.kind == "StatefulSet" then
       node.role = roles.choose(node.name, name, role)
       table.insert(names, node.name)
+      if node.role ~= stated then setup:record_override("role", stated, "--role") end
     end
     if options.sets and setup.role and node.role ~= setup.role then
       setup:note("severe", "--role overrides the role: %s -> %s.", setup.role, node.role)

@@ -63,6 +63,8 @@ local function read_claim(controller, claim, actual)
   local is_pinned = controller.kind == "StatefulSet"
     and is_local(value.at(actual.value, "spec.storageClassName") or class.value)
   if native.options.volumes then
+    local stated = (is_pinned or has_local_template(controller)) and "local" or "network"
+    controller.setup:record_override("volume", stated, "--volumes")
     is_pinned = native.options.volumes == "local"
   elseif is_pinned then
     class:use()

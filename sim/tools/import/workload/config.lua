@@ -101,11 +101,25 @@ local function apply_unresolved(setup, setting)
   end
 end
 
+--- A file of --config stands for the one in the image, so a variable that overrides it is simulated as it is.
+local function record_source(setup, setting)
+  local variable, file = setting.variable, setting.option_file
+  local stated = setup.stated[variable]
+  if setting.is_option then
+    setup:record_override(variable, stated, setting.option)
+  elseif file then
+    setup:record_override(variable, stated, stated and "--config " .. file)
+  else
+    setup:record_override(variable, setting.text)
+  end
+end
+
 --- Validates and stores a setting. `entry` holds the arguments of native.read_like_arc if a file sets it.
 local function apply(setup, setting, entry)
   local variable = setting.variable
   local key, assumed = KEYS[variable], ASSUMPTIONS[variable]
   if versions.ignores(setup, variable) then return end
+  record_source(setup, setting)
   if variable == "ARC_CLUSTER_FAILOVER_ENABLED" and failover.is_ignored(setup, variable)
     and native.options.is_strict and setup.program == "arc" then
     return store(setup, setting) -- It still decides whether a writer merges.
@@ -318,7 +332,7 @@ function config.read(workload, pod, spec, place)
     workload = workload, pod = pod, container = spec, place = place,
     unread_source = not pod and "the pod" or nil, absent_sources = {}, expected = {},
     command = container.command_line(spec), settings = value.new_map(), ignored = {}, nodes = {},
-    services = {}, variable_lines = {},
+    services = {}, variable_lines = {}, stated = {}, overriders = {},
   }, Setup)
   setup.variables = container.resolve_variables(setup)
   local mounted = mounted_config_paths(setup)
@@ -326,11 +340,13 @@ function config.read(workload, pod, spec, place)
   setup.start = start.follow(setup)
   if setup.start.may_set_variables then setup:add_unread_source("the container's command") end
   read_config_file(setup, mounted)
+  local source = setup.reads_image_config and "image" or "other"
   for _, option in ipairs(native.options.configs) do
     if option.file then
       if native.options.sets and setup.reads_image_config then
         setup:note("severe", "--config replaces the arc.toml of Arc's image, and its buffer age.")
       end
+      setup:record_override("arc.toml", source, "--config " .. printable(option.file))
       setup.reads_image_config = nil -- The file stands for the image's.
       read_toml(setup, option.file, option.text, printable(option.file))
     end
@@ -340,8 +356,12 @@ function config.read(workload, pod, spec, place)
   for _, option in ipairs(native.options.configs) do
     if option.key then
       apply(setup, { variable = native.config_variable(option.key), text = option.text,
-        is_variable = true, is_option = true })
+        is_variable = true, is_option = true, option = "--config " .. printable(option.key) })
     end
+  end
+  for key, text in pairs(native.image_settings(source == "image")) do
+    local variable = native.config_variable(key)
+    setup.stated[variable] = setup.stated[variable] or text
   end
   if not pod then return setup end
   apply_defaults(setup)

@@ -40,6 +40,11 @@ end
 
 local function version_number(text) return (select(4, native.resolve_release(text))) end
 
+--- The name of a release stands for the version that it models.
+local function version_of_option(text)
+  return version_number((releases.by_name[text] or {}).version or text)
+end
+
 --- Returns true if the version is later than the one that the release models. A month stands for its last patch.
 local function is_beyond_model(version, release)
   local modelled = releases.by_name[release].version
@@ -160,6 +165,9 @@ function image.read(setup, has_arc_settings)
   if options.release_images and not options.release_images[reference] then
     option, setup.version = "--to-release", options.other_release
   end
+  local tagged = setup.tag:match(FULL_VERSION)
+  setup:record_override("image", tagged, tagged and setup.version
+    and version_number(tagged) ~= version_of_option(setup.version) and option)
   if setup.version then
     apply_release_option(setup, name, option, has_arc_settings)
   elseif setup.program == "arc" then

@@ -18,6 +18,7 @@ local value = require "sim.tools.import.value"
 ---@field name? string the key as written, if a file sets the value
 ---@field is_in_command? boolean the container's command sets it; `text` is a guess unless that is followed
 ---@field is_option? boolean set by --config KEY=VALUE
+---@field option? string that option, without the value
 ---@field option_file? string the file of --config that sets it
 ---@field is_own? boolean it goes into the workload's entry of `configs`, even if all workloads agree
 ---@field is_from_secret? boolean a part of `text` comes from a Secret
@@ -42,6 +43,8 @@ local value = require "sim.tools.import.value"
 ---@field tag string that of the image, or ""
 ---@field settings table<string, import.Setting> by variable
 ---@field ignored import.Setting[] the settings that are not simulated
+---@field stated table<string, string> what the manifests alone give for each variable, and for the keys of `overriders`
+---@field overriders table<string, string> the option that overrides a variable, "image", "role", "arc.toml" or "volume"
 ---@field reads_image_config? boolean Arc reads the arc.toml of its image
 ---@field is_standalone? boolean clustering is off
 ---@field role? string the role in the configuration
@@ -81,6 +84,14 @@ end
 ---@param ... any
 function Setup:note(section, template, ...)
   job.note_about(section, self.workload.name, template:format(...))
+end
+
+--- Records what the manifests state, and the option that overrides it, if one does.
+---@param subject string
+---@param stated? string
+---@param option string|false|nil
+function Setup:record_override(subject, stated, option)
+  self.stated[subject], self.overriders[subject] = stated, option or nil
 end
 
 --- Returns the place of the variable's entry in `env`, or else that of the workload.
