@@ -256,7 +256,8 @@ end
 ---@return html.Row
 function answer.accept(check, items)
   local names = list.map(answer.group(items), answer.name)
-  local unique = list.map(list.group(names, tostring), function(alike) return alike[1] end)
+  local unique = list.map(list.group(names, tostring),
+    function(alike) return (check.accept_names or {})[alike[1]] or alike[1] end)
   local text = check.is_action and "replisim-accept: " .. table.concat(unique, ",")
     or "--accept " .. format.shell_word(table.concat(unique, ","))
   return { "accept", { items[1] and text }, is_command = true }

@@ -15,7 +15,7 @@ set_tests_properties(cli.check_clients cli.check_delivery cli.check_fields cli.c
     cli.capacity cli.capacity_advice cli.capacity_limits cli.capacity_machine cli.check_load cli.reworded
     cli.lag_answer cli.check_pace cli.check_progress cli.check_properties cli.leading_cause cli.naive_account
     cli.manifests_templates cli.lower_bounds_faults cli.one_figure cli.check_scenarios cli.check_review
-    cli.image_settings cli.check_gate cli.check_culprit
+    cli.image_settings cli.check_gate cli.check_culprit cli.check_acceptance
     PROPERTIES LABELS slow)
 # These tests start real nodes or fuzzers, and mostly wait for real time to pass.
 set_tests_properties(cli.arc_mock cli.calibrate cli.conform cli.conform_listen cli.conform_tls cli.fuzz cli.fuzz_listen

@@ -110,6 +110,11 @@ def find_accepting(lines: list[str]) -> str:
     return accepting
 
 
+def list_names(lines: list[str]) -> str:
+    """Returns the names of the accepting line, with # in place of each digest."""
+    return re.sub("@[0-9a-f]{4,8}", "#", find_accepting(lines).removeprefix("replisim-accept: "))
+
+
 def check_harmless(sources: str) -> None:
     code, lines = run_job(sources, {"prod.yaml": "team: other\n"})
     assert code == 0 and lines[0].startswith("### replisim check: PASS") and len(lines) <= 8, lines
@@ -134,7 +139,7 @@ def check_harm(sources: str) -> None:
     assert has(lines, r"load is worse: visible p\d+ from [\d.]+ s to [\d.]+ s"), lines
     assert has(lines, "Undo:.*BUFFER_AGE") and "replisim run scenarios/load.lua " in comments[0]["body"], lines
     accepting = find_accepting(lines)
-    assert accepting.startswith("replisim-accept: load/visible.p90,")
+    assert list_names(lines).startswith("load/visible.p90#,")
     assert run_job(sources, SLOWER, "replisim-accept: load/visible.p90")[0] == 1
     code, lines = run_job(sources, SLOWER, accepting)
     assert code == 0 and len(lines) <= 8 and has(lines, "[Aa]ccepted:.*load/visible.p90"), lines
@@ -154,11 +159,13 @@ def check_config(sources: str) -> None:
     for options in ("--config arc.toml", "--config=./arc.toml"):
         code, lines = run_job(sources, edit, options=options)
         assert code == 1 and lines[0].startswith("### replisim check: REVIEW") and len(lines) <= 20, lines
-        assert find_accepting(lines) == "replisim-accept: config/arc.toml"
+        assert list_names(lines) == "config/arc.toml#"
+    code, lines = run_job(sources, {"arc.toml": edit["arc.toml"].replace("1", "2")}, find_accepting(lines), options="--config arc.toml")
+    assert code == 1 and has(lines, "accepts another edit") and "matches nothing" not in comments[0]["body"], lines
     code, lines = run_job(sources, edit, "replisim-accept: config/arc.toml", options="--config arc.toml")
     assert code == 0 and has(lines, "^Accepted.*config/arc.toml") and "matches nothing" not in comments[0]["body"], lines
     code, lines = run_job(sources, SLOWER | edit, options="--config arc.toml")
-    assert code == 1 and len(lines) <= 20 and "config/arc.toml,load/visible.p90" in find_accepting(lines), lines
+    assert code == 1 and len(lines) <= 20 and "config/arc.toml#,load/visible.p90#" in list_names(lines), lines
     assert run_job(sources, SLOWER | edit, find_accepting(lines), options="--config arc.toml")[0] == 0
     write("../generated.toml", "")
     code, lines = run_job(sources, {}, options="--config ../generated.toml")
@@ -176,10 +183,10 @@ def check_config(sources: str) -> None:
 def check_settings(sources: str) -> None:
     code, lines = run_job(sources, {"replisim.toml": 'config = ["arc.toml"]\n'})
     assert code == 1 and lines[0].startswith("### replisim check: REVIEW"), lines
-    assert find_accepting(lines) == "replisim-accept: config/replisim.toml" and has(lines, "replisim.toml gives --config arc.toml")
+    assert list_names(lines) == "config/replisim.toml#" and has(lines, "replisim.toml gives --config arc.toml")
     code, lines = run_job(sources, {"team.toml": 'config = "arc.toml"\n', "arc.toml": "[cluster]\n"},
                           "replisim-accept: config/team.toml", options="--settings team.toml")
-    assert code == 1 and find_accepting(lines) == "replisim-accept: config/arc.toml", lines
+    assert code == 1 and list_names(lines) == "config/arc.toml#", lines
 
 
 def check_broken_steps(sources: str) -> None:

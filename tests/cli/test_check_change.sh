@@ -54,7 +54,8 @@ object() { echo "--- {apiVersion: $1, kind: $2, metadata: {name: $3}, spec: {$4}
 spread() { pod "topologySpreadConstraints: [{maxSkew: $1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: DoNotSchedule, labelSelector: {matchLabels: {app: $2}}}]"; }
 job() { object batch/v1 CronJob j 'jobTemplate: {spec: {template: {metadata: {labels: {app: db}}, spec: {containers: [{name: c, image: c}]}}}}'; }
 
-# try OPTION...: reads rows with an exit code, a pattern for the output, and the change to old.yaml.
+# try OPTION...: reads rows with an exit code, a pattern for the output, and the change to old.yaml. In a
+# pattern, # stands for the digest of a name.
 try()
 {
     while IFS='@' read -r wanted pattern change; do
@@ -62,7 +63,8 @@ try()
         eval "$change"
         run check new.yaml --data 64KiB --writes 1/s --seeds 1 --no-fixes --jobs 1 --out out --verbose "$@"
         expect "$wanted" '' "$change"
-        cat out.txt err.txt | tr -s ' \n' ' ' | grep -Eq -- "$pattern" || fail "$change: no '$pattern' in $(cat out.txt)"
+        cat out.txt err.txt | tr -s ' \n' ' ' | sed 's/@[0-9a-f]\{8\}/#/g' | grep -Eq -- "$pattern" ||
+            fail "$change: no '$pattern' in $(cat out.txt)"
         ! grep -rq hunter out.txt err.txt out || fail "$change: a secret is shown"
     done
 }
@@ -83,11 +85,11 @@ try --from old.yaml --strict --only node-drain,delete-all <<'END'
 1@Service api has no endpoint@edit 's/chart: v1/chart: v2/'
 1@new Service does not fit the old pods@edit 's/: http}/: web}/'
 1@lack a safeguard.*undo PodDisruptionBudget one removed@edit '/PodDisruptionBudget/d'
-1@accept object/Backup/b @edit 's/mode: copy/mode: move/'
-1@accept change/Service/api @edit 's/port: 80,/port: 81,/'
-1@Secret db is removed, but StatefulSet main still needs it.*undo Secret db removed.*accept upgrade/cannot_start/Secret/db @edit 1d
-1@accept change/main/ARC_CLUSTER_NODE_ID @variable CLUSTER_NODE_ID 'new-$(POD)'
-1@accept change/main/wal.directory @variable WAL_DIRECTORY /app/data/new
+1@accept object/Backup/b# @edit 's/mode: copy/mode: move/'
+1@accept change/Service/api# @edit 's/port: 80,/port: 81,/'
+1@Secret db is removed, but StatefulSet main still needs it.*undo Secret db removed.*accept upgrade/cannot_start/Secret/db# @edit 1d
+1@accept change/main/ARC_CLUSTER_NODE_ID# @variable CLUSTER_NODE_ID 'new-$(POD)'
+1@accept change/main/wal.directory# @variable WAL_DIRECTORY /app/data/new
 1@make delete-all get stuck@edit 's/(POD).peers:9200/(IP):9200/'
 1@make delete-all lose data@variable CLUSTER_RAFT_DATA_DIR /tmp/raft
 1@make node-drain get stuck.*CronJob j@job
@@ -103,10 +105,10 @@ try --from old.yaml --strict --only node-drain,delete-all <<'END'
 1@\(hidden\)@entry 'TOKEN, value: a,hunter2'
 1@\(hidden\)@edit '1s/hunter2/&, "a=hunter2": b/'
 0@affects nothing@entry 'ARC_LOG_LEVEL, value: a'; edit '1iPulled: example.com/arc:1\nDigest: sha256:0'
-1@accept change/Secret/db @edit '1s/hunter2/"ENC[AES256_GCM,data:a]"/'
-1@accept change/Backup/b/removed @edit /Backup/d
-1@accept change/main @edit 's|basekick/|mirror.example.com/&|'
-1@accept change/Service/api @edit '3s/selector/clusterIP: 10.0.0.9, &/'
+1@accept change/Secret/db# @edit '1s/hunter2/"ENC[AES256_GCM,data:a]"/'
+1@accept change/Backup/b/removed# @edit /Backup/d
+1@accept change/main# @edit 's|basekick/|mirror.example.com/&|'
+1@accept change/Service/api# @edit '3s/selector/clusterIP: 10.0.0.9, &/'
 0@affects nothing@pod 'affinity: {podAntiAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 1, podAffinityTerm: {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: db}}}}]}}'
 1@accept [^ ]*main@pod 'affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchExpressions: [{key: pool, operator: Exists}]}]}}}'
 0@affects nothing@edit 's/^  selector: {/&matchExpressions: [], /'
@@ -129,14 +131,14 @@ try --from base.yaml --strict --only pod-crash <<'END'
 0@affects nothing@base forced
 0@holds back pods of main@base "edit 's/^  replicas/  updateStrategy: {rollingUpdate: {partition: 2}}\n&/'"; variable LOG_LEVEL debug
 1@accept field/main/metadata.annotations@base forced; variable LOG_LEVEL debug
-1@accept change/Kustomization/k @base "object kustomize.toolkit.fluxcd.io/v1 Kustomization k 'path: a'"; edit 's/path: a/path: b/'
-1@accept change/CustomResourceDefinition/d/removed @base "object apiextensions.k8s.io/v1 CustomResourceDefinition d 'names: {kind: Backup}'"; edit '$d'
-1@accept change/Namespace/n @base "object v1 Namespace '\"n\", labels: {team: a}' ''"; edit 's/team: a/team: b/'
-1@accept change/ExternalSecret/db @base :; object external-secrets.io/v1 ExternalSecret db 'data: [{secretKey: secret}]'
-1@accept change/NetworkPolicy/p @base :; object networking.k8s.io/v1 NetworkPolicy p 'podSelector: {}, ingress: [{from: [{podSelector: {}}]}]'
-1@accept change/main/ARC_AUTH_DB_PATH,change/main/GOMEMLIMIT @base :; variable AUTH_DB_PATH /tmp/a; entry 'GOMEMLIMIT, value: 6GB'
+1@accept change/Kustomization/k# @base "object kustomize.toolkit.fluxcd.io/v1 Kustomization k 'path: a'"; edit 's/path: a/path: b/'
+1@accept change/CustomResourceDefinition/d/removed# @base "object apiextensions.k8s.io/v1 CustomResourceDefinition d 'names: {kind: Backup}'"; edit '$d'
+1@accept change/Namespace/n# @base "object v1 Namespace '\"n\", labels: {team: a}' ''"; edit 's/team: a/team: b/'
+1@accept change/ExternalSecret/db# @base :; object external-secrets.io/v1 ExternalSecret db 'data: [{secretKey: secret}]'
+1@accept change/NetworkPolicy/p# @base :; object networking.k8s.io/v1 NetworkPolicy p 'podSelector: {}, ingress: [{from: [{podSelector: {}}]}]'
+1@accept change/main/ARC_AUTH_DB_PATH#,change/main/GOMEMLIMIT# @base :; variable AUTH_DB_PATH /tmp/a; entry 'GOMEMLIMIT, value: 6GB'
 0@affects nothing@base :; variable DATABASE_MEMORY_LIMIT 8GB; entry 'GOMEMLIMIT, value: 6GiB'
-1@accept change/main/ARC_LICENSE_KEY @base :; edit 's/value: hunter2/value: hunter3/'
+1@accept change/main/ARC_LICENSE_KEY# @base :; edit 's/value: hunter2/value: hunter3/'
 1@data.transport is changed@base mounted; edit '$s/hunter2/hunter3/'
 1@The object is immutable@base frozen; edit 's/other: a/other: b/'
 1@spec.replicas is removed@base scaled; edit '/^  replicas/d'
@@ -163,26 +165,26 @@ client()
 try --from base.yaml --strict --only pod-crash <<'END'
 0@Pause writes.*sidecar is assumed to start@base 'sidecar mail'; edit 's/:1.0/:1.1/; s/64Mi/1Gi/; s/\[a\]/[b]/'
 0@sidecar is assumed to start@base 'sidecar mail'; edit '$s/hunter2/hunter3/'
-1@accept sidecar/main/log @base 'sidecar mail'; edit 's/:1.0/:1.1/; s/64Mi/8Mi/'
-1@accept sidecar/main/log @base 'sidecar mail'; edit 's/shipper:1.0/other:1.1/'
-1@accept sidecar/main/log @base 'sidecar data'; edit 's/:1.0/:1.1/'
-1@accept sidecar/main/log @base 'sidecar mail envoy'; edit 's/:1.0/:1.1/'
-1@accept sidecar/main/log @base :; sidecar mail
-1@accept sidecar/main/log @base 'sidecar mail'; edit 's/args: .a./command: [sh]/'
-1@accept sidecar/main/log @base "sidecar mail; edit 's/args:/command: [sh, -c], &/; s/.a]/[ship]/'"; edit 's/.ship]/[\"ship \&\"]/'
+1@accept sidecar/main/log# @base 'sidecar mail'; edit 's/:1.0/:1.1/; s/64Mi/8Mi/'
+1@accept sidecar/main/log# @base 'sidecar mail'; edit 's/shipper:1.0/other:1.1/'
+1@accept sidecar/main/log# @base 'sidecar data'; edit 's/:1.0/:1.1/'
+1@accept sidecar/main/log# @base 'sidecar mail envoy'; edit 's/:1.0/:1.1/'
+1@accept sidecar/main/log# @base :; sidecar mail
+1@accept sidecar/main/log# @base 'sidecar mail'; edit 's/args: .a./command: [sh]/'
+1@accept sidecar/main/log# @base "sidecar mail; edit 's/args:/command: [sh, -c], &/; s/.a]/[ship]/'"; edit 's/.ship]/[\"ship \&\"]/'
 1@tolerations@base :; pod 'tolerations: [{key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 0}]'
 1@httpGet.path changed@base :; edit 's|path: /ready|&z?token=hunter2|; s|path: \([^,]*\),|path: "\1",|'
 0@sidecar is assumed to start@base 'sidecar mail'; edit 's/{name: mail}/{name: post}/'
-1@accept sidecar/main/log @base 'sidecar mail'; edit 's/64Mi/512Gi/'
+1@accept sidecar/main/log# @base 'sidecar mail'; edit 's/64Mi/512Gi/'
 0@sidecar is assumed to start@base "sidecar mail; edit 's/limits:/requests: {memory: 1Mi}, &/'"; edit 's/64Mi/4Gi/'
-1@accept change/Secret/users/removed @base "ingress i a; object v1 Secret users ''"; edit '$d'
-1@accept change/Service/login/removed @base "ingress i a; object v1 Service login 'ports: [{port: 1}]'"; edit '$d'
-1@accept change/Ingress/j @base 'ingress i a'; ingress j a
+1@accept change/Secret/users/removed# @base "ingress i a; object v1 Secret users ''"; edit '$d'
+1@accept change/Service/login/removed# @base "ingress i a; object v1 Service login 'ports: [{port: 1}]'"; edit '$d'
+1@accept change/Ingress/j# @base 'ingress i a'; ingress j a
 0@affects nothing@base 'ingress i a'; ingress j b
-1@accept change/Deployment/agent @base client; edit '$s/client: db/client: none/'
+1@accept change/Deployment/agent# @base client; edit '$s/client: db/client: none/'
 0@affects nothing@base client; edit '$s/team: a/team: b/'
-1@accept change/Service/api @base "sidecar mail; edit 's/args:/ports: [{containerPort: 9187}], &/'"; edit 's/targetPort: http/targetPort: 9187/'
-1@accept change/Service/api @base :; edit 's/targetPort: http/targetPort: 9100/'
+1@accept change/Service/api# @base "sidecar mail; edit 's/args:/ports: [{containerPort: 9187}], &/'"; edit 's/targetPort: http/targetPort: 9187/'
+1@accept change/Service/api# @base :; edit 's/targetPort: http/targetPort: 9100/'
 0@affects nothing@base 'sidecar mail'; edit 's/targetPort: http/targetPort: 8000/'
 END
 limit() { edit "s/^        ports:/        resources: {requests: {cpu: 100m}, limits: {$1}}\n&/"; }
@@ -196,48 +198,48 @@ toml()
 owner() { pod 'initContainers: [{name: i, image: busybox, securityContext: {runAsUser: 0}, command: [chown, "1000", /d], volumeMounts: [{name: data, mountPath: /d}]}]'; }
 deployer() { object kustomize.toolkit.fluxcd.io/v1 Kustomization k 'path: a, timeout: 10m'; }
 try --from base.yaml --strict --only pod-crash <<'END'
-1@accept change/main/memory @base "limit 'memory: 16Gi'"; edit s/16Gi/11Gi/
+1@accept change/main/memory# @base "limit 'memory: 16Gi'"; edit s/16Gi/11Gi/
 0@^PASS@base "limit 'memory: 16Gi, cpu: 4'"; edit 's/16Gi, cpu: 4/12Gi, cpu: 8/'
-1@accept change/main/cpu @base "limit 'cpu: 900m'"; edit s/900m/600m/
-1@accept change/main/cpu,change/main/requests.cpu @base "pod 'resources: {limits: {cpu: 8}}'"; limit 'cpu: 2'
-1@accept change/main/memory @base :; limit 'memory: 1Gi'
-1@accept field/main/[^ ,]*memory @base "limit 'memory: 16Gi'"; edit s/16Gi/512Mi/
+1@accept change/main/cpu# @base "limit 'cpu: 900m'"; edit s/900m/600m/
+1@accept change/main/cpu#,change/main/requests.cpu# @base "pod 'resources: {limits: {cpu: 8}}'"; limit 'cpu: 2'
+1@accept change/main/memory# @base :; limit 'memory: 1Gi'
+1@accept field/main/[^ ,]*memory# @base "limit 'memory: 16Gi'"; edit s/16Gi/512Mi/
 0@^PASS@base :; limit 'memory: 4Gi, cpu: 2'
 0@^PASS@base "limit 'memory: 16Gi'; edit 's/100m/&, memory: 4Gi/'"; edit 's/, limits: {[^}]*}//'
-1@accept change/main/requests.cpu,change/main/requests.memory @base "limit 'memory: 16Gi'"; edit '/resources: {requests: {cpu/d'
-1@accept change/main/requests.cpu @base "limit 'cpu: 4'"; edit s/100m/70m/
-1@accept change/main/requests.memory @base "limit 'memory: 16Gi'"; edit 's/100m/&, memory: 64Mi/'
+1@accept change/main/requests.cpu#,change/main/requests.memory# @base "limit 'memory: 16Gi'"; edit '/resources: {requests: {cpu/d'
+1@accept change/main/requests.cpu# @base "limit 'cpu: 4'"; edit s/100m/70m/
+1@accept change/main/requests.memory# @base "limit 'memory: 16Gi'"; edit 's/100m/&, memory: 64Mi/'
 0@^PASS@base "limit 'memory: 16Gi'"; edit 's/100m/80m, memory: 12Gi/'
-1@accept change/main/GOGC @base :; entry 'GOGC, value: "off"'
-1@accept change/main/GOGC @base :; entry 'GOGC, value: "-1"'
-1@accept change/main/GOGC @base "entry 'GOGC, value: \"off\"'; entry 'GOMEMLIMIT, value: 6GiB'"; edit '$d'
+1@accept change/main/GOGC# @base :; entry 'GOGC, value: "off"'
+1@accept change/main/GOGC# @base :; entry 'GOGC, value: "-1"'
+1@accept change/main/GOGC# @base "entry 'GOGC, value: \"off\"'; entry 'GOMEMLIMIT, value: 6GiB'"; edit '$d'
 0@^PASS@base :; entry 'GOGC, value: "200"'
 0@^PASS@base "entry 'GOGC, value: \"off\"'"; edit '$d'
-1@accept change/main/tmp.sizeLimit @base scratch_volume; edit s/8Gi/1Gi/
-1@accept sidecar/main/log @base "sidecar mail; edit 's/memory: 64Mi/cpu: 900m/'"; edit s/900m/10m/
-1@accept change/main/ARC_QUERY_TIMEOUT @base :; variable QUERY_TIMEOUT 1
+1@accept change/main/tmp.sizeLimit# @base scratch_volume; edit s/8Gi/1Gi/
+1@accept sidecar/main/log# @base "sidecar mail; edit 's/memory: 64Mi/cpu: 900m/'"; edit s/900m/10m/
+1@accept change/main/ARC_QUERY_TIMEOUT# @base :; variable QUERY_TIMEOUT 1
 0@^PASS@base :; variable QUERY_TIMEOUT 240; variable COMPACTION_CYCLE_TIMEOUT 1h; variable DATABASE_THREAD_COUNT 4
 0@^PASS@base 'variable QUERY_TIMEOUT 600'; edit s/600/0/
-1@accept change/main/ARC_QUERY_TIMEOUT @base 'variable QUERY_TIMEOUT 0'; edit '$d'
-1@accept change/main/ARC_QUERY_TIMEOUT @base toml; edit s/600/400/
-1@accept change/main/ARC_COMPACTION_CYCLE_TIMEOUT @base :; variable COMPACTION_CYCLE_TIMEOUT 90s
-1@accept setting/main/ARC_SERVER_READ_TIMEOUT @base :; variable SERVER_READ_TIMEOUT 1
-1@accept change/main/ARC_DATABASE_MEMORY_LIMIT @base 'variable DATABASE_MEMORY_LIMIT 16GB'; edit s/16GB/2GB/
-1@accept change/main/ARC_DATABASE_MEMORY_LIMIT @base :; variable DATABASE_MEMORY_LIMIT 1MB
-1@accept change/Kustomization/k @base deployer; edit s/10m/5s/
+1@accept change/main/ARC_QUERY_TIMEOUT# @base 'variable QUERY_TIMEOUT 0'; edit '$d'
+1@accept change/main/ARC_QUERY_TIMEOUT# @base toml; edit s/600/400/
+1@accept change/main/ARC_COMPACTION_CYCLE_TIMEOUT# @base :; variable COMPACTION_CYCLE_TIMEOUT 90s
+1@accept setting/main/ARC_SERVER_READ_TIMEOUT# @base :; variable SERVER_READ_TIMEOUT 1
+1@accept change/main/ARC_DATABASE_MEMORY_LIMIT# @base 'variable DATABASE_MEMORY_LIMIT 16GB'; edit s/16GB/2GB/
+1@accept change/main/ARC_DATABASE_MEMORY_LIMIT# @base :; variable DATABASE_MEMORY_LIMIT 1MB
+1@accept change/Kustomization/k# @base deployer; edit s/10m/5s/
 0@^PASS@base deployer; edit s/10m/1h/
-1@accept change/Service/api @base :; edit '3s|name: api|&, annotations: {haproxy.org/timeout-server: 1s}|'
-1@accept change/main/user @base "pod 'securityContext: {runAsUser: 0}'"; edit 's/runAsUser: 0/runAsUser: 1000/'; owner
-1@accept change/main/user @base "pod 'securityContext: {runAsUser: 0}'"; edit 's/^ *securityContext: {runAsUser: 0/&, fsGroup: 1/; s/image: base.*/&\n        securityContext: {runAsUser: 1000}/'; owner
+1@accept change/Service/api# @base :; edit '3s|name: api|&, annotations: {haproxy.org/timeout-server: 1s}|'
+1@accept change/main/user# @base "pod 'securityContext: {runAsUser: 0}'"; edit 's/runAsUser: 0/runAsUser: 1000/'; owner
+1@accept change/main/user# @base "pod 'securityContext: {runAsUser: 0}'"; edit 's/^ *securityContext: {runAsUser: 0/&, fsGroup: 1/; s/image: base.*/&\n        securityContext: {runAsUser: 1000}/'; owner
 0@^PASS@base :; pod 'securityContext: {runAsUser: 1000}'; owner
-1@^FAIL Service api selects no pod; 1 finding.*accept [^ ,]*selector-api @base :; edit '3s/selector: {[^}]*}, //'
+1@^FAIL Service api selects no pod; 1 finding.*accept [^ ,]*selector-api# @base :; edit '3s/selector: {[^}]*}, //'
 1@^FAIL.*Service peers selects no pod@base :; edit '2s/selector: {[^}]*}/selector: {}/'
 END
 # probe KIND FIELDS
 probe() { edit "s|^        ports:|        $1Probe: {httpGet: {path: /health, port: 8000}, $2}\n&|"; }
 patient() { probe startup 'failureThreshold: 31, periodSeconds: 10'; probe liveness 'initialDelaySeconds: 30'; }
 try --from base.yaml --only pod-crash --fail-fast <<'END'
-1@allow 50 s for a start, instead of 300 s.*accept change/main/start-time @base patient; edit /startupProbe/d
+1@allow 50 s for a start, instead of 300 s.*accept change/main/start-time# @base patient; edit /startupProbe/d
 1@allow 200 s for a start@base patient; edit 's/Threshold: 31/Threshold: 21/'
 1@allow 150 s for a start@base patient; edit 's/periodSeconds: 10/periodSeconds: 5/'
 1@allow 20 s for a start, instead of 50 s@base "probe liveness 'initialDelaySeconds: 30'"; edit 's/, initialDelaySeconds: 30//'
@@ -254,7 +256,7 @@ age_in_map()
     echo '--- {apiVersion: v1, kind: ConfigMap, metadata: {name: env}, data: {ARC_INGEST_MAX_BUFFER_AGE_MS: "5000"}}' >>new.yaml
 }
 try --from base.yaml --only pod-crash --config ingest.max_buffer_age_ms=5000 --config server.shutdown_timeout=20 <<'END'
-1@--config ingest.max_buffer_age_ms overrides.*accept change/main/ARC_INGEST_MAX_BUFFER_AGE_MS @base :; edit s/5000/60000/
+1@--config ingest.max_buffer_age_ms overrides.*accept change/main/ARC_INGEST_MAX_BUFFER_AGE_MS# @base :; edit s/5000/60000/
 1@--config ingest.max_buffer_age_ms overrides@base :; edit /BUFFER_AGE/d
 1@--config ingest.max_buffer_age_ms overrides@base age_in_map; edit s/5000/60000/
 1@--config ingest.max_buffer_age_ms overrides@base age_in_toml; edit s/5000/60000/
@@ -314,8 +316,8 @@ try --from base.yaml --strict --only pod-crash <<'END'
 1@change/NetworkPolicy/p@base 'variable STORAGE_S3_ENDPOINT minio:9000'; policy "$inbound" "{to: $own}, $dns, $https"
 END
 try --from base.yaml --strict --only pod-crash --fail-fast <<'END'
-1@accept change/main @base 'edit s/26.09.4/26.09.3/'; edit 's|basekick/arc:26.09.3|basekik/arc:26.09.4|'
-1@accept change/main @base 'edit s/26.09.4/26.09.3/'; edit 's|26.09.3|26.09.4-arm64|'
+1@accept change/main# @base 'edit s/26.09.4/26.09.3/'; edit 's|basekick/arc:26.09.3|basekik/arc:26.09.4|'
+1@accept change/main# @base 'edit s/26.09.4/26.09.3/'; edit 's|26.09.3|26.09.4-arm64|'
 END
 try --from base.yaml --no-strict --only pod-crash <<'END'
 1@ConfigMap mail is removed@base mounted; edit '$s/name: mail/name: post/'
@@ -417,7 +419,7 @@ END
 run check old.yaml --data 64KiB --writes 1/s --seeds 1 --no-fixes --only rolling-restart --out known
 try --baseline known/check.json --strict --only rolling-restart <<'END'
 0@in the baseline@edit 's/name: main/name: next/'
-1@accept object/Backup/b @edit 's/mode: copy/mode: move/'
+1@accept object/Backup/b# @edit 's/mode: copy/mode: move/'
 1@lost/main is new@variable RECONCILIATION_ENABLED true; variable RECONCILIATION_MANIFEST_ONLY_DRY_RUN false
 END
 

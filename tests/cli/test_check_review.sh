@@ -22,11 +22,11 @@ review()
 
 accept_option() { sed -n 's/^--accept //p' out.txt; }
 
-# accepts NEW NAMES: the printed option is this one, and makes the change pass.
+# accepts NEW NAMES: the printed option has these names, each with a digest for #, and makes the change pass.
 accepts()
 {
-    [ "$(accept_option)" = "$2" ] || fail "$title: not the option $2: $(cat out.txt)"
-    review "$1" --accept "$2"
+    [ "$(accept_option | sed 's/@[0-9a-f]\{8\}/#/g')" = "$2" ] || fail "$title: not the option $2: $(cat out.txt)"
+    review "$1" --accept "$(accept_option)"
     expect 0 '' "$title"
     lacks out/check.json 'matches nothing'
 }
@@ -38,7 +38,7 @@ review class.yaml
 expect 1 '' "$title"
 has out.txt 'REVIEW, no harm was found, but 1 edit needs a review' 'The same applies to arc-reader'
 [ "$(grep -c 'Not judged' out.txt)" -eq 1 ] || fail "$title: $(cat out.txt)"
-accepts class.yaml field/_all/runtimeClassName
+accepts class.yaml field/_all/runtimeClassName#
 review class.yaml --accept field/arc-writer/runtimeClassName
 expect 1 '' "$title"
 review class.yaml --accept field/arc-writer/runtimeClassName,field/arc-reader/runtimeClassName
@@ -56,7 +56,7 @@ review host.yaml --scenarios own --scenario-seeds 8
 has out.txt 'FAIL, '
 lacks out.txt 'no harm'
 [ "$(grep -c '^- ' out.txt)" -eq 1 ] || fail "$title: one mistake is not one entry: $(cat out.txt)"
-accepts host.yaml start/cannot_start/_all/no-cluster-dns,field/_all/runtimeClassName
+accepts host.yaml start/cannot_start/_all/no-cluster-dns#,field/_all/runtimeClassName#
 
 sed 's/replicas: 2/replicas: 1/' arc.yaml >one.yaml
 tac one.yaml | sed '0,/value: .*:9200"/s//value: "localhost:9200"/' | tac >loopback.yaml

@@ -53,13 +53,13 @@ gate slow.yaml own --scenario-seeds 10 --cache-dir cache --junit junit.xml
 fits_screen 1 20
 has out.txt 'FAIL  Scenario steady is worse: ' '1 scenario worse' 'steady has its own'
 has junit.xml '<testcase name="steady" classname="replisim.check.scenarios"><failure ' '<testcase name="upgrade"'
-has out/index.html 'Scenario steady is worse' 'visible p90' ' steady/late,'
+has out/index.html 'Scenario steady is worse' 'visible p90' ' steady/late@'
 result 'r["verdict"] == "fail" == r["scenarios"]["verdict"]' '"steady/visible.p90" in r["scenarios"]["failing"]'
 runs 20
 names=$(accept_option)
 run report out/new.db --against out/old.db --gate all
 expect 1 '' "the databases of $title"
-has out.txt "--accept $names"
+has out.txt "--accept $(echo "$names" | sed 's/@[0-9a-f]*//g')"
 
 gate slow.yaml own --scenario-seeds 10 --cache-dir cache --accept "$names"
 fits_screen 0 8
@@ -83,7 +83,7 @@ fits_screen 0 8
 
 gate slow.yaml own --scenario-seeds 10 --cache-dir cache --gate visible.p99=1% --gate no_writer=5s --accept "$names"
 expect 1 '' "$title"
-[ "$(accept_option)" = steady/visible.p99 ] || fail "$title: $(cat out.txt)"
+[ "$(accept_option)" = "steady/visible.p99@${names##*@}" ] || fail "$title: $(cat out.txt)"
 
 # ---- The cache ----
 

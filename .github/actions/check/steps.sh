@@ -105,7 +105,7 @@ hides_next_line()
 # Anybody who can edit the description writes this text, so only visible lines that consist of names count.
 read_description()
 {
-    local accepting='^replisim-accept: *[A-Za-z0-9/._, -]+$' before='' number=0 line each warning=''
+    local accepting='^replisim-accept: *[A-Za-z0-9/._@, -]+$' before='' number=0 line each warning=''
     local similar='re?pl[a-z]*m([-_]ac+e?p|[: ]+ac+e?p+t?( *:| +[a-z0-9._-]+/))'
     while IFS= read -r line; do
         line=${line%$'\r'} number=$((number + 1))
@@ -131,12 +131,24 @@ git_at()
     git -C "$(dirname -- "$1")" "${@:2}" -- "${1##*/}" &>/dev/null
 }
 
+# Prints a digest of a file in the base branch and in the pull request. It omits the values of credentials, and is too
+# short to reveal any other.
+digest_edit()
+{
+    {
+        git -C "$(dirname -- "$1")" show "HEAD^1:./${1##*/}" || true
+        echo '--- becomes ---'
+        cat -- "$1" || true
+    } 2>/dev/null | LC_ALL=C sed -E "s/((secret|key|token|password)[\"']? *=) *(\"[^\"]*\"|'[^']*'|[^\"', ]*)/\\1/Ig" |
+        sha256sum | cut -c 1-4
+}
+
 # Both sides of `from` read the pull request's file of --config, so an edit of it is not judged. Adds the name of a file
 # that is or may be edited to `open_configs`, unless it is accepted. The first parent of a pull request's checkout is its base branch.
 # usage: note_config_edit FILE [OPTION]
 note_config_edit()
 {
-    local real item=config/${1#./} option=${2:---config}
+    local real pinned word item=config/${1#./} option=${2:---config}
     local reason="The pull request edits this file of \`$option\`, and both sides read the new one."
     real=$(realpath -m -- "$1") item=${item//[^A-Za-z0-9\/._-]/_}
     [ -z "${noted[$item]:-}" ] || return 0
@@ -152,13 +164,17 @@ note_config_edit()
     elif git_at "$1" diff --quiet 'HEAD^1' && git_at "$real" diff --quiet 'HEAD^1'; then
         return
     fi
-    if [ -n "${accepted[$item]:-}" ]; then
+    pinned=$item@$(digest_edit "$real")
+    if [ -n "${accepted[$item]:-}${accepted[$pinned]:-}" ]; then
         notes+=("Accepted, but not judged: \`$item\`.")
-        unset 'accepted[$item]'
     else
+        [[ " ${!accepted[*]}" != *" $item@"* ]] || reason+=" The description accepts another edit of it."
         notes+=("Not judged: \`$item\`. $reason")
-        open_configs+=${open_configs:+,}$item
+        open_configs+=${open_configs:+,}$pinned
     fi
+    for word in "${!accepted[@]}"; do
+        [ "${word%@*}" != "$item" ] || unset 'accepted[$word]'
+    done
 }
 
 # Does the same for the settings file, and for each file whose name is a string in it, which covers its key `config`.

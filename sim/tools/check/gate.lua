@@ -2,6 +2,7 @@
 --
 -- The old manifests become a baseline in memory, so the rules of baseline.lua decide what is new or clearly worse. The
 -- rollout between the two is compared with a rolling restart of the old ones.
+local acceptance = require "sim.tools.check.model.acceptance"
 local baseline = require "sim.tools.check.baseline"
 local cap = require "sim.tools.check.model.cap"
 local edits = require "sim.tools.check.model.edits"
@@ -169,7 +170,7 @@ local function list_facts(context, old_model, model)
     for _, symptom in ipairs(operation.symptoms) do facts[symptom.id] = true end
   end
   for _, item in ipairs(list.extend(transition.list_unjudged(between), model.unjudged)) do
-    facts[item.name] = { item.content or 0, item.losses }
+    facts[item.name] = { item.content or 0, item.losses, item.subject }
   end
   return facts
 end
@@ -256,7 +257,7 @@ local function find_restart_defect(workloads)
   end
 end
 
---- Returns the preflight.Gate.
+--- Returns the preflight.Gate. Completes `context.review` and `context.accepted`.
 local function describe_change(context, old)
   local before, after = old.model, context.model
   local all, between = edits.between(before, after), rollout_context(context, before)
@@ -267,10 +268,12 @@ local function describe_change(context, old)
   local broken = transition.list_broken_references(before, after, all)
   items.excuse_sidecars(context.known, after, all)
   local unknown = transition.list_unknown(between, all)
+  acceptance.review_edits(context.review, all, changed, operations.NAMES)
+  acceptance.resolve(context)
   local chosen, others, counts, touched = {}, {}, {}, {}
   for _, edit in ipairs(all) do
     local row = edit.harmless or "checked"
-    if edit.is_unknown or next(edit.affects or {}) then
+    if next(edit.affects or {}) then
       chosen[#chosen + 1] = edit
     else
       others[#others + 1], counts[row] = edit, (counts[row] or 0) + 1

@@ -1,5 +1,6 @@
 -- Runs `replisim check`: runs the operations, searches for fixes, and returns the outputs.
 local Runner = require "sim.tools.check.runs.runner"
+local acceptance = require "sim.tools.check.model.acceptance"
 local baseline = require "sim.tools.check.baseline"
 local blame = require "sim.tools.check.blame"
 local cap = require "sim.tools.check.model.cap"
@@ -50,7 +51,9 @@ local verdict = require "sim.tools.check.runs.verdict"
 ---@field is_screen? boolean the few seeds are a screen of the rollout, so each runs at full size
 ---@field fail_on "all"|"manifests"
 ---@field is_strict boolean --no-strict was not given
----@field accepted table<string, true> the names of --accept
+---@field accept_words string[] the names of --accept, as they were given
+---@field accepted table<string, true> those that apply, without their digests
+---@field review preflight.Review
 ---@field accepts_findings? boolean some of them are ids of findings
 ---@field volumes? "local"|"network" that of --volumes
 ---@field known? preflight.Baseline that of --baseline, or of the manifests of --from
@@ -126,8 +129,6 @@ local function parse_only(request)
   return names
 end
 
-local function each_accepted(request) return table.concat(request.accept, ","):gmatch("[^,%s]+") end
-
 --- With --from, returns the context of the old manifests, or of the new ones once the old are `known`.
 ---@param request preflight.Request
 ---@param runner preflight.Runner
@@ -145,14 +146,14 @@ local function make_context(request, runner, known)
     limits = request.limits, seeds = {}, only = only, no_fixes = request.no_fixes,
     is_exact = request.is_exact, fail_on = request.fail_on or "all",
     is_light = request.is_light and request.is_change,
-    is_strict = request.is_strict, accepted = {}, unjudged = {}, warnings = {},
+    is_strict = request.is_strict, accept_words = {}, accepted = {}, unjudged = {}, warnings = {},
     out = request.out and request.out:match("^(.+[^/])/*$") or request.out,
   }
   context.omitted_fixes, cause = changes.parse_names(request.without_fix)
   if cause then return nil, cause end
   local is_operation = list.set_of("start " .. table.concat(operations.NAMES, " "))
-  for name in each_accepted(request) do
-    context.accepted[name] = true
+  for name in table.concat(request.accept, ","):gmatch("[^,%s]+") do
+    table.insert(context.accept_words, name)
     context.accepts_findings = context.accepts_findings or is_operation[name:match("^[^/]*")]
   end
   if request.is_change and known then context.model = edits.align(request.model, context.model) end
@@ -171,28 +172,40 @@ local function make_context(request, runner, known)
   list.extend(context.unjudged,
     items.list_skipped(checked.skipped_folders, request.model.skipped_folders))
   safeguards.note_short_grace(context)
+  local compared = request.is_change and context.unjudged or verdict.list_unjudged(context)
+  context.review = acceptance.review_items(known, compared)
+  if not request.is_change then acceptance.resolve(context) end
   return context
 end
 
-local function warn_of_unused_names(context, request, findings, swept)
-  if (context.change or {}).fails_without_runs then return end
-  local is_seen = list.set_of(table.concat(swept and swept.accepted or {}, " "))
+--- Returns the word for --accept of each name that it can take in this check.
+local function list_accept_names(context, findings, swept)
+  local names = swept and list.extend(list.copy(swept.accepted), swept.failing) or {}
   local records = verdict.list_unjudged(context) ---@type table[]
   for _, finding in ipairs(findings) do list.extend(records, finding.symptoms) end
   for _, record in ipairs(records) do
-    is_seen[record.id or record.name] = true
-    is_seen[(items.share(context, record) or {}).name or ""] = true
+    list.extend(names, { record.id or record.name, (items.share(context, record) or {}).name })
   end
-  for name in each_accepted(request) do
-    local removal = name .. transition.REMOVED
-    if is_seen[removal] and not context.accepted[removal] then
-      table.insert(context.warnings,
-        ("%s accepts only edits. To accept the removal, name %s."):format(name, removal))
-    elseif not is_seen[name] then
-      is_seen[name] = true
+  local words = {}
+  for _, name in ipairs(names) do words[name] = acceptance.pin(context.review, name) end
+  return words
+end
+
+local function warn_of_unused_names(context, accept_names)
+  local has_all_names = not (context.change or {}).fails_without_runs
+  for _, alike in ipairs(list.group(context.accept_words, tostring)) do
+    local word, name = alike[1], acceptance.unpin(alike[1])
+    local current, removal = accept_names[name], name .. transition.REMOVED
+    if accept_names[removal] and not context.accepted[removal] then
+      table.insert(context.warnings, ("%s accepts only edits. To accept the removal, name %s.")
+        :format(word, accept_names[removal]))
+    elseif current and not context.accepted[name] and word ~= name then
+      table.insert(context.warnings, ("--accept %s was printed for other edits, and accepts \z
+        nothing. Review the present ones, and replace it with %s."):format(word, current))
+    elseif not current and has_all_names then
       table.insert(context.warnings,
         ("--accept %s matches nothing that was found or not judged. Correct or remove it.")
-          :format(name))
+          :format(word))
     end
   end
 end
@@ -300,11 +313,13 @@ function main.check(request)
   if request.scenarios then swept, worse = scenarios.judge(request.scenarios, context, old) end
   if old then blame.add(context, outcomes, findings, worse) end
   if swept and swept.verdict ~= "pass" then context.out = context.out or native.make_folder() end
-  warn_of_unused_names(context, request, findings, swept)
+  local accept_names = list_accept_names(context, findings, swept)
+  warn_of_unused_names(context, accept_names)
   ---@type preflight.Report
   local result = {
     verdict = verdict.with_scenarios(context, outcomes, swept),
     context = context, outcomes = outcomes, findings = findings, scenarios = swept,
+    accept_names = next(accept_names) and accept_names or nil,
     arguments = request.arguments, folder = context.out, is_verbose = request.is_verbose,
     stopped_by = runner.is_cut_short and runner.stop_reason or swept and swept.stopped_by,
   }

@@ -35,6 +35,7 @@ local METRICS = "lost_files lost_buffers lost_bytes unregistered_files unregiste
 ---@field outcomes preflight.Outcome[]
 ---@field findings preflight.Finding[]
 ---@field scenarios? preflight.Scenarios
+---@field accept_names? table<string, string> by name, the word that --accept takes for it
 ---@field arguments string the command line after "replisim check", quoted for a shell
 ---@field folder? string the directory that has OPERATION.lua and the patches: --out, or else a temporary one
 ---@field is_verbose? boolean
@@ -320,7 +321,7 @@ local function describe(source)
       return pick(item, "name text advice file line is_accepted losses",
         { digest = items.digest(item), is_reviewed = items.is_named(context, item) })
     end),
-    scenarios = source.scenarios,
+    scenarios = source.scenarios, accept_names = source.accept_names,
     try_fixes = try_command(source),
     rollout = (context.delivery or {}).rollout,
     post_renderer = (context.delivery or {}).post_renderer,

@@ -4,6 +4,7 @@
 local json = require "sim.base.lua.json"
 local list = require "sim.base.lua.list"
 local native = require "sim.tools.import.native"
+local value = require "sim.tools.import.value"
 
 local job = {}
 
@@ -121,6 +122,7 @@ end
 ---@field losses? string[] what it could cost, if that is known; an acceptance holds while no loss is added
 ---@field failure? import.Failure
 ---@field edits? string identifies the edits, if it is about edits of which nothing else is known
+---@field subject? any the new value that an item of a change is about; it may be a credential
 ---@field is_accepted? boolean verdict.lua of `replisim check` sets this
 
 --- What an item is certain to cause. A check that includes the operation reports a finding instead of the item.
@@ -135,17 +137,12 @@ end
 job.unjudged = {}
 local unjudged_by_name = {}
 
--- These keys change with each release of a chart, or with the state of a cluster.
-local VOLATILE = { status = true, ["helm.sh/chart"] = true, ["app.kubernetes.io/version"] = true,
-  resourceVersion = true, generation = true, managedFields = true, uid = true,
-  creationTimestamp = true }
-
 --- The order of a mapping's keys does not change the hash.
 local function hash(member)
   if type(member) ~= "table" then return native.hash(tostring(member)) end
   local sum = 0
   for key, child in json.pairs(member) do
-    sum = sum ~ (VOLATILE[key] and 0 or native.hash(key .. "=" .. hash(child)))
+    sum = sum ~ (value.VOLATILE[key] and 0 or native.hash(key .. "=" .. hash(child)))
   end
   return sum
 end

@@ -8,6 +8,9 @@ local value = {}
 
 value.INT32_MAX = 0x7fffffff
 value.set_of = list.set_of
+--- These keys change with each release of a chart, or with the state of a cluster.
+value.VOLATILE = list.set_of [[status helm.sh/chart app.kubernetes.io/version resourceVersion
+  generation managedFields uid creationTimestamp]]
 
 local keys_of_path = setmetatable({}, { __index = function(cache, path)
   cache[path] = {}

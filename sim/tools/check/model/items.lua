@@ -65,6 +65,17 @@ function items.share(context, record)
   return workload and { name = name, key = ("%s %s"):format(name, edit), workload = workload }
 end
 
+--- Returns a pattern that matches a name, with any workload in place of ALL_WORKLOADS.
+---@param name string
+---@return string
+function items.pattern_of(name)
+  local parts = {}
+  for part in (name .. ALL_WORKLOADS):gmatch("(.-)" .. ALL_WORKLOADS) do
+    parts[#parts + 1] = part:gsub("%p", "%%%0")
+  end
+  return "^" .. table.concat(parts, "[^/]+") .. "$"
+end
+
 --- Returns true if --accept names an item or a symptom.
 ---@param context preflight.Context
 ---@param record import.Unjudged|preflight.Symptom|table

@@ -328,16 +328,18 @@ local function item_name(name) return "change/" .. name:gsub("[^%w/._-]", "_") e
 ---@return import.Unjudged[]
 function transition.list_unjudged(context, all)
   local old, new, found = context.model, assert(context.target), {}
-  local function add(name, object, text)
+  local function add(name, object, text, subject)
     if patch.find(found, "name", item_name(name)) then return end
-    found[#found + 1] = { name = item_name(name), text = text,
+    found[#found + 1] = { name = item_name(name), text = text, subject = subject,
       file = object.file, line = object.line }
   end
   for _, before in ipairs(old.workloads) do
     local name, after = before.name, find_workload(new, before.name)
     if after then
       local function add_subject(subject, template)
-        add(name .. "/" .. subject, new.objects[after.object], template:format(name, subject))
+        add(name .. "/" .. subject, new.objects[after.object], template:format(name, subject),
+          { after.stated[subject], after.limits[subject], after.requests[subject],
+            subject == "start-time" and after.start_allowance_s })
       end
       doubt_overridden(context, before, after, add_subject)
       doubt_workload(before, after, old.problems, new.unjudged, add_subject)
@@ -375,7 +377,8 @@ local function describe_unknown(group)
       or "The effect of that is not simulated, and not known to be harmless.")
 end
 
---- Returns an item for each object with edits that are neither simulated nor harmless. Sets their `is_unknown`.
+--- Returns an item for each object with edits that are neither simulated nor harmless. Sets their `is_unknown`, and
+--- adds the item to their `affects`.
 ---@param context preflight.Context
 ---@param all preflight.Edit[]
 ---@return import.Unjudged[]
@@ -389,8 +392,11 @@ function transition.list_unknown(context, all)
     local first = group[1]
     local is_workload = first.kind == (find_workload(context.model, first.name) or {}).kind
     local suffix = first.path == "" and first.old and transition.REMOVED or ""
-    return { name = item_name(is_workload and first.name or edits.key(first.object)) .. suffix,
-      text = describe_unknown(group), file = first.file, line = first.line,
+    local name = item_name(is_workload and first.name or edits.key(first.object)) .. suffix
+    for _, edit in ipairs(group) do
+      edit.affects = list.copy(edit.affects or {}, { [name] = true })
+    end
+    return { name = name, text = describe_unknown(group), file = first.file, line = first.line,
       edits = table.concat(list.map(group,
         function(edit) return ("%s %s %s"):format(edit.path, edit.action, edit.after) end), " ") }
   end)
