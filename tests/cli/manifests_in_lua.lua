@@ -38,8 +38,8 @@ return {
     c:sleep("15s..20s")
     readers:rollout{ wait = false }
     writers:rollout{ wait = false }
-    readers:wait("10m")
-    writers:wait("10m")
+    readers:wait("11m") -- c.params.timeout for these manifests
+    writers:wait("11m")
     c:sleep("30s")
   end,
 }

@@ -35,12 +35,12 @@ done
 
 loaded '' 'print("timeout " .. c.params.timeout .. " writes " .. clients:status().writes)'
 run run loaded.lua --manifests arc.yaml --set unmerged=1000 --set arrivals=even
-has err.txt 'timeout 600 writes 100'
+has err.txt 'timeout 660 writes 100' # Each of the three writers may take 120 s.
 lacks out.txt 'no backlog'
 run run loaded.lua --manifests arc.yaml --set refills=2 --set disk=10MiB/s
-has err.txt 'timeout 1100 '
+has err.txt 'timeout 1460 '
 run run loaded.lua --manifests arc.yaml --set refills=2 --set disk=10MiB/s --set walk_seconds=100
-has err.txt 'timeout 1500 '
+has err.txt 'timeout 1860 '
 run run loaded.lua --manifests arc.yaml --set refills=2 --set timeout=5s
 has err.txt 'timeout 5s '
 

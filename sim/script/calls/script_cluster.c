@@ -5,7 +5,9 @@
 #include <stdlib.h>
 
 #include "protocol/base/quantity.h"
+#include "sim/cluster/world_state.h"
 #include "sim/script/scheduler/script_effects.h"
+#include "sim/truth/pending.h"
 #include "sim/truth/recover.h"
 #include "sim/truth/service.h"
 #include "sim/workload/rotate.h"
@@ -113,6 +115,22 @@ static int call_leader(lua_State *lua)
 static int call_primary(lua_State *lua)
 {
     script_push_node(lua, sim_world_elected_writer(script_world(lua)));
+    return 1;
+}
+
+static int call_has_outage(lua_State *lua)
+{
+    const struct sim_outage *outages = script_of(lua)->world->outages;
+    lua_pushboolean(lua, outages[SIM_MEASURE_NO_READER].is_ongoing ||
+                             outages[SIM_MEASURE_NO_WRITER].is_ongoing);
+    return 1;
+}
+
+static int call_write_stage(lua_State *lua)
+{
+    static const char *const names[] = {"buffered", "pending", "visible"};
+    const rp_time_ns until_ns = script_draw_duration(lua, 2, "c:write_stage: time");
+    lua_pushstring(lua, names[sim_earliest_write_stage(script_world(lua), until_ns)]);
     return 1;
 }
 
@@ -336,6 +354,15 @@ const struct script_call script_cluster_calls[] = {
                 .details = "A single writer is the primary while it is up. Of several, it is the "
                            "one that the leader has promoted, so there is none during a failover "
                            "or an election, or in a release that promotes no writer."),
+    SCRIPT_CALL("c:has_outage", call_has_outage, LOOK, READS,
+                "Returns true while there is no reader or no writer.", .result = "boolean"),
+    SCRIPT_CALL("c:write_stage", call_write_stage, LOOK, READS,
+                "Returns the earliest stage among the writes until a time.",
+                SCRIPT_PARAMETERS({"time", SCRIPT_DURATION}), .result = "string",
+                .details =
+                    "The stages are \"buffered\", \"pending\" and \"visible\". A write is pending "
+                    "while a queried pod would answer without it. Lost writes, and pods that "
+                    "do not replicate, are ignored."),
     SCRIPT_CALL("c:add", call_add, WORK, CHANGES, "Adds a pod, or a twin of one that exists.",
                 .options = add_options, .result = "replisim.Node",
                 .details =

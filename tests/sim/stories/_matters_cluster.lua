@@ -220,6 +220,17 @@ local function files(row)
     if with then c:node("writer-1"):kill() end
     return c:primary() and c:primary().id
   end)
+  row("c:has_outage", true, false, function(c, with)
+    if with then c:node("writer-1"):kill() end
+    c:sleep(1)
+    return c:has_outage()
+  end)
+  row("c:write_stage", "pending", "visible", function(c, with)
+    if with then c.net:isolate("reader-1") end
+    c:flush{}
+    c:sleep(2)
+    return c:write_stage(c:now())
+  end)
   row("c:flush database", "mine", "db", function(c, with)
     return flushed(c, only(with, { database = "mine" }))[1]:match("^[^/]+")
   end)
