@@ -13,9 +13,9 @@ counts="
         FROM failure JOIN run ON run.id = failure.run WHERE end = 'fail'
         GROUP BY property HAVING count(DISTINCT run) >= 5;
     SELECT count(*) || ' runs failed; 12 reject the sweep.' FROM run WHERE end = 'fail' HAVING count(*) >= 12;"
-# A single run may miss its fault, but a scenario that always does tests nothing.
+# A single run may miss its fault, but most runs of a scenario must not.
 undecided="
-    SELECT 'Each run of ' || scenario || ' is undecided.' FROM run GROUP BY path HAVING min(verdict IS 'undecided');"
+    SELECT 'Most runs of ' || scenario || ' are undecided.' FROM run GROUP BY path HAVING avg(verdict IS 'undecided') > 0.5;"
 # The fault model excuses some losses, and a regression must not hide among them.
 excuses="
     SELECT count(DISTINCT run) || ' runs lost files, which is over 2 %.' FROM lost_file WHERE cause <> 'reverted'

@@ -500,6 +500,10 @@
 ---@field leader fun(self: replisim.Cluster): replisim.Node
 --- Returns the primary writer, or nil if there is none.
 ---@field primary fun(self: replisim.Cluster): replisim.Node
+--- Returns true while there is no reader or no writer.
+---@field has_outage fun(self: replisim.Cluster): boolean
+--- Returns the earliest stage among the writes until a time.
+---@field write_stage fun(self: replisim.Cluster, time: replisim.Duration): string
 --- Adds a pod, or a twin of one that exists.
 ---@field add fun(self: replisim.Cluster, options?: replisim.Cluster.add): replisim.Node
 --- Lists the committed files, by path.

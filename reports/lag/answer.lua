@@ -17,14 +17,22 @@ local answer = {}
 ---@field kind? "failed"|"without_result"|"lost" the harm that it names
 
 ---@class lag.Answer: lag.Statement
----@field verdict lag.Verdict
+---@field verdict verdicts.Name
 ---@field harms string[] what the first line must name before `text`
 ---@field notes lag.Statement[]
 
 local LIMITS_MAX, CAPACITIES_MAX, WARNINGS_MAX = 3, 4, 5
 local REASON_BYTES_MAX = 400
-local UNDECIDED = { ["lower bound"] = "measuring stopped during a wait or an outage",
-  absent = "there are no samples" }
+--- Why a limit is undecided, by the code of a reservation or of a measurement. "%s" is the reservation's text.
+local UNDECIDED = {
+  ["lower bound"] = "measuring stopped during a wait or an outage", absent = "there are no samples",
+  less_data = "the runs had less data than was stated",
+  fewer_files = "the runs had fewer files than the load makes",
+  unsimulated_setting = "a setting is not simulated",
+  growing_backlog = "the backlog grew, so a longer run would have longer delays",
+  slowed_load = "the cluster slowed the load down", no_data = "there is no write or stored file",
+  empty_window = "the window %s has no writes",
+}
 local FAILURES = {
   { key = "without_result", count = "without_result", verb = "have no result" },
   { key = "failed", count = "failed_runs", verb = "fail" },
@@ -83,32 +91,29 @@ local function describe_exceeded(report, limits, quote)
   return statements
 end
 
---- Describes the first limit that is open. Without one, it describes the first scenario whose runs all tested nothing.
+--- Describes the first limit that is open, and the first scenario whose runs are undecided for another reason.
 local function describe_undecided(report, limits, quote)
-  local is_undecided = {}
-  for _, each in ipairs(report.scenarios) do is_undecided[each.name] = each.is_undecided end
-  local open = list.sort_by(list.filter(limits, function(limit) return limit.undecided end),
-    function(limit) return is_undecided[limit.scenario] and 0 or 1 end)
-  local first = open[1]
-  local statements = list.map({ first }, function(limit)
+  local open = list.filter(limits, function(limit) return limit.undecided end)
+  local statements = list.map({ open[1] }, function(limit)
     local share = limit.open_runs < limit.runs
       and (" in %d of %d runs"):format(limit.open_runs, limit.runs) or ""
-    return { tone = "warn", command = limit["repeat"],
+    local cause = (UNDECIDED[limit.undecided] or "%s"):format(quote(limit.open.text or ""))
+    return { tone = "warn", command = limit.open.command,
       text = ("the limit on %s%s is undecided%s%s, because %s"):format(words.metric(limit.figure),
         place(report, limit.scenario, quote), share,
-        open[2] and (", like %d more"):format(#open - 1) or "", UNDECIDED[limit.undecided]) }
+        open[2] and (", like %d more"):format(#open - 1) or "", cause) }
   end)
-  table.insert(statements, report.is_understated and { tone = "warn",
-    text = "no limit counts as met, because the runs had fewer files than the load makes" } or nil)
-  table.insert(statements, report.empty_window and { tone = "warn",
-    text = ("no limit counts as met, because the window %s has no writes")
-      :format(quote(report.empty_window)) } or nil)
-  local idle = list.filter(report.scenarios,
-    function(scenario) return scenario.is_undecided and scenario.undecided end)[1]
-  if idle and not (first and is_undecided[first.scenario]) then
-    table.insert(statements, 1, { tone = "warn", command = idle.undecided["repeat"],
-      text = ("every run%s is undecided: %s"):format(place(report, idle.name, quote),
-        quote((idle.undecided.reason or ""):gsub("%.$", ""))) })
+  local idle = list.sort_by(list.filter(report.scenarios, function(each) return each.undecided end),
+    function(each) return each.verdict == "undecided" and 0 or 1 end)[1]
+  local is_explained = idle and open[1] and open[1].scenario == idle.name
+    and open[1].open_runs >= idle.undecided.runs
+  if idle and not is_explained then
+    local runs, where = idle.undecided.runs, place(report, idle.name, quote)
+    local subject = runs == idle.seeds and ("every run%s is"):format(where)
+      or ("%d of %d runs%s %s"):format(runs, idle.seeds, where, runs == 1 and "is" or "are")
+    table.insert(statements, idle.verdict == "undecided" and 1 or #statements + 1, {
+      tone = "warn", command = idle.undecided["repeat"],
+      text = ("%s undecided: %s"):format(subject, quote((idle.undecided.reason:gsub("%.$", "")))) })
   end
   return statements
 end
@@ -177,6 +182,7 @@ local function describe_runs(report, limits, quote)
   -- The limits of `report` are what was asked. Those of a scenario rank like its other checks.
   statements = report.exceeded[1] and list.extend(statements, failures)
     or list.extend(failures, statements)
+  list.sort_by(statements, function(each) return each.kind == "without_result" and 1 or 0 end)
   list.extend(statements, describe_undecided(report, limits, quote))
   return list.extend(statements, describe_loss(report, quote))
 end
@@ -220,8 +226,17 @@ local function describe_comparison(report, quote)
   return report.failing[1] and list.extend(statements, limited) or list.extend(limited, statements)
 end
 
---- Returns the harm that the first line must name although `first` does not. Every verdict names overload. MEASURED
---- also names failed runs and loss, and so does a sweep that compares values.
+--- Returns "up to N writes were refused", or nil. Refused writes are part of no percentile.
+local function describe_refused(report)
+  local most = 0
+  for _, scenario in ipairs(report.scenarios) do
+    most = math.max(most, outcome.worst(scenario.outcome.refused_or_unanswered))
+  end
+  return most > 0 and ("up to %s refused"):format(words.counted(most, "write")) or nil
+end
+
+--- Returns the harm that the first line must name although `first` does not. Every verdict names overload, and that
+--- of `lag` refused writes. MEASURED also names failed runs and loss, and so does a sweep that compares values.
 local function list_harms(report, first, is_compared, quote)
   local is_study_of_sweep = is_compared and report.judges_runs and not report.limits[1]
   local names_harm = report.verdict == "measured" or is_study_of_sweep
@@ -231,6 +246,7 @@ local function list_harms(report, first, is_compared, quote)
     return names_harm and harm.kind and harm.kind ~= first.kind
   end)
   local texts = list.map(harms, function(harm) return harm.text end)
+  texts[#texts + 1] = report.context and describe_refused(report) or nil
   return list.extend(texts, { varied_words.overload(report, quote) and "overloaded" })
 end
 
@@ -259,7 +275,7 @@ function answer.of(report, quote)
   local is_incomplete = report.verdict == "incomplete" and unfinished
   if is_incomplete then table.insert(statements, 1, { text = unfinished }) end
   local made = list.copy(table.remove(statements, 1) or describe_delay(report, quote))
-  local may_be_met = not (is_incomplete or report.is_understated or report.empty_window)
+  local may_be_met = not is_incomplete and report.verdict ~= "error"
   if are_met(limits) and may_be_met then
     made.text = made.text .. (limits[2] and "; all limits are met"
       or ("; the limit on %s is met"):format(words.metric(limits[1].figure)))

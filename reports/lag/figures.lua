@@ -19,6 +19,7 @@ local figures = {}
 ---@field share number? replaces the three members above in "all", and in a percentage that only a row takes
 ---@field is_implied boolean? the user has not typed it
 ---@field is_default boolean? see default_limits.lua
+---@field is_own boolean? the runs were made with this limit
 ---@field position integer? among the gates
 
 ---@class lag.Figure

@@ -118,8 +118,12 @@ local function new_context(report, shown, quote)
   end
   local lines = { subject, { label = words.origin(shown), text =
     common_line(shown, function(scenario) return describe_setup(report, scenario) end, quote) } }
-  return list.extend(lines, list.map(report.context or {},
-    function(line) return { label = line.label, text = quote(line.text) } end))
+  -- The line of `lag` about a reduced load also covers what needs no reservation.
+  local given = list.extend(list.copy(report.context or {}), report.reduced.lines)
+  return list.extend(lines, list.map(given, function(line, index)
+    local is_covered = line.label == "reduced" and report.context and index > #report.context
+    return not is_covered and { label = line.label, text = quote(line.text) }
+  end))
 end
 
 --- Returns the runs that show why a gate or a limit is not passed, or else the worst run.
@@ -158,7 +162,8 @@ function layout.of(report, quote)
     table = metric_table.of(report, shown),
     time = time_shares.of(report, shown, chart.delay, quote),
     warnings = list.map(remarks.warnings(report.remarks, false), quote),
-    commands = list.extend(list_commands(report, made, worst), report.more_seeds),
+    commands = list.extend(list.extend(list_commands(report, made, worst), report.more_seeds),
+      { report.reduced.command }),
     accept = report.failing[1] and table.concat(list.head(report.failing, IDS_MAX), ","),
     sections = sections.of(report, shown, chart, quote),
   })

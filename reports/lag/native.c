@@ -30,10 +30,11 @@ static struct reader *reader_of(lua_State *lua)
     return lua_touserdata(lua, lua_upvalueindex(1));
 }
 
-/* Raises the message on top of the stack as an error of the input. */
+/* Raises an error. Its second argument says that replisim or its host is at fault, and not the input. */
 static int refuse(lua_State *lua)
 {
-    reader_of(lua)->status = REPORT_ERR_READ;
+    reader_of(lua)->status = lua_toboolean(lua, 2) ? REPORT_ERR_WRITE : REPORT_ERR_READ;
+    lua_settop(lua, 1);
     return lua_error(lua);
 }
 
@@ -66,12 +67,13 @@ static int open_database(lua_State *lua)
 
 static int refuse_query(lua_State *lua, int code)
 {
-    const struct reader *reader = reader_of(lua);
+    struct reader *reader = reader_of(lua);
     if (code == SQLITE_NOMEM) {
         sim_out_of_memory();
     }
     lua_pushfstring(lua, "%s: %s", reader->path, sqlite3_errmsg(reader->database.handle));
-    return refuse(lua);
+    reader->status = REPORT_ERR_READ;
+    return lua_error(lua);
 }
 
 static const char *text_of(sqlite3_value *value)

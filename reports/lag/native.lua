@@ -15,7 +15,7 @@
 ---@field erfc fun(x: number): number
 ---@field printable fun(text: string?): string? the text as one line of valid UTF-8
 ---@field parse_command fun(line: string?): table? sim_arguments_parse
----@field refuse fun(message: string) ends the report because of bad input
+---@field refuse fun(message: string, is_broken: boolean?) ends the report because of bad input, or a broken run
 local native = {}
 
 --- Makes the results at `path` the current database. Returns whether they were computed from traces.

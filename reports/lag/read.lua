@@ -20,6 +20,7 @@ local read = {}
 ---@field visible lag.Run? the same members for the time until writes were visible, if the run measured it
 ---@field per_node lag.Run? likewise for the samples of each node, which only results of version 1 have
 ---@field has_former_visible boolean? it has `per_node` instead of `visible`
+---@field reservations lag.Reservation[]?
 ---@field [string] any
 
 ---@class lag.Varied
@@ -33,7 +34,8 @@ local read = {}
 ---@field value string? the value of the parameter that --by names
 ---@field settings lag.Setting[] those of the first run
 ---@field runs lag.Run[] sorted by seed
----@field without_result { runs: integer, seed: integer, repeat: string? }? crashes, timeouts and errors
+---@field without_result { runs: integer, seed: integer, repeat: string?, endings: string[] }? crashes, timeouts and
+--- errors
 ---@field [string] any
 
 ---@class lag.Results
@@ -77,7 +79,7 @@ local GROUPS = [[
 
 -- The first lost file comes from the result JSON, because views in the database are not allowed to call functions.
 local RUNS = [[
-  SELECT id, sweep, path, seed, end, verdict, fingerprint, repeat, wall_seconds, bytes_replicated,
+  SELECT id, sweep, path, seed, end, fingerprint, repeat, wall_seconds, bytes_replicated,
     lag_count, lag_unbounded, lag_p50, lag_p90, lag_p99, lag_max, lost_files,
     CASE WHEN lost_files > 0 THEN (SELECT json_extract(result, '$.lost.files[0].path') || ': '
       || json_extract(result, '$.lost.files[0].reason') FROM document
@@ -154,8 +156,9 @@ local function read_groups(results, by)
   return groups, first
 end
 
-local function count_run_without_result(group, seed, command)
-  local found = group.without_result or { runs = 0 }
+local function count_run_without_result(group, seed, command, ending)
+  local found = group.without_result or { runs = 0, endings = {} }
+  table.insert(found.endings, ending)
   if found.runs == 0 or math.ult(seed, found.seed) then
     found.seed, found["repeat"] = seed, printable(command)
   end
@@ -188,17 +191,17 @@ end
 --- Adds the runs of the current database, and returns the new ones by id.
 local function read_runs(results, source, groups, window)
   local runs, highest = {}, 0
-  for id, sweep, path, seed, ending, verdict, fingerprint, command, wall_s, bytes, copies, missing,
-    p50, p90, p99, max, lost, loss, has_visible in native.rows("iitutttsnnnnnnnnnsi", RUNS) do
+  for id, sweep, path, seed, ending, fingerprint, command, wall_s, bytes, copies, missing,
+    p50, p90, p99, max, lost, loss, has_visible in native.rows("iituttsnnnnnnnnnsi", RUNS) do
     local group = groups[sweep .. " " .. path] -- A damaged database may lack the run's sweep.
     if group and ending ~= "pass" and ending ~= "fail" then
-      count_run_without_result(group, seed, command)
+      count_run_without_result(group, seed, command, ending)
     elseif group then
       local run = {
         group = group, source = source, seed = seed, fingerprint = fingerprint,
         is_failed = ending == "fail", ["repeat"] = printable(command), loss = printable(loss),
         values = { lost = lost, lost_files = lost }, ceilings = {}, copies = 0,
-        wall_s = wall_s or 0, has_visible = has_visible, is_undecided = verdict == "undecided",
+        wall_s = wall_s or 0, has_visible = has_visible, window = window,
       }
       if not window then
         run.copies, run.values.bytes, run.values.missing = details.whole(copies), bytes, missing
@@ -312,6 +315,18 @@ local function sort_groups(results)
   end)
 end
 
+--- Returns whether replisim or its host kept a run from reaching a result, and not only a wrong scenario.
+---@param groups lag.Group[]
+---@return boolean
+function read.has_broken_run(groups)
+  for _, group in ipairs(groups) do
+    for _, ending in ipairs((group.without_result or {}).endings or {}) do
+      if ending ~= "error" then return true end
+    end
+  end
+  return false
+end
+
 --- Reads all databases. A run that several hold counts once, and their order does not matter. Only a side of a
 --- comparison may consist of runs without a result.
 ---@param paths string[]
@@ -324,7 +339,8 @@ function read.results(paths, request, depth)
   for _, path in ipairs(paths) do read_database(results, path, request, depth) end
   results.unfinished = completeness.list_unfinished(results.sweeps)
   if #results.runs == 0 and not (request.against[1] and results.groups[1]) then
-    native.refuse(paths[1] .. ": no run has finished with a result yet")
+    native.refuse(paths[1] .. ": no run has finished with a result yet",
+      read.has_broken_run(results.groups))
   end
   if request.by then check_by(results, request.by) end
   if request.window then check_window(results, request.window) end

@@ -42,21 +42,6 @@ function windows.read(results, request)
   end
 end
 
---- Returns the name of a window in which no run of some group has a write, if a limit applies to it.
----@param results lag.Results
----@param limits lag.Gate[]
----@return string?
-function windows.find_empty(results, limits)
-  for _, group in ipairs(list.filter(limits, applies_to_windows)[1] and results.groups or {}) do
-    for _, window in ipairs(results.windows) do
-      local name = native.printable(window)
-      if not list.filter(group.windows, function(part) return part.window == name end)[1] then
-        return name
-      end
-    end
-  end
-end
-
 --- Returns the members `windows` of a scenario. A window does not know which of its writes were lost.
 ---@param group lag.Group
 ---@param has_means boolean
@@ -112,19 +97,6 @@ function windows.check_limit(group, limit)
   end
   local open = list.filter(checks, function(each) return each.undecided end)[1]
   return not (whole.exceeded or whole.undecided) and open or whole
-end
-
---- Returns whether every run leaves some limit open in one of the windows.
----@param group lag.Group
----@param limits lag.Gate[]
----@return boolean
-function windows.is_undecided(group, limits)
-  for _, limit in ipairs(list.filter(limits, applies_to_windows)) do
-    for _, checked in ipairs(check_windows(group, limit)) do
-      if checked.open_runs == checked.runs then return true end
-    end
-  end
-  return false
 end
 
 return windows

@@ -6,6 +6,7 @@
 #include "reports/run/read.h"
 #include "sim/base/json_value.h"
 #include "sim/base/memory.h"
+#include "sim/base/reservation.h"
 
 /* ---- Violations, whose fields are recovered from `detail`. No other code parses that text ------ */
 
@@ -141,9 +142,27 @@ static void rename_all(json_t *value, const struct renaming *table)
     }
 }
 
+/* ---- Reservations, which results have since 0.7.0 ---------------------------------------------- */
+
+/* A stored run keeps its verdict. It does not say whether its load was reduced. */
+static void add_reservations(json_t *result)
+{
+    json_t *list = json_array();
+    if (strcmp(sim_json_get_text(result, "verdict"), "undecided") == 0) {
+        (void)sim_reservation_add(&list, SIM_RESERVATION_OTHER,
+                                  sim_json_get_text(result, "reason"));
+    }
+    sim_reservations_derive(&list, json_object_get(result, "load"),
+                            json_object_get(result, "manifests"));
+    json_object_set_new(result, "reservations", list);
+}
+
 void report_legacy_upgrade(json_t *result)
 {
     upgrade_violations(result);
+    if (json_object_get(result, "reservations") == NULL) {
+        add_reservations(result);
+    }
     if (report_number(result, "version") != 1) {
         return;
     }

@@ -98,6 +98,9 @@ result.guarantees = list(record { name = TEXT, status = TEXT, tolerated = boolea
   cause = OPTIONAL_TEXT, reason = OPTIONAL_TEXT, left_model_s = OPTIONAL_NUMBER,
   unmet = OPTIONAL_TEXT, caveat = OPTIONAL_TEXT })
 
+--- Reads what the member `reservations` says about the verdict (verdicts.lua).
+result.reservations = list(record { undecided = text("run") })
+
 --- Reads the totals of a delay. `count` becomes the number of samples behind the quantiles, as in older results.
 local function totals(value)
   local read = TOTALS(value)

@@ -2,6 +2,9 @@
 local load = require "replisim.load"
 local parse = require("replisim.tables").parse
 
+-- Only several flushes in a row show whether the backlog grows.
+local FLUSHES_MIN, FLUSHES_WAIT_S = 6, 600
+
 -- Clients write from the start. Each window is a column of the report.
 return load.scenario {
   name = "model-k8s-lag",
@@ -20,8 +23,17 @@ return load.scenario {
     end
 
     c:window("steady")
+    local flush_count = 0
+    c:go(function()
+      while flush_count < FLUSHES_MIN do
+        c:sleep(1)
+        await_flush(c:now())
+        flush_count = flush_count + 1
+      end
+    end)
     c:sleep("40s..45s")
     local buffered_s = await_flush("30s") -- The window outlasts a long buffer age.
+    while flush_count < FLUSHES_MIN and c:now() < FLUSHES_WAIT_S do c:sleep(1) end
     local steady_s = c:now()
     -- A rollout flushes and copies files early, so the steady writes must be visible before it begins.
     c:window("rollout")

@@ -7,6 +7,7 @@ return {
   params = { files = 4200 },
   cluster = { writers = 2, readers = 1 },
   closing = "short",
+  expect = { at_most = { refused = 1 } }, -- `current` refuses the file that does not fit, which ends the flush.
   breaks = { ["arc..arc-26.09"] = "registers-all" },
   source = "Fixed in 27.01: the queue has no limit (registration_outbox.go, enqueueLocked).",
 

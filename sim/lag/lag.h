@@ -25,6 +25,7 @@ struct sim_lag_statistics {
 struct sim_lag_report {
     struct sim_lag_statistics all;     /* all copies except refetches of lost files */
     struct sim_lag_statistics refills; /* those refetches */
+    double first_refill_s;             /* when the scenario first made a node need older files */
     /* The report owns these members of result.json. NULL stands for an empty one. */
     struct json_t *windows, *parts, *stages, *slow_copies; /* from copies.h */
     struct json_t *course;                                 /* from course.h */

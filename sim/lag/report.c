@@ -85,6 +85,19 @@ static struct sim_lag_statistics summarize(const struct sim_lag_copies *copies, 
     return group.sums;
 }
 
+static double find_first_refill_s(const struct sim_lag_copies *copies)
+{
+    rp_time_ns first_ns = RP_TIME_NEVER;
+    struct lag_ended_copy copy;
+    for (size_t cursor = 0; lag_next_ended(copies, &cursor, &copy);) {
+        if (copy.kind != SIM_LAG_ORDINARY && copy.from_ns >= copies->zero_ns &&
+            copy.from_ns < first_ns) {
+            first_ns = copy.from_ns;
+        }
+    }
+    return first_ns == RP_TIME_NEVER ? INFINITY : lag_scenario_time_s(copies, first_ns);
+}
+
 /* Stages are not reported by kind, so the group of ordinary copies also has those of fills. Refills have none. */
 static void add_to_window(const struct sim_lag_copies *copies, struct sim_dense *groups,
                           size_t node_count, size_t window, const struct lag_ended_copy *copy)
@@ -218,6 +231,7 @@ void sim_lag_copies_report(const struct sim_lag_copies *copies, struct sim_lag_r
     RP_ASSERT(copies->is_closed);
     report->refills = summarize(copies, true);
     report->all = summarize(copies, false);
+    report->first_refill_s = find_first_refill_s(copies);
     report->windows = windows_json(copies);
     report->course = course_json(copies);
     report->slow_copies = slow_copies_json(copies);

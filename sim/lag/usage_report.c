@@ -1,6 +1,7 @@
 /* Decides from the samples whether the backlog was still growing at the end of the load, and reports the load. */
 #include <math.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/base/csv.h"
 #include "sim/base/json_value.h"
@@ -11,6 +12,8 @@
 #define LOAD_NS_MIN      (20 * RP_NS_PER_S)
 #define FILE_COUNT_MIN   20
 #define SAMPLE_COUNT_MIN 8
+/* This many files cannot show that a load is sustained, but they can show an overload behind a full resource. */
+#define FEW_FILE_COUNT_MIN 5
 
 /* Faults are sampled, so one that ends just before a load can appear to last for a small share of it. */
 #define FAULTY_SHARE_MIN 0.02
@@ -519,7 +522,7 @@ static bool has_rate(const struct sim_usage *usage, struct usage_period load, ui
             return false;
         }
     }
-    return file_count >= FILE_COUNT_MIN && load.to_ns - load.from_ns >= LOAD_NS_MIN &&
+    return file_count >= FEW_FILE_COUNT_MIN && load.to_ns - load.from_ns >= LOAD_NS_MIN &&
            sample_before(usage, load.to_ns) - sample_before(usage, load.from_ns) >=
                SAMPLE_COUNT_MIN;
 }
@@ -535,7 +538,15 @@ static json_t *window_json(const struct sim_usage *usage, const struct usage_win
     double files_per_s = (double)(window->file_count - 1) / seconds_of(load);
     const double file_bytes = (double)window->flushed_bytes / (double)window->flush_count;
     if (has_rate(usage, load, window->file_count)) {
-        files_per_s = judge_with_bursts(usage, load, files_per_s, file_bytes, object);
+        json_t *judged = json_object();
+        const double judged_per_s = judge_with_bursts(usage, load, files_per_s, file_bytes, judged);
+        const bool is_overloaded = strcmp(sim_json_get_text(judged, "backlog"), "growing") == 0 &&
+                                   json_is_object(json_object_get(judged, "limit"));
+        if (window->file_count >= FILE_COUNT_MIN || is_overloaded) {
+            json_object_update(object, judged);
+            files_per_s = judged_per_s;
+        }
+        json_decref(judged);
     }
     json_object_update_new(object,
                            json_pack("{sf sf sf sf}", "from_s", scenario_s(usage, load.from_ns),

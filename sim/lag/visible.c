@@ -118,6 +118,7 @@ static void report_part(struct reporter *reporter, struct part *part, size_t win
         return;
     }
     const struct rp_view name = reporter->copies->windows.items[window].name;
+    reporter->report->windows[window] = part->sums;
     json_t *row = append_row(reporter->report->parts, name);
     json_object_set_new(row, "kind", json_string("visible"));
     lag_set_outcomes(row, &part->sums);
@@ -199,6 +200,7 @@ void sim_visible_report(const struct sim_lag_copies *copies,
                                               .tolerance_ns = source->tolerance_ns,
                                               .parts = json_array(),
                                               .stages = json_array()};
+    report_out->windows = sim_calloc(copies->windows.count + 1, sizeof *report_out->windows);
     struct part whole = {0};
     report_parts(&reporter, &whole);
     report_out->all = whole.sums;
@@ -210,6 +212,7 @@ void sim_visible_report(const struct sim_lag_copies *copies,
 
 void sim_visible_report_clear(struct sim_visible_report *report)
 {
+    free(report->windows);
     json_decref(report->parts);
     json_decref(report->stages);
     json_decref(report->course);

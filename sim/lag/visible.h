@@ -42,6 +42,7 @@ struct sim_visible_counts {
 struct sim_visible_report {
     bool is_measured;
     struct sim_lag_statistics all;
+    struct sim_lag_statistics *windows; /* owned; one for each of the lag report's `windows` */
     struct sim_visible_counts counts;
     rp_time_ns tolerance_ns;
     rp_time_ns slowest_ns;                            /* 0 without samples */

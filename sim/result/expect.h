@@ -20,6 +20,8 @@ struct sim_expect {
         is_reporting_properties; /* `properties = "report"`: their violations do not fail the run */
     enum sim_judge judge;
     struct sim_limit at_most[SIM_MEASURE_COUNT]; /* by measure */
+    /* The limits of --at-most, which `at_most` has too unless the scenario's own are stricter. */
+    struct sim_limit asked[SIM_MEASURE_COUNT];
     /* The scenario has replaced the default limit on lost writes, or on the other writes that never become visible. */
     bool allows_lost, allows_never_visible;
     bool limits_unregistered; /* The scenario itself limits `unregistered`. */
@@ -27,6 +29,10 @@ struct sim_expect {
 
 /* Adds a limit. Of two limits on one measure the stricter one applies. */
 void sim_expect_limit(struct sim_expect *expect, const struct sim_limit *limit);
+/* Adds a limit of --at-most. One on `visible` also applies to each window, as in a report. */
+void sim_expect_ask(struct sim_expect *expect, const struct sim_limit *limit);
+bool sim_expect_is_stated(const struct sim_expect *expect, enum sim_measure measure);
+bool sim_expect_is_asked(const struct sim_expect *expect, enum sim_measure measure);
 
 /* Sets `is_tolerated` of each violation and the verdict (one that is `error` stays). A violation
  * belongs to its node and is looked up under `release_of` that node; one without a node is not
@@ -34,8 +40,8 @@ void sim_expect_limit(struct sim_expect *expect, const struct sim_limit *limit);
  * awaited or excepted. Added as `scenario-check`: an awaited violation that was not seen, at the place
  * "expect/not-seen"; a measure above its limit, at "expect/at-most-" and its name;
  * and more lost writes or files than there may be, at "expect/lost-" and the cause of the first.
- * By default no write may be lost or never visible (invariants.md, "Lost and invisible writes"). A limit that is
- * untested or undecided leaves the run undecided. */
+ * By default no write may be lost or never visible (invariants.md, "Lost and invisible writes"). Whatever the run did not
+ * test is added to its reservations. */
 void sim_expect_apply(const struct sim_expect *expect, struct sim_result *result, void *context,
                       enum rp_release (*release_of)(void *context, const char *node));
 

@@ -84,6 +84,15 @@ static struct sim_measurement read_visible(const struct sim_result *result,
     return found;
 }
 
+struct sim_measurement sim_measurement_in_window(const struct sim_result *result,
+                                                 enum sim_measure measure, size_t window)
+{
+    RP_ASSERT(measure >= SIM_MEASURE_VISIBLE_P50 && measure <= SIM_MEASURE_VISIBLE_MAX);
+    RP_ASSERT(result->visible.is_measured && window < json_array_size(result->lag.windows));
+    return read_quantile(result, &result->visible.windows[window],
+                         measure - SIM_MEASURE_VISIBLE_P50);
+}
+
 struct sim_measurement sim_measurement_of(const struct sim_result *result, enum sim_measure measure)
 {
     switch (sim_measure_source(measure)) {

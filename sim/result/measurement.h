@@ -18,6 +18,9 @@ struct sim_measurement {
 
 struct sim_measurement sim_measurement_of(const struct sim_result *result,
                                           enum sim_measure measure);
+/* Reads a percentile of `visible` for the writes in one of the result's `windows`. */
+struct sim_measurement sim_measurement_in_window(const struct sim_result *result,
+                                                 enum sim_measure measure, size_t window);
 /* Returns the metric's member of `availability` or `service`, which is borrowed, or NULL. */
 json_t *sim_measurement_member(const struct sim_result *result, enum sim_measure measure);
 /* Returns the result's member `lower_bounds`, which the caller releases. */

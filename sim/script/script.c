@@ -8,6 +8,7 @@
 #include "sim/base/printable.h"
 #include "sim/cluster/world_state.h"
 #include "sim/ports/net/net.h"
+#include "sim/result/reservations.h"
 #include "sim/run/run.h"
 #include "sim/script/api.h"
 #include "sim/script/attacker/script_attacker.h"
@@ -216,6 +217,9 @@ static int declare(struct script *script, const struct script_options *options,
     if (options->is_no_loss) {
         sim_expect_limit(&outcome->expect, &(struct sim_limit){SIM_MEASURE_LOST, 0, "0"});
     }
+    if (options->own_limit != NULL) {
+        sim_expect_limit(&outcome->expect, options->own_limit);
+    }
     if (!is_ok) {
         fail_outcome(outcome, script->error);
         return RP_ERR_INVALID;
@@ -260,11 +264,12 @@ static void judge_effects(const struct script *script, struct sim_result *result
     const json_t *excused = result->error != NULL ? json_true() : script->excused_effects;
     const char *warning = sim_effects_warn(result->effects, excused, &result->warnings);
     if (warning != NULL) {
-        sim_result_leave_undecided(result, warning);
+        (void)sim_result_reserve(result, SIM_RESERVATION_NO_EFFECT, warning);
     }
     if (result->is_vacuous && !sim_effects_is_excused(excused, "c:nemesis")) {
-        sim_result_leave_undecided(result, "c:nemesis had no effect: it caused no fault, or no "
-                                           "file was fetched. Give it more time or more files.");
+        (void)sim_result_reserve(result, SIM_RESERVATION_NO_EFFECT,
+                                 "c:nemesis had no effect: it caused no fault, or no file was "
+                                 "fetched. Give it more time or more files.");
     }
 }
 
@@ -396,6 +401,7 @@ static void run_world(struct script *script, const struct script_options *option
     warn_of_ignored_keys(script, options);
     outcome->is_run = true;
     outcome->result = sim_world_result(outcome->world);
+    sim_result_reserve_load(outcome->result, json_object_get(options->load, "shortfall"));
     judge(outcome);
 }
 

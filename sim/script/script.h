@@ -39,8 +39,9 @@ struct script_options {
     bool has_release_option;            /* The set of the release came from --release. */
     bool is_measure_only, is_for_plots; /* see enum sim_purpose */
     /* A diagnosis sets these. No command line reproduces them. */
-    rp_defect_set removed_defects; /* in addition to `cluster.without` */
-    bool is_no_loss;               /* as if the file said expect = { lost = 0 } */
+    rp_defect_set removed_defects;     /* in addition to `cluster.without` */
+    const struct sim_limit *own_limit; /* as if the file had it in `expect.at_most`; may be NULL */
+    bool is_no_loss;                   /* as if the file said expect = { lost = 0 } */
     bool
         has_no_default_limits; /* for `matrix`, which judges properties, and `check`, which has its own limits */
     const char *decisions_path; /* of --decisions, for the line that repeats the run; NULL: none */

@@ -175,7 +175,7 @@ scenario_code=3
 check 0 upgrade two.yaml --to arc.yaml
 has check.json '"upgrade/no_reader/cache"'
 check 3 upgrade two.yaml --to arc.yaml --at-most no_reader=1h
-has check.json '"verdict": "undecided"' 'no run has decided the limit on no_reader'
+has check.json '"verdict": "undecided"' 'a run has not decided the limit on no_reader'
 scenario_code=
 
 edit arc.yaml 's/name: store/name: other/'

@@ -118,10 +118,10 @@ run run s.lua
 expect 2 "'hostil' is neither a call nor a kind" "a misspelt excuse"
 
 # ---- Sweeps ----
-scenario 'w:hostile{ kind = "corrupt-body" } if c.seed * c.params.p == 2 then c:flush() c:sleep(1) end'
+scenario 'w:hostile{ kind = "corrupt-body" } if c.seed > 1 and c.params.p == 1 then c:flush() c:sleep(1) end'
 run sweep s.lua --seeds 1..3 -j 1 --json
 tail -n 1 out.txt >last.txt && mv last.txt out.txt
-is_quiet "an effect in one seed"
+is_quiet "an effect in most seeds"
 run sweep s.lua --seeds 1..3 -j 1 --vary p=1,5 --json
 has '"warnings":\[\{"text":"s.lua:4: n:hostile had no effect[^}]*"runs":3,"scenario":"s [^"]*p=5"\}\]' "one combination"
 run sweep s.lua --seeds 1..2 -j 1 --shard 0/2 --db one.db

@@ -105,8 +105,9 @@ refuses 'a mistake' run s.lua --set case=wrong
 # ---- sweep ----
 answers PASS 0 sweep s.lua --seeds 3
 says 'seeds 1\.\.3$'
-answers PASS 0 sweep s.lua --seeds 3 --set case=unaimed --set from=2
-says '1 passed, 2 undecided'
+answers PASS 0 sweep s.lua --seeds 3 --set case=unaimed --set from=3
+says '2 passed, 1 undecided'
+answers UNDECIDED 3 sweep s.lua --seeds 3 --set case=unaimed --set from=2
 answers PASS 0 sweep s.lua --seeds 4 --shard 0/2
 answers PASS 0 sweep s.lua --seeds 1000000 --budget 1s
 answers MEASURED 0 sweep s.lua --seeds 2 --measure-only

@@ -45,8 +45,8 @@ for kind in bundled ordinary; do
     judge $kind "$(failures 4 1)"
     judge $kind "$(failures 5 1)" 'rule-0 failed in 5 runs; 5 reject the sweep.'
     judge $kind "$(failures 12 3)" '12 runs failed; 12 reject the sweep.'
-    judge $kind "UPDATE run SET verdict = 'undecided' WHERE id > 1"
-    judge $kind "UPDATE run SET verdict = 'undecided'" 'Each run of idle is undecided.'
+    judge $kind "UPDATE run SET verdict = 'undecided' WHERE id % 2 = 0"
+    judge $kind "UPDATE run SET verdict = 'undecided' WHERE id % 2 = 0 OR id = 1" 'Most runs of idle are undecided.'
     judge $kind "$(failures 11 3)"
     [ "$(grep -c '^failed (rule-.): replisim run idle.lua --seed ' out.txt)" -eq 11 ] || fail "commands: $(cat out.txt)"
 done

@@ -79,8 +79,12 @@ return {
 }
 END
 title="a quiet window does not hide a bad one"
+sed 's/closing = "short",/& expect = { at_most = { ["visible.p99"] = "2s" } },/' blip.lua >whole.lua
+run sweep whole.lua --seeds 1 --measure-only
+expect 0 '' "$title: the scenario's own limit applies to the whole run"
 run sweep blip.lua --seeds 1 --measure-only --at-most visible.p99=2s
-expect 0 '' "$title"
+expect 1 '' "$title"
+has out.txt 'visible.p99 in the window slow is '
 run lag blip.lua --seeds 1 --at-most visible.p99=2s
 fits 1 25
 has out.txt 'FAIL  visible p99: over the limit of 2 s in 1 of 1 run, in the window slow' 'for the writes over 2 s'
@@ -97,7 +101,7 @@ END
 run lag brief.lua arc.yaml --data 1MiB --writes 40/s --measurements 20 --config ingest.max_buffer_age_ms=10 --seeds 1 \
     --at-most visible.p50=1h
 expect 3 '' "$title"
-has out.txt 'UNDECIDED  no limit counts as met' 'reduced    only'
+has out.txt 'UNDECIDED  the limit on visible p50 is undecided, because the runs had fewer files' 'reduced    only'
 
 title="a window without writes meets no limit"
 cat >idle.lua <<'END'

@@ -48,7 +48,7 @@ play "$one" 'c:at(2, function() c:node("writer-1"):kill() c:sleep(5) c:node("wri
     local paths = c:flush{ files = 201, bytes = 100, rate = "10/s" }
     c:check(#paths == 201 and c:now() < 20.1, "the load catches up")'
 passes "an outage" 0
-play "$one" 'c:at(0.5, function() c:node("writer-1"):disk{ full = true } end)
+play "$one expect = { at_most = { refused = 20000 } }," 'c:at(0.5, function() c:node("writer-1"):disk{ full = true } end)
     c:check(#c:flush{ files = 20000, bytes = 100, rate = "100/s" } < 60 and c:now() < 301, "the load gives up")
     c:node("writer-1"):disk{}'
 passes "a writer that never recovers" 1

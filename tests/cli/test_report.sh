@@ -279,9 +279,13 @@ for end in crash timeout error; do
     sqlite3 partial.db "UPDATE run SET end = '$end' WHERE seed = 6"
     cause='1 run of one ended without a result; to see why: replisim run one.lua --seed 6$'
     run report partial.db --against a.db --gate lag.p99=5%
-    expect 2 "$cause" "a gate after a $end"
+    wanted=3
+    [ $end != error ] || wanted=2
+    expect $wanted "$cause" "a gate after a $end"
     run report partial.db --at-most lag.p99=1h
-    expect 2 "$cause" "a limit after a $end"
+    expect $wanted '' "a limit after a $end"
+    { grep -q '^ERROR  1 of 12 runs.* without a result$' out.txt && grep -qx 'reproduce: replisim run one.lua --seed 6' out.txt; } ||
+        fail "a limit after a $end: $(cat out.txt)"
 done
 run report partial.db --at-most lag.p99=1us
 expect 1 '' "a limit that the other runs exceed"

@@ -95,7 +95,10 @@ sweep idle idle.lua --seeds 1..12 --set attack=true
 verdict 3 UNDECIDED idle.db "$limit"
 has out.txt 'UNDECIDED  every run is undecided: '
 verdict 3 UNDECIDED idle.db --against busy.db --gate all
-sqlite3 idle.db "UPDATE run SET verdict = 'pass' WHERE seed = 1"
+sqlite3 idle.db "DELETE FROM reservation WHERE run IN (SELECT id FROM run WHERE seed <= 5)"
+verdict 3 UNDECIDED idle.db "$limit"
+has out.txt 'UNDECIDED  7 of 12 runs are undecided: '
+sqlite3 idle.db "DELETE FROM reservation WHERE run IN (SELECT id FROM run WHERE seed = 6)"
 verdict 0 PASS idle.db "$limit"
 run run idle.lua --set attack=true --out idle
 verdict 3 UNDECIDED idle "$limit"

@@ -1,5 +1,5 @@
--- The seed draws a cluster, and replaces its pods under load in random ways. No limit is stated, and no property or wait can
--- fail the run. default_limits.py runs it.
+-- The seed draws a cluster, and replaces its pods under load in random ways. No limit on loss is stated, and no property or
+-- wait can fail the run. default_limits.py runs it.
 ---@type replisim.Scenario
 return {
   name = "unlimited-rotations",
@@ -8,7 +8,7 @@ return {
   network = { bandwidth = "20Mbit/s" },
   shortcuts = true,
   closing = "short",
-  expect = { properties = "report", may_have_no_effect = true },
+  expect = { properties = "report", may_have_no_effect = true, at_most = { refused = 1000000 } },
 
   run = function(c)
     c:clients { rate = "1/s", bytes = "1KiB..1MiB", arrivals = "poisson" }

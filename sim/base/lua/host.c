@@ -13,6 +13,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/printable.h"
 #include "sim/base/release_facts.h"
+#include "sim/base/verdict_table.h"
 
 struct protected_call {
     void (*body)(lua_State *lua, void *context);
@@ -51,6 +52,18 @@ static int figures(lua_State *lua)
     json_t *rows = sim_figures_json();
     sim_lua_push_json(lua, rows);
     json_decref(rows);
+    return 1;
+}
+
+#define VERDICT_NAME(name, code) name,
+static int verdict_ranks(lua_State *lua)
+{
+    static const char *const names[] = {SIM_VERDICT_TABLE(VERDICT_NAME)};
+    lua_newtable(lua);
+    for (size_t rank = 0; rank < sizeof names / sizeof names[0]; rank += 1) {
+        lua_pushinteger(lua, (lua_Integer)rank);
+        lua_setfield(lua, -2, names[rank]);
+    }
     return 1;
 }
 
@@ -101,6 +114,7 @@ static int load_module(lua_State *lua)
                                       {"defects", defects},
                                       {"history", history},
                                       {"figures", figures},
+                                      {"verdict_ranks", verdict_ranks},
                                       {NULL, NULL}};
     sim_lua_load_module(lua, lua_tostring(lua, 1));
     luaL_newlib(lua, native);

@@ -10,6 +10,7 @@
 #include "sim/base/process/pool.h"
 #include "sim/base/process/temporary.h"
 #include "sim/cli/commands/manifests_option.h"
+#include "sim/cli/commands/sweep_folder.h"
 
 #define BUNDLED_SCENARIO "model-k8s-lag"
 #define PRINTED_DB       "lag.db"
@@ -17,11 +18,13 @@
 
 static struct {
     const char *scenario, *out;
+    json_t *words; /* of the command line, after `lag` */
     struct cli_words manifests;
     /* The sweep or the report reads these again. */
     struct cli_import_choice choice;
     struct cli_sets limits;
     uint32_t jobs;
+    double timeout_s;
     bool is_json, is_verbose;
 } given;
 
@@ -39,6 +42,16 @@ static bool take_word(const char *word)
     given.scenario = word;
     return !path_is_folder(cli_scenario_locate(word)) ||
            cli_refuse("%s: is a folder of scenarios; name one of them", word);
+}
+
+/* Keeps the arguments, since the answer may print the same command with a lower load. */
+static bool parse_arguments(const struct cli_command *command, int argc, char **argv)
+{
+    given.words = json_array();
+    for (int index = 1; index < argc; index++) {
+        (void)json_array_append_new(given.words, json_string_nocheck(argv[index]));
+    }
+    return cli_parse(command, argc, argv);
 }
 
 static bool is_for_report(const char *name)
@@ -75,8 +88,8 @@ static char **to_words(const json_t *arguments, int *count_out)
     return copies.items;
 }
 
-/* Returns the exit code of the sweep, which writes `folder`/results.db. */
-static int run_sweep(const char *folder, struct cli_measured *measured_out)
+/* Returns the exit code of the sweep. */
+static int run_sweep(const char *database, struct cli_measured *measured_out)
 {
     json_t *sweep = sim_arguments_new("sweep", given.scenario);
     for (size_t index = 0; index < given.manifests.count; index++) {
@@ -84,7 +97,7 @@ static int run_sweep(const char *folder, struct cli_measured *measured_out)
     }
     add_given_options(sweep, false);
     sim_arguments_add(sweep, "--measure-only", NULL);
-    sim_arguments_add(sweep, "--out", folder);
+    sim_arguments_add(sweep, "--db", database);
     int count = 0;
     char **words = to_words(sweep, &count);
     const int code = cli_sweep_measure(count, words, measured_out);
@@ -116,11 +129,15 @@ static int run_report(json_t *report, const struct cli_measured *measured)
     if (given.out != NULL) {
         sim_arguments_add(report, "--out", given.out);
     }
-    json_t *additions = json_pack("{sO sb si}", "context", measured->lines, "has_fewer_files",
-                                  measured->has_fewer_files, "lines_max", ANSWER_LINES_MAX);
+    json_t *additions = json_pack("{sO sO si}", "context", measured->lines, "lag_arguments",
+                                  given.words, "lines_max", ANSWER_LINES_MAX);
     int count = 0;
     char **words = to_words(report, &count);
-    const int code = cli_report_measured(count, words, additions);
+    bool has_pages = false;
+    int code = cli_report_measured(count, words, additions, &has_pages);
+    if (has_pages && !cli_sweep_folder_adopt(given.out, sim_json_get_text(report, "path"))) {
+        code = code == CLI_EXIT_PASS ? CLI_EXIT_WRONG : code;
+    }
     free((void *)words);
     json_decref(additions);
     return code;
@@ -129,12 +146,13 @@ static int run_report(json_t *report, const struct cli_measured *measured)
 /* Returns the exit code. */
 static int measure(const char *folder)
 {
-    json_t *report = sim_arguments_new("report", cli_keep(sim_format("%s/results.db", folder)));
+    const char *database = cli_keep(sim_format("%s/results.db", folder));
+    json_t *report = sim_arguments_new("report", database);
     json_t *printed = sim_arguments_new("report", PRINTED_DB);
     add_given_options(report, true);
     add_given_options(printed, true);
-    struct cli_measured measured = {0};
-    int code = run_sweep(folder, &measured);
+    struct cli_measured measured = {.has_limit = cli_has_option("--at-most")};
+    int code = run_sweep(database, &measured);
     if (code == CLI_EXIT_PASS) {
         const char *sweep_line = describe_sweep(&measured);
         code = run_report(report, &measured);
@@ -182,14 +200,17 @@ static int lag_command(void)
     if (!cli_settings_file_take(CLI_SETTINGS_LIMITS) || !are_limits_measurable()) {
         return CLI_EXIT_WRONG;
     }
-    if (given.out != NULL) {
-        return measure(given.out);
+    if (given.out != NULL &&
+        !(cli_sweep_folder_check(given.out, true) && cli_sweep_folder_check_databases(given.out) &&
+          cli_folder_make(given.out))) {
+        return CLI_EXIT_WRONG;
     }
-    char *folder = sim_format("%s/replisim-lag-XXXXXX", process_temporary_root());
+    /* The runs go to a temporary database, so that earlier results stay until the new ones are complete. */
+    const char *root = given.out != NULL ? given.out : process_temporary_root();
+    char *folder = sim_format("%s/.replisim-lag-XXXXXX", root);
     (void)cli_keep(folder);
     if (!process_temporary_folder(folder)) {
-        (void)cli_refuse("%s: %s; give a directory with --out", process_temporary_root(),
-                         strerror(errno));
+        (void)cli_refuse("%s: %s; give another directory with --out", root, strerror(errno));
         return CLI_EXIT_WRONG;
     }
     const int code = measure(folder);
@@ -214,6 +235,7 @@ static const struct cli_option option_rows[] = {
     {"--seeds", "N|A..B",
      .help = "runs the seeds from 1 to N, or from A to B; default 10, or as few as 2 at a large "
              "load"},
+    CLI_RUN_TIMEOUT_OPTION(.seconds = &given.timeout_s),
     {"--config", "KEY=VALUE", .complete = cli_complete_files,
      .help = "sets a configuration key on every pod, or names an arc.toml that is built into your "
              "image; repeatable"},
@@ -265,9 +287,10 @@ const struct cli_command cli_lag_command = {
         "exit codes:\n"
         "  0  MEASURED: every limit is met, or there is none\n"
         "  1  FAIL: a limit was exceeded, or with a limit a run failed\n"
-        "  2  invalid option, file or scenario\n"
-        "  3  UNDECIDED: the runs cannot decide a limit; ERROR: a run crashed or timed out\n"
+        "  2  invalid option, file or scenario, or the data does not fit a volume\n"
+        "  3  UNDECIDED: some run cannot decide a limit; ERROR: a run crashed or timed out\n"
         "  130  interrupted\n",
+    .parse = parse_arguments,
     .take_word = take_word,
     .complete = cli_complete_files,
     .is_simulation = true,

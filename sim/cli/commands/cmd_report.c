@@ -203,6 +203,8 @@ static bool write_pages(json_t *document, const char *plots)
     return cli_folder_commit(&folder, CLI_NAMES_REPORT, NULL);
 }
 
+static bool has_written_pages;
+
 /* Writes the report's pages and plots to the --out folder. Returns false after an error or an interrupt. */
 static bool write_report_folder(json_t *document)
 {
@@ -214,10 +216,10 @@ static bool write_report_folder(json_t *document)
     if (!search_reruns_run(&reruns, json_object_get(document, "scenarios"), &error)) {
         return cli_refuse_with(&error);
     }
-    const bool is_written =
+    has_written_pages =
         !cli_watch_is_interrupted() && write_pages(document, cli_data_path("reports/plots"));
     process_temporary_remove(reruns.folder);
-    return is_written;
+    return has_written_pages;
 }
 
 static void print_report(json_t *document, const char *form)
@@ -250,7 +252,8 @@ static int write_report(const json_t *outcome, const char *form)
     if (given.out != NULL && given.form == NULL) {
         printf("report: %s/index.html\n", given.out);
     }
-    return cli_verdict_exit_code(sim_json_get_text(document, "verdict"), false);
+    return cli_verdict_exit_code(sim_json_get_text(document, "verdict"),
+                                 !json_is_true(json_object_get(document, "has_broken_run")));
 }
 
 int cli_report_make(json_t *request, json_t **outcome_out, struct sim_builder *error_out)
@@ -360,8 +363,9 @@ static const struct cli_option option_rows[] = {
      .help = "allows the two sides to have different seeds"},
     {.prose =
          "\n"
-         "WHAT is " CLI_METRICS ". A limit is refused if a run lacks its metric; older databases, "
-         "traces and live runs lack visible. A gate on checks, or on a count of the outcome other "
+         "WHAT is " CLI_METRICS ". A limit is refused if the results cannot have its metric; older "
+         "databases, traces and live runs lack visible. A gate on checks, or on a count of the "
+         "outcome other "
          "than lost, can also be a percentage, as in refused=5%.\n\n"
          "Runs are paired by scenario, seed and the values of `sweep --vary`. A metric is worse if "
          "its mean rose by more than its allowance, and chance is excluded. A gate on a count, "
@@ -370,8 +374,8 @@ static const struct cli_option option_rows[] = {
          "never became visible; `--gate missing=N` allows N more of each.\n\n"
          "The report also lists what else differs: program, release, configuration or parameters. "
          "Traces have no seeds, so a folder of traces is compared unpaired with the scenario of "
-         "its name. A limit is undecided if it has no samples, or if a wait or an outage had not "
-         "ended when measuring stopped.\n\n"
+         "its name. A limit is undecided if some run has no samples for it, ended during a wait or "
+         "an outage, or has a reservation such as less data than was stated.\n\n"
          "results:\n"},
     {CLI_OUT_FOLDER, .folder = &given.out,
      .help = "writes DIR/index.html with plots and tables, and DIR/report.md with its pictures; "
@@ -412,19 +416,23 @@ const struct cli_command cli_report_command = {
         "  replisim report new.db --against main.db --gate all --markdown\n",
     .options = option_rows,
     .common_options = "--against --gate --accept --at-most --by --out --markdown",
-    .epilogue = "exit codes:\n"
-                "  0  PASS; or MEASURED, as always without a gate or a limit\n"
-                "  1  FAIL: a gate failed, a limit was exceeded, or with a limit a run failed\n"
-                "  2  invalid option or file, or a gate or limit lacks the result of a run\n"
-                "  3  INCOMPLETE or UNDECIDED, or the report could not be written\n",
+    .epilogue =
+        "exit codes:\n"
+        "  0  PASS; or MEASURED, as always without a gate or a limit\n"
+        "  1  FAIL: a gate failed, a limit was exceeded, or with a limit a run failed\n"
+        "  2  invalid option or file, or a gate or limit lacks a run whose scenario is wrong\n"
+        "  3  INCOMPLETE or UNDECIDED; a run crashed or timed out; the report could not be "
+        "written\n",
     .parse = parse_arguments,
     .words = &given.paths,
     .complete = cli_complete_files,
     .run = report_command,
 };
 
-int cli_report_measured(int argc, char **argv, json_t *additions)
+int cli_report_measured(int argc, char **argv, json_t *additions, bool *has_pages_out)
 {
     given.additions = additions;
-    return cli_execute_inner(&cli_report_command, argc, argv);
+    const int code = cli_execute_inner(&cli_report_command, argc, argv);
+    *has_pages_out = has_written_pages;
+    return code;
 }

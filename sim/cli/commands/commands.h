@@ -15,14 +15,15 @@ int cli_run_without_page(int argc, char **argv);
 
 /* What `replisim lag` learns from its sweep. */
 struct cli_measured {
-    uint64_t seed_count;  /* the number that the sweep chose, or 0 with --seeds */
-    json_t *lines;        /* owned; see cli_load_lines */
-    bool has_fewer_files; /* The runs could not afford all files that the load makes. */
+    bool has_limit;      /* is set by the caller */
+    uint64_t seed_count; /* the number that the sweep chose, or 0 with --seeds */
+    json_t *lines;       /* owned; see cli_load_lines */
 };
-/* Executes `replisim sweep` without its pages. If every run has a result, it prints no summary and returns 0. */
+/* Executes `replisim sweep` without its pages. If a report can give the verdict, it prints no summary and returns 0. */
 int cli_sweep_measure(int argc, char **argv, struct cli_measured *measured_out);
-/* Executes `replisim report` with further members of its lag.Request, which it borrows. Returns the exit code. */
-int cli_report_measured(int argc, char **argv, json_t *additions);
+/* Executes `replisim report` with further members of its lag.Request, which it borrows. Returns the exit code,
+ * and whether the pages of --out were written. */
+int cli_report_measured(int argc, char **argv, json_t *additions, bool *has_pages_out);
 
 struct sweep_db;
 /* Returns a new document of the report on an open database, or NULL if no run has a result. */

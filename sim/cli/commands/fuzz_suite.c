@@ -11,6 +11,7 @@
 
 #include "sim/base/json_value.h"
 #include "sim/base/process/pool.h"
+#include "sim/cli/common/verdict.h"
 
 enum { NODE_COUNT = 2, TARGET_COUNT = 7, PART_COUNT = NODE_COUNT + TARGET_COUNT };
 static const char *const NAMES[PART_COUNT] = {
@@ -243,18 +244,16 @@ int cli_fuzz_suite_run(const struct cli_fuzz_suite *suite, json_t **parts_out)
 
 const char *cli_fuzz_suite_verdict(const json_t *parts)
 {
-    bool is_incomplete = false, is_undecided = false;
+    const char *worst = "pass";
     for (size_t index = 0; index < json_array_size(parts); index += 1) {
         const json_t *part = json_array_get(parts, index);
         if (cli_fuzz_has_verdict(part, "fail")) {
             return "fail";
         }
-        is_undecided |= cli_fuzz_has_verdict(part, "undecided");
-        is_incomplete |=
-            !cli_fuzz_has_verdict(part, "pass") && !cli_fuzz_has_verdict(part, "undecided");
+        if (!cli_fuzz_has_verdict(part, "pass")) {
+            worst = cli_verdict_worse(
+                worst, cli_fuzz_has_verdict(part, "undecided") ? "undecided" : "incomplete");
+        }
     }
-    return cli_watch_is_interrupted() ? "interrupted"
-           : is_incomplete            ? "incomplete"
-           : is_undecided             ? "undecided"
-                                      : "pass";
+    return cli_watch_is_interrupted() ? "interrupted" : worst;
 }

@@ -51,6 +51,18 @@ bool cli_sweep_folder_check(const char *folder, bool has_own_db)
                             cli_path_claim("--out", path_in(folder, "previous.db"), false)));
 }
 
+/* Sets the earlier runs aside, since they may have taken hours and --resume is easy to forget. */
+static bool retire_database(const char *folder)
+{
+    char note[SWEEP_NOTE_BYTES];
+    const char *path = path_in(folder, "results.db"), *previous = path_in(folder, "previous.db");
+    return check_previous(previous) &&
+           (sweep_db_move(path, previous,
+                          has_only_errors(path) ? SWEEP_DB_DISCARD : SWEEP_DB_REPLACE,
+                          note) == SWEEP_OK ||
+            cli_refuse("%s", note));
+}
+
 bool cli_sweep_folder_open(const char *folder, const char **db_path,
                            const struct sweep_identity *identity, enum sweep_db_mode mode,
                            struct sweep_db **db_out)
@@ -63,15 +75,8 @@ bool cli_sweep_folder_open(const char *folder, const char **db_path,
     }
     int status = sweep_db_open(*db_path, identity, mode, db_out, note);
     if (status == SWEEP_ERR_OTHER && is_replaced) {
-        /* The earlier runs are kept, since they may have taken hours and --resume is easy to forget. */
-        const char *previous = path_in(folder, "previous.db");
-        if (!check_previous(previous)) {
+        if (!retire_database(folder)) {
             return false;
-        }
-        const bool is_discarded = has_only_errors(*db_path);
-        if (sweep_db_move(*db_path, previous, is_discarded ? SWEEP_DB_DISCARD : SWEEP_DB_REPLACE,
-                          note) != SWEEP_OK) {
-            return cli_refuse("%s", note);
         }
         status = sweep_db_open(*db_path, identity, mode, db_out, note);
     }
@@ -86,6 +91,22 @@ bool cli_sweep_folder_open(const char *folder, const char **db_path,
         return false;
     }
     return true;
+}
+
+bool cli_sweep_folder_check_databases(const char *folder)
+{
+    const char *path = path_in(folder, "results.db");
+    return cli_is_missing(path) ||
+           (check_previous(path) && check_previous(path_in(folder, "previous.db")));
+}
+
+bool cli_sweep_folder_adopt(const char *folder, const char *db_path)
+{
+    char note[SWEEP_NOTE_BYTES];
+    const char *path = path_in(folder, "results.db");
+    return (cli_is_missing(path) || retire_database(folder)) &&
+           (sweep_db_move(db_path, path, SWEEP_DB_REPLACE, note) == SWEEP_OK ||
+            cli_refuse("%s", note));
 }
 
 bool cli_sweep_folder_finish(const char *folder, const char *db_path, const char *verdict,

@@ -44,26 +44,15 @@ static const char *choose_name(const json_t *document, const struct cli_sweep_en
     if (ending->is_unjudged) {
         return "measured";
     }
-    if (has_broken_run(document)) {
+    if (ending->ignores_failures && !cli_sweep_leaves_verdict(document, false)) {
         return "error";
-    }
-    if (count_runs(document, SWEEP_END_FAIL) > 0 || is_under_floor(document, ending)) {
-        return "fail";
-    }
-    if (count_runs(document, SWEEP_END_ERROR) > 0) {
-        return "error";
-    }
-    if (lacks_runs(document, ending)) {
-        return "incomplete";
-    }
-    if (has_rows(document, "undecided") || count_runs(document, SWEEP_END_INCONCLUSIVE) > 0 ||
-        ending->history.unjudged_count > 0) {
-        return "undecided";
     }
     /* A shard can be planned without any run. */
-    const bool has_judged = sim_json_get_count(document, "runs") > 0 &&
-                            !json_is_true(json_object_get(document, "is_measure_only"));
-    return has_judged ? "pass" : "measured";
+    const char *name = sim_json_get_count(document, "runs") > 0 ? "pass" : "measured";
+    name = cli_verdict_worse(name, sim_json_get_text(document, "verdict_of_runs"));
+    name = ending->history.unjudged_count > 0 ? cli_verdict_worse(name, "undecided") : name;
+    name = lacks_runs(document, ending) ? cli_verdict_worse(name, "incomplete") : name;
+    return is_under_floor(document, ending) ? cli_verdict_worse(name, "fail") : name;
 }
 
 static const char *find_problem(const json_t *document, const struct cli_sweep_ending *ending)
@@ -79,11 +68,12 @@ static const char *find_problem(const json_t *document, const struct cli_sweep_e
     return is_under_floor(document, ending) ? "under_floor" : NULL;
 }
 
-bool cli_sweep_has_all_results(const json_t *document)
+bool cli_sweep_leaves_verdict(const json_t *document, bool has_limit)
 {
+    const uint64_t result_count =
+        count_runs(document, SWEEP_END_PASS) + count_runs(document, SWEEP_END_FAIL);
     return !has_rows(document, "not_reached") &&
-           sim_json_get_count(document, "runs") ==
-               count_runs(document, SWEEP_END_PASS) + count_runs(document, SWEEP_END_FAIL);
+           result_count >= (has_limit ? 1 : sim_json_get_count(document, "runs"));
 }
 
 struct cli_sweep_verdict cli_sweep_judge(const json_t *document,

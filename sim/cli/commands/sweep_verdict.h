@@ -9,7 +9,8 @@
 struct cli_sweep_ending {
     enum sweep_stop stop;
     struct sweep_history history;
-    bool is_unjudged; /* --no-verdict */
+    bool is_unjudged;      /* --no-verdict */
+    bool ignores_failures; /* `lag` without a limit */
     bool is_explored, is_each_step, is_reach_demanded;
 };
 
@@ -24,7 +25,7 @@ struct cli_sweep_verdict {
 /* `document` is that member of the result of sweep_summarize. */
 struct cli_sweep_verdict cli_sweep_judge(const json_t *document,
                                          const struct cli_sweep_ending *ending);
-/* Returns true if every planned run has either passed or failed. */
-bool cli_sweep_has_all_results(const json_t *document);
+/* Returns true if a report on the runs can give the verdict. Without a limit, it would overlook a run without a result. */
+bool cli_sweep_leaves_verdict(const json_t *document, bool has_limit);
 
 #endif

@@ -9,5 +9,7 @@
 /* Returns the exit code of a verdict, such as "undecided". The name must be a known one. `is_input_wrong` matters only
  * to "error": it says that the user's input caused the error, and not replisim or its host. */
 int cli_verdict_exit_code(const char *verdict, bool is_input_wrong);
+/* Returns the verdict with the higher rank, as a constant string. */
+const char *cli_verdict_worse(const char *first, const char *second);
 
 #endif

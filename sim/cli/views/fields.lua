@@ -50,7 +50,13 @@ verdict, error: `pass`, `fail`, `undecided`, `error`, `measured` (with `--measur
 reason: why the run failed or is undecided, or why it passed although something went wrong; else
   null
 limits: by the name of each limit, `met`, `exceeded`, `untested`, or `undecided` if the value is
-  only a lower bound or a wait timed out
+  only a lower bound, a wait timed out, or a reservation names the limit
+reservations: `{code, text, undecided, limits}` for each thing that the run did not test. `limits`,
+  if present, names the limits that the run cannot meet. `undecided` says what the reservation
+  leaves undecided: `nothing`, the `run`, or for a limit of `--at-most` the whole `sweep`
+reservations.from_s: the reservation does not apply to a window that ends before this time
+reservations.true_refill_s, reservations.writes_per_s: with `less_data`, the least time in which a
+  pod refills all data, and the highest load at which a run has all data
 at_most: by the name of each limit, its value in seconds, bytes or as a count
 default_limits: `{lost, never_visible}`: the numbers of writes that the default limits of 0 judge.
   The second omits lost writes. A field is absent if another limit has replaced its default
@@ -214,6 +220,7 @@ service: the outages and numbers of files in `service`, by `name`, with `seconds
 outcome: the metrics of `outcome` in result.json. A percentile that is NULL means never if `timed`
   is above 0 and `former_late`, which only runs of versions 0.3.0 and 0.4.0 have, is NULL
 guarantee, caveat: the `guarantees` of a run, by `name`
+reservation: the `reservations` of a run
 document: the whole result.json of a run, in the column `result`
 sweep: a sweep that wrote here, with its program, seeds, shard, times and `label`
 param, decision, lost_file: views of the parameters, random faults and lost files of each run
@@ -221,7 +228,7 @@ failure, failure_group, lag_by_node: views of the failures, the failures by caus
   node
 ]] },
   { "report --json", [[
-verdict: `pass`, `measured`, `fail`, `incomplete` or `undecided`
+verdict: `pass`, `measured`, `fail`, `error`, `incomplete` or `undecided`
 failing, accepted: what fails the gates, by its name for `--accept`, and what that option has
   accepted
 unfinished: the inputs, including those of `--against`, whose sweep lacks runs or shards
@@ -294,8 +301,10 @@ cap: present if the operations ran with less than that load: the `{data_bytes, w
   measurements}` that they had at most
 limits_s: the limits by measure. Those of an operation add its unavoidable downtime
 visible_definition: 2, for the present definition of `visible`
-not_judged: `{name, text, advice, file, line, is_accepted, digest, losses}`; `name` is the value for
-  `--accept`. A baseline accepts an item while its `digest` is the same and its `losses` do not grow
+not_judged: `{name, text, advice, file, line, is_accepted, digest, losses}`; `name` accepts it for
+  good. A baseline accepts an item while its `digest` is the same and its `losses` do not grow
+accept_names: for each name of a finding, item or row of a scenario, the word that `--accept` takes.
+  With `--from` or a baseline, it can end in a digest of the edits
 warnings, assumed, ignored: notes from reading the manifests
 change: with `--from`, `{edits, is_simulated, restarted, defects_gone, defects_added}`. An edit is
   `{kind, name, path, action, before, after, file, line}`, and shows no secret

@@ -56,11 +56,12 @@ local function describe_gaps(sweep)
     and (": only %d of %.0f runs were made"):format(sweep.runs, sweep.runs + missing) or ""
 end
 
---- Returns what --no-verdict has let pass, as in "; 3 runs failed", or "".
+--- Returns what a sweep has let pass, as in "; 3 runs failed", or "".
 local function describe_unjudged(sweep)
   local bad_runs = sweep.runs - sweep.ends.pass
   if bad_runs > 0 then return ("; %s failed"):format(count(bad_runs, "run")) end
-  return sweep.undecided[1] and ("; %s undecided"):format(count(sweep.undecided_runs, "run")) or ""
+  return sweep.undecided_runs > 0 and ("; %s undecided"):format(count(sweep.undecided_runs, "run"))
+    or ""
 end
 
 local function print_sweep_header(out, sweep)
@@ -305,11 +306,12 @@ local function print_reasons(out, sweep)
   if sweep.reasons[1] then out.raw("") end
 end
 
---- Prints the scenarios of which each run is undecided.
+--- Prints the scenarios that are undecided.
 local function print_undecided(out, sweep)
   for index, row in ipairs((head(sweep.undecided, GROUPS_SHOWN))) do
     out.item(index == 1 and "essential" or "medium", "undecided scenario")
-    out.raw("\n  %s in each run of %s", out.paint("yellow", "undecided"),
+    out.raw("\n  %s in %s of %s", out.paint("yellow", "undecided"),
+      row.runs == row.all_runs and "each run" or ("%d of %d runs"):format(row.runs, row.all_runs),
       terminal.escape(row.scenario))
     out.line("  reason       %s", row.reason)
     out.command("  reproduce: %s", row["repeat"])

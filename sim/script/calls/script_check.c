@@ -1,5 +1,6 @@
 /* A scenario's own checks, samples and states worth reaching. */
 #include "sim/base/json_value.h"
+#include "sim/result/reservations.h"
 #include "sim/truth/service.h"
 #include "sim/script/calls/calls.h"
 
@@ -73,7 +74,7 @@ static int call_warn(lua_State *lua)
     script_read_options(lua, &warning);
     sim_warnings_add(&result->warnings, text, warning.is_first);
     if (warning.is_undecided) {
-        sim_result_leave_undecided(result, text);
+        (void)sim_result_reserve(result, SIM_RESERVATION_OTHER, text);
     }
     return 0;
 }

@@ -9,6 +9,7 @@
 #include "protocol/node/node.h"
 #include "sim/cluster/report.h"
 #include "sim/cluster/world_state.h"
+#include "sim/result/reservations.h"
 #include "sim/script/calls/calls.h"
 #include "sim/script/sandbox/script_reads.h"
 #include "sim/workload/open_loop.h"
@@ -51,7 +52,10 @@ static void warn_if_slow(struct script *script, const struct sim_flush_result *r
         elapsed_ns - count * gap_ns < SLOW_LOAD_LATE_NS) {
         return;
     }
-    script->world->run->result.was_load_slowed |= !pace->is_open_loop;
+    if (!pace->is_open_loop) {
+        (void)sim_result_reserve(sim_world_result(script->world), SIM_RESERVATION_SLOWED_LOAD,
+                                 "The cluster slowed the load down, so give the flush a `rate`.");
+    }
     if (script->has_slow_load) {
         return;
     }

@@ -13,6 +13,7 @@ local native = require "sim.tools.check.model.native"
 local scenario_load = require "sim.tools.check.model.scenario_load"
 local screen = require "sim.tools.check.runs.screen"
 local verdict = require "reports.lag.verdict"
+local verdicts = require "reports.run.verdicts"
 
 local scenarios = {}
 
@@ -43,6 +44,7 @@ local SHORTENING = { "closing=short", "shortcuts=true" }
 ---@field side string names the database: "old", "new", or the manifests without an edit
 ---@field manifests string "model", "target", or a name of native.add_manifests
 ---@field sets string[]
+---@field load { shortfall: preflight.Shortfall? }
 ---@field first_seed integer
 ---@field seeds integer the last seed
 ---@field earlier_runs integer of the whole check, for the progress
@@ -123,7 +125,7 @@ local function plan_scenario(request, file, sides)
     plan.reduction = load.reduction or plan.reduction and plan.reduction .. " (before the change)"
     table.insert(plan.sweeps, { name = file.name, path = file.path, side = side.name,
       source = file.source or file.path, sets = list.extend(sets, load.sets or {}),
-      manifests = side.manifests, first_seed = 1 })
+      manifests = side.manifests, first_seed = 1, load = { shortfall = load.shortfall } })
   end
   return plan
 end
@@ -316,7 +318,7 @@ local function find_cause(each, row, plan, context)
   each.explain = ("replisim explain %s %s"):format(found.arguments, target)
 end
 
---- Says why each run of a scenario is undecided.
+--- Says why the runs of a scenario are undecided.
 local function describe_undecided(each, scenario)
   each.verdict, each.reproduce = "undecided", scenario.undecided["repeat"]
   each.text = scenario.undecided.reason:gsub("%.$", "")
@@ -328,12 +330,12 @@ local function judge_compared(each, part, plan, result, context)
   plan.worse_row = worse
   if worse and not result.stopped_by then find_cause(each, worse, plan, context) end
   each.gains = comparison_view.gains(compared)
-  each.verdict = plan.error and part.verdict ~= "fail" and "error" or part.verdict
+  each.verdict = verdicts.worst { part.verdict, plan.error and "error" }
   each.seeds, each.reproduce = compared.seeds, (findings[1] or {}).command
   each.text = findings[1]
     and table.concat(list.map(findings, function(finding) return finding.text end), "; ")
     or comparison_view.headline(part, tostring).text
-  if part.verdict == "undecided" and part.scenarios[1].is_undecided then
+  if part.verdict == "undecided" and part.scenarios[1].verdict == "undecided" then
     describe_undecided(each, part.scenarios[1])
   end
 end
@@ -345,10 +347,11 @@ local function judge_alone(each, part, result, context)
   if scenario.failed_runs > 0 then
     table.insert(context.accepted[id] and result.accepted or result.failing, id)
     each.verdict, each.reproduce = context.accepted[id] and "pass" or "fail", statement.command
-  elseif scenario.is_undecided then
-    describe_undecided(each, scenario)
-    result.verdict = "undecided"
   end
+  if each.verdict == "pass" and scenario.verdict == "undecided" then
+    describe_undecided(each, scenario)
+  end
+  result.verdict = verdicts.worst { result.verdict, each.verdict }
 end
 
 local function add_report(result, context, plans, report)
@@ -362,10 +365,7 @@ local function add_report(result, context, plans, report)
       judge_alone(each, part, result, context)
     end
   end
-  if result.mode == "alone" then
-    result.verdict = result.failing[1] and "fail" or result.verdict
-    return
-  end
+  if result.mode == "alone" then return end
   local statement = answer.of(report, tostring)
   result.verdict, result.text = report.verdict, statement.text
   result.shared_loss = (comparison_view.shared_loss(report, tostring) or {}).text
@@ -407,10 +407,9 @@ function scenarios.judge(request, context, old)
     return plan.each
   end)
   if report then add_report(result, context, whole, report) end
-  if result.verdict ~= "fail" then
-    local is_cut_short = result.stopped_by or mode == "skipped"
-    result.verdict = result.error and "error" or is_cut_short and "incomplete" or result.verdict
-  end
+  local is_cut_short = result.stopped_by or mode == "skipped"
+  result.verdict = verdicts.worst { result.verdict, result.error and "error" or "pass",
+    is_cut_short and "incomplete" or "pass" }
   local worse = list.filter(plans, function(plan) return plan.worse_row end)[1]
   if result.stopped_by or not worse then return result end
   return result, { each = worse.each, probe = probe_row(request, context, worse, worse.worse_row) }

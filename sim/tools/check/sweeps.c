@@ -112,7 +112,7 @@ static struct sweep_state drive(struct sweeping *sweeping, struct sweep_drive_sp
 /* The scenario of a sweep, and the options of its runs. */
 struct inputs {
     struct sweep_source source;
-    const char **sets; /* owned; has room for one more */
+    const char **sets; /* owned */
     struct script_options script;
 };
 
@@ -131,6 +131,7 @@ static void inputs_init(struct inputs *inputs, const struct preflight_sweeps *sw
     sweep_source_read(sim_json_get_text(sweep, "source"), &inputs->source);
     free(inputs->source.path);
     inputs->source.path = sim_copy_text(sim_json_get_text(sweep, "path"));
+    inputs->source.load = json_object_get(sweep, "load");
     inputs->script = (struct script_options){
         .path = inputs->source.path,
         .text = inputs->source.text,
@@ -250,7 +251,7 @@ static bool must_stop(void)
 }
 
 /* Returns what search_known_defects finds for a run that exceeds the limit, or NULL. */
-static json_t *find_defects(const struct preflight_host *host, struct inputs *inputs,
+static json_t *find_defects(const struct preflight_host *host, const struct inputs *inputs,
                             const char *limit_text)
 {
     struct sim_limit limit;
@@ -261,19 +262,17 @@ static json_t *find_defects(const struct preflight_host *host, struct inputs *in
         return NULL;
     }
     char *place = sim_limit_place(limit.measure);
-    char *set = sim_format(SCRIPT_SET_LIMIT "%s", limit_text);
     json_t *violation = json_pack("{ss ss}", "property", sim_property_name(SIM_PROP_SCENARIO_CHECK),
                                   "place", place);
     struct search_budget budget = {host->clockwork->now, must_stop, DIAGNOSIS_EVENTS_MAX};
     struct script_options script = inputs->script;
-    inputs->sets[script.set_count++] = set;
+    script.own_limit = &limit;
     const struct sweeping sweeping = {.host = host};
     current = &sweeping;
     json_t *found = search_known_defects(&script, run, violation, &budget);
     current = NULL;
     json_decref(violation);
     json_decref(run);
-    free(set);
     free(place);
     return found;
 }

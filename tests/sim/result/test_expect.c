@@ -52,7 +52,7 @@ static void free_violations(struct sim_result *result)
     json_decref(result->limits);
     json_decref(result->at_most);
     json_decref(result->default_limits);
-    free(result->undecided);
+    json_decref(result->reservations);
 }
 
 /* ---- Table -------------------------------------------------------------------------------------- */

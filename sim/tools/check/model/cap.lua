@@ -1,6 +1,7 @@
 -- Limits the work of a check by reducing its load (docs/reference/check-rules.md, "The cap on the load").
 local flushes = require "sim.tools.check.model.flushes"
 local format = require "sim.base.lua.format"
+local limits = require "sim.tools.import.workload.limits"
 local list = require "sim.base.lua.list"
 local native = require "sim.tools.check.model.native"
 local releases = require "sim.base.lua.releases"
@@ -81,18 +82,18 @@ end
 ---@param files_min integer with fewer old files, the operation would take another course
 ---@return preflight.Load
 function cap.load_of(context, operation, files_min)
-  local load, limits = list.copy(context.load), context.cap
+  local load, most = list.copy(context.load), context.cap
   local function limit_files(count)
     if count >= load.file_count then return end
     load.file_count = math.max(math.floor(count), 1)
     load.data_bytes = load.file_count * load.file_bytes
   end
-  if limits.data_bytes and operation.name ~= "upgrade" then
+  if most.data_bytes and operation.name ~= "upgrade" then
     local writes_per_s =
       load.writes_per_s or flushes.during(context, operation.is_upgrade).writes_per_s
-    if writes_per_s > limits.writes_per_s then load.writes_per_s = limits.writes_per_s end
-    load.measurements = math.min(load.measurements, limits.measurements)
-    limit_files(math.max(limits.data_bytes / load.file_bytes, files_min))
+    if writes_per_s > most.writes_per_s then load.writes_per_s = most.writes_per_s end
+    load.measurements = math.min(load.measurements, most.measurements)
+    limit_files(math.max(most.data_bytes / load.file_bytes, files_min))
   end
   local plan = flushes.during(list.copy(context, { load = load }), operation.is_upgrade)
   limit_files(cap.refill_s(context, plan.affordable or plan, operation.refills)
@@ -137,12 +138,7 @@ end
 local function probe_patience_s(container, name)
   local path = value.at(container, name .. ".httpGet.path")
   if type(path) ~= "string" or not path:find("^/ready") then return nil end
-  local function number(key, default)
-    local given = container[name][key]
-    return math.type(given) == "integer" and given > 0 and given or default
-  end
-  return number("initialDelaySeconds", 0)
-    + (number("failureThreshold", 3) - 1.0) * number("periodSeconds", 10)
+  return limits.start_allowance_s { startupProbe = container[name] }
 end
 
 local function is_ready_before_catch_up(workload)

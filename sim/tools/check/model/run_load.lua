@@ -24,13 +24,14 @@ local run_load = {}
 ---@field replaced table<string, true> the sets of --vary that are load options, and so do not reach the run
 ---@field options string[][] the load options with which `replisim run` reproduces the run
 ---@field implied table<string, true> the sets that follow from these options
+---@field shortfall preflight.Shortfall
 
 ---@class run_load.Plan
 ---@field runs (run_load.Run|false)[][] by scenario and combination
 ---@field lines lag.Line[]
 ---@field options string[] each "--NAME VALUE"; they are a part of a sweep's identity
 ---@field seeds integer as many as `replisim lag` can afford
----@field has_fewer_files boolean
+---@field excess string? says that the stated data exceeds a volume
 
 local NO_MANIFESTS = { workloads = {}, pod_count = 1, is_arc = false }
 -- The default timeout of `check` decides how long a refill may be.
@@ -39,6 +40,7 @@ local CAP = cap.choose(DEFAULT_REQUEST, false)
 -- These options can be varied. The others are parameters too, and are varied as such.
 local VARIABLE = list.set_of("writes data ingest file-size measurements")
 local DESCRIBED = list.set_of("files file_size rate bytes measurements unmerged")
+local WRITES_PER_S_MAX = 1000 -- A higher rate is simulated as this one.
 local SEEDS_MIN, SEEDS_MAX = 2, 10
 -- A run costs about as much for each write a second as for this many stored files.
 local FILES_PER_COST, COST_MAX = 100, 3200
@@ -121,6 +123,19 @@ local function translate(scenario, model, chosen)
   return list.copy(assert(scenario_load.of(context, scenario.params, assumed_per_s or nil)))
 end
 
+--- Returns the highest whole number of writes a second, or else a minute, at which a run has all its data. Returns nil
+--- if there is none.
+local function find_lower_rate(scenario, model, chosen)
+  local function rate_of(step) return step < 60 and step / 60 or step - 59 end
+  local low, high = 0, 59 + WRITES_PER_S_MAX
+  while low < high do
+    local step = (low + high + 1) // 2
+    local lower = translate(scenario, model, list.copy(chosen, { writes_per_s = rate_of(step) }))
+    if lower.shortfall.data then high = step - 1 else low = step end
+  end
+  return low > 0 and rate_of(low) or nil
+end
+
 --- Returns a run_load.Run with further members for the plan, or nil and a message.
 local function plan_run(request, scenario, index, model)
   local combinations = request.combinations or { {} }
@@ -146,7 +161,15 @@ local function plan_run(request, scenario, index, model)
   for _, set in ipairs(list.extend(list.copy(request.sets), combinations[index])) do
     local name = run.replaced[set] and "" or set:match("^[^=]*")
     overridden[#overridden + 1] = DESCRIBED[name] and name or nil
-    is_set[name] = true
+    is_set[name] = set:match("=(.*)") or true
+  end
+  if (tonumber(is_set.files) or 0) >= chosen.file_count then run.shortfall.data = nil end
+  if run.shortfall.data then
+    run.shortfall.data.writes_per_s = find_lower_rate(scenario, model, chosen)
+  end
+  if run.shortfall.data and run.shortfall.has_refills then
+    run.reduction = ("%s; the true refill of a pod takes at least %s")
+      :format(run.reduction, format.rough_seconds(run.shortfall.data.true_refill_s))
   end
   run.sets = list.filter(run.sets, function(set) return not is_set[set:match("^[^=]*")] end)
   local parts = { run.text,
@@ -194,7 +217,7 @@ function run_load.plan(request)
       if not run then return { refusal = cause } end
       cost = cost + run.cost
       plan.runs[at][index], all[#all + 1] = run, run
-      plan.has_fewer_files = plan.has_fewer_files or run.has_fewer_files
+      plan.excess = plan.excess or run.shortfall.excess
     end
   end
   plan.lines = describe(request, all)

@@ -23,11 +23,18 @@ local UNITS = { { "GiB", 1 << 30 }, { "GB", 1000000000 }, { "MiB", 1 << 20 }, { 
 ---@field sets string[] each "NAME=VALUE", as after --set
 ---@field text string the load that was asked for
 ---@field reduction? string in what the runs have less than that
----@field has_fewer_files boolean the runs cannot afford all new files of the load
+---@field shortfall preflight.Shortfall
 ---@field cost number the writes a second of a run, where each measurement counts as one
 ---@field unmerged_count integer
 ---@field file_count integer
 ---@field file_reason? string why `file_count` is below that of the load
+
+--- The reductions that become reservations of a run (sim/result/reservations.h).
+---@class preflight.Shortfall
+---@field data? { text: string, true_refill_s: number, writes_per_s: number? } `run_load` adds the last member
+---@field excess? string says that the stated data does not fit a volume, so that no window is true to it
+---@field has_refills boolean a pod that restarts reads or copies all data
+---@field files? string says that the runs have fewer new files than the load makes
 
 --- Returns a size exactly, in the largest unit that divides it.
 local function exact_size(bytes)
@@ -93,6 +100,22 @@ local function list_sets(params, values)
   end)
 end
 
+--- Returns a sentence if the simulated writes make fewer files than the load. Without manifests, each may make one.
+local function describe_fewer_files(context, plan, writes)
+  local files_per_s = (plan.affordable or plan).files_per_s
+  if not context.model.workloads[1] then files_per_s = writes.writes_per_s * writes.measurements end
+  return files_per_s < plan.files_per_s and ("The run had only %.0f of the %.0f new files a second \z
+    that the load makes."):format(files_per_s, plan.files_per_s) or nil
+end
+
+local function describe_excess(context)
+  local small = list.filter(context.model.workloads, function(workload)
+    return workload.replicas > 0 and context.load.data_bytes > (workload.volume.bytes or math.huge)
+  end)[1]
+  return small and ("--data %s: the volumes of %s hold only %s; state less data, or enlarge them")
+    :format(context.load.texts.data, small.name, format.bytes(small.volume.bytes))
+end
+
 --- Returns nil if the scenario keeps its own load. The result depends only on the arguments.
 ---@param context preflight.Context of one side
 ---@param params table<string, any> the defaults that the scenario declares
@@ -124,8 +147,10 @@ function scenario_load.of(context, params, writes_per_s, other)
   local amounts = { reason and format.bytes(file_count * chosen.file_bytes) }
   amounts[#amounts + 1] = unmerged_count < all_unmerged
     and words.count(unmerged_count) .. " unmerged files" or nil
-  local reductions = { amounts[1]
-    and ("only %s, %s"):format(table.concat(amounts, " and "), reason or LONG_REFILL) }
+  local less_data = amounts[1]
+    and ("only %s, %s"):format(table.concat(amounts, " and "), reason or LONG_REFILL)
+  local reductions = { less_data }
+  local true_refill_s = chosen.data_bytes / cap.refill_rate(chosen)
   if describe_writes(writes) ~= describe_writes(asked) then
     table.insert(reductions, "only " .. describe_writes(writes) .. ", with the same bytes")
   end
@@ -147,7 +172,12 @@ function scenario_load.of(context, params, writes_per_s, other)
     }),
     text = format.bytes(chosen.data_bytes) .. ", " .. describe_writes(asked),
     reduction = reductions[1] and table.concat(reductions, "; "),
-    has_fewer_files = plan.affordable ~= nil, cost = writes.writes_per_s * writes.measurements,
+    shortfall = { has_refills = refills > 0, files = describe_fewer_files(context, plan, writes),
+      excess = describe_excess(context),
+      data = less_data and { true_refill_s = true_refill_s,
+        text = ("The run had %s. A pod needs at least %s to refill all %s."):format(less_data,
+          format.rough_seconds(true_refill_s), format.bytes(chosen.data_bytes)) } },
+    cost = writes.writes_per_s * writes.measurements,
     unmerged_count = context.model.is_arc and unmerged_count or 0,
     file_count = file_count, file_reason = reason,
   }

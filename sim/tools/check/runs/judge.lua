@@ -495,13 +495,12 @@ local function is_graver(left, right)
   return left.id .. left.sentence < right.id .. right.sentence
 end
 
---- Returns the name of a limit of --at-most that no run has decided, or nil.
+--- Returns the name of a limit of --at-most that some run has not decided, or nil.
 local function find_open_limit(context, results)
   for name in pairs(context.limits) do
-    local deciding = list.filter(results, function(result)
-      return result.limits[name] ~= "undecided" and result.limits[name] ~= "untested"
-    end)
-    if not deciding[1] then return name end
+    for _, result in ipairs(results) do
+      if result.limits[name] == "undecided" or result.limits[name] == "untested" then return name end
+    end
   end
 end
 
@@ -514,7 +513,7 @@ local function qualify_pass(context, outcome, results)
   elseif outcome.operation.is_trial and count("still_open_s") < #outcome.seeds then
     outcome.verdict, outcome.reason = "skipped", "the rollout did not get far enough to tell"
   elseif open_limit then
-    outcome.verdict, outcome.reason = "undecided", "no run has decided the limit on " .. open_limit
+    outcome.verdict, outcome.reason = "undecided", "a run has not decided the limit on " .. open_limit
   end
 end
 

@@ -2,13 +2,13 @@
 local items = require "sim.tools.check.model.items"
 local list = require "sim.base.lua.list"
 local ruling = require "sim.tools.check.runs.ruling"
+local verdicts = require "reports.run.verdicts"
 
 local verdict = {}
 
 verdict.STOPPED = "the check was stopped"
 
 ---@alias preflight.Verdict "pass"|"undecided"|"incomplete"|"error"|"fail"
-local RANKS = { pass = 1, undecided = 2, incomplete = 3, error = 4, fail = 5 }
 
 local function fails_for_certain(context, outcome)
   for _, symptom in ipairs(context.accepts_findings and {} or outcome.symptoms) do
@@ -122,7 +122,7 @@ end
 function verdict.of_check(context, outcomes)
   local has = {}
   for _, outcome in ipairs(outcomes) do has[verdict.of_operation(context, outcome)] = true end
-  if has.error then return "error" end
+  if has.error then return verdict.has_certain_finding(context, outcomes) and "fail" or "error" end
   if context.runner.is_cut_short then
     return verdict.is_certain_failure(context, outcomes) and "fail" or "incomplete"
   end
@@ -147,7 +147,7 @@ function verdict.with_scenarios(context, outcomes, scenarios)
   local own = verdict.of_check(has_error and list.copy(context, { is_strict = false }) or context,
     outcomes)
   assert(own == "fail" or not (context.change or {}).fails_without_runs)
-  return scenarios and RANKS[scenarios.verdict] > RANKS[own] and scenarios.verdict or own
+  return verdicts.worst { own, scenarios and scenarios.verdict }
 end
 
 return verdict

@@ -157,6 +157,17 @@ local function list_settings(workloads)
   return settings
 end
 
+--- Returns the names of the items that are not judged, except the unknown values that --config supplies.
+local function list_not_simulated(workloads)
+  local is_supplied = {}
+  for _, workload in ipairs(workloads) do
+    for variable in pairs(workload.overriders) do
+      is_supplied[("unknown-value/%s/%s"):format(workload.name, variable)] = true
+    end
+  end
+  return list.map(job.unjudged, function(item) return not is_supplied[item.name] and item.name end)
+end
+
 ---@return import.Supply
 function supply.import()
   local applied, options = overrides.apply(), native.options
@@ -179,7 +190,7 @@ function supply.import()
     rollout_s = replacement.estimate(described.workloads).workload_s,
     record = { digest = ("%016x"):format(native.hash(native.encode(simulated))),
       fields = describe_fields(described.workloads, simulated), mistakes = simulated.mistakes,
-      not_simulated = list.map(job.unjudged, function(item) return item.name end) } }
+      not_simulated = list_not_simulated(described.workloads) } }
 end
 
 --- Imports the manifests with the release in the option `other_release`.

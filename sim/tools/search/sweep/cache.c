@@ -63,9 +63,12 @@ static struct sim_digest make_key(const struct sweep_cache *cache, const struct 
     const char *manifests = sim_json_get_text(script.manifests, "digest_with_releases");
     script.manifests = NULL;
     json_t *arguments = script_arguments(&script);
-    char *inputs = sim_format("%s %s %d %d %d %s\n%s", cache->program.hex, manifests,
-                              task->is_reduced, script.is_lean, script.has_no_default_limits,
-                              sim_json_get_text(arguments, "text"), script.text);
+    char *load = json_dumps(script.load, JSON_COMPACT); /* It decides the run's reservations. */
+    char *inputs =
+        sim_format("%s %s %d %d %d %s %s\n%s", cache->program.hex, manifests, task->is_reduced,
+                   script.is_lean, script.has_no_default_limits,
+                   sim_json_get_text(arguments, "text"), load != NULL ? load : "", script.text);
+    free(load);
     const struct sim_digest key = sim_digest_of(rp_view_text(inputs));
     free(inputs);
     json_decref(arguments);

@@ -118,17 +118,17 @@ static const struct {
 };
 
 static const char told[] =
+    "fail|query-complete|reader/walk-done/pull-failed|4|4|[\"a\",\"b\"]|scenarios/a.lua|"
+    "replisim run scenarios/a.lua --seed 105|reader-2|lacks a file\n"
+    "fail|no-loss|reader/idle|1|1|[\"c\"]|scenarios/c.lua|replisim run scenarios/c.lua --seed "
+    "1|reader-2|"
+    "second one\n"
     "crash||ended by signal # at #|2|2|[\"c\"]|scenarios/c.lua|replisim run scenarios/c.lua --seed "
     "2||"
     "ended by signal 11 at 0x55aa12\n"
     "timeout||ended by signal # at #|1|1|[\"e\"]|scenarios/e.lua|replisim run scenarios/e.lua "
     "--seed 1||"
     "ended by signal 11 at 0x55aa1234\n"
-    "fail|query-complete|reader/walk-done/pull-failed|4|4|[\"a\",\"b\"]|scenarios/a.lua|"
-    "replisim run scenarios/a.lua --seed 105|reader-2|lacks a file\n"
-    "fail|no-loss|reader/idle|1|1|[\"c\"]|scenarios/c.lua|replisim run scenarios/c.lua --seed "
-    "1|reader-2|"
-    "second one\n"
     "error||d.lua:#: attempt to index a nil value|2|2|[\"d\"]|scenarios/d.lua|"
     "replisim run scenarios/d.lua --seed 4||d.lua:12: attempt to index a nil value\n";
 
@@ -410,7 +410,7 @@ TEST(junit_tells_each_scenario)
         "  reproduce: replisim run scenarios/b.lua --seed 1\nseed 4: ",
         "--seed 4\n</failure>",
         "3 runs, 1 passed, 2 not run",
-        "(c, seed 2); 2 of 2 runs failed, 1 of them without a verdict\" type=\"crash\">",
+        "(c, seed 1); 2 of 2 runs failed, 1 of them without a verdict\" type=\"crash\">",
         "reproduce: replisim run scenarios/c.lua --seed 2",
         "<skipped message=\"none of its 5 runs finished\"/>",
         "skipped=\"2\"",

@@ -26,8 +26,8 @@ local runs = {}
 
 ---@alias summary.Run table see run_json in summary.c
 
---- Ranks the exit codes of runs. A higher number is worse.
-runs.GRAVITY = { [0] = 0, [2] = 1, [1] = 2, [3] = 3 }
+--- Orders the reasons of runs by their exit codes. That of a higher number explains the verdict better.
+runs.GRAVITY = { [0] = 0, [2] = 1, [3] = 2, [1] = 3 }
 
 local function table_or_empty(value) return type(value) == "table" and value or {} end
 local function text_or_empty(value) return type(value) == "string" and value or "" end
@@ -119,7 +119,7 @@ end
 function runs.keep_worst_reason(totals, run)
   local cause = violations.by_rank(run.violations)[1]
   local gravity = runs.GRAVITY[run.exit_code]
-  if gravity == 0 and (run.is_undecided or not runs.loss(run)) then return end
+  if gravity == 0 and (run.doubt or not runs.loss(run)) then return end
   local is_worse = gravity > (totals.gravity or -1)
   if gravity == totals.gravity and cause and totals.cause then
     is_worse = violations.by_rank({ totals.cause, cause })[1] == cause

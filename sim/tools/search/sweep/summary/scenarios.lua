@@ -4,6 +4,7 @@ local list = require "sim.base.lua.list"
 local outcome = require "reports.run.outcome"
 local runs = require "sim.tools.search.sweep.summary.runs"
 local statistics = require "reports.lag.statistics"
+local verdicts = require "reports.run.verdicts"
 local violations = require "reports.run.violations"
 
 local scenarios = {}
@@ -24,7 +25,7 @@ function scenarios.new(planned)
     name = name, base_name = planned.name, varied = planned.varied, path = planned.path,
     written_names = planned.written_names,
     is_reached = {}, name_count = 0, times = {}, lost_bytes = 0, overloads = {},
-    figures = {},
+    figures = {}, tally = verdicts.new_tally(),
     case = {
       scenario = name, path = planned.path, runs = 0, passed = 0, errors = 0, seconds = 0,
       lost_runs = 0, lost_files = 0, lost_writes = 0, failures = {}, losses = {}, guarantees = {},
@@ -97,9 +98,12 @@ function scenarios.add(scenario, run)
   for name, time in next, runs.times(run) do add_time(scenario.times, name, run, time) end
   scenario.overloads[#scenario.overloads + 1] = runs.overload(run)
   if loss then add_loss(scenario, run, loss) end
-  if run.is_undecided then
-    case.undecided_runs = case.undecided_runs + 1
-    scenario.first_undecided_run = scenario.first_undecided_run or run
+  local example = scenario.undecided_run
+  verdicts.add(scenario.tally, run)
+  case.undecided_runs = scenario.tally.undecided_runs
+  if run.doubt and (not example or example.doubt.undecided == "run"
+    and run.doubt.undecided == "sweep") then
+    scenario.undecided_run = run
   end
   if run["end"] == "pass" then case.passed = case.passed + 1 else add_failure(case, run) end
 end
@@ -157,14 +161,14 @@ function scenarios.loss_row(scenario)
   }
 end
 
---- Returns why the scenario is undecided, if each of its runs is. Otherwise it returns nil.
+--- Returns why the scenario is undecided, if its runs leave it so. Otherwise it returns nil.
 ---@param scenario summary.Scenario
 ---@return table?
 function scenarios.undecided_row(scenario)
-  local run, case = scenario.first_undecided_run, scenario.case
-  if not run or case.undecided_runs < case.runs then return nil end
-  return { scenario = run.scenario, path = scenario.path, runs = case.runs,
-    reason = run.reason, ["repeat"] = run["repeat"] }
+  local run, case = scenario.undecided_run, scenario.case
+  if not run or verdicts.of(scenario.tally) ~= "undecided" then return nil end
+  return { scenario = run.scenario, path = scenario.path, runs = case.undecided_runs,
+    all_runs = case.runs, reason = run.reason, ["repeat"] = run["repeat"] }
 end
 
 --- Appends the conditions of c:sometimes that no run met, including those that only the scenario's text names.

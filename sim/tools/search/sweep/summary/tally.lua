@@ -7,6 +7,7 @@ local outcome = require "reports.run.outcome"
 local result = require "reports.run.result"
 local runs = require "sim.tools.search.sweep.summary.runs"
 local scenarios = require "sim.tools.search.sweep.summary.scenarios"
+local verdicts = require "reports.run.verdicts"
 
 local tally = {}
 
@@ -31,7 +32,7 @@ local LINE = {
   "under_floor", "novelty", "each_step", "releases", "previews", "warnings", "reason",
   "visible", "refill", "no_reader", "no_writer", "incomplete", "unregistered", "overloaded",
   "leaderless", "guarantees", "outcome", "undecided_runs", "undecided",
-  undecided = { "scenario", "path", "runs", "reason", "repeat" },
+  undecided = { "scenario", "path", "runs", "all_runs", "reason", "repeat" },
   outcome = { "scenario", "path", "runs", "figures" },
   guarantees = { "name", "status", "cause", "reason", "runs", "scenario", "seed", "repeat" },
   overloaded = { "scenario", "path", "runs", "all_runs", "limit", "limit_runs" },
@@ -108,20 +109,21 @@ end
 ---@param run summary.Run
 function tally.add(sum, index, run)
   local document, scenario, ending = sum.document, sum.scenarios[index], run["end"]
-  run.index = index
+  local judged = result.guarantees(run.guarantees)
+  run.index, run.ending, run.reservations = index, ending, result.reservations(run.reservations)
+  run.is_measured, run.doubt = guarantees.has_measure_only(judged), verdicts.find_doubt(run)
   for _, violation in ipairs(run.violations) do violation.is_leaderless = run.is_leaderless end
   run.base_name, run.scenario = run.scenario, scenario.varied and scenario.name or run.scenario
   document.runs, document.ends[ending] = document.runs + 1, document.ends[ending] + 1
   document.vacuous = document.vacuous + (run.is_vacuous and 1 or 0)
-  document.undecided_runs = document.undecided_runs + (run.is_undecided and 1 or 0)
+  document.undecided_runs = document.undecided_runs + (run.doubt and 1 or 0)
   document.leaderless = document.leaderless + (run.is_leaderless and 1 or 0)
   document.events = document.events + run.events
   document.bytes_replicated = document.bytes_replicated + run.bytes_replicated
   document.virtual_seconds = document.virtual_seconds + run.virtual_s
-  local judged = result.guarantees(run.guarantees)
   guarantees.add(document.guarantees, judged, run)
   guarantees.add(scenario.case.guarantees, judged, run)
-  if guarantees.are_unjudged(judged) and not guarantees.has_measure_only(judged) then
+  if guarantees.are_unjudged(judged) and not run.is_measured then
     document.unjudged_runs = document.unjudged_runs + 1
   end
   runs.keep_worst_reason(document, run)
@@ -187,6 +189,8 @@ function tally.finish(sum, totals)
     document[name] = list.map(sum.started, function(scenario) return scenario.time_rows[name] end)
   end
   document.undecided = list.map(sum.started, scenarios.undecided_row)
+  document.verdict_of_runs =
+    verdicts.worst(list.map(sum.started, function(each) return verdicts.of(each.tally) end))
   document.overloaded = list.map(sum.started, scenarios.overload_row)
   document.lost = sum_losses(list.map(sum.started, scenarios.loss_row))
   document.groups = groups.sorted(sum.groups)
