@@ -405,11 +405,15 @@ static void judge(const struct trial *trial, struct usage_period load, double fi
     if (!is_growing) {
         explain_lack_of_room(trial, uses, object);
     }
+    /* Copies that time out behind full hardware have no limit, because their failures are named as the cause. */
+    const bool is_overloaded =
+        full != NULL ||
+        (is_growing && find_use(uses, SIM_METER_LINK_OUT, SIM_METER_HASH)->busy >= FULL_SHARE);
     const struct sim_json_member members[] = {
         {"backlog", json_string(is_growing                  ? "growing"
                                 : is_unsettled(trial, load) ? "unsettled"
                                                             : "steady")},
-        {"disturbed", json_boolean(is_disturbed(trial, load, full != NULL))},
+        {"disturbed", json_boolean(is_disturbed(trial, load, is_overloaded))},
         {"offered", json_real(offered)},
         {"carried", json_real(fmin(fmax(carried, by_work), offered))},
         {"zone_bytes_per_s", json_real(zone_traffic(uses))},

@@ -110,7 +110,7 @@ for age in 5000 20000; do
         --config ingest.max_buffer_age_ms=$age --config ingest.max_buffer_size=100000000
     ends 0 "$@" --ingest 200kB/s --at-most visible.p99=1d
     ends 0 "$@" --ingest 800kB/s --out few
-    ends 3 report few/results.db --window steady --at-most visible.p99=1d
+    ends 3 report few/results.db --window steady --at-most visible.p99=1d --at-most never_visible=100000
     has answer.txt 'because the backlog grew'
 done
 
@@ -198,6 +198,13 @@ code=0
 wait $! || code=$?
 expect 130 '' "$title"
 diff -r earlier kept >/dev/null || fail "$title: a signal: $(diff -rq earlier kept)"
+# Reading the manifests from an open pipe keeps the command from starting its runs.
+mkfifo pipe
+env --default-signal "$program" lag - --out kept <>pipe >out.txt 2>err.txt &
+until [ -n "$(find kept -name '.replisim-lag-*')" ]; do sleep 0.02; done
+kill -TERM $!
+wait $! || true
+diff -r earlier kept >/dev/null || fail "$title: an early signal: $(diff -rq earlier kept)"
 ends 0 lag brief.lua --seeds 1 --out kept
 [ "$(sqlite3 kept/previous.db 'SELECT scenario FROM run') $(sqlite3 kept/results.db 'SELECT scenario FROM run')" = 's brief' ] ||
     fail "$title: the databases were not exchanged"

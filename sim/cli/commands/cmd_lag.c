@@ -205,6 +205,7 @@ static int lag_command(void)
           cli_folder_make(given.out))) {
         return CLI_EXIT_WRONG;
     }
+    cli_watch_exit_on_interrupt(); /* The sweep replaces this handler. */
     /* The runs go to a temporary database, so that earlier results stay until the new ones are complete. */
     const char *root = given.out != NULL ? given.out : process_temporary_root();
     char *folder = sim_format("%s/.replisim-lag-XXXXXX", root);
