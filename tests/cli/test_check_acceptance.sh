@@ -78,7 +78,31 @@ mkdir split
 awk '/^---/ { count++ } { gsub(/image: [^ ]*/, "&  # a comment"); print >("split/" 99 - count ".yaml") }' mirror.yaml
 alike mirror.yaml unrelated.yaml split
 
+title='an element that replaces another'
+for name in a b c; do writers "imagePullSecrets: [{name: $name}]" <arc.yaml >pull-$name.yaml; done
+against=--from=pull-a.yaml
+covers pull-b.yaml pull-c.yaml
+against=''
+
+title='an edit of a member that --select omits'
+awk '/image:/ { count++ } count == 2 { sub(/26[.]09[.]4/, "26.06.2") } 1' arc.yaml >older.yaml
+gate 1 older.yaml --select arc-writer
+says 'arc-reader'
+for side in arc older; do
+    awk '/image:/ { count++ } count == 2 { sub(/:9100,/, ":9200,") } 1' $side.yaml >apart-$side.yaml
+done
+against=--from=apart-arc.yaml
+gate 0 apart-older.yaml --select arc-writer
+against=''
+
 # ---- Items and findings that the manifests show ----
+
+with_variable GOMEMLIMIT 4GiB <arc.yaml >bounded.yaml
+with_variable GOGC off <bounded.yaml >off.yaml
+with_variable GOGC off <arc.yaml >unbounded.yaml
+against=--from=bounded.yaml
+covers off.yaml unbounded.yaml
+against=''
 
 writers 'runtimeClassName: a' <arc.yaml >class.yaml
 writers 'runtimeClassName: b' <arc.yaml >class-b.yaml

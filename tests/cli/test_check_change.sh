@@ -303,6 +303,9 @@ try --from base.yaml --strict --only pod-crash <<'END'
 1@blocks ingress on the Raft port@base :; policy "{ports: [{port: 8000}, {port: 9100}]}"
 1@change/NetworkPolicy/p@base 'policy "$peers, {from: [], ports: [{port: http}]}"'; edit 's/from: ..,/from: [{namespaceSelector: {}}],/'
 1@change/main/ARC_CLUSTER_FAILOVER_ENABLED@base 'variable CLUSTER_FAILOVER_ENABLED true'; edit /FAILOVER/d
+1@change/main/ARC_AUTH_ENABLED@base :; variable AUTH_ENABLED false
+1@change/main/ARC_AUTH_ENABLED@base 'variable AUTH_ENABLED false'; edit /AUTH_ENABLED/d
+0@^PASS@base :; variable AUTH_ENABLED true
 1@admits no clients@base :; policy "$peers"
 1@change/NetworkPolicy/p@base :; policy "$peers, {from: [{namespaceSelector: {}}], ports: [{port: 8000}]}"
 1@change/NetworkPolicy/p@base "edit 's/ports: .{containerPort/&: 9187}, {containerPort/'"; policy "$inbound"

@@ -32,6 +32,17 @@ function acceptance.review_items(known, unjudged)
   return { by_name = by_name }
 end
 
+--- Returns the text of an edit. If it removes an element of a list, those of the elements that replace it follow.
+local function identify(edit, all)
+  local function list_of(each)
+    return each.object == edit.object and each.path:match("^(.*)%b[]$")
+  end
+  local parent = edit.action == "removed" and list_of(edit)
+  return list.extend({ identity.of_edit(edit) }, list.map(parent and all or {}, function(other)
+    return other.action == "added" and list_of(other) == parent and identity.of_edit(other)
+  end))
+end
+
 --- Adds the edits of --from to a review. A fact that no single edit causes gets all edits that can matter.
 ---@param review preflight.Review
 ---@param all preflight.Edit[]
@@ -42,7 +53,7 @@ function acceptance.review_edits(review, all, changed, operation_names)
   for _, edit in ipairs(all) do
     local text = identity.of_edit(edit)
     for name in pairs(edit.affects or {}) do
-      causes[name] = list.extend(causes[name] or {}, { text })
+      causes[name] = list.extend(causes[name] or {}, identify(edit, all))
     end
     if not IRRELEVANT[edit.harmless] then
       relevant[#relevant + 1] = text

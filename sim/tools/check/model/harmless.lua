@@ -1,5 +1,6 @@
 -- The edits that need no review although they change nothing that is simulated or reported. Any other such edit of an
 -- object that the cluster depends on is not judged.
+local edits = require "sim.tools.check.model.edits"
 local limits = require "sim.tools.import.workload.limits"
 local list = require "sim.base.lua.list"
 local patch = require "sim.tools.check.model.patch"
@@ -207,6 +208,28 @@ local function is_in_sidecar(edit, model)
   return name ~= nil and patch.find(members, "name", name) ~= nil
 end
 
+--- Returns the image's repository and the seed addresses of a container, which identify the cluster that it joins.
+local function identify_cluster(container)
+  local _, seeds = patch.find(value.list(container, "env"), "name", "ARC_CLUSTER_SEEDS")
+  return repository_of(value.at(container, "image")) .. " " .. value.scalar(value.at(seeds, "value"))
+end
+
+--- Returns true if an edit is of a workload that --select leaves out, although it joins the cluster on either side.
+local function is_of_unselected_member(edit, ...)
+  for _, model in ipairs(list.set_of(WORKLOADS)[edit.kind] and { ... } or {}) do
+    local is_own = {}
+    for _, workload in ipairs(model.workloads) do
+      local spec = model.objects[workload.object].value.spec.template.spec
+      is_own[identify_cluster(spec.containers[workload.container_index])] = true
+    end
+    local object = edits.by_key(model)[edits.key(edit.object)] or {}
+    for _, container in ipairs(value.list(object.value, "spec.template.spec.containers")) do
+      if is_own[identify_cluster(container)] then return true end
+    end
+  end
+  return false
+end
+
 --- Returns true if an edit of any application takes away what a route names, or a label that a NetworkPolicy selects.
 local function may_cut_off_clients(edit, new)
   local label = edit.old and edit.path:match("template%.metadata%.labels%.(.*)")
@@ -239,7 +262,10 @@ end
 ---@return string?
 function harmless.find(edit, old, new)
   if may_cut_off_clients(edit, new) then return nil end
-  if not edit.use then return "other application" end
+  if not edit.use then
+    return (edit.path:find("^metadata") or not is_of_unselected_member(edit, old, new))
+      and "other application" or nil
+  end
   if shortens_timeout(edit) then return nil end
   if keeps_connections(edit) then return "checked" end
   if edit.path == "" and is_added(edit) then

@@ -16,7 +16,7 @@ transition.REMOVED = "/removed" -- ends the name of the item for a removed objec
 
 local SELECTING_KINDS = value.set_of "Service NetworkPolicy"
 local SOURCE_KINDS = value.set_of "ConfigMap Secret"
-local FAILOVER = "ARC_CLUSTER_FAILOVER_ENABLED"
+local FAILOVER, AUTH = "ARC_CLUSTER_FAILOVER_ENABLED", "ARC_AUTH_ENABLED"
 local MIXTURES_MAX, PATHS_MAX = 4, 3
 local REFERENCES = { secretKeyRef = "Secret", secretRef = "Secret", secret = "Secret",
   configMapKeyRef = "ConfigMap", configMapRef = "ConfigMap", configMap = "ConfigMap",
@@ -263,7 +263,8 @@ local function doubt_workload(old, new, old_problems, new_items, add)
       such as the replay of a long log, are not simulated."):format(new.start_allowance_s, before))
   end
   if new.release ~= "current" and limits.is_heap_loosened(old, new) then
-    add("GOGC", "%s lets its heap grow much further (%s). The use of memory is not simulated.")
+    add("GOGC", "%s turns %s off or far up, or lifts the GOMEMLIMIT that it relies on. The use of \z
+      memory is not simulated.")
   end
   if old.user ~= new.user and new.has_init_container then
     add("user", "%s changes its %s. Its init containers may leave files that it cannot open.")
@@ -273,6 +274,10 @@ local function doubt_workload(old, new, old_problems, new_items, add)
     and not setting.of(new, FAILOVER).flag then
     add(FAILOVER, "%s turns %s off. Deletions, retention and continuous queries then stop with \z
       the primary writer, which is not simulated.")
+  end
+  -- The runs have only its effect on a pod's start. Arc's default is true.
+  if (setting.of(old, AUTH).flag == false) ~= (setting.of(new, AUTH).flag == false) then
+    add(AUTH, "%s changes %s. Whether clients need a token is not simulated.")
   end
   local was_wrong = {}
   for _, problem in ipairs(old_problems) do
@@ -339,7 +344,8 @@ function transition.list_unjudged(context, all)
       local function add_subject(subject, template)
         add(name .. "/" .. subject, new.objects[after.object], template:format(name, subject),
           { after.stated[subject], after.limits[subject], after.requests[subject],
-            subject == "start-time" and after.start_allowance_s })
+            subject == "start-time" and after.start_allowance_s,
+            subject == "GOGC" and after.ignored_settings.GOMEMLIMIT })
       end
       doubt_overridden(context, before, after, add_subject)
       doubt_workload(before, after, old.problems, new.unjudged, add_subject)

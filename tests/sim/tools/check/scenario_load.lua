@@ -14,7 +14,7 @@ local OLD_TEMPLATE = { files = 100, file_size = "20MiB", rate = "5/s", bytes = "
 local PARAMS = list.copy(OLD_TEMPLATE, { check_load = true, unmerged = 0, registrations = 0,
   rows = 1000, measurements = 1, refills = 0, walk_seconds = 0, disk = "125MB/s", iops = 3000, cache = "auto",
   network = "1Gbit/s", window = "4MiB" })
-local LOAD = { data_bytes = 500 * GIB, file_bytes = 20 * MIB, file_count = 25600,
+local LOAD = { data_bytes = 500 * GIB, texts = { data = "500GiB" }, file_bytes = 20 * MIB, file_count = 25600,
   ingest_every_s = 5, ingest_bytes = 20 * MIB, measurements = 1, disk_bytes_per_s = 125000000,
   network_bytes_per_s = 125000000, copy_bytes_per_s = 125000000, disk_iops = 3000,
   cache_bytes = 4 * GIB, window_bytes = 4 * MIB, defaults = { measurements = true, cache = true } }
