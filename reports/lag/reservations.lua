@@ -1,4 +1,4 @@
--- Reads the reservations of runs (sim/base/reservation.h), and decides which of them count for the question of a report.
+-- Reads the reservations of runs (sim/base/reservation.h), and decides which count for the question of a report.
 local format = require "sim.base.lua.format"
 local list = require "sim.base.lua.list"
 local native = require "reports.lag.native"
@@ -14,7 +14,8 @@ local reservations = {}
 ---@field writes_per_s number? the highest load at which the run would have had all data
 
 --- The labels of the reservations that both sides of a comparison share, by code. They do not change its verdict.
-local REDUCTIONS = { less_data = "reduced", fewer_files = "reduced", unsimulated_setting = "ignored" }
+local REDUCTIONS =
+  { less_data = "reduced", fewer_files = "reduced", unsimulated_setting = "ignored" }
 local VISIBLE = list.set_of("visible.p50 visible.p90 visible.p99 visible.max")
 
 -- A reservation that begins during the run does not apply to an earlier window. The last column says that the run had
@@ -108,8 +109,8 @@ function reservations.summarize(results, lag_arguments)
   return {
     lines = list.map(kinds,
       function(alike) return { label = REDUCTIONS[alike[1].code], text = alike[1].text } end),
-    command = has_command
-      and { label = "all data, at a lower load", text = replace_writes(lag_arguments, per_s) } or nil,
+    command = has_command and { label = "all data, at a lower load",
+      text = replace_writes(lag_arguments, per_s) } or nil,
   }
 end
 

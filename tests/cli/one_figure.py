@@ -55,12 +55,12 @@ def parse(text: str) -> float:
 
 
 def printed_by_run(summary: str) -> Figures:
-    """Returns the figures in the rows of one run."""
-    rows = " ".join(re.findall(r"^  (?:writes|visible|outages|pods) (.*(?:\n {15}.*)*)", summary, re.MULTILINE))
+    """Returns the figures in the rows of one run. A percentile is the higher of the whole run and the worst window."""
+    rows = " ".join(re.findall(r"^  (?:writes|visible|worst window|outages|pods) (.*(?:\n {15}.*)*)", summary, re.MULTILINE))
     rows = " ".join(rows.split())
     patterns = {name: f"{text} {VALUE}" for text, name in BEFORE.items()}
     patterns |= {name: f"{VALUE} {text}" for text, name in AFTER.items()}
-    return {name: parse(found[1]) for name, pattern in patterns.items() if (found := re.search(pattern, rows))}
+    return {name: max(map(parse, found)) for name, pattern in patterns.items() if (found := re.findall(pattern, rows))}
 
 
 def printed_by_report(report: str) -> Figures:

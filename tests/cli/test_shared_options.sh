@@ -44,7 +44,7 @@ done <<'END'
 --without explain run shrink sweep
 --verbose check explain import-k8s lag report run sweep
 --budget check diff explain fuzz run shrink sweep
---timeout check diff explain matrix run shrink sweep
+--timeout check diff explain lag matrix run shrink sweep
 --time fuzz
 END
 ! grep -E '\{"--(release|junit|out|without|verbose|budget|timeout)", ' "$sources"/sim/cli/commands/cmd_*.c |

@@ -44,17 +44,18 @@ add_test(NAME scenarios.ordinary_use
     COMMAND replisim sweep ${PROJECT_SOURCE_DIR}/scenarios/nemesis/everything.lua --set ordinary=1 --seeds 1..40 --jobs 1)
 set_tests_properties(scenarios.ordinary_use PROPERTIES LABELS "sim;slow")
 
-# These seeds reach orders of events that depend on the timing of the whole run.
+# These seeds reach orders of events that depend on the timing of the whole run. A seed whose faults end shortly
+# before the scenario does needs a limit on `refused`, because its last writes find no writer.
 function(ordinary_seed_test name seed)
     add_test(NAME scenarios.${name}
         COMMAND replisim run ${PROJECT_SOURCE_DIR}/scenarios/nemesis/everything.lua --set ordinary=1 --set siege=0
-            --set core=0 --seed ${seed})
+            --set core=0 --seed ${seed} ${ARGN})
     set_tests_properties(scenarios.${name} PROPERTIES LABELS sim)
 endfunction()
 # A pull begins while another one gives up the last place for a partial file.
 ordinary_seed_test(place_during_release 83011386)
 # A walk reaches a file that the node's own rewrite has replaced, before the disk reports that.
-ordinary_seed_test(walk_during_rewrite 85005435)
+ordinary_seed_test(walk_during_rewrite 85005435 --at-most refused=100)
 # A starting node has no leader for minutes, and only then begins to wait for the holder of lost files.
 ordinary_seed_test(lost_files_without_leader 85010988)
 # A copy is damaged after an interrupted start has verified it, and its first repair fails.
@@ -66,7 +67,7 @@ ordinary_seed_test(late_leave_notices 416401395)
 # The successor of a misconfigured node appears while the generator restores the configuration.
 ordinary_seed_test(late_successor 416403409)
 # A writer hears from a silent leader between two ticks, and accepts a file before it reports that leader.
-ordinary_seed_test(leader_between_ticks 416451230)
+ordinary_seed_test(leader_between_ticks 416451230 --at-most refused=100)
 # A full queue displaces the source of a merge, and refuses it again before that pull has reported its end.
 ordinary_seed_test(displaced_stand_in 416456798)
 

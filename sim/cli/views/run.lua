@@ -27,6 +27,23 @@ end
 
 local function label_prefix(name) return name and name .. ": " or "" end
 
+--- Adds the highest percentiles of any window below those of the whole run, because --at-most judges both.
+local function add_worst_window(rows, parts, figures)
+  local worst = {}
+  for _, part in ipairs(list.filter(parts or {}, function(each) return each.window ~= "" end)) do
+    for _, name in ipairs { "p50", "p90", "p99", "max" } do
+      local key = name .. "_s"
+      worst[key] = list.copy(figures[key] or {},
+        { median = math.max(outcome.worst(worst[key]), part[name] or math.huge) })
+    end
+  end
+  for index, row in ipairs(next(worst) and rows or {}) do
+    if row[1] == "visible" then
+      table.insert(rows, index + 1, { "worst window", outcome.rows(worst)[1][2] })
+    end
+  end
+end
+
 local function print_run_header(out, result)
   local figures = outcome.read(result.outcome)
   local cause = violations.by_rank(result.violations)[1] --[[@as table?]]
@@ -39,6 +56,7 @@ local function print_run_header(out, result)
     is_success(result) and reservation or "",
     guarantees.has_measure_only(result.guarantees) and verdict.limits(result.limits) or "")
   local rows = outcome.rows(figures)
+  add_worst_window(rows, result.visible_parts, figures)
   if result.verdict == "fail" and cause and cause.line then
     table.insert(rows, 1, { "failed check", { ("%s:%d"):format(cause.file, cause.line) } })
   end

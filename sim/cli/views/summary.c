@@ -37,7 +37,6 @@ void cli_summary_print(const struct sim_result *result, const struct cli_summary
     struct sim_result brief = *result;
     brief.counters_count = brief.metric_count = brief.decision_count = 0;
     brief.lag.parts = brief.lag.transfers = brief.lag.slow_copies = NULL;
-    brief.visible.parts = NULL;
     json_t *document = sim_result_members(&brief);
     annotate_violations(result, json_object_get(document, "violations"));
 

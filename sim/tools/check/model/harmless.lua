@@ -211,7 +211,8 @@ end
 --- Returns the image's repository and the seed addresses of a container, which identify the cluster that it joins.
 local function identify_cluster(container)
   local _, seeds = patch.find(value.list(container, "env"), "name", "ARC_CLUSTER_SEEDS")
-  return repository_of(value.at(container, "image")) .. " " .. value.scalar(value.at(seeds, "value"))
+  return repository_of(value.at(container, "image"))
+    .. " " .. value.scalar(value.at(seeds, "value"))
 end
 
 --- Returns true if an edit is of a workload that --select leaves out, although it joins the cluster on either side.

@@ -104,8 +104,8 @@ end
 local function describe_fewer_files(context, plan, writes)
   local files_per_s = (plan.affordable or plan).files_per_s
   if not context.model.workloads[1] then files_per_s = writes.writes_per_s * writes.measurements end
-  return files_per_s < plan.files_per_s and ("The run had only %.0f of the %.0f new files a second \z
-    that the load makes."):format(files_per_s, plan.files_per_s) or nil
+  return files_per_s < plan.files_per_s and ("The run had only %.0f of the %.0f new files a \z
+    second that the load makes."):format(files_per_s, plan.files_per_s) or nil
 end
 
 local function describe_excess(context)

@@ -499,7 +499,8 @@ end
 local function find_open_limit(context, results)
   for name in pairs(context.limits) do
     for _, result in ipairs(results) do
-      if result.limits[name] == "undecided" or result.limits[name] == "untested" then return name end
+      local status = result.limits[name]
+      if status == "undecided" or status == "untested" then return name end
     end
   end
 end
@@ -513,7 +514,8 @@ local function qualify_pass(context, outcome, results)
   elseif outcome.operation.is_trial and count("still_open_s") < #outcome.seeds then
     outcome.verdict, outcome.reason = "skipped", "the rollout did not get far enough to tell"
   elseif open_limit then
-    outcome.verdict, outcome.reason = "undecided", "a run has not decided the limit on " .. open_limit
+    outcome.verdict = "undecided"
+    outcome.reason = "a run has not decided the limit on " .. open_limit
   end
 end
 
