@@ -147,7 +147,8 @@ function verdict.with_scenarios(context, outcomes, scenarios)
   local own = verdict.of_check(has_error and list.copy(context, { is_strict = false }) or context,
     outcomes)
   assert(own == "fail" or not (context.change or {}).fails_without_runs)
-  return verdicts.worst { own, scenarios and scenarios.verdict } --[[@as preflight.Verdict]]
+  local worst = verdicts.worst { own, scenarios and scenarios.verdict }
+  return worst --[[@as preflight.Verdict]]
 end
 
 return verdict
