@@ -24,16 +24,32 @@ replisim_library(replisim_node FOLDERS tools/node tools/node/calibrate
 replisim_library(replisim_peer FOLDERS tools/peer DEPENDS replisim_sim replisim_lua replisim_process replisim_uv)
 replisim_library(replisim_live FOLDERS tools/live/* DEPENDS replisim_script replisim_process replisim_uv)
 
-# replisim_embed_lua(TARGET COMPILER) adds the program's own Lua modules to a target (base/lua/host.h).
+# replisim_embed_lua(TARGET COMPILER) adds the program's own Lua modules to a target (base/lua/host.h). With a compiler,
+# they are embedded as bytecode, so that no process has to parse them.
 function(replisim_embed_lua target compiler)
     set(root ${CMAKE_SOURCE_DIR})
-    set(output ${CMAKE_CURRENT_BINARY_DIR}/lua_modules.c)
     file(GLOB_RECURSE modules CONFIGURE_DEPENDS RELATIVE ${root} ${root}/sim/*.lua ${root}/reports/*.lua)
-    list(TRANSFORM modules PREPEND ${root}/ OUTPUT_VARIABLE module_files)
-    add_custom_command(OUTPUT ${output} DEPENDS ${root}/sim/base/lua/embed.cmake ${module_files} VERBATIM
-        COMMAND ${CMAKE_COMMAND} -DROOT=${root} "-DMODULES=${modules}" -DOUTPUT=${output} -DLUAC=${compiler}
-            -P ${root}/sim/base/lua/embed.cmake)
-    target_sources(${target} PRIVATE ${output})
+    foreach(path IN LISTS modules)
+        string(REGEX REPLACE "\\.lua$" "" name ${path})
+        string(REPLACE "/" "." name ${name})
+        set(chunk ${root}/${path})
+        if(compiler)
+            set(chunk ${CMAKE_CURRENT_BINARY_DIR}/${name}.luac)
+            add_custom_command(OUTPUT ${chunk} DEPENDS ${root}/${path} WORKING_DIRECTORY ${root} VERBATIM
+                COMMAND ${compiler} -o ${chunk} ${path})
+            target_sources(${target} PRIVATE ${chunk})
+        endif()
+        string(MAKE_C_IDENTIFIER ${name} array)
+        string(APPEND arrays "static const unsigned char ${array}[] = {\n#embed \"${chunk}\"\n};\n")
+        string(APPEND rows "{\"${name}\", \"@${path}\", (const char *)${array}, sizeof ${array}},\n")
+    endforeach()
+    file(CONFIGURE OUTPUT lua_modules.c @ONLY CONTENT [[#include "sim/base/lua/modules_internal.h"
+@arrays@const struct sim_lua_module sim_lua_modules[] = {
+@rows@{}};
+]])
+    target_sources(${target} PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/lua_modules.c)
+    # In some modes, ccache does not notice that an embedded file has changed.
+    set_property(TARGET ${target} PROPERTY C_COMPILER_LAUNCHER env CCACHE_DISABLE=1)
 endfunction()
 if(NOT CMAKE_CROSSCOMPILING) # Bytecode depends on the host's byte order.
     find_program(REPLISIM_LUAC luac5.4)

@@ -1,4 +1,4 @@
-/* The table of embedded Lua modules, which embed.cmake generates. */
+/* The table of embedded Lua modules, which sim/CMakeLists.txt generates. */
 #ifndef REPLISIM_SIM_BASE_LUA_MODULES_INTERNAL_H
 #define REPLISIM_SIM_BASE_LUA_MODULES_INTERNAL_H
 
