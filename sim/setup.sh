@@ -81,19 +81,45 @@ setup_find_missing()
     done
 }
 
-# setup_install NAME[>=VERSION]...: installs those of the packages that APT offers in a sufficient version.
+# setup_logged COMMAND...: appends the command's output to the log, and keeps it in $setup_output.
+setup_logged()
+{
+    setup_status=0
+    setup_output=$("$@" 2>&1 </dev/null) || setup_status=$?
+    mkdir -p build && printf '+ %s\n%s\n' "$*" "$setup_output" >>build/setup.log
+    return "$setup_status"
+}
+
+# setup_report_failure WHAT: shows the end of the last logged command's output.
+setup_report_failure()
+{
+    printf '%s\n' "$setup_output" | tail -n 10 >&2
+    setup_say "warning: $1 failed; its output is in build/setup.log"
+}
+
+# setup_apt ARGUMENT...: runs apt-get, and waits up to ten minutes for its locks. APT itself can wait only for that of dpkg.
+setup_apt()
+{
+    deadline=
+    until setup_logged $as_root env LC_ALL=C DEBIAN_FRONTEND=noninteractive apt-get "$@" -q -o DPkg::Lock::Timeout=5; do
+        case $setup_output in *'Could not get lock'*) ;; *) return 1 ;; esac
+        [ -n "$deadline" ] || setup_say "waiting for another process that uses APT"
+        [ "$(date +%s)" -lt "${deadline:=$(($(date +%s) + 600))}" ] || return 1
+        sleep 1
+    done
+}
+
+# setup_install NAME[>=VERSION]...: installs those of the packages that APT offers in a sufficient version. Sets
+# $obstacle to the reason if it could not.
 setup_install()
 {
-    if [ "$(id -u)" -eq 0 ]; then
-        as_root=
-    elif command -v sudo >/dev/null 2>&1; then
-        as_root=sudo
-    else
-        setup_say "note: no packages are installed, because you are not root and have no sudo"
-        return 0
+    as_root=
+    [ "$(id -u)" -eq 0 ] || as_root=sudo
+    if [ -n "$as_root" ] && ! command -v sudo >/dev/null 2>&1; then
+        obstacle="you are not root and have no sudo"
+        return
     fi
-    $as_root env DEBIAN_FRONTEND=noninteractive apt-get update -q >&2 ||
-        setup_say "warning: apt-get update failed; using the existing package lists"
+    setup_apt update || { setup_report_failure "apt-get update" && obstacle="APT failed"; }
     wanted=
     for package in "$@"; do
         offered=$(LC_ALL=C apt-cache policy "${package%%>=*}" | sed -n 's/^  Candidate: \([0-9]\)/\1/p')
@@ -102,7 +128,7 @@ setup_install()
     [ -n "$wanted" ] || return 0
     setup_say "installing:$wanted"
     # shellcheck disable=SC2086
-    $as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends $wanted >&2
+    setup_apt install -y --no-install-recommends $wanted || { setup_report_failure "apt-get install" && obstacle="APT failed"; }
 }
 
 # setup_packages NAME[>=VERSION]...: provides these Debian packages or their equivalents, or exits with one error that
@@ -116,29 +142,36 @@ setup_packages()
     # Some tests build copies of the checkout, which find libraft through this variable.
     export PKG_CONFIG_PATH="$PWD/build/libraft/lib/pkgconfig${PKG_CONFIG_PATH:+:$PKG_CONFIG_PATH}"
     export PATH="$PWD/build/toolchain/bin:$PATH"
+    obstacle=
     setup_find_missing "$@"
     if [ -n "$missing" ] && setup_has_apt; then
         # shellcheck disable=SC2086 # a list of words
-        setup_install $missing || :
+        setup_install $missing
         setup_find_missing "$@"
         case $missing in
-        *libraft-dev*) if sh sim/package/libraft.sh "$PWD/build/libraft" >&2; then setup_find_missing "$@"; fi ;;
+        *libraft-dev*)
+            setup_say "downloading libraft from Debian 13 (build/libraft); your APT sources and libraries are not changed"
+            setup_logged sh sim/package/libraft.sh "$PWD/build/libraft" || setup_report_failure "the download of libraft"
+            setup_find_missing "$@"
+            ;;
         esac
     fi
     case $missing in
     *' gcc>='* | *' cmake>='*)
         if command -v micromamba >/dev/null 2>&1; then
             setup_say "installing GCC and CMake from conda-forge (build/toolchain)"
-            if sh sim/package/toolchain.sh "$PWD/build/toolchain" >&2; then hash -r && setup_find_missing "$@"; fi
+            setup_logged sh sim/package/toolchain.sh "$PWD/build/toolchain" || setup_report_failure micromamba
+            hash -r
+            setup_find_missing "$@"
         else
             setup_say "note: with micromamba, this script installs GCC and CMake from conda-forge"
         fi
         ;;
     esac
-    # Without these two, reports have no plots and the program starts more slowly.
-    missing=$(echo "$missing" | sed 's/ gnuplot-nox//;s/ lua5[.]4//')
-    [ -z "$missing" ] || setup_fail "missing or too old:$missing. Install these Debian packages or your system's" \
-        "equivalents, or use the tarball; see docs/guides/install.md"
+    # Without these three, reports have no plots, the program starts more slowly, and tests link more slowly.
+    missing=$(echo "$missing" | sed 's/ gnuplot-nox//;s/ lua5[.]4//;s/ mold//')
+    [ -z "$missing" ] || setup_fail "${obstacle:+$obstacle, so these are still }missing or too old:$missing. Install these" \
+        "Debian packages or your system's equivalents, or use the tarball; see docs/guides/install.md"
     [ -z "$unknown" ] || setup_say "warning: assuming that equivalents of these Debian packages are installed:$unknown"
 }
 
@@ -146,10 +179,6 @@ setup_packages()
 # protocol/raft/libraft_guards.h does not guard against.
 setup_build_packages="gcc>=16 libc6-dev cmake>=4.4 ninja-build pkg-config libraft-dev>=0.22.1 liblua5.4-dev lua5.4
     libjansson-dev>=2.14 libssl-dev>=3.0.3 libuv1-dev>=1.44 liblz4-dev libxxhash-dev libsqlite3-dev libyaml-dev gnuplot-nox"
-# What the tests need on top.
-setup_test_packages="check faketime parallel clang-22 clang-format clang-tidy-22 curl dpkg-dev jq
-    iproute2 libclang-rt-22-dev gh git libxml2-utils lua-check mold mypy procps pyflakes3 python3 python3-yaml
-    rsync shellcheck sqlite3"
 
 # setup_conda_tool FOLDER COMMAND PACKAGE: puts a command that Debian lacks on the PATH. It is installed from conda-forge
 # into FOLDER if micromamba is available. Otherwise the tests that need it are skipped.
@@ -157,7 +186,11 @@ setup_conda_tool()
 {
     PATH=$PATH:$1/bin
     command -v "$2" >/dev/null 2>&1 && return
-    command -v micromamba >/dev/null 2>&1 && micromamba create -y -q -p "$1" -c conda-forge "$3" >&2 && return
+    if command -v micromamba >/dev/null 2>&1; then
+        setup_say "installing $3 from conda-forge"
+        setup_logged micromamba create -y -p "$1" -c conda-forge --override-channels "$3" && return
+        setup_report_failure micromamba
+    fi
     setup_say "warning: the tests that need $2 are skipped; install $2 or micromamba"
 }
 

@@ -63,35 +63,49 @@ done
 needs=$only
 if [ -n "$is_all" ]; then
     [ "$preset$only" = check ] || setup_fail "--all cannot be combined with another selection of tests"
-    needs='slow|lint'
+    needs='heavy|slow|lint'
 fi
 
-# shellcheck disable=SC2086 # lists of words
-setup_packages $setup_build_packages $setup_test_packages
+# provide NEED...: installs what the tests with each of these labels use, or what a build with that preset does.
+provide()
+{
+    for need in "$@"; do
+        case $need in
+        asan | clang | heavy) setup_packages clang-22 libclang-rt-22-dev openssl perl ;;
+        slow)
+            setup_packages chromium curl dpkg-dev fish gh parallel perl python3-yaml rsync zsh
+            setup_conda_tool "$root/build/kubectl" kubectl kubernetes-client=1.34
+            setup_conda_tool "$root/build/helm" helm kubernetes-helm=4
+            ;;
+        lint)
+            # One benchmark's source needs the headers of ns-3.
+            setup_packages clang-format-22 clang-tidy-22 g++ libns3-dev lua-check mypy pyflakes3 python3-yaml shellcheck
+            setup_conda_tool "$root/build/tools" lua-language-server lua-language-server=3.17
+            setup_conda_tool "$root/build/actionlint" actionlint actionlint=1.7
+            setup_conda_tool "$root/build/deno" deno deno=2.8
+            ;;
+        bench) setup_packages g++ libns3-dev python3-simpy3 time ;;
+        long)
+            setup_packages clang-22 dpkg-dev iproute2 libclang-rt-22-dev python3-yaml
+            setup_conda_tool "$root/build/kubectl" kubectl kubernetes-client=1.34
+            setup_conda_tool "$root/build/helm" helm kubernetes-helm=4
+            if [ -z "${REPLISIM_KUBERNETES_BIN:-}" ]; then
+                setup_conda_tool "$root/build/kubernetes" kube-apiserver kubernetes-server=1.34
+                setup_conda_tool "$root/build/etcd" etcd etcd
+            fi
+            ;;
+        esac
+    done
+}
+
+# shellcheck disable=SC2086 # a list of words
+setup_packages $setup_build_packages check git mold python3
 case $needs in
-*slow*)
-    setup_packages chromium fish zsh
-    setup_conda_tool "$root/build/kubectl" kubectl kubernetes-client=1.34
-    setup_conda_tool "$root/build/helm" helm kubernetes-helm=4
-    ;;
-bench) setup_packages g++ libns3-dev python3-simpy3 time ;;
+lint | nemesis) ;;
+*) setup_packages faketime jq libxml2-utils procps sqlite3 ;;
 esac
-case $needs in
-*lint*)
-    setup_packages g++ libns3-dev # One benchmark's source needs these headers.
-    setup_conda_tool "$root/build/tools" lua-language-server lua-language-server=3.17
-    setup_conda_tool "$root/build/actionlint" actionlint actionlint=1.7
-    setup_conda_tool "$root/build/deno" deno deno=2.8
-    ;;
-long)
-    setup_conda_tool "$root/build/kubectl" kubectl kubernetes-client=1.34
-    setup_conda_tool "$root/build/helm" helm kubernetes-helm=4
-    if [ -z "${REPLISIM_KUBERNETES_BIN:-}" ]; then
-        setup_conda_tool "$root/build/kubernetes" kube-apiserver kubernetes-server=1.34
-        setup_conda_tool "$root/build/etcd" etcd etcd
-    fi
-    ;;
-esac
+# shellcheck disable=SC2046 # a list of words
+provide "$preset" $(echo "$needs" | tr '|' ' ')
 # The tests need the Python for which the modules above were installed. A version manager's wrapper on the PATH would
 # lack them, and takes several times as long to start.
 mkdir -p build/python
@@ -136,7 +150,11 @@ elif [ -z "$only" ] && [ "$preset" != check ] && [ "$preset" != release ]; then
     left_out='source|lint|slow|bench|long'
 elif [ -z "$only" ]; then
     case " $* " in
-    *' -R'*) left_out='bench|long' ;;
+    *' -R'*)
+        left_out='bench|long'
+        # shellcheck disable=SC2046 # a list of words
+        provide $(ctest --test-dir "build/$preset" -LE "$left_out" "$@" --print-labels | sed -n 's/^  //p')
+        ;;
     *) left_out='heavy|lint|slow|bench|long' ;;
     esac
 fi

@@ -35,11 +35,11 @@ jobs:
       - name: test
         run: |
           docker run --rm "replisim:${GITHUB_REF_NAME#v}" run pod-rotation
-          docker run --rm "replisim:${GITHUB_REF_NAME#v}" fuzz fetch_server --time 1
+          docker run --rm "replisim:${GITHUB_REF_NAME#v}" fuzz fetch_server --budget 1
           mkdir unpacked
           tar -xzf dist/*-linux-*.tar.gz -C unpacked --strip-components=1
           unpacked/bin/replisim run pod-rotation
-          unpacked/bin/replisim fuzz fetch_server --time 1
+          unpacked/bin/replisim fuzz fetch_server --budget 1
       - name: sources
         # The LGPL requires the source of the libraries that the tarball contains.
         run: |

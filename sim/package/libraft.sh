@@ -11,7 +11,6 @@ trap 'rm -rf "$work"' EXIT
 cd "$work"
 # shellcheck disable=SC2016 # a variable of APT
 mirror=${REPLISIM_DEBIAN_MIRROR:-$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | head -n 1)}
-echo "downloading libraft from Debian 13 into $1; your APT sources and libraries are not changed"
 
 keyring=/usr/share/keyrings/debian-archive-keyring.gpg
 if [ ! -f $keyring ]; then

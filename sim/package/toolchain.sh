@@ -6,8 +6,8 @@
 set -eu
 
 # The linker searches the compiler's folder, so the libraries that CMake depends on must not be there.
-micromamba create -y -q -p "$1/gcc" -c conda-forge --override-channels 'gcc_impl_linux-64=16' 'gxx_impl_linux-64=16'
-micromamba create -y -q -p "$1/cmake" -c conda-forge --override-channels 'cmake=4.4'
+micromamba create -y -p "$1/gcc" -c conda-forge --override-channels 'gcc_impl_linux-64=16' 'gxx_impl_linux-64=16'
+micromamba create -y -p "$1/cmake" -c conda-forge --override-channels 'cmake=4.4'
 # These files would make each program look for its libraries in FOLDER.
 rm "$1"/gcc/lib/gcc/*/*/specs
 rm -rf "${1:?}/bin"

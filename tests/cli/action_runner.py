@@ -18,6 +18,7 @@ import subprocess
 import sys
 import tarfile
 import threading
+import unittest.mock
 from typing import Any, NamedTuple
 
 import yaml  # type: ignore[import]
@@ -179,6 +180,16 @@ def check_arguments() -> None:
     pathlib.Path("real").replace(program)
 
 
+def check_arm_runner() -> None:
+    os.mkdir("arm")
+    pathlib.Path("arm/uname").write_text("#!/bin/sh\necho aarch64\n", encoding="utf-8")
+    os.chmod("arm/uname", 0o755)
+    with unittest.mock.patch.dict(os.environ, PATH=f"{os.getcwd()}/arm:{os.environ['PATH']}"):
+        codes = run_action(("set-aside", "check"), manifests="a.yaml")
+    assert codes == {"prepare": 2, "build": 2, "comment": 0}, codes
+    assert re.search("ERROR.*only on x86-64, but this runner is aarch64", comments[3]["body"], re.S), comments
+
+
 def main() -> None:
     program, sources = sys.argv[1:]
     prepare(program, sources)
@@ -239,6 +250,7 @@ def main() -> None:
     assert len(comments) == 5 and "could not be installed" in comments[3]["body"], comments
 
     check_arguments()
+    check_arm_runner()
 
     with tarfile.open("-release.tar.gz", "w:gz") as archive:
         archive.add("temp/replisim-program", "replisim-1.0")

@@ -10,7 +10,7 @@ fi
 
 # ---- A mock system: installed.txt and offered.txt hold "NAME VERSION", and modules/ has the files of pkg-config ----
 mkdir -p bin modules sim/package
-for tool in awk cp dpkg env grep head mkdir pkg-config sed sh sort; do
+for tool in awk cp date dpkg env grep head mkdir pkg-config rm sed sh sleep sort tail tee; do
     ln -s "$(command -v $tool)" bin
 done
 
@@ -41,7 +41,7 @@ setup()
 {
     mock dpkg-query 'sed -n "s/^$4 /install ok installed /p" installed.txt'
     mock apt-cache 'sed -n "s/^$2 /  Candidate: /p" offered.txt'
-    mock apt-get 'echo "$*" >>calls.txt; for name; do sed -n "/^$name /p" offered.txt >>installed.txt; done'
+    mock apt-get 'echo "$*" | tee -a calls.txt; for name; do sed -n "/^$name /p" offered.txt >>installed.txt; done'
     echo 'mkdir -p "$1/lib/pkgconfig" && cp raft.pc "$1/lib/pkgconfig"' >sim/package/libraft.sh
 }
 mock id 'echo 0'
@@ -57,15 +57,36 @@ expect 0 '' 'all is there'
 
 setup gcc 'cmake>=3.25'
 expect 0 'installing: cmake$' 'one is missing'
+[ "$(cat out.txt err.txt)" = 'installing: cmake' ] || fail "APT's output is shown: $(cat out.txt err.txt)"
+grep -q '^install .* cmake' build/setup.log || fail "APT's output is not in the log: $(cat build/setup.log)"
+
+mv bin/apt-get bin/working
+echo 'jq 1.6' >>offered.txt
+# shellcheck disable=SC2016 # for the mock
+mock apt-get '[ ! -e "$1.lock" ] || { rm "$1.lock"; echo "E: Could not get lock /var/lib/x" >&2; exit 100; }; working "$@"'
+: >update.lock
+: >install.lock
+setup jq
+expect 0 'waiting for another process' 'APT is locked'
+[ "$(wc -l <calls.txt)" -eq 2 ] || fail "APT is not asked again: $(cat calls.txt)"
+
+mock apt-get 'echo "E: No space left" >&2; exit 100'
+setup libssl-dev
+expect 2 '^error: APT failed, .* libssl-dev[.]' 'APT fails'
+grep -q 'No space left' err.txt || fail "APT's error is not shown: $(cat err.txt)"
+mv bin/working bin/apt-get
 
 setup 'gcc>=16'
 expect 2 'too old: gcc>=16[.]' 'the epoch is not the version'
 grep -q micromamba err.txt || fail "micromamba is not suggested: $(cat err.txt)"
 
-mock micromamba 'exit 0'
+mock micromamba 'case " $* " in *" -q "*) ;; *) echo "no such version" >&2 ;; esac; exit 1'
 mock cc 'echo 12'
 printf '#!/bin/sh\necho 16.2.0\n' >new-cc
 chmod +x new-cc
+cp "$sources/sim/package/toolchain.sh" sim/package
+setup 'gcc>=16'
+expect 2 'no such version' 'micromamba fails'
 # shellcheck disable=SC2016 # for the mock
 echo 'mkdir -p "$1/bin" && cp new-cc "$1/bin/cc"' >sim/package/toolchain.sh
 setup 'gcc>=16'
@@ -74,8 +95,8 @@ setup 'gcc>=16'
 [ ! -s err.txt ] || fail "the compiler is already installed: $(cat err.txt)"
 rm bin/micromamba
 
-setup gcc 'libraft-dev>=0.22.1' 'libssl-dev>=3.0.3' mold
-expect 2 'too old: libraft-dev>=0.22.1 libssl-dev>=3.0.3 mold[.] .*install.md' 'nothing can be downloaded'
+setup gcc 'libraft-dev>=0.22.1' 'libssl-dev>=3.0.3' check
+expect 2 'too old: libraft-dev>=0.22.1 libssl-dev>=3.0.3 check[.] .*install.md' 'nothing can be downloaded'
 
 module raft 0.22.1
 setup 'libraft-dev>=0.22.1'
@@ -86,7 +107,7 @@ setup 'libraft-dev>=0.22.1'
 
 rm -r build
 mock id 'echo 1000'
-setup 'libraft-dev>=0.22.1' gnuplot-nox lua5.4
+setup 'libraft-dev>=0.22.1' gnuplot-nox lua5.4 mold
 expect 0 '' 'libraft and optional packages without root'
 setup libssl-dev
 expect 2 'no sudo' 'a library without root'
@@ -96,7 +117,7 @@ mock id 'echo 0'
 echo 'libraft-dev 0.22.1-1' >offered.txt
 setup 'libraft-dev>=0.22.1'
 expect 0 'installing: libraft-dev$' 'a newer Debian'
-[ ! -e build ] || fail "a newer Debian unpacks libraft"
+[ ! -e build/libraft ] || fail "a newer Debian unpacks libraft"
 
 # ---- Without APT ----
 rm bin/apt* bin/dpkg*

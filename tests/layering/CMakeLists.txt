@@ -9,11 +9,9 @@ else()
 endif()
 add_test(NAME layering.self_test
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/self_test.sh ${layering} ${CMAKE_C_COMPILER})
-add_test(NAME format COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/format.sh ${CMAKE_SOURCE_DIR})
 set_tests_properties(layering.calls layering.symbols PROPERTIES LABELS unit)
 # These tests read only the sources, so one build is enough to run them.
-set_tests_properties(layering.arrows layering.self_test format PROPERTIES LABELS "unit;source")
-set_tests_properties(format PROPERTIES SKIP_RETURN_CODE 77)
+set_tests_properties(layering.arrows layering.self_test PROPERTIES LABELS "unit;source")
 
 # Check that the tests named in the docs exist, and that this check fails on an unknown name.
 set(named ${CMAKE_CURRENT_SOURCE_DIR}/named_tests.sh)

@@ -66,13 +66,13 @@ runs:
       run: bash "$GITHUB_ACTION_PATH/steps.sh" unpack
     - id: restore
       if: inputs.tarball == ''
-      uses: actions/cache/restore@v5
+      uses: actions/cache/restore@v6
       with:
         path: ${{ steps.prepare.outputs.program }}
         key: ${{ steps.prepare.outputs.key }}
     # The build takes GCC and CMake from conda-forge if the system's are too old.
     - if: inputs.tarball == '' && steps.restore.outputs.cache-hit != 'true'
-      uses: mamba-org/setup-micromamba@v2
+      uses: mamba-org/setup-micromamba@v3
       with:
         micromamba-binary-path: ${{ runner.temp }}/replisim-micromamba/micromamba
         init-shell: none
@@ -81,14 +81,14 @@ runs:
       run: bash "$GITHUB_ACTION_PATH/steps.sh" build
     # The program is saved before the check, because a job that fails saves no cache at its end.
     - if: inputs.tarball == '' && steps.restore.outputs.cache-hit != 'true'
-      uses: actions/cache/save@v5
+      uses: actions/cache/save@v6
       with:
         path: ${{ steps.prepare.outputs.program }}
         key: ${{ steps.prepare.outputs.key }}
     # GitHub never changes a cache, so each job saves its runs under a new key, and restores the newest of its event.
     # It prefers a pull request's own cache to a newer one of the base branch, so that of the last push is restored too.
     - if: github.event_name != 'push' && github.event_name != 'schedule'
-      uses: actions/cache/restore@v5
+      uses: actions/cache/restore@v6
       with:
         path: ${{ steps.prepare.outputs.runs }}
         key: ${{ steps.prepare.outputs.runs-prefix }}/push/${{ github.run_id }}-${{ github.run_attempt }}
@@ -98,7 +98,7 @@ runs:
       env:
         INPUT_NAME: ${{ inputs.name }}
       run: bash "$GITHUB_ACTION_PATH/steps.sh" set-aside
-    - uses: actions/cache/restore@v5
+    - uses: actions/cache/restore@v6
       with:
         path: ${{ steps.prepare.outputs.runs }}
         key: ${{ steps.prepare.outputs.runs-prefix }}/${{ github.event_name }}/${{ github.run_id }}-${{ github.run_attempt }}
@@ -126,7 +126,7 @@ runs:
         PULL_COMMIT: ${{ github.event.pull_request.head.sha }}
       run: bash "$GITHUB_ACTION_PATH/steps.sh" comment
     - if: ${{ !cancelled() && steps.check.outputs.exit-code != '' }}
-      uses: actions/cache/save@v5
+      uses: actions/cache/save@v6
       with:
         path: ${{ steps.prepare.outputs.runs }}
         key: ${{ steps.prepare.outputs.runs-prefix }}/${{ github.event_name }}/${{ github.run_id }}-${{ github.run_attempt }}

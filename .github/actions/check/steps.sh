@@ -73,12 +73,7 @@ build()
         sh "$root/.github/actions/check/build.sh" "$work/build" "$work/program"
     else
         (cd "$root" && sh -ec '. sim/setup.sh && setup_packages debootstrap debian-archive-keyring')
-        "${as_root[@]}" debootstrap --variant=minbase --include=ca-certificates \
-            --keyring=/usr/share/keyrings/debian-archive-keyring.gpg trixie "$work"
-        "${as_root[@]}" cp "$(command -v micromamba)" "$work/usr/local/bin"
-        "${as_root[@]}" mkdir "$work/sources"
-        tar -C "$root" -c "${sources[@]}" | "${as_root[@]}" tar -C "$work/sources" -x
-        "${as_root[@]}" chroot "$work" env TMPDIR=/tmp sh /sources/.github/actions/check/build.sh /build /program
+        "${as_root[@]}" sh "$root/.github/actions/check/build_in_debian.sh" "$work" "$(command -v micromamba)" "${sources[@]}"
     fi
     cp -R "$work/program" "$program"
     "${as_root[@]}" rm -rf --one-file-system "$work"
@@ -326,6 +321,12 @@ comment()
         "which forks do not get. The summary of the job has the result."
 }
 
+if [[ $1 =~ ^(prepare|unpack|build)$ && $(uname -m) != x86_64 ]]; then
+    rm -f "$result"
+    echo "replisim runs only on x86-64, but this runner is $(uname -m). Use one such as ubuntu-latest." >"$errors"
+    echo "::error::$(<"$errors")"
+    exit 2
+fi
 case $1 in
 prepare | unpack | build | check | comment) "$1" ;;
 set-aside) [ ! -d "$cache" ] || mv -T "$cache" "$cache.push" ;;
