@@ -15,15 +15,29 @@ fail()
 # run ARGUMENT...: sets $code; leaves out.txt and err.txt.
 run()
 {
-    code=0
-    "$program" "$@" >"$scratch/out.txt" 2>"$scratch/err.txt" || code=$?
+    run_with_path "$PATH" "$@"
 }
 
 # run_without_plots ARGUMENT...: like run, but hides gnuplot, which takes most of the time of a short run with --out.
 run_without_plots()
 {
-    code=0
-    PATH=/nonexistent "$program" "$@" >"$scratch/out.txt" 2>"$scratch/err.txt" || code=$?
+    run_with_path /nonexistent "$@"
+}
+
+# run_with_path PATH ARGUMENT...: also gives `check` the cache that CMakeLists.txt shares among some tests, and validates
+# the file of --junit if the program has written it.
+run_with_path()
+{
+    run_path=$1 code=0
+    shift
+    if [ "${1:-}" = check ] && [ -n "${REPLISIM_TEST_CACHE:-}" ]; then
+        shift
+        set -- check --cache-dir "$REPLISIM_TEST_CACHE" "$@"
+    fi
+    PATH=$run_path "$program" "$@" >"$scratch/out.txt" 2>"$scratch/err.txt" || code=$?
+    while [ $# -gt 1 ] && [ "$1" != --junit ]; do shift; done
+    [ $# -gt 1 ] && [ -f "$2" ] && grep -q '<property name="verdict"' -- "$2" || return 0
+    junit_errors=$(xmllint --noout --schema "$sources/tests/data/junit.xsd" - <"$2" 2>&1) || fail "JUnit: $junit_errors"
 }
 
 # run_on_terminal ARGUMENT...: likewise, with standard error on a terminal. No argument needs quotes.

@@ -29,16 +29,36 @@ local text = markup.escape_xml
 ---@field warnings string[]
 ---@field cases string[] <testcase> elements
 
+---@param content string XML
+local function test_case(name, class, seconds, content)
+  return tag('<testcase name="%s" classname="%s" time="%.3f">', name, class, seconds) .. content
+    .. "</testcase>"
+end
+
+local function output(details) return "<system-out>" .. text(details) .. "</system-out>" end
+
+---@param element "failure"|"error"|"skipped"|"system-out"
+---@param kind string the type of a failure or an error
+local function result_element(element, kind, message, details)
+  if element == "system-out" then return output(details) end
+  if element == "skipped" then return tag('<skipped message="%s"/>', message) .. output(details) end
+  return tag('<%s message="%s" type="%s">%s</%s>', element, message, kind,
+    markup.raw(text(details)), element)
+end
+
+local function error_case(name, class, kind, reason)
+  return test_case(name, class, 0, result_element("error", kind, reason, reason))
+end
+
 --- Prints a suite. If its command does not succeed and no test case shows why, it gets one that does.
 ---@param out terminal.Output
 ---@param suite junit.Suite
 local function print_suite(out, suite)
   local is_success = suite.verdict == "pass" or suite.verdict == "measured"
   if not is_success and suite.failures + suite.errors == 0 then
-    local reason = suite.reason or suite.verdict
     suite.errors = 1
-    table.insert(suite.cases, tag('<testcase name="complete" classname="replisim">\z
-      <error message="%s" type="%s">%s</error></testcase>', reason, suite.verdict, reason))
+    table.insert(suite.cases,
+      error_case("complete", "replisim", suite.verdict, suite.reason or suite.verdict))
   end
   local name = tag(' name="%s"', suite.name)
   local counts = tag(' tests="%d" failures="%d" errors="%d" time="%.3f"',
@@ -173,9 +193,8 @@ function junit.sweep(out, sweep)
   end
   if sweep.problem then
     suite.errors = suite.errors + 1
-    table.insert(suite.cases, 1, tag('<testcase name="sweep" classname="replisim">\z
-      <error message="%s" type="%s">%s</error></testcase>',
-      PROBLEMS[sweep.problem], sweep.problem, PROBLEMS[sweep.problem]))
+    table.insert(suite.cases, 1,
+      error_case("sweep", "replisim", sweep.problem, PROBLEMS[sweep.problem]))
   end
   print_suite(out, suite)
 end
@@ -220,10 +239,8 @@ function junit.fuzz(out, report)
     local details =
       terminal.render { view = "fuzz.part_details", has_colour = false, document = part }
     if details == "" and part.verdict ~= "pass" then details = part.verdict .. "\n" end
-    local message = part.verdict ~= "pass" and tag(' message="%s"', details:match("[^\n]+"))
-    return tag('<testcase name="%s" classname="replisim.fuzz" time="%.3f"><%s%s>%s</%s></testcase>',
-      part.name, part.seconds, element, markup.raw(message or ""),
-      markup.raw(text(details .. table.concat(part.notes or {}, "\n"))), element)
+    return test_case(part.name, "replisim.fuzz", part.seconds, result_element(element, part.verdict,
+      details:match("[^\n]+"), details .. table.concat(part.notes or {}, "\n")))
   end)
   print_suite(out, { name = "replisim fuzz", failures = counts.failure, errors = counts.error,
     skipped = counts.skipped, seconds = seconds, release = "current", warnings = {},
@@ -237,8 +254,8 @@ local function describe_operation(check, operation, findings)
     return tag("<system-out>one-way: %s</system-out>", assert(upgrade.one_way(check)))
   end
   if operation.verdict == "error" or operation.verdict == "undecided" then
-    return tag('<error message="%s">%s&#10;%s</error>', operation.reason, operation.reason,
-      operation.reproduce or "")
+    return result_element("error", operation.verdict, operation.reason,
+      operation.reason .. "\n" .. (operation.reproduce or ""))
   end
   local first, has_fix, failures, others = nil, false, "", ""
   for _, symptom in ipairs(operation.symptoms) do
@@ -256,21 +273,21 @@ local function describe_operation(check, operation, findings)
   end
   local rollout = has_fix and wording.rollout(check, true) or {}
   if rollout[1] then failures = failures .. wording.ROLLOUT .. wording.plain(rollout) end
-  return (first and tag('<failure message="%s" type="%s">%s</failure>', first.sentence, first.kind,
-    markup.raw(text(failures))) or "") .. "<system-out>" .. text(others) .. "</system-out>"
+  return (first and result_element("failure", first.kind, first.sentence, failures) or "")
+    .. output(others)
 end
+
+local CHECK_ELEMENTS =
+  { fail = "failure", undecided = "error", error = "error", skipped = "skipped" }
 
 --- Returns the test case of an item that was not judged, and its verdict. It passes once it is accepted.
 local function describe_item(check, item)
   local message = answer.item_text(item)
   local verdict = item.is_accepted and "pass" or check.is_strict and "fail" or "skipped"
-  local content = ({
-    pass = "<system-out>%s</system-out>", skipped = '<skipped message="%s">%s</skipped>',
-    fail = '<failure message="%s" type="not_judged">%s</failure>',
-  })[verdict]
-  return tag('<testcase name="%s" classname="replisim.check.not_judged">', item.name)
-    .. tag(content, message, message .. "\n" .. answer.accept(check, { item })[2][1])
-    .. "</testcase>", verdict
+  local details = item.is_accepted and message
+    or message .. "\n" .. answer.accept(check, { item })[2][1]
+  return test_case(item.name, "replisim.check.not_judged", 0,
+    result_element(CHECK_ELEMENTS[verdict] or "system-out", "not_judged", message, details)), verdict
 end
 
 --- Returns the test case of a scenario of --scenarios, and its verdict.
@@ -280,14 +297,9 @@ local function describe_scenario(check, each)
     or each.verdict
   local cause = verdict == "error" and failure or each
   local details = table.concat({ cause.reason or message, cause.reproduce }, "\n")
-  local content = ({
-    fail = '<failure message="%s" type="scenario">%s</failure>',
-    undecided = '<error message="%s" type="undecided">%s</error>',
-    error = '<error message="%s">%s</error>', skipped = '<skipped message="%s">%s</skipped>',
-  })[verdict]
-  return tag('<testcase name="%s" classname="replisim.check.scenarios">', each.name)
-    .. (content and tag(content, message, details) or tag("<system-out>%s</system-out>", details))
-    .. "</testcase>", verdict
+  local content = result_element(CHECK_ELEMENTS[verdict] or "system-out",
+    verdict == "fail" and "scenario" or verdict, message, details)
+  return test_case(each.name, "replisim.check.scenarios", 0, content), verdict
 end
 
 --- Prints a check of manifests, with one test case for each operation, scenario, and item that was not judged.
@@ -300,8 +312,8 @@ function junit.check(out, check)
   end
   local cases = terminal.map(check.operations, function(operation)
     counts[operation.verdict] = (counts[operation.verdict] or 0) + 1
-    return tag('<testcase name="%s" classname="replisim.check">', operation.name)
-      .. describe_operation(check, operation, findings) .. "</testcase>"
+    local content = describe_operation(check, operation, findings)
+    return test_case(operation.name, "replisim.check", 0, content)
   end)
   for _, each in ipairs(check.scenarios and check.scenarios.each or {}) do
     local case, verdict = describe_scenario(check, each)
@@ -312,10 +324,9 @@ function junit.check(out, check)
     cases[#cases + 1], counts[verdict] = case, (counts[verdict] or 0) + 1
   end
   if check.stopped_by then
-    local reason = assert(answer.reason(check))
     counts.error = counts.error + 1
-    cases[#cases + 1] = tag('<testcase name="complete" classname="replisim.check">\z
-      <error message="%s">%s</error></testcase>', reason, reason)
+    cases[#cases + 1] =
+      error_case("complete", "replisim.check", check.stopped_by, assert(answer.reason(check)))
   end
   local warnings = { (upgrade.one_way(check)) }
   for _, texts in ipairs { wording.previews(check)[2], wording.notes(check, "warnings") } do
