@@ -14,7 +14,6 @@
 #include "protocol/role.h"
 
 #define NOTE_BYTES      160
-#define NS_PER_HOUR     (3600 * RP_NS_PER_S)
 #define DURATION_MAX_NS (UINT64_C(1) << 62)
 #define PPM_PER_ONE     1000000
 #define VOTERS_DEFAULT  5
@@ -261,18 +260,8 @@ static const struct row ROWS[] = {
 };
 #define ROW_TOTAL (sizeof ROWS / sizeof ROWS[0])
 
-/* Other names of these keys, some with a unit of their own. */
+/* Arc's names for keys that replisim names differently. */
 static const struct row ALIASES[] = {
-    {{"reconciliation.grace_window_hours", RP_CONFIG_INTEGER, "h", "24", "", ""},
-     .type = FIELD_DURATION,
-     .offset = AT(reconciliation_grace_ns),
-     .unit_ns = NS_PER_HOUR},
-    ROW_S("reconciliation.clock_skew", reconciliation_skew_ns, "300", ""),
-    ROW_S("reconciliation.list_timeout", reconciliation_list_timeout_ns, "300", ""),
-    ROW_S("reconciliation.run_timeout", reconciliation_run_timeout_ns, "1800", ""),
-    ROW_COUNT("reconciliation.sample_size", reconciliation_sample, "10", 100, ""),
-    ROW_COUNT("reconciliation.root_walk_max", reconciliation_root_walk, "1000", 1000000, ""),
-    ROW_BOOL("reconciliation.delete_unknown_databases", is_reconciliation_of_strays, "false", ""),
     ROW_S("server.shutdown_timeout", shutdown_timeout_ns, "25", ""),
 };
 #define ALIAS_TOTAL (sizeof ALIASES / sizeof ALIASES[0])

@@ -49,9 +49,7 @@ static const struct rp_config_key *key_if_known_to_arc(size_t index)
             return NULL;
         }
     }
-    const struct rp_config_key *key = rp_config_key_find(rp_view_text(name));
-    return strcmp(key->name, name) == 0 || strcmp(name, "server.shutdown_timeout") == 0 ? key
-                                                                                        : NULL;
+    return rp_config_key_find(rp_view_text(name));
 }
 
 /* ---- Conversions of the library `cast` --------------------------------------------------------- */

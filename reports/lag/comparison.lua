@@ -32,8 +32,19 @@ local LOSS_GATES = list.set_of("lost lost_files never_visible missing visible.mi
 
 local TYPICAL_DELAYS = list.set_of("visible.p50 visible.p90")
 
-local function count_runs(runs, applies) return #list.filter(runs, applies) end
-local function is_former(run) return run.has_former_visible end
+local function count_kinds(runs)
+  local early, measure_only, former, timed = 0, 0, 0, 0
+  for index = 1, #runs do
+    local run = runs[index]
+    if run.has_ended_early then early = early + 1 end
+    if run.has_former_visible then former = former + 1 end
+    if run.outcome and run.outcome.timed then timed = timed + 1 end
+    if run.guarantees and guarantees.has_measure_only(run.guarantees) then
+      measure_only = measure_only + 1
+    end
+  end
+  return { early = early, measure_only = measure_only, former = former, timed = timed }
+end
 
 --- Returns the runs to compare, and what they have in common.
 local function select_sides(match, is_unpaired)
@@ -43,53 +54,59 @@ local function select_sides(match, is_unpaired)
   local old, new = paired(match.old, match.new), paired(match.new, match.old)
   is_unpaired = is_unpaired or not new[1]
   if is_unpaired then old, new = match.old.runs, match.new.runs end
-  local function has_outcome(run) return run.outcome and run.outcome.timed end
-  local function has_ended_early(run) return run.has_ended_early end
-  local function is_measure_only(run) return guarantees.has_measure_only(run.guarantees or {}) end
-  local early_count = count_runs(new, has_ended_early)
-  return { old = old, new = new, is_unpaired = is_unpaired, is_partial = early_count > 0,
+  local before, now = count_kinds(old), count_kinds(new)
+  return { old = old, new = new, is_unpaired = is_unpaired, is_partial = now.early > 0,
     has_row = {}, -- by name, the rows so far that can replace a limit
-    early_count = math.min(count_runs(old, has_ended_early), early_count),
-    is_measure_only = count_runs(old, is_measure_only) + count_runs(new, is_measure_only) > 0,
-    has_former_visible = count_runs(old, is_former) + count_runs(new, is_former) > 0,
-    has_outcomes = count_runs(old, has_outcome) + count_runs(new, has_outcome) == #old + #new }
+    early_count = math.min(before.early, now.early),
+    is_measure_only = before.measure_only + now.measure_only > 0,
+    has_former_visible = before.former + now.former > 0,
+    has_outcomes = before.timed + now.timed == #old + #new }
 end
 
---- Reads a figure from the runs that have it. With `partners`, the run at the same position there must have it too.
-local function read_sample(runs, read, partners)
-  local sample = { values = {}, runs = {}, total = 0, greatest = 0, bound_count = 0 }
-  for index, run in ipairs(runs) do
-    local value, is_bound, total = read(run)
-    if value and (not partners or read(partners[index])) then
-      table.insert(sample.values, value)
-      table.insert(sample.runs, run)
-      sample.total, sample.greatest = sample.total + (total or 0), math.max(sample.greatest, value)
-      sample.is_bound = sample.is_bound or is_bound
-      sample.bound_count = sample.bound_count + (is_bound and 1 or 0)
+--- Reads a figure from the runs that have it.
+local function read_sample(runs, read, part, has_row)
+  local values, kept, sum, greatest, bound_count = {}, {}, 0, 0, 0
+  for index = 1, #runs do
+    local value, is_bound, total = read(runs[index], part, has_row)
+    if value then
+      values[#values + 1], kept[#kept + 1] = value, runs[index]
+      if total then sum = sum + total end
+      if value > greatest then greatest = value end
+      if is_bound then bound_count = bound_count + 1 end
     end
   end
-  sample.total = sample.total / math.max(#sample.values, 1)
-  return sample
+  return { values = values, runs = kept, total = sum / math.max(#values, 1), greatest = greatest,
+    is_bound = bound_count > 0, bound_count = bound_count }
+end
+
+--- Returns the runs of a sample whose seed the other sample has too.
+local function paired_runs(sample, other)
+  local has_seed = {}
+  for _, run in ipairs(other.runs) do has_seed[run.seed] = true end
+  return list.filter(sample.runs, function(run) return has_seed[run.seed] end)
 end
 
 --- A gate on a time that the outcome lacks, such as `behind` in runs with clients, reads the metric of its name.
-local function is_legacy(figure, sides)
-  if not (figure.legacy and sides.has_outcomes) then return figure.legacy ~= nil end
+local function uses_fallback(figure, sides)
+  if not (figure.fallback and sides.has_outcomes) then return figure.fallback ~= nil end
   return figure.gate and #sides.old * #sides.new > 0
     and not (figure.read(sides.old[1]) and figure.read(sides.new[1]))
 end
 
 local function new_test(figure, part, sides)
   local test = { figure = figure, part = part, is_unpaired = sides.is_unpaired,
-    is_legacy = is_legacy(figure, sides) }
-  local reader = test.is_legacy and figure.legacy or figure.read
-  local function read(run) return reader(run, part, sides.has_row) end
-  test.old = read_sample(sides.old, read, not test.is_unpaired and sides.new)
-  test.new = read_sample(sides.new, read, not test.is_unpaired and sides.old)
-  if not test.new.values[1] then
-    test.old, test.new = read_sample(sides.old, read), read_sample(sides.new, read)
+    uses_fallback = uses_fallback(figure, sides) }
+  local reader = test.uses_fallback and figure.fallback or figure.read
+  local function read(runs) return read_sample(runs, reader, part, sides.has_row) end
+  local old, new = read(sides.old), read(sides.new)
+  local has_gaps = #old.runs < #sides.old or #new.runs < #sides.new
+  local pairs_left = has_gaps and not test.is_unpaired and paired_runs(new, old) or {}
+  if pairs_left[1] then
+    old, new = read(paired_runs(old, new)), read(pairs_left)
+  elseif has_gaps or not new.runs[1] then
     test.is_unpaired = true
   end
+  test.old, test.new = old, new
   test.is_newly_open = test.old.values[1] ~= nil and not test.old.is_bound
     and 2 * test.new.bound_count > #test.new.values
   test.may_be_understated = sides.is_partial or test.is_newly_open
@@ -198,7 +215,7 @@ local function new_row(test, sides, has_pairs)
   local is_needed = is_named or lacks_visible and figure.family ~= nil
   if not is_needed and (is_absent or figure.is_optional and not test.has_harm) then return nil end
   local row = { figure = figure.name, unit = figure.unit, verdict = test.verdict,
-    label = test.is_legacy and figure.legacy_label or figure.label,
+    label = test.uses_fallback and figure.fallback_label or figure.label,
     part = figure.parts and test.has_harm and test.part or nil,
     is_gated = figure.family ~= nil, closed = figure.family ~= nil and test.is_exceeded == true,
     is_sum = test.is_sum, allowance = test.allowed, is_weak = test.is_weak,
@@ -308,7 +325,7 @@ end
 ---@return lag.Row[]
 function comparison.means(group)
   local match = { old = group, new = group, old_name = group.scenario }
-  local former = count_runs(group.runs, is_former) > 0 and figures.PER_NODE or {}
+  local former = count_kinds(group.runs).former > 0 and figures.PER_NODE or {}
   local judged = comparison.judge({ match }, list.extend(figures.with_gates({}), former))
   return comparison.tables(judged)[1].rows
 end

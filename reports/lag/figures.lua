@@ -28,8 +28,8 @@ local figures = {}
 ---@field unit "share"|"seconds"|"failures"|"bytes"|"count"
 ---@field least lag.Allowance a smaller change does not matter, unless a gate says so
 ---@field read lag.Reader
----@field legacy lag.Reader? replaces `read` on both sides if some run has no outcome
----@field legacy_label string? replaces `label` then
+---@field fallback lag.Reader? replaces `read` on both sides if some run has no outcome, as with traces and live runs
+---@field fallback_label string? replaces `label` then
 ---@field parts string[]? each that occurs has its own row, so that a gain in one cannot hide a loss in another
 ---@field list_parts (fun(old: lag.Run[], new: lag.Run[]): string[])? replaces `parts` if it returns any
 ---@field is_of_visible boolean? a gate cannot pass if a side lacks it because of its former definition
@@ -57,16 +57,18 @@ end
 
 local function of_metric(name)
   return function(run)
-    return run.values[name], measurement.is_lower_bound({ run }, name, 0)
+    return run.values[name], run.ceilings[name] and measurement.is_lower_bound({ run }, name, 0)
   end
 end
 
 --- `all` lists keys of the outcome, which are added.
 local function share(counted, all)
+  local read_count, parts = of_outcome(counted), {}
+  for key in all:gmatch("%S+") do parts[#parts + 1] = of_outcome(key) end
   return function(run)
     local total = 0
-    for key in all:gmatch("%S+") do total = total + (of_outcome(key)(run) or 0) end
-    return (of_outcome(counted)(run)), false, total
+    for index = 1, #parts do total = total + (parts[index](run) or 0) end
+    return read_count(run), false, total
   end
 end
 
@@ -110,12 +112,12 @@ end
 
 --- These members complete the definitions in sim/base/figure.h for some rows.
 local PECULIARITIES = {
-  lost = { legacy = lost_files, legacy_label = "lost files", is_loss = true },
+  lost = { fallback = lost_files, fallback_label = "lost files", is_loss = true },
   never_visible = { is_loss = true },
   ["visible.p99"] = { is_internal = true }, -- `all` gates the tail by `late` and the longest wait.
   ["visible.max"] = -- The waits that never ended have a row of their own.
     { read = of_outcome("slowest_s"), label = "slowest visible write" },
-  refused = { legacy = refused_writes },
+  refused = { fallback = refused_writes },
   -- Gates read these outages from the tables from which limits read them.
   incomplete = { read = of_metric("incomplete") }, no_reader = { read = of_metric("no_reader") },
   no_writer = { read = of_metric("no_writer") },
@@ -132,7 +134,7 @@ local function from_definition(definition)
   if definition.of then
     figure.unit, figure.read = "share", share(definition.total, definition.of)
   elseif key:find("_s$") then
-    figure.unit, figure.legacy = "seconds", not figure.is_of_visible and of_metric(name) or nil
+    figure.unit, figure.fallback = "seconds", not figure.is_of_visible and of_metric(name) or nil
     figure.is_delay = figure.is_of_visible and name ~= "visible.max"
   end
   return list.copy(figure, PECULIARITIES[name])

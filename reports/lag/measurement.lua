@@ -69,25 +69,6 @@ function measurement.refill_bounds(group)
     function(name) return name end)
 end
 
--- Older versions stopped measuring an outage when the scenario returned.
-local OPEN_OUTAGES = [[
-  SELECT run, key FROM document, json_each(result, ?1) WHERE result GLOB '*at_end":true*'
-    AND type = 'object' AND json_extract(value, '$.at_end')]]
-
---- Reads what older runs say about their lower bounds. They do not say whether the final checks ended a fault.
-local function read_legacy(runs)
-  for _, member in ipairs { "$.service", "$.availability" } do
-    for id, name in native.rows("it", OPEN_OUTAGES, member) do
-      if runs[id] then runs[id].ceilings[name] = math.huge end
-    end
-  end
-  for _, run in next, runs do
-    if run.lags and run.lags.late + run.lags.missing > 0 then
-      run.ceilings["stale.max"], run.ceilings.behind = math.huge, math.huge
-    end
-  end
-end
-
 --- Sets the `ceilings` of some runs of the current database, whose histograms have been read.
 ---@param runs table<integer, lag.Run> by id
 ---@param window string?
@@ -99,11 +80,12 @@ function measurement.read(runs, window)
   for id, name, ceiling in native.rows("itn", "SELECT run, name, ceiling FROM lower_bound") do
     if runs[id] and not window then runs[id].ceilings[name] = ceiling or math.huge end
   end
-  local legacy = {}
-  for id, run in next, runs do legacy[id] = not run.has_bounds and run or nil end
-  if next(legacy) then read_legacy(legacy) end
-  for _, run in next, window and runs or legacy do
-    for _, samples in ipairs { run, run.visible or run.per_node } do
+  for _, run in next, runs do -- Windows and traces have no stored ceilings.
+    if not run.has_bounds and run.lags and run.lags.late + run.lags.missing > 0 then
+      run.ceilings["stale.max"], run.ceilings.behind = math.huge, math.huge
+    end
+    local is_estimated = window or not run.has_bounds
+    for _, samples in ipairs(is_estimated and { run, run.visible or run.per_node } or {}) do
       if samples.lags then
         local assisted_count = run.is_unassisted and 0 or samples.lags.late
         estimate_ceilings(run, samples, (samples.cut_short or 0) + assisted_count)

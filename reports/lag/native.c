@@ -188,6 +188,29 @@ static int error_function_complement(lua_State *lua)
     return 1;
 }
 
+static int subset_sum_probability(lua_State *lua)
+{
+    const lua_Integer size_count = luaL_len(lua, 1), limit = luaL_checkinteger(lua, 2);
+    RP_ASSERT(limit >= 0);
+    double *ways = sim_calloc((size_t)limit + 1, sizeof *ways), way_count = 0;
+    ways[0] = 1;
+    for (lua_Integer index = 1; index <= size_count; index++) {
+        (void)lua_geti(lua, 1, index);
+        const lua_Integer size = lua_tointeger(lua, -1);
+        lua_pop(lua, 1);
+        RP_ASSERT(size >= 0);
+        for (lua_Integer sum = limit; sum >= size; sum--) {
+            ways[sum] += ways[sum - size];
+        }
+    }
+    for (lua_Integer sum = 0; sum <= limit; sum++) {
+        way_count += ways[sum];
+    }
+    free(ways);
+    lua_pushnumber(lua, ldexp(way_count, (int)-size_count));
+    return 1;
+}
+
 static int printable(lua_State *lua)
 {
     if (!lua_isnil(lua, 1)) {
@@ -270,6 +293,7 @@ static void install_module_and_call_body(lua_State *lua, void *context)
                                          {"add_buckets", add_buckets},
                                          {"bound_s", bucket_bound_s},
                                          {"erfc", error_function_complement},
+                                         {"subset_sum_probability", subset_sum_probability},
                                          {"printable", printable},
                                          {"parse_command", parse_command},
                                          {"remarks", collect_remarks},

@@ -13,6 +13,7 @@
 ---@field BUCKET_COUNT integer the buckets of a lag histogram, which are numbered from 0
 ---@field bound_s fun(bucket: integer): number the upper bound of a bucket
 ---@field erfc fun(x: number): number
+---@field subset_sum_probability fun(sizes: integer[], limit: integer): number that a random subset has at most this sum
 ---@field printable fun(text: string?): string? the text as one line of valid UTF-8
 ---@field parse_command fun(line: string?): table? sim_arguments_parse
 ---@field refuse fun(message: string, is_broken: boolean?) ends the report because of bad input, or a broken run

@@ -38,7 +38,8 @@ local NEVER = 1e18 -- This stands for math.huge in differences.
 local SEEDS_ADVISED, SEEDS_ADVISED_MAX = 30, 1000
 
 local function summarize(sample)
-  local finite = list.filter(sample.values, function(value) return value < math.huge end)
+  local finite = sample.greatest < math.huge and sample.values
+    or list.filter(sample.values, function(value) return value < math.huge end)
   sample.never_count = #sample.values - #finite
   sample.mean = finite[1] and statistics.mean(finite) or math.huge
 end
@@ -56,23 +57,28 @@ end
 local function has_risen(allowance, old, new)
   if old.mean == math.huge then return false end
   local count = math.ceil(#new.values * (#old.values - old.never_count) / #old.values)
-  local rise = statistics.mean((list.head(statistics.sorted(new.values), count))) - old.mean
+  local is_whole = old.never_count + new.never_count == 0
+  local mean = is_whole and new.mean
+    or statistics.mean((list.head(statistics.sorted(new.values), count)))
+  local rise = mean - old.mean
   if allowance.is_sum then rise = math.floor(rise * count + 0.5) end
   return rise > allowed_rise(allowance, old) + 1e-9
 end
 
 --- Delays are compared as ratios, so that a few runs with "never" do not outweigh all others.
 local function differences(test, least)
+  local olds, is_delay = test.old.values, test.figure.is_delay
   return list.map(test.new.values, function(value, index)
-    local old, new = math.min(test.old.values[index], NEVER), math.min(value, NEVER)
-    return (new - old) / (test.figure.is_delay and new + old + least or 1)
+    local old, new = olds[index] < NEVER and olds[index] or NEVER, value < NEVER and value or NEVER
+    return (new - old) / (is_delay and new + old + least or 1)
   end)
 end
 
 --- Counts the runs with harm that the baseline lacks: any that matters, or else far more than its worst run has.
 local function count_new_harm(old, new, least)
   local level = old.greatest <= least and least or NEW_HARM_FACTOR * old.greatest
-  return #list.filter(new.values, function(value) return value > level end)
+  if new.greatest <= level then return 0 end
+  return list.count(new.values, function(value) return value > level end)
 end
 
 --- Adds the evidence that does not depend on other tests.
@@ -92,7 +98,7 @@ function rule.test(test)
   else
     local changes = differences(test, least)
     test.own_probability, test.direction = statistics.sign_flip(changes)
-    test.differing = #list.filter(changes, function(change) return change ~= 0 end)
+    test.differing = list.count(changes, function(change) return change ~= 0 end)
   end
 end
 
@@ -134,7 +140,7 @@ end
 local function has_more_harmed_runs(test)
   local level = statistics.sorted(test.old.values)[(#test.old.values + 1) // 2] + test.allowed
   local function count(sample)
-    return #list.filter(sample.values, function(value) return value > level end)
+    return list.count(sample.values, function(value) return value > level end)
   end
   return count(test.new) > count(test.old)
 end

@@ -10,32 +10,21 @@ local settings = {}
 ---@field name string the path, for the scenario file
 ---@field value string a digest of the text, for the scenario file
 
--- Older results have no member `config`; they store the keys of --config among the parameters.
 local SQL = ([[
-  SELECT 'param', key, $TEXT FROM document, json_each(result, '$.params')
-    WHERE run = ?1 AND key NOT LIKE 'config.%'
-  UNION ALL SELECT 'config', key, $TEXT FROM document, json_each(result, '$.config') WHERE run = ?1
-  UNION ALL SELECT 'config', substr(key, 8), $TEXT FROM document, json_each(result, '$.params')
-    WHERE run = ?1 AND key LIKE 'config.%' AND json_type(result, '$.config') IS NULL
-  UNION ALL SELECT 'field', key, value FROM document, json_each(result, '$.manifests.fields')
-    WHERE run = ?1
+  WITH own AS MATERIALIZED (SELECT converted(result) AS result FROM document WHERE run = ?1)
+  SELECT 'param', key, $TEXT FROM own, json_each(result, '$.params')
+  UNION ALL SELECT 'config', key, $TEXT FROM own, json_each(result, '$.config')
+  UNION ALL SELECT 'field', key, value FROM own, json_each(result, '$.manifests.fields')
   UNION ALL SELECT 'field', value, 'not simulated'
-    FROM document, json_each(result, '$.manifests.not_simulated') WHERE run = ?1
-  UNION ALL SELECT 'mistake', value, 'a mistake'
-    FROM document, json_each(result, '$.manifests.mistakes') WHERE run = ?1
-  UNION ALL SELECT 'digest', 'manifests', json_extract(result, '$.manifests.digest')
-    FROM document WHERE run = ?1
-  UNION ALL SELECT 'origin', 'release', json_extract(result, '$.release')
-    FROM document WHERE run = ?1
+    FROM own, json_each(result, '$.manifests.not_simulated')
+  UNION ALL SELECT 'mistake', value, 'a mistake' FROM own, json_each(result, '$.manifests.mistakes')
+  UNION ALL SELECT 'digest', 'manifests', json_extract(result, '$.manifests.digest') FROM own
+  UNION ALL SELECT 'origin', 'release', json_extract(result, '$.release') FROM own
   UNION ALL SELECT 'origin', 'nodes', coalesce(json_extract(result, '$.traced'),
-      CASE json_type(result, '$.live.driver') WHEN 'text' THEN 'real' ELSE 'simulated' END)
-    FROM document WHERE run = ?1
-  UNION ALL SELECT 'origin', 'checkers', 'lean' FROM document
-    WHERE run = ?1 AND json_extract(result, '$.lean')
-  UNION ALL SELECT 'unchecked', value, '' FROM document, json_each(result, '$.without')
-    WHERE run = ?1
-  UNION ALL SELECT 'unchecked', value, '' FROM document, json_each(result, '$.not_judged')
-    WHERE run = ?1
+      CASE json_type(result, '$.live.driver') WHEN 'text' THEN 'real' ELSE 'simulated' END) FROM own
+  UNION ALL SELECT 'origin', 'checkers', 'lean' FROM own WHERE json_extract(result, '$.lean')
+  UNION ALL SELECT 'unchecked', value, '' FROM own, json_each(result, '$.without')
+  UNION ALL SELECT 'unchecked', value, '' FROM own, json_each(result, '$.not_judged')
   UNION ALL SELECT 'origin', 'replisim', nullif(program, '')
     FROM sweep JOIN run ON run.sweep = sweep.id WHERE run.id = ?1
 ]]):gsub("$TEXT", "CASE type WHEN 'true' THEN 'true' WHEN 'false' THEN 'false' ELSE value END")
@@ -69,7 +58,7 @@ end
 -- A real node has these off by default.
 local SIMULATED_DEFAULTS = { enabled = "true", replication_enabled = "true" }
 
---- Results without a release are old and do not record the keys that the scenario set, so no default applies to them.
+--- Results without a release do not record the keys that the scenario set, so no default applies to them.
 --- With manifests, a key that the nodes do not share may still be set for some of them.
 local function find_or_default(group, kind, name)
   local default = not find(group, "digest", "manifests")

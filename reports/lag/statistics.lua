@@ -38,7 +38,7 @@ end
 ---@return number
 function statistics.mean(values)
   local sum = 0.0
-  for _, value in ipairs(values) do sum = sum + value end
+  for index = 1, #values do sum = sum + values[index] end
   return sum / #values
 end
 
@@ -98,17 +98,6 @@ local function doubled_ranks(values)
   return ranks
 end
 
---- Returns the probability that a random subset of `sizes` adds up to at most `limit`.
-local function subset_sum_probability(sizes, limit)
-  local ways, probability = {}, 0
-  for sum = 0, limit do ways[sum] = sum == 0 and 1.0 or 0.0 end
-  for _, size in ipairs(sizes) do
-    for sum = limit, size, -1 do ways[sum] = ways[sum] + ways[sum - size] end
-  end
-  for sum = 0, limit do probability = probability + ways[sum] end
-  return probability / 2 ^ #sizes
-end
-
 --- Fisher's permutation test: returns the probability that random signs would give the differences a sum as far from 0.
 --- They are rounded against their sum to multiples of a power of two. The result is thus never too low, and never
 --- rises when a difference moves in the direction of the sum.
@@ -117,23 +106,26 @@ end
 ---@return integer direction the sign of the sum
 function statistics.sign_flip(differences)
   local blocks, sum, falls, least_rise = {}, 0.0, 0.0, math.huge
-  for index, difference in ipairs(differences) do
-    local at = (index - 1) % BLOCKS_MAX + 1
+  for index = 1, #differences do
+    local at, difference = (index - 1) % BLOCKS_MAX + 1, differences[index]
     blocks[at], sum = (blocks[at] or 0.0) + difference, sum + difference
   end
   if sum == 0 then return 1.0, 0 end
   local direction = sum > 0 and 1 or -1
   for _, block in ipairs(blocks) do
-    falls = falls + math.max(-direction * block, 0)
-    if direction * block > 0 then least_rise = math.min(least_rise, direction * block) end
+    local rise = direction * block
+    if rise < 0 then falls = falls - rise end
+    if rise > 0 and rise < least_rise then least_rise = rise end
   end
   local step = falls > 0 and 2 ^ math.ceil(math.log(falls / STEPS_MAX, 2)) or least_rise
   local sizes, limit = {}, 0
   for index, block in ipairs(blocks) do
-    local steps = math.floor(math.min(direction * block / step, 2 * STEPS_MAX))
-    sizes[index], limit = math.abs(steps), limit + math.max(-steps, 0)
+    local exact = direction * block / step
+    local steps = exact < 2 * STEPS_MAX and exact // 1 or 2 * STEPS_MAX
+    if steps < 0 then steps, limit = -steps, limit - steps end
+    sizes[index] = steps
   end
-  return math.min(1.0, 2 * subset_sum_probability(sizes, limit)), direction
+  return math.min(1.0, 2 * native.subset_sum_probability(sizes, limit)), direction
 end
 
 --- Returns the two-sided p-value of the Mann-Whitney test for two unpaired samples.

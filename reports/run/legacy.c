@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "reports/run/read.h"
+#include "sim/base/arguments.h"
 #include "sim/base/json_value.h"
 #include "sim/base/memory.h"
 #include "sim/base/reservation.h"
@@ -95,6 +96,23 @@ static void upgrade_violations(json_t *result)
     }
 }
 
+/* Version 0.4.0 gave the mistakes in the manifests the place of checks, which they precede. */
+static void place_mistakes(json_t *result)
+{
+    size_t index,
+        count = json_array_size(json_object_get(json_object_get(result, "manifests"), "mistakes"));
+    json_t *violation;
+    json_array_foreach(json_object_get(result, "violations"), index, violation)
+    {
+        const char *place = sim_json_get_text(violation, "place");
+        if (count > 0 &&
+            (strcmp(place, "story/check") == 0 || strcmp(place, "manifests/mistake") == 0)) {
+            json_object_set_new(violation, "place", json_string("manifests/mistake"));
+            count -= 1;
+        }
+    }
+}
+
 /* ---- The meanings of `visible` in version 1 ---------------------------------------------------- */
 
 /* Each table ends with a NULL name. Its rows apply in their order. */
@@ -142,30 +160,8 @@ static void rename_all(json_t *value, const struct renaming *table)
     }
 }
 
-/* ---- Reservations, which results have since 0.7.0 ---------------------------------------------- */
-
-/* A stored run keeps its verdict. It does not say whether its load was reduced. */
-static void add_reservations(json_t *result)
+static void rename_visible(json_t *result)
 {
-    json_t *list = json_array();
-    if (strcmp(sim_json_get_text(result, "verdict"), "undecided") == 0) {
-        (void)sim_reservation_add(&list, SIM_RESERVATION_OTHER,
-                                  sim_json_get_text(result, "reason"));
-    }
-    sim_reservations_derive(&list, json_object_get(result, "load"),
-                            json_object_get(result, "manifests"));
-    json_object_set_new(result, "reservations", list);
-}
-
-void report_legacy_upgrade(json_t *result)
-{
-    upgrade_violations(result);
-    if (json_object_get(result, "reservations") == NULL) {
-        add_reservations(result);
-    }
-    if (report_number(result, "version") != 1) {
-        return;
-    }
     if (json_object_get(result, "wait_seconds") == NULL) {
         json_t *outcome = json_object_get(result, "outcome");
         rename_all(json_object_get(result, "course"), METRICS);
@@ -174,5 +170,131 @@ void report_legacy_upgrade(json_t *result)
         rename_all(json_object_get(outcome, "lower_bounds"), FIGURES);
     }
     rename_all(result, MEMBERS);
-    json_object_set_new(result, "version", json_integer(REPORT_RESULT_VERSION));
+}
+
+/* ---- Members that older results lack ----------------------------------------------------------- */
+
+/* The keys of --config were stored among the parameters. */
+static json_t *derive_config(json_t *result)
+{
+    json_t *config = json_object(), *params = json_object_get(result, "params"), *value;
+    const char *key;
+    void *next;
+    json_object_foreach_safe(params, next, key, value)
+    {
+        if (skip(key, "config.") != NULL) {
+            json_object_set(config, skip(key, "config."), value);
+            json_object_del(params, key);
+        }
+    }
+    return config;
+}
+
+static json_t *derive_reason(json_t *result)
+{
+    size_t index;
+    json_t *violation;
+    json_array_foreach(json_object_get(result, "violations"), index, violation)
+    {
+        if (strcmp(sim_json_get_text(result, "verdict"), "fail") == 0 &&
+            !json_is_true(json_object_get(violation, "tolerated"))) {
+            return json_sprintf("%s: %s", sim_json_get_text(violation, "property"),
+                                sim_json_get_text(violation, "detail"));
+        }
+    }
+    return NULL;
+}
+
+/* An outage was measured only until the scenario returned. */
+static json_t *derive_lower_bounds(json_t *result)
+{
+    json_t *bounds = json_object(), *outage;
+    json_t *groups[] = {json_object_get(result, "service"),
+                        json_object_get(result, "availability")};
+    const char *name;
+    for (size_t index = 0; index < 2; index++) {
+        json_object_foreach(groups[index], name, outage)
+        {
+            if (json_is_true(json_object_get(outage, "at_end"))) {
+                json_object_set_new(bounds, name, json_object());
+            }
+        }
+    }
+    return bounds;
+}
+
+/* `at_most` has the limits of both the scenario and the command line. */
+static bool is_limited_by_scenario(const json_t *result, const char *metric)
+{
+    json_t *arguments = sim_arguments_of(result), *option;
+    bool is_limited = json_object_get(json_object_get(result, "at_most"), metric) != NULL;
+    size_t index;
+    json_array_foreach(json_object_get(arguments, "options"), index, option)
+    {
+        is_limited &= skip(json_string_value(json_array_get(option, 0)), "--at-most") == NULL ||
+                      skip(skip(json_string_value(json_array_get(option, 1)), metric), "=") == NULL;
+    }
+    json_decref(arguments);
+    return is_limited;
+}
+
+/* Without an outcome, files and samples are counted. No result says which of its lost writes had been visible. */
+static json_t *derive_default_limits(json_t *result)
+{
+    const json_t *outcome = json_object_get(result, "outcome"),
+                 *stated = json_object_get(result, "at_most");
+    double lost = report_number(outcome, "lost"),
+           invisible = report_number(outcome, "never_visible");
+    if (!json_is_number(json_object_get(outcome, "lost"))) {
+        lost = report_number(json_object_get(result, "lost"), "count") +
+               report_number(json_object_get(result, "writes"), "lost");
+        invisible = report_number(json_object_get(result, "per_node_seconds"), "missing");
+    }
+    const bool allows_lost = json_object_get(stated, "lost") != NULL ||
+                             json_object_get(stated, "lost_files") != NULL ||
+                             is_limited_by_scenario(result, "avoidable_loss");
+    const bool allows_invisible = json_object_get(stated, "never_visible") != NULL ||
+                                  is_limited_by_scenario(result, "unregistered");
+    return json_pack("{so* so*}", "lost", allows_lost ? NULL : json_real(lost), "never_visible",
+                     allows_invisible ? NULL : json_real(invisible > lost ? invisible - lost : 0));
+}
+
+/* A stored run keeps its verdict. It does not say whether its load was reduced. */
+static json_t *derive_reservations(json_t *result)
+{
+    json_t *list = json_array();
+    if (strcmp(sim_json_get_text(result, "verdict"), "undecided") == 0) {
+        (void)sim_reservation_add(&list, SIM_RESERVATION_OTHER,
+                                  sim_json_get_text(result, "reason"));
+    }
+    sim_reservations_derive(&list, json_object_get(result, "load"),
+                            json_object_get(result, "manifests"));
+    return list;
+}
+
+/* A function returns NULL if the member stays absent. */
+static const struct {
+    const char *key;
+    json_t *(*derive)(json_t *result);
+} ADDED_MEMBERS[] = {
+    {"config", derive_config},
+    {"reason", derive_reason},
+    {"lower_bounds", derive_lower_bounds},
+    {"default_limits", derive_default_limits},
+    {"reservations", derive_reservations},
+};
+
+void report_legacy_upgrade(json_t *result)
+{
+    upgrade_violations(result);
+    place_mistakes(result);
+    if (report_number(result, "version") == 1) {
+        rename_visible(result);
+        json_object_set_new(result, "version", json_integer(REPORT_RESULT_VERSION));
+    }
+    for (size_t row = 0; row < sizeof ADDED_MEMBERS / sizeof ADDED_MEMBERS[0]; row++) {
+        if (json_object_get(result, ADDED_MEMBERS[row].key) == NULL) {
+            json_object_set_new(result, ADDED_MEMBERS[row].key, ADDED_MEMBERS[row].derive(result));
+        }
+    }
 }

@@ -1,6 +1,5 @@
 -- Prints the outcome of a run (sim/result/outcome.h), or of many runs, as the rows that all summaries and pages share.
 local native = ...
-local defect_cards = require "sim.base.lua.defect_cards"
 local format = require "sim.base.lua.format"
 local list = require "sim.base.lua.list"
 
@@ -232,7 +231,7 @@ end
 ---@return html.Row
 function outcome.defect(diagnosis)
   local names, text = diagnosis and diagnosis.defects or {}, nil
-  local card = #names == 1 and defect_cards.get(names[1])
+  local card = #names == 1 and require("sim.base.lua.defect_cards").get(names[1]) -- slow to load
   if card then
     local is_fixed = card.fixed_in and not card.fixed_in_preview
     text = ("%s (%s): %s"):format(names[1],

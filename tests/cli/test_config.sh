@@ -79,9 +79,8 @@ expect 1 '' "a sweep with a file"
 # shellcheck disable=SC2086
 run sweep copy.lua --seeds 1..2 $off --config replication_pull_workers=2 --db file.db --resume -q
 expect 1 '' "the same keys without the file"
-run describe converges copy.lua --config reconciliation.grace_window_hours=5 \
-    --config reconciliation.grace_window_seconds=0.5x
-expect 2 "grace_window_seconds: '0.5x' is not" "two names of a key"
+run describe converges copy.lua --config server.shutdown_timeout=5 --config shutdown_timeout=0.5x
+expect 2 "shutdown_timeout: '0.5x' is not" "two names of a key"
 printf '[cluster]\nshared_secret = "hidden"\nreplication_enable = true\n' >slip.toml
 run run copy.lua --config slip.toml
 expect 2 "^replisim run: --config slip.toml:3: cluster.replication_enable: unknown key .did you mean 'replication_enabled'" \

@@ -13,7 +13,7 @@ cmp -s listed.txt there.txt || fail "list: $(tr '\n' ' ' <listed.txt)"
 
 run fuzz fram
 expect 2 'did you mean frame' 'a slip'
-run fuzz frame --time 0
+run fuzz frame --budget 0
 expect 2 '--budget 0: not a duration .*above 0' 'no time'
 run fuzz frame --source "$scratch"
 expect 2 'does not contain the sources' 'no sources'
@@ -85,7 +85,7 @@ mv 'a b' mini
 cp mini/build/fuzz/tests/fuzz/fuzz_frame finds
 rm -r mini/build
 sed -i "s/'x'/300/" mini/tests/fuzz/fuzz_frame.c
-run fuzz frame --source mini --time 2
+run fuzz frame --source mini --budget 2
 expect 0 '^[12] of 2 s: at least [0-9]+ executions' 'nothing found'
 grep -q '^executions  [1-9][0-9]* in .* a second' out.txt || fail "nothing found: $(cat out.txt)"
 head -n 1 out.txt | grep -q '^PASS  no finding' || fail "the verdict: $(cat out.txt)"
@@ -102,7 +102,7 @@ run_installed()
     variable=$1
     shift
     code=0
-    env -i "$variable" usr/bin/replisim fuzz "$@" --time 1 >out.txt 2>err.txt || code=$?
+    env -i "$variable" usr/bin/replisim fuzz "$@" --budget 1 >out.txt 2>err.txt || code=$?
 }
 run_installed "HOME=$scratch/home" frame
 expect 0 '' 'installed'
@@ -122,7 +122,7 @@ grep -q '^executions  [1-3] ' out.txt || fail "the installed seeds are not read:
 
 # What cannot be built is the sources' fault, told with the compiler's words.
 echo 'broken' >>mini/tests/fuzz/fuzz_frame.c
-run fuzz frame --source mini --time 1
+run fuzz frame --source mini --budget 1
 expect 2 'the build failed' 'broken'
 grep -q 'error:' err.txt || fail "broken: without the compiler's words: $(cat err.txt)"
 finish

@@ -22,10 +22,10 @@ finds()
     grep -q "^  id  *client/$2 (wire.md 12" "$name.txt" || echo "$1 is not $2: $(cat "$name.txt")" >>missed.txt
 }
 
-# The slow cases of this run would outlast --time by a minute. It mostly waits, and is checked at the end.
-"$program" fuzz --client --time 5 --cases 4 --fetch-timeout 60 --json -- "$python" -S "$client" >late.json 2>late.txt &
+# The slow cases of this run would outlast --budget by a minute. It mostly waits, and is checked at the end.
+"$program" fuzz --client --budget 5 --cases 4 --fetch-timeout 60 --json -- "$python" -S "$client" >late.json 2>late.txt &
 
-"$program" fuzz --client --time 5 --cases 6 --fetch-timeout 4 --out total -- "$python" -S "$client" restarts-timeout >total.txt 2>&1 &
+"$program" fuzz --client --budget 5 --cases 6 --fetch-timeout 4 --out total -- "$python" -S "$client" restarts-timeout >total.txt 2>&1 &
 "$program" fuzz --client --cases 1 --json -- "$python" -S "$client" >few.json 2>few.txt &
 
 # Twelve findings that wait for the client's timeout take 72 s if each is tried twice in turn.
@@ -63,7 +63,7 @@ grep -q 'output .*\[secret\]' always-succeeds-false-success.txt || fail "the sec
 run conform --client --json -- "$python" -S "$client" retries delayed-once
 expect 0 '' "a correct client"
 holds out.txt "a correct client" '[i["name"] for i in r["items"] if i["verdict"] != "held"] == ["json-key-case"]'
-run fuzz --client --time 1 --out short --json -- "$python" -S "$client" never-resumes trusts-full-part
+run fuzz --client --budget 1 --out short --json -- "$python" -S "$client" never-resumes trusts-full-part
 holds out.txt "a mistake that only a late case shows" 'r["verdict"] != "pass"' \
     'all(f["rank"] == "wrong results" for f in r["findings"])'
 

@@ -50,7 +50,7 @@ find_bug()
 {
     mkdir "corpus-$1"
     printf '%s-0123456789 and more' "$1" >"corpus-$1/seed"
-    run fuzz frame --time 5 --corpus "corpus-$1" --out "found-$1"
+    run fuzz frame --budget 5 --corpus "corpus-$1" --out "found-$1"
     expect 1 '' "bug $1"
 }
 
@@ -110,6 +110,6 @@ clang-22 -no-pie -fsanitize=fuzzer,address -o $target slow_thread.c \
     "$sources/tests/fuzz/thread_start.c" -Wl,--wrap=pthread_getattr_np
 mkdir corpus-t
 echo input >corpus-t/seed
-run fuzz frame --time 1 --corpus corpus-t --out found-t
+run fuzz frame --budget 1 --corpus corpus-t --out found-t
 expect 0 '' "a thread that is slow to start"
 finish

@@ -31,7 +31,7 @@ for target in $("$program" fuzz --list | sed 's/ .*//'); do
         fail "$target: the packages differ"
     for prefix in deb/usr 'LD_LIBRARY_PATH=unusable tarball'; do
         # shellcheck disable=SC2086 # a list of words
-        env -i "HOME=$scratch" $prefix/bin/replisim fuzz "$target" --time 1 >out.txt 2>&1 ||
+        env -i "HOME=$scratch" $prefix/bin/replisim fuzz "$target" --budget 1 >out.txt 2>&1 ||
             fail "$target, $prefix: $(cat out.txt)"
         grep -q '^executions  [1-9]' out.txt || fail "$target, $prefix: did nothing"
     done

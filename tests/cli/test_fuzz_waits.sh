@@ -19,7 +19,7 @@ forgets-nonces replay/later'
 runs=
 while read -r mistake _; do
     serve "$mistake"
-    "$program" fuzz --peer "$address" --file db/a --out "$mistake" --time 15 >"$mistake.txt" 2>&1 &
+    "$program" fuzz --peer "$address" --file db/a --out "$mistake" --budget 15 >"$mistake.txt" 2>&1 &
     runs="$runs $!"
 done <<END
 $rows

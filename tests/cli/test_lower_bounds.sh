@@ -60,7 +60,8 @@ grep -q 'verdict open">undecided' page/index.html || fail "the page of an undeci
 
 # Older sweeps have no lower bounds.
 cp rescan-incomplete.db old.db
-sqlite3 old.db 'DELETE FROM measured; DELETE FROM lower_bound; DELETE FROM course; UPDATE visible_part SET slot_seconds = NULL'
+sqlite3 old.db "UPDATE document SET result = json_remove(result, '\$.measured', '\$.lower_bounds', '\$.course',
+    '\$.visible_parts[0].slot_s'); PRAGMA user_version = 3"
 run report old.db --at-most incomplete=10m
 grep -q 'the limit on incomplete answers is undecided' out.txt || fail "an open outage of an older sweep: $(cat out.txt)"
 run report rescan-incomplete.db --against old.db --out page

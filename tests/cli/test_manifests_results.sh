@@ -16,13 +16,13 @@ sweep()
     shift
     run sweep s.lua --manifests "$manifests" --seeds 1..12 --no-verdict --jobs 1 "$@"
 }
-scenario '' 'c:clients{ rate = "1/s" } c:sleep("40s")'
+scenario 'shortcuts = true,' 'c:clients{ rate = "1/s" } c:sleep("40s")'
 sed 's/"5000"/"30000"/' arc.yaml >worse.yaml
 { echo '# reviewed' && sed 's/^metadata: {name: arc-writer/&, annotations: {team: a}/' arc.yaml; } >equal.yaml
 
 title='the gate'
 for side in arc worse equal; do
-    sweep $side --db $side.db
+    sweep $side --quiet --db $side.db
     expect 0 '' "a sweep on $side.yaml"
 done
 run report equal.db --against arc.db --gate all
@@ -50,7 +50,7 @@ sed 's/ARC_CLUSTER_SHARED_SECRET/UNUSED/' arc.yaml >secretless.yaml
 sed '0,/ARC_CLUSTER_SHARED_SECRET/s//UNUSED/' arc.yaml >writers.yaml
 tac arc.yaml | sed '0,/ARC_CLUSTER_SHARED_SECRET/s//UNUSED/' | tac >readers.yaml
 for side in secretless writers readers; do
-    sweep $side --db $side.db
+    sweep $side --quiet --db $side.db
 done
 run report writers.db --against readers.db --gate all
 expect 1 '' "$title"
@@ -64,10 +64,10 @@ scenario '' 'c:sleep("5s") c:check(#c:controller{ role = "reader" }:pods() >= 2,
 sed 's/replicas: 2/replicas: 1/' arc.yaml >single.yaml
 sed 's/replicas: 2/replicas: 1/' readers.yaml >both.yaml
 for side in arc readers single both; do
-    sweep $side --set shortcuts=true --db checked-$side.db
+    sweep $side --set shortcuts=true --quiet --db checked-$side.db
 done
 cp checked-readers.db version-0.4.db
-sqlite3 version-0.4.db "UPDATE violation SET place = 'story/check' WHERE place = 'manifests/mistake'"
+sqlite3 version-0.4.db "UPDATE document SET result = replace(result, 'manifests/mistake', 'story/check'); PRAGMA user_version = 3"
 for baseline in checked-readers.db version-0.4.db; do
     run report checked-arc.db --against $baseline --gate all
     expect 0 '' "$title: the correction of $baseline"
@@ -131,7 +131,7 @@ title='secrets'
 {
     sed 's/valueFrom: {secretKeyRef: {name: arc, key: secret}}/value: literal-4711/
         s/\(MAX_BUFFER_AGE_MS\), value: "5000"/\1, valueFrom: {secretKeyRef: {name: tuning, key: age}}/' arc.yaml
-    printf -- '---\napiVersion: v1\nkind: Secret\nmetadata: {name: tuning}\nstringData: {age: "4712007", unused: unused-4711}\n'
+    printf -- '---\napiVersion: v1\nkind: Secret\nmetadata: {name: tuning}\nstringData: {age: "471207", unused: unused-4711}\n'
 } >secret.yaml
 mkdir results
 sweep secret --seeds 1..2 --verbose --out results/sweep --junit results/junit.xml
@@ -142,7 +142,7 @@ has results/overridden.txt '(hidden) -> 1'
 run_without_plots run s.lua --manifests secret.yaml --json --out results/run --trace results/trace.jsonl
 cp out.txt results/result.json
 has out.txt '"arc-writer ingest.max_buffer_age_ms":"(secret)"'
-! grep -rlaE -- '-4711|\b4712007\b|secretKeyRef' results || fail "these files have a secret, or a part of the manifests"
+! grep -rlaE -- '-4711|\b471207\b|secretKeyRef' results || fail "these files have a secret, or a part of the manifests"
 has results/run/index.html 'assumes no backlog of unmerged files'
 
 title='explain, shrink and diff'

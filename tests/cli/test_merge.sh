@@ -62,7 +62,7 @@ expect 0 '' 'two of three shards'
 run sweep scenarios --seeds 1..20 --resume --budget 0 --db part.db
 expect 1 '' 'the verdict of two shards'
 grep -q '^  not run' out.txt || fail "two of three shards: $(cat out.txt)"
-run sweep scenarios --seeds 1..20 --resume --budget 0 --require-shards --db part.db --json --junit part.xml
+run sweep scenarios --seeds 1..20 --resume --budget 0 --db part.db --json --junit part.xml
 expect 1 '' 'a failure outranks a missing shard'
 grep -q '"missing_shards":1[,}]' out.txt || fail "two of three shards: $(cat out.txt)"
 grep -q '<error .* type="missing_shards">A shard is absent' part.xml || fail "JUnit hides the missing shard: $(cat part.xml)"

@@ -76,8 +76,6 @@ manual 's/--shard 1/--budget 0 &/'
 incomplete "$code" "the manual with a shard that never ran"
 manual 's/--shard 1/--budget 0.000001 &/'
 [ "$code" -eq 0 ] || fail "a shard that reached its budget: exit code $code: $(cat out.txt)"
-manual '/--shard 1/d;s/--resume/& --require-shards/'
-incomplete "$code" "--require-shards"
 manual '/--shard 1/d;s/--budget 0//'
 verdict "$code" "good, the manual with the missing runs run at the end"
 

@@ -30,7 +30,7 @@ sweep()
 {
     name=$1
     shift
-    run sweep "$@" --jobs 1 --no-verdict --db "$name.db"
+    run sweep "$@" --jobs 1 --no-verdict --quiet --db "$name.db"
     expect 0 '' "the sweep $name"
     cp "$name.db" "$name-old.db"
     sqlite3 "$name-old.db" "
@@ -39,7 +39,8 @@ sweep()
         UPDATE run SET end = 'pass', verdict = 'pass' WHERE id NOT IN (SELECT run FROM violation);
         UPDATE document SET result = json_remove(result, '\$.default_limits');
         UPDATE document SET result = json_set(result, '\$.violations', json_array())
-            WHERE run NOT IN (SELECT run FROM violation)"
+            WHERE run NOT IN (SELECT run FROM violation);
+        PRAGMA user_version = 3"
 }
 
 # verdict CODE WORD ARGUMENT...: leaves the text of the report in out.txt.

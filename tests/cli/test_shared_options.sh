@@ -43,9 +43,10 @@ done <<'END'
 -o calibrate check explain fuzz import-k8s lag report run shrink sweep
 --without explain run shrink sweep
 --verbose check explain import-k8s lag report run sweep
---budget check diff explain fuzz run shrink sweep
+--budget check explain fuzz shrink sweep
 --timeout check diff explain lag matrix run shrink sweep
---time fuzz
+--time
+--require-shards
 END
 ! grep -E '\{"--(release|junit|out|without|verbose|budget|timeout)", ' "$sources"/sim/cli/commands/cmd_*.c |
     grep -v 'cli_peer' || fail "a command does not use the table in commands.h"
@@ -95,8 +96,8 @@ wrote new/index.html new/t/t.jsonl
 run run broken.lua --junit broken.xml
 expect 2 '' "a wrong scenario"
 has '<error ' broken.xml
-run run endless.lua --budget 50ms --junit endless.xml
-expect 3 '0.05 s of real time' "run --budget"
+run run endless.lua --timeout 50ms --junit endless.xml
+expect 3 '0.05 s of real time' "run --timeout"
 has '<error ' endless.xml
 run run small.lua --junit ./small.lua
 expect 2 'would overwrite the scenario' "--junit names the scenario"

@@ -32,7 +32,7 @@ expect 0 '' "merged as it was stored"
 if command -v sqlite3 >/dev/null 2>&1; then
     # Runs stored by that version do not record whether they lost files.
     for file in sweep.db all.db older.db; do
-        [ "$(sqlite3 "$file" 'PRAGMA user_version')" = 5 ] || fail "$file: not brought up to date"
+        [ "$(sqlite3 "$file" 'PRAGMA user_version')" = 6 ] || fail "$file: not brought up to date"
         [ "$(sqlite3 "$file" 'SELECT count(*) FROM run WHERE lost_files IS NULL')" = 4 ] || fail "$file: lost_files"
         sqlite3 "$file" 'SELECT count(*) FROM lost_file' >rows.txt || fail "$file: the view lost_file"
     done

@@ -38,6 +38,17 @@ for name in sweep sweep-3 explored; do
     cmp -s $name.db original.db || fail "$name: reading changed the file"
 done
 
+# ---- A report names the command that converts an old database, and is silent about the result ----
+cp sweep-3.db "./-it's old.db"
+run report --json -- "-it's old.db"
+mv out.txt old.json
+command=$(sed -n 's/.*convert it once: replisim //p' err.txt)
+eval "run $command"
+expect 0 '' "the suggested merge"
+run report --json "./-it's old.db.new"
+[ ! -s err.txt ] || fail "the converted database has a note: $(cat err.txt)"
+[ "$(jq .scenarios out.txt)" = "$(jq .scenarios old.json)" ] || fail "the converted database has another report"
+
 # ---- The copy has the runs that a killed sweep left in the log ----
 cp sweep-3.db open.db
 sqlite3 open.db 'PRAGMA journal_mode = WAL' 'UPDATE run SET seed = seed + 100' \

@@ -12,7 +12,7 @@ echo 'not registered' >node/files/stray/file
 for seed in 1 2 3; do
     # The last line of `times` is the user and system time of the fuzzer.
     (
-        "$program" fuzz --peer "$peers" --time 5 --seed "$seed" --file "$file" --unregistered stray/file
+        "$program" fuzz --peer "$peers" --budget 5 --seed "$seed" --file "$file" --unregistered stray/file
         times
     ) || fail "seed $seed"
 done

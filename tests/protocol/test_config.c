@@ -182,11 +182,11 @@ TEST(times_have_their_unit)
     ck_assert_uint_eq(config.replication_fetch_timeout_ns, 1500 * RP_NS_PER_MS);
     ck_assert_int_eq(set("replication_fetch_timeout_ms", "2m"), 0);
     ck_assert_uint_eq(config.replication_fetch_timeout_ns, 120 * RP_NS_PER_S);
-    ck_assert_int_eq(set("reconciliation.grace_window_hours", "2"), 0);
+    ck_assert_int_eq(set("reconciliation.grace_window_seconds", "2h"), 0);
     ck_assert_uint_eq(config.reconciliation_grace_ns, 7200 * RP_NS_PER_S);
     ck_assert_int_eq(set("reconciliation.grace_window_seconds", "2"), 0);
     ck_assert_uint_eq(config.reconciliation_grace_ns, 2 * RP_NS_PER_S);
-    ck_assert_int_eq(set("reconciliation.grace_window_hours", "0"), 0);
+    ck_assert_int_eq(set("reconciliation.grace_window_seconds", "0"), 0);
     ck_assert_uint_eq(config.reconciliation_grace_ns, 24 * 3600 * RP_NS_PER_S);
 }
 
@@ -202,19 +202,11 @@ TEST(other_names_have_the_default_of_their_key)
         struct rp_config other;
         ck_assert_int_eq(rp_config_copy(&config, &other), 0);
         ck_assert_int_eq(set(alias, key->kind == RP_CONFIG_BOOL ? "false" : "-1"), 0);
-        ck_assert_uint_eq(config.reconciliation_grace_ns, other.reconciliation_grace_ns);
-        ck_assert_uint_eq(config.reconciliation_skew_ns, other.reconciliation_skew_ns);
-        ck_assert_uint_eq(config.reconciliation_list_timeout_ns,
-                          other.reconciliation_list_timeout_ns);
-        ck_assert_uint_eq(config.reconciliation_run_timeout_ns,
-                          other.reconciliation_run_timeout_ns);
-        ck_assert_uint_eq(config.reconciliation_sample, other.reconciliation_sample);
-        ck_assert_uint_eq(config.reconciliation_root_walk, other.reconciliation_root_walk);
         ck_assert_uint_eq(config.shutdown_timeout_ns, other.shutdown_timeout_ns);
         rp_config_clear(&other);
     }
     ck_assert_uint_gt(row, 0);
-    ck_assert_ptr_null(rp_config_key_find(rp_view_text("reconciliation.nosuch")));
+    ck_assert_ptr_null(rp_config_key_find(rp_view_text("reconciliation.grace_window_hours")));
 }
 
 /* reference-tests.md, Scheduler: a bad schedule is an error of the configuration that names the field; an
@@ -274,7 +266,7 @@ TEST(texts_are_read_as_the_keys_kind)
     ck_assert_uint_eq(config.replication_fetch_timeout_ns, 90 * RP_NS_PER_S);
     ck_assert_int_eq(set_value("replication_fetch_timeout_ms", words("1500")), 0);
     ck_assert_uint_eq(config.replication_fetch_timeout_ns, 1500 * RP_NS_PER_MS);
-    ck_assert_int_eq(set_value("reconciliation.grace_window_hours", words("1h 30m")), 0);
+    ck_assert_int_eq(set_value("reconciliation.grace_window_seconds", words("1h 30m")), 0);
     ck_assert_uint_eq(config.reconciliation_grace_ns, 5400 * RP_NS_PER_S);
     ck_assert_int_eq(set_value("replication_catchup_queue_high_water", words("25%")), 0);
     ck_assert_uint_eq(config.replication_catchup_queue_high_water_ppm, 250000);

@@ -20,15 +20,15 @@ end
 ---@param value table
 ---@return any[]
 function json.keys(value)
-  local keys = getmetatable(value)
-  if keys then return keys end
-  keys = {}
-  for key in next, value do keys[#keys + 1] = key end
-  table.sort(keys, function(left, right)
-    if type(left) ~= type(right) then return type(left) < type(right) end
-    return left < right
-  end)
-  return keys
+  if getmetatable(value) then return getmetatable(value) end
+  local numbers, names = {}, {}
+  for key in next, value do
+    local same = type(key) == "number" and numbers or names
+    same[#same + 1] = key
+  end
+  table.sort(numbers)
+  table.sort(names)
+  return table.move(names, 1, #names, #numbers + 1, numbers)
 end
 
 --- Iterates in the order of json.keys. The host installs this function as the global `pairs`.

@@ -763,7 +763,7 @@ static int fuzz_command(void)
 
 static const struct cli_option option_rows[] = {
     {"--list", .flag = &given.is_list, .help = "lists the targets"},
-    {CLI_BUDGET, .alias = "--time", .seconds = &given.seconds,
+    {CLI_BUDGET, .seconds = &given.seconds,
      .help = "searches for this much real time; default 60s, or 120s with --listen. The cases in "
              "progress, the fixed cases "
              "and the confirmation of a suspicion may take 40 s more, or 120 s with --listen or "

@@ -5,6 +5,7 @@
 
 #include "reports/lag/report.h"
 #include "reports/run/render.h"
+#include "sim/base/arguments.h"
 #include "sim/base/json_value.h"
 #include "sim/base/lua/host.h"
 #include "sim/base/process/temporary.h"
@@ -132,6 +133,17 @@ static void close_results(void)
     open_results = NULL;
 }
 
+static void suggest_conversion(const char *path)
+{
+    struct sim_builder source = {};
+    sim_builder_text(&source, path[0] == '-' ? "./" : "");
+    sim_shell_quote(&source, rp_view_text(path));
+    cli_error("note: this database has an older format, which is slow to read; convert it once: "
+              "replisim merge %s.new %s",
+              source.bytes, source.bytes);
+    sim_builder_clear(&source);
+}
+
 static int open_next_results(const char *path, struct many_database *database_out,
                              char note_out[REPORT_NOTE_BYTES])
 {
@@ -140,6 +152,9 @@ static int open_next_results(const char *path, struct many_database *database_ou
         sweep_load(path, cli_has_terminal() ? show_progress : NULL, &open_results, note_out);
     if (error != SWEEP_OK) {
         return error == SWEEP_ERR_READ ? REPORT_ERR_READ : REPORT_ERR_WRITE;
+    }
+    if (sweep_db_is_converted_copy(open_results)) {
+        suggest_conversion(path);
     }
     *database_out =
         (struct many_database){sweep_db_handle(open_results), sweep_load_is_traces(path)};

@@ -92,9 +92,8 @@ void cli_complete_described(void);
     {CLI_RELEASE, .release_set = (sets), \
      .help = "runs the nodes as this release or version of Arc, such as arc-26.09 (`replisim " \
              "list releases`); the same as --set release=RELEASE"}
-/* The two time limits are the same for a command that does not have a series of runs. */
 #define CLI_TIME_LIMIT_OPTION(...) \
-    {CLI_TIMEOUT, __VA_ARGS__, .alias = "--budget", \
+    {CLI_TIMEOUT, __VA_ARGS__, \
      .help = "stops after this much real time, such as 10m; default: no limit"}
 #define CLI_RUN_TIMEOUT_OPTION(...) \
     {CLI_TIMEOUT, __VA_ARGS__, .help = "limits the real time of each run; default 10m"}

@@ -220,7 +220,7 @@ service: the outages and numbers of files in `service`, by `name`, with `seconds
 outcome: the metrics of `outcome` in result.json. A percentile that is NULL means never if `timed`
   is above 0 and `former_late`, which only runs of versions 0.3.0 and 0.4.0 have, is NULL
 guarantee, caveat: the `guarantees` of a run, by `name`
-reservation: the `reservations` of a run
+reservation, default_limit: the `reservations` and the `default_limits` of a run
 document: the whole result.json of a run, in the column `result`
 sweep: a sweep that wrote here, with its program, seeds, shard, times and `label`
 param, decision, lost_file: views of the parameters, random faults and lost files of each run

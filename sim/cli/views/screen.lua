@@ -30,7 +30,10 @@ end
 function screen.truncate(text, columns)
   local kept = text:sub(1, 4 * columns + 1):match("^(.*)[^\128-\191]") or ""
   if #text <= 4 * columns then kept = text end
-  while screen.width(kept) > columns do kept = kept:match("^(.*)[^\128-\191]") or "" end
+  while screen.width(kept) > columns do
+    local surplus_bytes = (screen.width(kept) - columns - 1) // 8 -- No byte is wider than a tab.
+    kept = kept:sub(1, #kept - surplus_bytes):match("^(.*)[^\128-\191]") or ""
+  end
   return kept
 end
 

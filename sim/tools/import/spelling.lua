@@ -4,15 +4,20 @@ local spelling = {}
 local DISTANCE_MAX = 2
 local LETTERS_PER_EDIT = 4 -- a short name resembles too many others
 
---- Returns true if this many insertions, deletions and substitutions can turn one text into the other.
-local function is_within(left, right, edits)
-  if edits == 0 or math.abs(#left - #right) > edits then return left == right end
-  local index = 1
-  while index <= #left and left:byte(index) == right:byte(index) do index = index + 1 end
-  local left_rest, right_rest = left:sub(index + 1), right:sub(index + 1)
-  return is_within(left_rest, right_rest, edits - 1)
-    or is_within(left:sub(index), right_rest, edits - 1)
-    or is_within(left_rest, right:sub(index), edits - 1)
+local byte = string.byte
+
+--- Returns true if this many insertions, deletions and substitutions can turn one text into the other, from the given
+--- positions on.
+local function is_within(left, left_at, right, right_at, edits)
+  local surplus = (#left - left_at) - (#right - right_at)
+  if surplus > edits or -surplus > edits then return false end
+  while left_at <= #left and byte(left, left_at) == byte(right, right_at) do
+    left_at, right_at = left_at + 1, right_at + 1
+  end
+  if left_at > #left or right_at > #right then return true end
+  return edits > 0 and (is_within(left, left_at + 1, right, right_at + 1, edits - 1)
+    or is_within(left, left_at, right, right_at + 1, edits - 1)
+    or is_within(left, left_at + 1, right, right_at, edits - 1))
 end
 
 local normalized = setmetatable({}, { __index = function(cache, name)
@@ -25,13 +30,14 @@ end })
 ---@param known string[]
 ---@return string?
 function spelling.nearest(name, known)
-  local given = normalized[name]
-  for edits = 0, math.min(#given // LETTERS_PER_EDIT, DISTANCE_MAX) do
-    for _, candidate in ipairs(known) do
-      if is_within(given, normalized[candidate], edits) then return candidate end
+  local given, nearest = normalized[name], nil
+  local edits = math.min(#given // LETTERS_PER_EDIT, DISTANCE_MAX)
+  for _, candidate in ipairs(known) do
+    while is_within(given, 1, normalized[candidate], 1, edits) do
+      nearest, edits = candidate, edits - 1
     end
   end
-  return nil
+  return nearest
 end
 
 return spelling

@@ -73,6 +73,20 @@ void sweep_db_drop(struct sweep_db *db)
 }
 
 /* What a file holds is not trusted: no triggers, no functions in its schema but harmless ones. */
+/* Implements the SQL function converted(result), which returns a stored result as the current version has it. */
+static void convert_result(sqlite3_context *context, int, sqlite3_value **values)
+{
+    const char *text = (const char *)sqlite3_value_text(values[0]);
+    if (text == NULL ||
+        strstr(text, "\"reservations\":[") != NULL) { /* This is the newest member. */
+        sqlite3_result_value(context, values[0]);
+        return;
+    }
+    json_t *result = sweep_run_parse(text, strlen(text));
+    sqlite3_result_text(context, json_dumps(result, JSON_COMPACT), -1, free);
+    json_decref(result);
+}
+
 static bool open_handle(struct sweep_db *db, const char *file, int flags, int error)
 {
     close_handle(db);
@@ -80,6 +94,8 @@ static bool open_handle(struct sweep_db *db, const char *file, int flags, int er
         return sweep_db_explain(db, error);
     }
     sqlite3_extended_result_codes(db->handle, 0);
+    sqlite3_create_function(db->handle, "converted", 1, SQLITE_UTF8, NULL, convert_result, NULL,
+                            NULL);
     sqlite3_busy_timeout(db->handle, SWEEP_DB_PATIENCE_MS);
     sqlite3_db_config(db->handle, SQLITE_DBCONFIG_DEFENSIVE, 1, NULL);
     sqlite3_db_config(db->handle, SQLITE_DBCONFIG_ENABLE_TRIGGER, 0, NULL);
@@ -368,6 +384,11 @@ int sweep_db_skim(const char *path, struct sweep_db **db_out, char note_out[SWEE
     struct sweep_db *db = sweep_db_make(path);
     db->is_skimmed = true;
     return hand_over(db, open_reader(db) && migrate_copy(db), db_out, note_out);
+}
+
+bool sweep_db_is_converted_copy(const struct sweep_db *db)
+{
+    return db->is_copy;
 }
 
 struct sqlite3 *sweep_db_handle(struct sweep_db *db)

@@ -48,7 +48,8 @@ SWEEP_MUST_USE int sweep_db_read(const char *path, struct sweep_db **db_out,
  * comes upon it. */
 SWEEP_MUST_USE int sweep_db_skim(const char *path, struct sweep_db **db_out,
                                  char note_out[SWEEP_NOTE_BYTES]);
-/* For queries of one's own, which only read. */
+bool sweep_db_is_converted_copy(const struct sweep_db *db);
+/* For queries of one's own, which only read. `converted(result)` is a document in the current version. */
 struct sqlite3 *sweep_db_handle(struct sweep_db *db);
 /* Errors: WRITE. The database is sound, and open, whatever happened. NULL is fine. */
 int sweep_db_close(struct sweep_db *db, char note_out[SWEEP_NOTE_BYTES]);

@@ -11,7 +11,7 @@
 
 /* "RPSW", in the header of each of our files, and the version of the tables in it. */
 #define SWEEP_DB_APPLICATION 0x52505357
-#define SWEEP_DB_VERSION     5
+#define SWEEP_DB_VERSION     6
 /* Older ones from this on are migrated: by a writer in place, and by a reader in a temporary copy. */
 #define SWEEP_DB_VERSION_MIN 2
 /* How long a transaction of another program (a shell, a backup) is waited for. */

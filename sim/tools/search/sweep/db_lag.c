@@ -166,6 +166,7 @@ static const struct lag_table lag_tables[] = {
       {TEXT("allowed_by")},
       {"from_seconds", "REAL", "from_s"},
       {REAL("writes_per_s")}}},
+    {"default_limit", "default_limits", NULL, {{COUNT("lost")}, {COUNT("never_visible")}}},
     {"lower_bound", "lower_bounds", "name", {{NAME("name")}, {REAL("ceiling")}}},
     {"measured", "measured", NULL, {{COUNT("assisted")}, {TEXT("marks")}}},
     {"course", "course", "delay", {{NAME("delay")}, COURSE_COLUMNS}},

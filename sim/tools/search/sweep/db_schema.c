@@ -135,10 +135,16 @@ bool sweep_db_migrate(struct sweep_db *db)
 {
     const char *changes = "DROP TABLE IF EXISTS wait_part; DROP TABLE IF EXISTS wait_stage;"
                           "DELETE FROM violation;" LOST_FILE_VIEW;
+    /* The runs of version 2 have only the totals of each node. */
+    const char *add_parts =
+        "INSERT INTO lag_part (run, stretch, node, kind, arrived, missing, max)"
+        " SELECT run, '', node, 'lag', max(count - unbounded, 0), unbounded, max FROM lag"
+        " WHERE run NOT IN (SELECT run FROM lag_part)";
     return db->version == SWEEP_DB_VERSION ||
            sweep_db_end(db, sweep_db_begin(db) && add_columns(db) && sweep_db_exec(db, changes) &&
                                 sweep_db_make_lag_tables(db) &&
-                                sweep_db_visit_runs(db, derive_rows, db) && set_marks(db));
+                                sweep_db_visit_runs(db, derive_rows, db) &&
+                                sweep_db_exec(db, add_parts) && set_marks(db));
 }
 
 /* ---- New and existing files -------------------------------------------------------------------- */

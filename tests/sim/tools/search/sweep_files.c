@@ -290,7 +290,7 @@ static void change(const char *sql)
 
 static void make_newer(void)
 {
-    change("PRAGMA user_version = 6");
+    change("PRAGMA user_version = 7");
 }
 
 static void make_poorer(void)

@@ -124,8 +124,7 @@ function runs.keep_worst_reason(totals, run)
   if gravity == totals.gravity and cause and totals.cause then
     is_worse = violations.by_rank({ totals.cause, cause })[1] == cause
   end
-  local text = run.reason -- Older results have none.
-  if text == "" then text = cause and cause.detail or run.error end
+  local text = run.reason ~= "" and run.reason or run.error
   if is_worse and text ~= "" then
     totals.gravity, totals.cause = gravity, cause
     totals.reason = ("%s (%s, seed %s%s)"):format(cut(text:match("[^\n]*"), 1024),
