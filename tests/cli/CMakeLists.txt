@@ -47,6 +47,17 @@ add_test(NAME cli.named_defects COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/name
 set_tests_properties(cli.docs_commands_all cli.check_apply cli.check_edits cli.check_samples cli.fuzz_package
     cli.named_defects cli.capacity_live cli.leading_cause_all cli.manifests_templates_all cli.check_review_all
     PROPERTIES LABELS long TIMEOUT 3600)
+# These tests judge the answer of `check` and not its runs, so they share a cache, which starts empty.
+if(NOT REPLISIM_SANITIZE)
+    set(cache ${CMAKE_CURRENT_BINARY_DIR}/shared-cache)
+    add_test(NAME cli.empty_shared_cache COMMAND ${CMAKE_COMMAND} -E rm -rf ${cache})
+    set_tests_properties(cli.empty_shared_cache PROPERTIES LABELS "unit;source" FIXTURES_SETUP shared_cache)
+    set_tests_properties(cli.check_acceptance cli.check_admission cli.check_answer cli.check_change
+        cli.check_culprit cli.check_delivery cli.check_evidence cli.check_fields cli.check_fixes cli.check_gate
+        cli.check_output cli.check_placement cli.check_problems cli.check_review cli.check_services
+        cli.check_upgrade cli.check_volumes cli.stored_accepted cli.stored_baseline cli.stored_check
+        PROPERTIES ENVIRONMENT REPLISIM_TEST_CACHE=${cache} FIXTURES_REQUIRED shared_cache)
+endif()
 # determinism.builds compares the program that this test builds.
 set_tests_properties(cli.fuzz_package PROPERTIES FIXTURES_SETUP package)
 

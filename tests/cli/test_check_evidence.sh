@@ -95,11 +95,11 @@ title='a version that adds no defect'
 check 26.09.3.yaml --from base.yaml --only pod-crash "$@"
 expect 0 '' "$title"
 title='an upgrade that ends doubled rows, and refuses writes in its rollout'
-check 27.01.1.yaml --from 26.09.2.yaml --only pod-crash "$@"
+check 27.01.1.yaml --from 26.09.2.yaml --only pod-crash --no-fixes "$@"
 expect 1 '' "$title"
 has 'removes worse harm than it brings.*This no longer happens: After a container crashes'
 title='the same upgrade from a version without that harm'
-check 27.01.1.yaml --from base.yaml --only upgrade "$@"
+check 27.01.1.yaml --from base.yaml --only upgrade --no-fixes "$@"
 expect 1 '' "$title"
 lacks 'removes worse harm'
 

@@ -30,7 +30,7 @@ sweep()
     name=$1
     shift
     rm -f "$name.db"
-    run sweep a.lua --seeds 1..30 --no-verdict --db "$name.db" "$@"
+    run sweep a.lua --seeds 1..30 --no-verdict --quiet --db "$name.db" "$@"
 }
 
 # gate CODE PATTERN [OPTION...]: compares new.db with old.db, and matches the first line.

@@ -33,7 +33,7 @@ expect 1 '' "$title"
 says 'was broken' 'attacks is untested'
 
 title="a rollout that times out"
-run run model-k8s-rollout --manifests arc.yaml --set timeout=1s
+run run model-k8s-rollout --manifests arc.yaml --set timeout=1s --quiet
 expect 1 '' "$title"
 
 title="a rollout of current that destroys its emptyDirs"

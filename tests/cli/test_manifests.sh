@@ -29,9 +29,9 @@ cp out.txt base.json
 holds base.json "$title" '2 < r["outcome"]["p50_s"] < 6' 'r["manifests"]["fields"]["arc-reader replicas"] == "2"' \
     'r["repeat"] == "replisim run s.lua --seed 1 --manifests arc.yaml"'
 
-run run "$sources/tests/cli/manifests_in_lua.lua" --json
+run run "$sources/tests/cli/manifests_in_lua.lua" --json --quiet
 cp out.txt lua.json
-run run model-k8s-rollout --manifests arc.yaml --json
+run run model-k8s-rollout --manifests arc.yaml --json --quiet
 holds out.txt 'the same cluster in Lua' 'r["fingerprint"] == json.load(open("lua.json"))["fingerprint"]'
 
 title="the buffer age of Arc's image"
@@ -140,7 +140,7 @@ title='a rollout with a setting'
 scenario '' 'c:controller("arc-writer"):rollout{ config = { replication_pull_workers = 2 } }
   c:sleep("1m") c:clients{ rate = "1/s" } c:sleep("30s")'
 with_variable ARC_INGEST_MAX_BUFFER_AGE_MS 20000 <image.yaml >slow.yaml
-run run s.lua --manifests slow.yaml --json
+run run s.lua --manifests slow.yaml --json --quiet
 holds out.txt "$title keeps the others" 'r["outcome"]["slowest_s"] > 15'
 
 title='overrides'

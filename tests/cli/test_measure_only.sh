@@ -81,7 +81,7 @@ run run "$@" --measure-only
 holds 'a["outcome"]["broken"] and b["verdict"] == "measured" and not b["violations"]' "a broken guarantee"
 holds 'a["outcome"]["incomplete_s"] == b["outcome"]["incomplete_s"] > 0' "an outage that never ends"
 
-set -- model-rollout --release arc-26.09 --seed 7 --json
+set -- model-rollout --release arc-26.09 --seed 7 --json --quiet
 "$program" run "$@" --without kept --without readable >a.json
 run run "$@"
 holds '"kept" in b["outcome"]["broken"] and b["events"] < 1.5 * a["events"]' "the wait for a guarantee"

@@ -15,11 +15,13 @@ sed 's/arc-writer/db/g; s/arc-reader/web/g' arc.yaml >sets.yaml
 sed '/^kind: StatefulSet/{N; /name: web/s/StatefulSet/Deployment/}' sets.yaml |
     sed '/^kind: Deployment/,${/serviceName\|podManagementPolicy/d; s/metadata.name}/status.podIP}/; s/(POD_NAME).web[^:]*/(POD_NAME)/}' >deployment.yaml
 
+node_id='(^|[^-[:alnum:]])(writer|reader)-[0-9]'
+
 # has_no_ids FILE...: an id may only be part of a path or of a Deployment's pod name, or be quoted in a Lua call.
 has_no_ids()
 {
     found=$(grep -v '^  node ids  ' "$@" | sed -E 's/writer-[0-9]+-[0-9]{6}//g; s/("|&quot;)(writer|reader)-[0-9]+("|&quot;)//g' |
-        grep -Eo '.{0,80}(^|[^-[:alnum:]])(writer|reader)-[0-9].{0,40}' | head -n 5) || true
+        grep -E "$node_id" | grep -Eo ".{0,80}$node_id.{0,40}" | head -n 5) || true
     [ -z "$found" ] || fail "$title: a node id: $found"
 }
 
@@ -118,7 +120,7 @@ says 'the disk of reader-1' 'reader-1 by up to'
 lacks said.txt ', then writer-'
 
 title='check'
-prints 1 check sets.yaml --only rolling-restart --seeds 1 --ingest 4/min --verbose --out check
+prints 1 check sets.yaml --only rolling-restart --seeds 1 --data 16MiB --ingest 4/min --verbose --out check
 has_no_ids check/index.html
 
 finish

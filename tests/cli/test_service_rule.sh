@@ -72,7 +72,7 @@ gate()
 {
     scenario "$1"
     rm -f old.db new.db
-    run sweep s.lua --seeds 1..10 --no-verdict --set fault=false --db old.db
+    run sweep s.lua --seeds 1..10 --no-verdict --quiet --set fault=false --db old.db
     run sweep s.lua --seeds 1..10 --no-verdict --db new.db
     cp out.txt sweep.txt
     run report new.db --against old.db --gate all
@@ -110,7 +110,7 @@ return { name = "harm", closing = "short", cluster = { writers = 1, readers = 2,
     attacker:replay(request, { to = writer })
   end }
 END
-run run harm.lua
+run run harm.lua --quiet
 expect 1 '' 'harm without limits'
 sed -i 's/accept = { "arc-26.09" }/&, at_most = { lost = "any", never_visible = "any" }/' harm.lua
 run run harm.lua
@@ -126,7 +126,7 @@ print("late", o["late"] + o["never_visible"], "\nattacks", o["attacks_accepted"]
     <out.txt >counts.txt
 while read -r name count; do
     [ "$count" -gt 0 ] || fail "the scenario has no harm of the kind $name"
-    for command in 'run harm.lua' 'report harm.db'; do
+    for command in 'run harm.lua --quiet' 'report harm.db'; do
         # shellcheck disable=SC2086
         run $command --at-most "$name=$count"
         expect 0 '' "$command at $name=$count"

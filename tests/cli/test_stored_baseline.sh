@@ -89,7 +89,7 @@ holds out.txt "unchanged Arc manifests" \
     "{item['name'] for item in r['not_judged'] if item['is_accepted']} >= {item['name'] for item in ${stored}['not_judged']}"
 
 extract_scenarios mixed.json
-run run rolling-restart.lua --json
+run run rolling-restart.lua --json --quiet
 expect 1 '' "the scenario for Arc"
 holds out.txt "the scenario for Arc" 'r["metrics"]["takes"]["count"] == 1' 'r["writes"]["acknowledged"] > 10'
 
@@ -178,7 +178,7 @@ done
 holds out.txt "the findings of visible.p90" "set($compared) == {'rolling-restart/visible', 'pod-crash/visible'}"
 extract_scenarios visible/p90/check.json
 for operation in rolling-restart pod-crash; do
-    run run "$operation.lua" --json
+    run run "$operation.lua" --json --quiet
     expect 1 '' "$operation with a limit on visible"
     holds out.txt "$operation with a limit on visible" 'r["metrics"]["takes"]["count"] == 1' \
         '4 < r["outcome"]["p90_s"] < 6' \

@@ -130,7 +130,7 @@ expect 1 '' "a new mistake"
 # expect_failures SCENARIO CODE PLACES [SEED]: checks the exit code, and the places of the violations that are not tolerated.
 expect_failures()
 {
-    run run "$1.lua" --json --seed "${4:-1}"
+    run run "$1.lua" --json --quiet --seed "${4:-1}"
     expect "$2" '' "$1"
     places=$(sed 's/{"property":/\n/g' out.txt | sed -n '/"tolerated":false/s/.*"place":"\([^"]*\)".*/\1/p')
     [ "$places" = "$3" ] || fail "$1 fails at '$places', not at '$3'"

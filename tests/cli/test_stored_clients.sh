@@ -46,7 +46,12 @@ expect_seeds()
 # ---- Every stored database gives a page with an answer and a table ----
 mkdir all
 cp "$sources"/tests/data/stored/*.db all
-for archive in "$sources"/tests/data/stored/*.tar.gz; do tar -xzf "$archive" -C all --no-same-owner; done
+for archive in "$sources"/tests/data/stored/*.tar.gz; do
+    case $(basename "$archive" .tar.gz) in
+    cluster | crashed | deletions | forced | forgotten | killed | nonces) ;; # These have only large data folders of nodes.
+    *) tar -xzf "$archive" -C all --no-same-owner ;;
+    esac
+done
 find all -name '*.db' >databases.txt
 has databases.txt /sweep.db /windows.db
 while read -r database; do

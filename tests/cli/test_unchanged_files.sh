@@ -53,6 +53,6 @@ count_events slow.lua --measure-only
 [ "$events" -lt 300000 ] || fail "the final wait of a measurement takes $events events"
 
 # With a long queue, each rescan begins before the files of the last one are checked. Such a node is never idle.
-run run slow.lua --config replication_queue_size=1024 --json
+run run slow.lua --config replication_queue_size=1024 --json --quiet
 python3 -c 'import json; assert json.load(open("out.txt"))["events"] < 300000' || fail "the wait for overlapping rescans"
 finish

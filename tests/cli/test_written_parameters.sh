@@ -28,7 +28,7 @@ effect()
     setting=$1 condition=$2
     shift 2
     echo "${setting%%=*}" >>tested.txt
-    run run "$scenario" --set "$setting" "$@" --json
+    run run "$scenario" --set "$setting" "$@" --json --quiet
     # No probe of the incident agrees, so its runs are undecided.
     if [ "$code" -gt 1 ] && ! grep -q '"verdict":"undecided"' out.txt; then
         fail "$scenario --set $setting: exit code $code: $(cat err.txt)"

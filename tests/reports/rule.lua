@@ -10,7 +10,10 @@ local view = require "reports.lag.comparison_view"
 local parse_gate, draws = ...
 local tests = {}
 
+collectgarbage("incremental", 1000) -- These tests make much garbage, and keep little.
+
 local SEEDS = 30
+local EXACT = {} -- the ceilings of a run without lower bounds
 local TIMES = { "incomplete", "no_reader", "no_writer", "dead_endpoint" }
 
 --- The key in the outcome of each generated row, and the limits that gates give it, from the smallest.
@@ -24,29 +27,45 @@ local ROWS = {
   { name = "lag.p99", has_never = true, limits = { { "0s", "1s", "1m" }, { "0%", "5%", "300%" } } },
 }
 
---- Returns a group of runs. `columns` has the values of each key of the outcome, or of each metric, by seed.
-local function new_group(name, columns, bounds)
-  local group = { name = name, scenario = name, runs = {}, by_seed = {}, settings = {} }
-  for seed = 1, #select(2, next(columns)) do
-    local run = { group = group, seed = seed, values = {}, ceilings = {}, ["repeat"] = "seed " .. seed,
-      outcome = { timed = { median = 100 } } }
-    for key, values in pairs(columns) do
-      local is_bound = bounds and bounds[seed]
-      local metric = key:gsub("_s$", "")
-      run.values[metric], run.ceilings[metric] = values[seed], is_bound and math.huge or nil
-      run.outcome[key] = { median = values[seed], lower_bound = is_bound }
+--- Adds the runs that a group lacks. `columns` has the values of each key of the outcome, or of each metric, by seed.
+local function add_runs(group, columns, bounds)
+  local timed, metrics = { median = 100 }, {}
+  for key in next, columns do metrics[key] = key:gsub("_s$", "") end
+  for seed = #group.runs + 1, #select(2, next(columns)) do
+    local is_bound = bounds and bounds[seed]
+    local values, ceilings, outcome = {}, is_bound and {} or EXACT, { timed = timed }
+    for key, metric in next, metrics do
+      local value = columns[key][seed]
+      values[metric], outcome[key] = value, { median = value, lower_bound = is_bound }
+      if is_bound then ceilings[metric] = math.huge end
     end
-    run.outcome.refused_or_unanswered = run.outcome.refused
-    run.outcome.late_or_never_visible = run.outcome.late
+    if outcome.refused then outcome.refused_or_unanswered = outcome.refused end
+    if outcome.late then outcome.late_or_never_visible = outcome.late end
+    local run = { group = group, seed = seed, values = values, ceilings = ceilings, outcome = outcome,
+      ["repeat"] = "a command" }
     group.runs[seed], group.by_seed[seed] = run, run
   end
   return group
 end
 
+local function empty_group(name)
+  return { name = name, scenario = name, runs = {}, by_seed = {}, settings = {} }
+end
+
+local function new_group(name, columns, bounds) return add_runs(empty_group(name), columns, bounds) end
+
+--- Parsing a gate costs more than a small comparison, so each list of gates is parsed once.
+local known_figures = {}
+local function figures_of(gates)
+  local key = table.concat(gates, " ")
+  known_figures[key] = known_figures[key] or figures.with_gates(list.map(gates, parse_gate))
+  return known_figures[key]
+end
+
 --- Returns the first word of a report, its tables and its headline. Each match is a pair of groups.
 local function report(pairs_of_groups, gates)
   local matches = list.map(pairs_of_groups, function(pair) return { old = pair[1], new = pair[2] } end)
-  local used = list.filter(figures.with_gates(list.map(gates, parse_gate)),
+  local used = list.filter(figures_of(gates),
     function(figure) return figure.read(matches[#matches].new.runs[1]) end)
   local made = { unfinished = {}, comparison = { is_gated = true }, limits = {}, scenarios = {},
     comparisons = comparison.tables(comparison.judge(matches, used), true) }
@@ -332,7 +351,8 @@ end
 local function judge_with_further_seeds(scenarios)
   local first, verdict
   local sides = list.map(scenarios, function(drawers, index)
-    return { name = "s" .. index, drawers = drawers, seeds = SEEDS, old = {}, new = {} }
+    return { name = "s" .. index, drawers = drawers, seeds = SEEDS, old = {}, new = {},
+      old_group = empty_group("s" .. index), new_group = empty_group("s" .. index) }
   end)
   repeat
     local by_name, has_more = {}, false
@@ -345,7 +365,7 @@ local function judge_with_further_seeds(scenarios)
         end
       end
       by_name[each.name] = each
-      return { new_group(each.name, each.old), new_group(each.name, each.new) }
+      return { add_runs(each.old_group, each.old), add_runs(each.new_group, each.new) }
     end), { "all" })
     first = first or verdict
     for _, compared in ipairs(tables) do

@@ -12,7 +12,7 @@ passes()
     releases=$1
     shift
     for release in $releases; do
-        run run "$@" --set "release=$release" --json
+        run run "$@" --set "release=$release" --json --quiet
         if [ "$code" -ne 0 ] || ! grep -qF '"violations":[]' out.txt; then
             fail "$* with $release: $(grep -o '"detail":"[^"]*"' out.txt) $(cat err.txt)"
         fi

@@ -19,7 +19,7 @@ violates()
 {
     file=$1 release=$2
     shift 2
-    run run "$file" --set "release=$release" --json
+    run run "$file" --set "release=$release" --json --quiet
     expect 1 '' "$file on $release"
     holds out.txt "$file on $release" "{v['property'] for v in r['violations']} >= set('$*'.split())"
 }
