@@ -260,11 +260,8 @@ static const struct row ROWS[] = {
 };
 #define ROW_TOTAL (sizeof ROWS / sizeof ROWS[0])
 
-/* Arc's names for keys that replisim names differently. */
-static const struct row ALIASES[] = {
-    ROW_S("server.shutdown_timeout", shutdown_timeout_ns, "25", ""),
-};
-#define ALIAS_TOTAL (sizeof ALIASES / sizeof ALIASES[0])
+/* This is Arc's name for the key shutdown_timeout. */
+static const struct row ALIAS = ROW_S("server.shutdown_timeout", shutdown_timeout_ns, "25", "");
 
 size_t rp_config_key_count(void)
 {
@@ -294,12 +291,7 @@ static const struct row *find_row(struct rp_view key)
             return &ROWS[index];
         }
     }
-    for (size_t index = 0; index < ALIAS_TOTAL; index += 1) {
-        if (rp_view_is(key, ALIASES[index].key.name)) {
-            return &ALIASES[index];
-        }
-    }
-    return NULL;
+    return rp_view_is(key, ALIAS.key.name) ? &ALIAS : NULL;
 }
 
 const struct rp_config_key *rp_config_key_find(struct rp_view name)
@@ -315,7 +307,7 @@ const struct rp_config_key *rp_config_key_find(struct rp_view name)
 
 const char *rp_config_alias_at(size_t index)
 {
-    return index < ALIAS_TOTAL ? ALIASES[index].key.name : NULL;
+    return index == 0 ? ALIAS.key.name : NULL;
 }
 
 bool rp_config_is_secret(struct rp_view name)

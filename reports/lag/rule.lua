@@ -78,7 +78,7 @@ end
 local function count_new_harm(old, new, least)
   local level = old.greatest <= least and least or NEW_HARM_FACTOR * old.greatest
   if new.greatest <= level then return 0 end
-  return list.count(new.values, function(value) return value > level end)
+  return #list.filter(new.values, function(value) return value > level end)
 end
 
 --- Adds the evidence that does not depend on other tests.
@@ -98,7 +98,7 @@ function rule.test(test)
   else
     local changes = differences(test, least)
     test.own_probability, test.direction = statistics.sign_flip(changes)
-    test.differing = list.count(changes, function(change) return change ~= 0 end)
+    test.differing = #list.filter(changes, function(change) return change ~= 0 end)
   end
 end
 
@@ -140,7 +140,7 @@ end
 local function has_more_harmed_runs(test)
   local level = statistics.sorted(test.old.values)[(#test.old.values + 1) // 2] + test.allowed
   local function count(sample)
-    return list.count(sample.values, function(value) return value > level end)
+    return #list.filter(sample.values, function(value) return value > level end)
   end
   return count(test.new) > count(test.old)
 end

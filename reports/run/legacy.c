@@ -99,8 +99,9 @@ static void upgrade_violations(json_t *result)
 /* Version 0.4.0 gave the mistakes in the manifests the place of checks, which they precede. */
 static void place_mistakes(json_t *result)
 {
-    size_t index,
-        count = json_array_size(json_object_get(json_object_get(result, "manifests"), "mistakes"));
+    size_t index;
+    size_t count =
+        json_array_size(json_object_get(json_object_get(result, "manifests"), "mistakes"));
     json_t *violation;
     json_array_foreach(json_object_get(result, "violations"), index, violation)
     {
@@ -241,10 +242,10 @@ static bool is_limited_by_scenario(const json_t *result, const char *metric)
 /* Without an outcome, files and samples are counted. No result says which of its lost writes had been visible. */
 static json_t *derive_default_limits(json_t *result)
 {
-    const json_t *outcome = json_object_get(result, "outcome"),
-                 *stated = json_object_get(result, "at_most");
-    double lost = report_number(outcome, "lost"),
-           invisible = report_number(outcome, "never_visible");
+    const json_t *outcome = json_object_get(result, "outcome");
+    const json_t *stated = json_object_get(result, "at_most");
+    double lost = report_number(outcome, "lost");
+    double invisible = report_number(outcome, "never_visible");
     if (!json_is_number(json_object_get(outcome, "lost"))) {
         lost = report_number(json_object_get(result, "lost"), "count") +
                report_number(json_object_get(result, "writes"), "lost");

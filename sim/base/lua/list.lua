@@ -7,7 +7,7 @@ local list = {}
 ---@return any[]
 function list.map(items, convert)
   local results, count, index = {}, 0, 1
-  while items[index] ~= nil do -- This takes half the time of ipairs.
+  while items[index] ~= nil do -- This is faster than ipairs.
     local result = convert(items[index], index)
     if result then count, results[count + 1] = count + 1, result end
     index = index + 1
@@ -27,18 +27,6 @@ function list.filter(items, is_wanted)
     index = index + 1
   end
   return results
-end
-
---- Returns the number of the items for which `applies` returns a true value.
----@param items any[]
----@param applies fun(item: any): any
----@return integer
-function list.count(items, applies)
-  local count = 0
-  for index = 1, #items do
-    if applies(items[index]) then count = count + 1 end
-  end
-  return count
 end
 
 --- Appends the items of `more` to `target`, and returns `target`.

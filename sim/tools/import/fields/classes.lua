@@ -325,6 +325,6 @@ end
 --- The fields of each type by name. A type that is not listed is a scalar or `any`.
 ---@type table<string, table<string, import.FieldClass>>
 local classes = {}
-for name, groups in next, TYPES do classes[name] = parse(groups) end
+for name, groups in pairs(TYPES) do classes[name] = parse(groups) end
 
 return classes

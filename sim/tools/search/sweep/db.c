@@ -72,13 +72,12 @@ void sweep_db_drop(struct sweep_db *db)
     free(db);
 }
 
-/* What a file holds is not trusted: no triggers, no functions in its schema but harmless ones. */
 /* Implements the SQL function converted(result), which returns a stored result as the current version has it. */
 static void convert_result(sqlite3_context *context, int, sqlite3_value **values)
 {
     const char *text = (const char *)sqlite3_value_text(values[0]);
-    if (text == NULL ||
-        strstr(text, "\"reservations\":[") != NULL) { /* This is the newest member. */
+    /* A result with the newest member needs no conversion. */
+    if (text == NULL || strstr(text, "\"reservations\":[") != NULL) {
         sqlite3_result_value(context, values[0]);
         return;
     }
@@ -87,6 +86,7 @@ static void convert_result(sqlite3_context *context, int, sqlite3_value **values
     json_decref(result);
 }
 
+/* What a file holds is not trusted: no triggers, no functions in its schema but harmless ones. */
 static bool open_handle(struct sweep_db *db, const char *file, int flags, int error)
 {
     close_handle(db);
