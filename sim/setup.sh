@@ -90,17 +90,17 @@ setup_logged()
     return "$setup_status"
 }
 
-# setup_report_failure WHAT: shows the end of the last logged command's output.
+# setup_report_failure WHAT: shows the end of the last logged command's output, and sets $obstacle.
 setup_report_failure()
 {
     printf '%s\n' "$setup_output" | tail -n 10 >&2
     setup_say "warning: $1 failed; its output is in build/setup.log"
+    obstacle="$1 failed"
 }
 
 # setup_apt ARGUMENT...: runs apt-get, and waits up to ten minutes for its locks. APT itself can wait only for that of dpkg.
 setup_apt()
 {
-    deadline=
     until setup_logged $as_root env LC_ALL=C DEBIAN_FRONTEND=noninteractive apt-get "$@" -q -o DPkg::Lock::Timeout=5; do
         case $setup_output in *'Could not get lock'*) ;; *) return 1 ;; esac
         [ -n "$deadline" ] || setup_say "waiting for another process that uses APT"
@@ -110,16 +110,17 @@ setup_apt()
 }
 
 # setup_install NAME[>=VERSION]...: installs those of the packages that APT offers in a sufficient version. Sets
-# $obstacle to the reason if it could not.
+# $obstacle to the reason if it cannot.
 setup_install()
 {
-    as_root=
+    as_root= deadline=
     [ "$(id -u)" -eq 0 ] || as_root=sudo
     if [ -n "$as_root" ] && ! command -v sudo >/dev/null 2>&1; then
         obstacle="you are not root and have no sudo"
         return
     fi
-    setup_apt update || { setup_report_failure "apt-get update" && obstacle="APT failed"; }
+    # Without this option, APT succeeds even if it reaches no server.
+    setup_apt update -o APT::Update::Error-Mode=any || setup_report_failure "${as_root:+sudo }apt-get update"
     wanted=
     for package in "$@"; do
         offered=$(LC_ALL=C apt-cache policy "${package%%>=*}" | sed -n 's/^  Candidate: \([0-9]\)/\1/p')
@@ -128,7 +129,7 @@ setup_install()
     [ -n "$wanted" ] || return 0
     setup_say "installing:$wanted"
     # shellcheck disable=SC2086
-    setup_apt install -y --no-install-recommends $wanted || { setup_report_failure "apt-get install" && obstacle="APT failed"; }
+    setup_apt install -y --no-install-recommends $wanted || setup_report_failure "${as_root:+sudo }apt-get install"
 }
 
 # setup_packages NAME[>=VERSION]...: provides these Debian packages or their equivalents, or exits with one error that

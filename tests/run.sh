@@ -84,9 +84,9 @@ provide()
             setup_conda_tool "$root/build/actionlint" actionlint actionlint=1.7
             setup_conda_tool "$root/build/deno" deno deno=2.8
             ;;
-        bench) setup_packages g++ libns3-dev python3-simpy3 time ;;
+        bench) setup_packages g++ libns3-dev openssl python3-simpy3 time ;;
         long)
-            setup_packages clang-22 dpkg-dev iproute2 libclang-rt-22-dev python3-yaml
+            setup_packages clang-22 dpkg-dev iproute2 libclang-rt-22-dev openssl python3-yaml
             setup_conda_tool "$root/build/kubectl" kubectl kubernetes-client=1.34
             setup_conda_tool "$root/build/helm" helm kubernetes-helm=4
             if [ -z "${REPLISIM_KUBERNETES_BIN:-}" ]; then
@@ -119,13 +119,22 @@ target=${share:-all}
 is_hardened=
 [ "$preset" != check ] || [ "$only" = bench ] || is_hardened=$is_strict
 jobs=$(setup_jobs)
-if ! cmake --preset "$preset" -DREPLISIM_TESTS=ON -DCMAKE_COMPILE_WARNING_AS_ERROR="${is_strict:-no}" \
-    -DREPLISIM_HARDEN="${is_hardened:-no}" ||
-    ! cmake --build --preset "$preset" -j "$jobs" --target "$target"; then
+fail_build()
+{
     setup_say "error: the build failed"
     echo "0 passed, 1 failed"
     exit 1
-fi
+}
+cmake --preset "$preset" -DREPLISIM_TESTS=ON -DCMAKE_COMPILE_WARNING_AS_ERROR="${is_strict:-no}" \
+    -DREPLISIM_HARDEN="${is_hardened:-no}" || fail_build
+# A pattern can select tests with any label, which only the configured build knows.
+case "$preset$needs $* " in
+check\ *-R* | release\ *-R*)
+    # shellcheck disable=SC2046 # a list of words
+    provide $(ctest --test-dir "build/$preset" -LE 'bench|long' "$@" --print-labels | sed -n 's/^  //p')
+    ;;
+esac
+cmake --build --preset "$preset" -j "$jobs" --target "$target" || fail_build
 [ -z "$is_build_only" ] || exit 0
 
 # faketime, locale and settings of the user must not decide what the tests see.
@@ -150,11 +159,7 @@ elif [ -z "$only" ] && [ "$preset" != check ] && [ "$preset" != release ]; then
     left_out='source|lint|slow|bench|long'
 elif [ -z "$only" ]; then
     case " $* " in
-    *' -R'*)
-        left_out='bench|long'
-        # shellcheck disable=SC2046 # a list of words
-        provide $(ctest --test-dir "build/$preset" -LE "$left_out" "$@" --print-labels | sed -n 's/^  //p')
-        ;;
+    *' -R'*) left_out='bench|long' ;;
     *) left_out='heavy|lint|slow|bench|long' ;;
     esac
 fi

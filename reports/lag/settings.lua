@@ -10,9 +10,10 @@ local settings = {}
 ---@field name string the path, for the scenario file
 ---@field value string a digest of the text, for the scenario file
 
+-- The parameters repeat the keys of --config.
 local SQL = ([[
   WITH own AS MATERIALIZED (SELECT converted(result) AS result FROM document WHERE run = ?1)
-  SELECT 'param', key, $TEXT FROM own, json_each(result, '$.params')
+  SELECT 'param', key, $TEXT FROM own, json_each(result, '$.params') WHERE key NOT LIKE 'config.%'
   UNION ALL SELECT 'config', key, $TEXT FROM own, json_each(result, '$.config')
   UNION ALL SELECT 'field', key, value FROM own, json_each(result, '$.manifests.fields')
   UNION ALL SELECT 'field', value, 'not simulated'

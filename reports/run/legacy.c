@@ -175,17 +175,15 @@ static void rename_visible(json_t *result)
 
 /* ---- Members that older results lack ----------------------------------------------------------- */
 
-/* The keys of --config were stored among the parameters. */
+/* The keys of --config were stored only among the parameters. */
 static json_t *derive_config(json_t *result)
 {
-    json_t *config = json_object(), *params = json_object_get(result, "params"), *value;
+    json_t *config = json_object(), *value;
     const char *key;
-    void *next;
-    json_object_foreach_safe(params, next, key, value)
+    json_object_foreach(json_object_get(result, "params"), key, value)
     {
         if (skip(key, "config.") != NULL) {
             json_object_set(config, skip(key, "config."), value);
-            json_object_del(params, key);
         }
     }
     return config;

@@ -38,6 +38,8 @@ for order in 'arc.db worse.db:worse' 'worse.db arc.db:better'; do
 done
 sweep arc --config ingest.max_buffer_age_ms=30000 --db override.db
 sweep arc --config ingest.max_buffer_age_ms=5000 --db same.db
+run report override.db --against same.db --json
+lacks out.txt config.ingest
 run report override.db same.db --by ingest.max_buffer_age_ms
 says 'From ingest.max_buffer_age_ms=5000 to 30000, worse: '
 sed 's/periodSeconds: 5/periodSeconds: 7/' arc.yaml >probe.yaml

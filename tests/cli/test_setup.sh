@@ -72,8 +72,12 @@ expect 0 'waiting for another process' 'APT is locked'
 
 mock apt-get 'echo "E: No space left" >&2; exit 100'
 setup libssl-dev
-expect 2 '^error: APT failed, .* libssl-dev[.]' 'APT fails'
+expect 2 '^error: apt-get install failed, .* libssl-dev[.]' 'APT fails'
 grep -q 'No space left' err.txt || fail "APT's error is not shown: $(cat err.txt)"
+# shellcheck disable=SC2016 # for the mock
+mock apt-get 'echo "W: Failed to fetch"; case $* in *Error-Mode=any*) exit 100 ;; esac'
+setup not-offered
+expect 2 '^error: apt-get update failed' 'APT reaches no server'
 mv bin/working bin/apt-get
 
 setup 'gcc>=16'
@@ -86,7 +90,8 @@ printf '#!/bin/sh\necho 16.2.0\n' >new-cc
 chmod +x new-cc
 cp "$sources/sim/package/toolchain.sh" sim/package
 setup 'gcc>=16'
-expect 2 'no such version' 'micromamba fails'
+expect 2 '^error: micromamba failed' 'micromamba fails'
+grep -q 'no such version' err.txt || fail "micromamba's error is not shown: $(cat err.txt)"
 # shellcheck disable=SC2016 # for the mock
 echo 'mkdir -p "$1/bin" && cp new-cc "$1/bin/cc"' >sim/package/toolchain.sh
 setup 'gcc>=16'

@@ -42,7 +42,7 @@ done
 cp sweep-3.db "./-it's old.db"
 run report --json -- "-it's old.db"
 mv out.txt old.json
-command=$(sed -n 's/.*convert it once: replisim //p' err.txt)
+command=$(sed -n 's/.*converted copy instead: replisim //p' err.txt)
 eval "run $command"
 expect 0 '' "the suggested merge"
 run report --json "./-it's old.db.new"

@@ -66,6 +66,8 @@ for database in out/results.db measured.db; do
         expect "${row#*:}" '' "$database with a limit of ${row%:*}"
     done
 done
+run report out/results.db --against out/results.db
+[ "$(grep -c 'older format' err.txt)" -eq 1 ] || fail "not one note for a database with windows: $(cat err.txt)"
 cmp -s out/results.db original.db || fail "lag: reading changed the file"
 
 # ---- Another measurement replaces the stored folder ----

@@ -34,6 +34,7 @@ done <<'END'
 --strict:jq
 -R unit:jq
 -R slow:jq gh chromium helm
+--strict --no-run -R heavy:jq clang-22
 --slow:jq clang-22 gh chromium helm
 --lint:clang-tidy-22 clang-format-22 mypy libns3-dev
 --sanitize:jq clang-22

@@ -133,13 +133,20 @@ static void close_results(void)
     open_results = NULL;
 }
 
+/* A report opens a database again for each of its windows. */
 static void suggest_conversion(const char *path)
 {
+    static json_t *noted_paths;
+    noted_paths = noted_paths != NULL ? noted_paths : json_object();
+    if (json_object_get(noted_paths, path) != NULL) {
+        return;
+    }
+    json_object_set_new_nocheck(noted_paths, path, json_true());
     struct sim_builder source = {};
     sim_builder_text(&source, path[0] == '-' ? "./" : "");
     sim_shell_quote(&source, rp_view_text(path));
-    cli_error("note: this database has an older format, which is slow to read; convert it once: "
-              "replisim merge %s.new %s",
+    cli_error("note: this database has an older format, which is slow to read. Report on a "
+              "converted copy instead: replisim merge %s.new %s",
               source.bytes, source.bytes);
     sim_builder_clear(&source);
 }
