@@ -262,7 +262,6 @@ static void see_passage(void *context, const struct sim_net_passage *passage,
                         struct rp_chunk *chunk)
 {
     struct script_attacker *attacker = context;
-    struct rp_view bytes = rp_chunk_view(*chunk);
     if (script_story_is_dropped(attacker->script)) {
         return;
     }
@@ -278,6 +277,11 @@ static void see_passage(void *context, const struct sim_net_passage *passage,
         stream_forget(attacker, stream_find(attacker, passage));
         return;
     }
+    const struct script_stream *known = stream_find(attacker, passage);
+    if (known != NULL && known->is_raw) { /* Viewing a body would generate its bytes. */
+        return;
+    }
+    const struct rp_view bytes = rp_chunk_view(*chunk);
     if (bytes.length_bytes == 0 || !is_taken_up(attacker, passage, bytes)) {
         return;
     }
