@@ -65,17 +65,18 @@ end
 
 --- Reads a figure from the runs that have it.
 local function read_sample(runs, read, part, has_row)
-  local values, kept, sum, greatest, bound_count = {}, {}, 0, 0, 0
+  local values, kept, count, sum, greatest, bound_count = {}, {}, 0, 0, 0, 0
   for index = 1, #runs do
     local value, is_bound, total = read(runs[index], part, has_row)
     if value then
-      values[#values + 1], kept[#kept + 1] = value, runs[index]
+      count = count + 1
+      values[count], kept[count] = value, runs[index]
       if total then sum = sum + total end
       if value > greatest then greatest = value end
       if is_bound then bound_count = bound_count + 1 end
     end
   end
-  return { values = values, runs = kept, total = sum / math.max(#values, 1), greatest = greatest,
+  return { values = values, runs = kept, total = sum / math.max(count, 1), greatest = greatest,
     is_bound = bound_count > 0, bound_count = bound_count }
 end
 

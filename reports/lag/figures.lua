@@ -63,12 +63,16 @@ end
 
 --- `all` lists keys of the outcome, which are added.
 local function share(counted, all)
-  local read_count, parts = of_outcome(counted), {}
-  for key in all:gmatch("%S+") do parts[#parts + 1] = of_outcome(key) end
+  local keys = {}
+  for key in all:gmatch("%S+") do keys[#keys + 1] = key end
   return function(run)
-    local total = 0
-    for index = 1, #parts do total = total + (parts[index](run) or 0) end
-    return read_count(run), false, total
+    local record, total = run.outcome, 0
+    if not (record and record[counted]) then return nil end
+    for index = 1, #keys do
+      local part = record[keys[index]]
+      if part then total = total + (part.median or 0) end
+    end
+    return record[counted].median, false, total
   end
 end
 

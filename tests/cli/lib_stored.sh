@@ -16,7 +16,7 @@ expect_report()
     shift
     run report "$@" --csv
     expect 0 '' "the report of $1"
-    python3 "$sources/tests/cli/stored_results.py" csv "$stored_csv" <out.txt ||
+    python3 -S "$sources/tests/cli/stored_results.py" csv "$stored_csv" <out.txt ||
         fail "the report of $1 lacks rows of $stored_csv"
 }
 
@@ -25,7 +25,7 @@ expect_report()
 # With keys, it compares only the capacities, and these members of each scenario.
 has_members()
 {
-    python3 "$sources/tests/cli/stored_results.py" json "$@" <out.txt
+    python3 -S "$sources/tests/cli/stored_results.py" json "$@" <out.txt
 }
 
 # expect_conclusions JSON DATABASE KEY...: the JSON report has the stored capacities, and the stored values of these keys
@@ -54,5 +54,5 @@ expect_reports()
 # Only the named tables may be empty.
 expect_rows()
 {
-    python3 "$sources/tests/cli/stored_results.py" rows "$@" || fail "$1 lacks stored rows"
+    python3 -S "$sources/tests/cli/stored_results.py" rows "$@" || fail "$1 lacks stored rows"
 }

@@ -53,7 +53,7 @@ has() { says "$1" || fail "$title: no '$1' in $(cat out.txt)"; }
 lacks() { ! says "$1" || fail "$title: '$1' in $(cat out.txt)"; }
 holds()
 {
-    python3 -c "import json; report = json.load(open('out/check.json')); assert $1" || fail "$title: not $1"
+    python3 -S -c "import json; report = json.load(open('out/check.json')); assert $1" || fail "$title: not $1"
 }
 
 # ---- Both values of an edited setting are shown, wherever it is written, but no secret ----

@@ -23,9 +23,9 @@ expect 0 '' "$title"
 says 'readable (tolerated)' 'only by its limits'
 
 title="the same with a stricter limit"
-run run model-k8s-lost-volume --manifests arc.yaml --at-most incomplete=0s
+run run model-k8s-lost-volume --manifests arc.yaml --at-most incomplete=0s --json --quiet
 expect 1 '' "$title"
-says 'A limit was exceeded' 'incomplete=0s'
+says '"reason":"A limit was exceeded' 'incomplete=0s'
 
 title="the same with a limit that cannot be tested"
 run run model-k8s-lost-volume --manifests arc.yaml --at-most attacks=0

@@ -122,7 +122,7 @@ scenario '' "$copy"
 run run s.lua --manifests arc.yaml
 expect 0 '' "the hardware of check"
 scenario 'storage = { read = "9GB/s", write = "9GB/s", iops = 90000 }, network = { bandwidth = "80Gbit/s" },' "$copy"
-run run s.lua --manifests arc.yaml
+run run s.lua --manifests arc.yaml --quiet
 expect 1 '' "the scenario's own hardware"
 says 'faster than the disk'
 

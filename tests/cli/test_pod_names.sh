@@ -51,7 +51,7 @@ clients='c:clients{ rate = "2/s", bytes = "1MiB" } c:sleep("10s")'
 db='c:controller{ role = "writer" }' web='c:controller{ role = "reader" }'
 
 title='a slow disk' runner=run
-scenario '' "$clients $web:pod(1):disk{ slow = '3s', for_ = '40s' } c:sleep('70s')"
+scenario 'shortcuts = true,' "$clients $web:pod(1):disk{ slow = '3s', for_ = '40s' } c:sleep('70s')"
 try 0 sets.yaml
 says 'slow calls to the disk of web-1' 'web-1 by up to' 'web-1 is reader-2'
 holds run/result.json "$title" 'r["outcome"]["held_up"]["slow_disk"] == "reader-2"' \
@@ -74,7 +74,7 @@ holds out.txt "$title" 'r["scenarios"][0]["load"]["limit"]["name"].endswith(" to
     'r["scenarios"][0]["nodes"][0]["node"] == "reader-1"'
 
 title='a clock that is wrong, and a wait that times out'
-scenario '' "$clients $web:pod(0):clock{ jump = '1h' } c:sleep('10s') c:settle('5s')"
+scenario 'shortcuts = true,' "$clients $web:pod(0):clock{ jump = '1h' } c:sleep('10s') c:settle('5s')"
 try 1 sets.yaml
 says 'web-0: ' 'the clock of web-0 was'
 holds run/result.json "$title" '"reader-1" in r["cut_off"][0]["nodes"]'
@@ -82,7 +82,7 @@ prints 0 explain s.lua --manifests sets.yaml --seed 1 --tries 1 --property liven
 says 'by then: '
 
 title='lost files'
-scenario '' "$clients c.net:partition($db:pod(0), { $web:pod(0), $web:pod(1), $db:pod(1), $db:pod(2) })
+scenario 'shortcuts = true,' "$clients c.net:partition($db:pod(0), { $web:pod(0), $web:pod(1), $db:pod(1), $db:pod(2) })
   c:sleep('10s') $db:pod(0):replace{ identity = 'stable' } c.net:heal() c:sleep('40s')"
 try 1 sets.yaml
 says 'db-0 was stopped gracefully and lost its volume'
@@ -99,12 +99,12 @@ says 'db-0: a fetch request from web-1 is accepted a second time'
 holds run/result.json "$title" 'r["violations"][0]["subjects"]["nodes"] == ["writer-1", "reader-2"]'
 
 title='the new pods of a Deployment'
-scenario '' "$clients $web:rollout{} $web:pods()[1]:disk{ slow = '3s', for_ = '20s' } c:sleep('30s')"
+scenario 'shortcuts = true,' "$clients $web:rollout{} $web:pods()[1]:disk{ slow = '3s', for_ = '20s' } c:sleep('30s')"
 try 0 deployment.yaml
 says 'the disk of web-reader-3'
 
 title='waits for different pods have one cause'
-scenario '' "$clients local n = (c.seed == 1 and $web or $db):pod(1)
+scenario 'shortcuts = true,' "$clients local n = (c.seed == 1 and $web or $db):pod(1)
   c.net:isolate(n) c:rotate{ nodes = { n }, ready_timeout = '1s' }"
 prints 1 sweep s.lua --manifests sets.yaml --seeds 1..2 --db waits.db
 python3 -S -c 'import sqlite3, sys

@@ -32,8 +32,8 @@ sweep()
     shift
     run sweep "$@" --jobs 1 --no-verdict --quiet --db "$name.db"
     expect 0 '' "the sweep $name"
-    cp "$name.db" "$name-old.db"
-    sqlite3 "$name-old.db" "
+    cp "$name.db" stored.db
+    sqlite3 stored.db "
         DELETE FROM violation WHERE (SELECT json_extract(result, '\$.violations[' || number || '].is_default')
             FROM document WHERE document.run = violation.run);
         UPDATE run SET end = 'pass', verdict = 'pass' WHERE id NOT IN (SELECT run FROM violation);
@@ -41,6 +41,7 @@ sweep()
         UPDATE document SET result = json_set(result, '\$.violations', json_array())
             WHERE run NOT IN (SELECT run FROM violation);
         PRAGMA user_version = 3"
+    "$program" merge "$name-old.db" stored.db >/dev/null # Otherwise each report would convert it again.
 }
 
 # verdict CODE WORD ARGUMENT...: leaves the text of the report in out.txt.

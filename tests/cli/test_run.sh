@@ -78,7 +78,7 @@ run run small.lua -q
 expect 0 '' "-q"
 [ ! -s out.txt ] || fail "-q says: $(cat out.txt)"
 
-run run --verbose failing.lua --out out-failing
+run_without_plots run --verbose failing.lua --out out-failing
 expect 1 '' "a failing run"
 grep -q 'scenario-check' out.txt || fail "violation is not shown: $(cat out.txt)"
 grep -q 'one is not two' out-failing/index.html || fail "violation is not in the report"

@@ -26,6 +26,7 @@ scenario()
 {
     cat >s.lua <<END
 return { name = "s", params = { fault = true }, cluster = { writers = 3, readers = 2 }, closing = "short",
+  shortcuts = true,
   run = function(c)
     local function statefulset(role)
       return c:statefulset{ name = role .. "s", role = role, volumeClaimTemplates = { storage = "9Gi" },
@@ -71,8 +72,9 @@ lacks out.txt 'crash loop' '  pods '
 gate()
 {
     scenario "$1"
-    rm -f old.db new.db
-    run sweep s.lua --seeds 1..10 --no-verdict --quiet --set fault=false --db old.db
+    rm -f new.db
+    # Without its fault, each of these scenarios has the same runs.
+    [ -e old.db ] || run sweep s.lua --seeds 1..10 --no-verdict --quiet --set fault=false --db old.db
     run sweep s.lua --seeds 1..10 --no-verdict --db new.db
     cp out.txt sweep.txt
     run report new.db --against old.db --gate all

@@ -94,7 +94,7 @@ has out.txt 'warning +a <guess>' "sweep -q"
 resume --json
 has out.txt '"warnings":\[\{"text":"Not reproduced.","first":true,"runs":2,"scenario":"warned"\}' "sweep --json"
 everywhere 'a <guess> of' "a warning" warned.db
-run report warned.db --out pages
+run_without_plots report warned.db --out pages
 line out.txt 2 '^  warning: Not reproduced' report
 has pages/index.html 'Not reproduced' "report --out"
 has pages/scenario-warned.html 'Not reproduced' "report --out"
@@ -156,7 +156,7 @@ fails lossy '1 file was lost.*\. The file is lost because writer-1' --no-loss
 run run --verbose lossy.lua --at-most lost=1 --out passed
 expect 0 '' "a loss alone"
 line out.txt 2 'reason +1 file was lost.*, which does not fail this run' "a loss alone"
-run report lossy.db --out lossy-pages
+run_without_plots report lossy.db --out lossy-pages
 cat out.txt passed/index.html lossy-pages/*.html >all.txt
 lacks all.txt 'No copy is missing|none missing|had to be|Every property held|No node reported' "lost files"
 scenario failing 'c:node("writer-1"):flush{}; c:sleep("5s"); c:check(false)'

@@ -13,6 +13,7 @@ local tests = {}
 collectgarbage("incremental", 1000) -- These tests make much garbage, and keep little.
 
 local SEEDS = 30
+local NONE = { median = 0 }
 local EXACT = {} -- the ceilings of a run without lower bounds
 local TIMES = { "incomplete", "no_reader", "no_writer", "dead_endpoint" }
 
@@ -36,7 +37,9 @@ local function add_runs(group, columns, bounds)
     local values, ceilings, outcome = {}, is_bound and {} or EXACT, { timed = timed }
     for key, metric in next, metrics do
       local value = columns[key][seed]
-      values[metric], outcome[key] = value, { median = value, lower_bound = is_bound }
+      values[metric] = value
+      outcome[key] = is_bound and { median = value, lower_bound = true }
+        or value == 0 and NONE or { median = value }
       if is_bound then ceilings[metric] = math.huge end
     end
     if outcome.refused then outcome.refused_or_unanswered = outcome.refused end

@@ -1,6 +1,6 @@
 -- Checks the models of Arc's releases, one fact a run: replisim run arc_model.lua --set release=arc --set "fact=...".
 -- Without a fact, the facts are listed with the releases for which they hold. Arc violates properties in most of these
--- runs, so a fact holds if its function returns, and the run then prints "holds".
+-- runs, so a fact holds if its function returns, and the run then records the metric fact_holds.
 local ALL, LATE, EARLY = "phase2 phase3 arc arc-26.09", "arc arc-26.09", "phase2 phase3"
 local facts, names = {}, {}
 
@@ -366,7 +366,7 @@ return {
   run = function(c)
     if c.params.fact ~= "" then
       facts[c.params.fact].run(c)
-      return print("holds")
+      return c:metric("fact_holds", 1)
     end
     for _, name in ipairs(names) do
       for release in facts[name].releases:gmatch("%S+") do print(("fact %s %s"):format(release, name)) end

@@ -44,7 +44,7 @@ done
 
 ! has_no_leader standalone_neighbour || fail "a standalone neighbour counts as leaderless"
 has_no_leader neighbour_without_a_majority || fail "a neighbour without a majority does not count as leaderless"
-run run "$sources/tests/sim/stories/rare_rescans_nearby.lua" --json
+run run "$sources/tests/sim/stories/rare_rescans_nearby.lua" --json --quiet
 grep -qF '{"property":"converges","time_s"' out.txt || fail "a standalone neighbour extends the final checks"
 
 ! grep -rnE 'RP_RELEASE_(CURRENT|ARC|PHASE)' "$sources/sim/run" "$sources/sim/truth" "$sources/sim/workload" ||

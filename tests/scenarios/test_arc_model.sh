@@ -11,9 +11,9 @@ expect 0 '' "the list of facts"
 sed -n 's/^\[.*\] fact //p' err.txt >facts.txt
 [ -s facts.txt ] || fail "no facts"
 while read -r release fact; do
-    run run "$scenario" --seed "$seed" --set "release=$release" --set "fact=$fact" --json
-    if [ "$code" -gt 1 ] || ! grep -q '] holds$' err.txt; then
-        fail "$release: $fact: $(cat err.txt)"
+    run run "$scenario" --seed "$seed" --set "release=$release" --set "fact=$fact" --json --quiet
+    if [ "$code" -gt 1 ] || ! grep -q '"fact_holds":{"count":1,' out.txt; then
+        fail "$release: $fact: $(cat err.txt; jq .reason out.txt)"
     fi
 done <facts.txt
 

@@ -16,19 +16,24 @@ function json.is_array(value)
   return type(value) == "table" and getmetatable(value) == nil
 end
 
+local function is_before(left, right)
+  if type(left) ~= type(right) then return type(left) < type(right) end
+  return left < right
+end
+
 --- Returns the keys of an object in document order, or those of another table sorted, numbers first.
 ---@param value table
 ---@return any[]
 function json.keys(value)
-  if getmetatable(value) then return getmetatable(value) end
-  local numbers, names = {}, {}
+  local keys, number_count = getmetatable(value), 0
+  if keys then return keys end
+  keys = {}
   for key in next, value do
-    local same = type(key) == "number" and numbers or names
-    same[#same + 1] = key
+    keys[#keys + 1] = key
+    if type(key) == "number" then number_count = number_count + 1 end
   end
-  table.sort(numbers)
-  table.sort(names)
-  return table.move(names, 1, #names, #numbers + 1, numbers)
+  table.sort(keys, number_count > 0 and number_count < #keys and is_before or nil)
+  return keys
 end
 
 --- Iterates in the order of json.keys. The host installs this function as the global `pairs`.

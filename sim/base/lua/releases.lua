@@ -53,9 +53,14 @@ releases.by_name = native.release_facts()
 ---@field fences_writes boolean only the primary writer takes writes
 ---@field precedes_query_gate boolean the version is too old to know `query_gate_on_catchup`
 
+local known_ingest = {}
+
 --- Returns the rules of ingest for the name of a release or a version of Arc.
 ---@type fun(release: string): releases.Ingest
-releases.ingest = native.ingest_facts
+releases.ingest = function(name)
+  known_ingest[name] = known_ingest[name] or native.ingest_facts(name)
+  return known_ingest[name]
+end
 
 ---@class releases.Defect a row of protocol/release_defects.c
 ---@field name string for a scenario's `cluster.without`

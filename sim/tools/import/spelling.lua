@@ -20,8 +20,9 @@ local function is_within(left, left_at, right, right_at, edits)
     or is_within(left, left_at + 1, right, right_at, edits - 1))
 end
 
+-- Many names have the same beginning, so a comparison of the reversed names ends sooner.
 local normalized = setmetatable({}, { __index = function(cache, name)
-  cache[name] = name:lower():gsub("[-_.]", "")
+  cache[name] = name:lower():gsub("[-_.]", ""):reverse()
   return cache[name]
 end })
 

@@ -4,6 +4,7 @@
 -- A field is written NAME:TYPE=VALUE|VALUE. The default type is string. [T] is a list, {T} a mapping, and `any` is not
 -- validated. The values are harmless, as is an empty field. A class applies to each member of a list or mapping.
 local containers = require "sim.tools.import.fields.containers"
+local json = require "sim.base.lua.json"
 local rules = require "sim.tools.import.fields.rules"
 
 ---@class import.FieldClass
@@ -322,9 +323,13 @@ local function parse(groups)
   return fields
 end
 
---- The fields of each type by name. A type that is not listed is a scalar or `any`.
+--- The fields of each type by name. A type that is not listed is a scalar or `any`. Manifests use few of the types, so
+--- each is parsed when it is first needed. The metatable also lists the names, for `pairs`.
 ---@type table<string, table<string, import.FieldClass>>
-local classes = {}
-for name, groups in pairs(TYPES) do classes[name] = parse(groups) end
+local classes = setmetatable({}, json.keys(TYPES))
+getmetatable(classes).__index = function(parsed, name)
+  if TYPES[name] then parsed[name] = parse(TYPES[name]) end
+  return rawget(parsed, name)
+end
 
 return classes

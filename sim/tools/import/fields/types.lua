@@ -59,7 +59,7 @@ local function suggest(key, fields, outer)
 end
 
 local function is_field_of_any_type(key)
-  for _, fields in next, classes do
+  for _, fields in pairs(classes) do
     if fields[key] then return true end
   end
   return false
