@@ -53,7 +53,7 @@ if(NOT REPLISIM_SANITIZE)
     add_test(NAME cli.empty_shared_cache COMMAND ${CMAKE_COMMAND} -E rm -rf ${cache})
     set_tests_properties(cli.empty_shared_cache PROPERTIES LABELS "unit;source" FIXTURES_SETUP shared_cache)
     set_tests_properties(cli.check_acceptance cli.check_admission cli.check_answer cli.check_change
-        cli.check_culprit cli.check_delivery cli.check_evidence cli.check_fields cli.check_fixes cli.check_gate
+        cli.check_delivery cli.check_evidence cli.check_fields cli.check_fixes cli.check_gate
         cli.check_output cli.check_placement cli.check_problems cli.check_review cli.check_services
         cli.check_upgrade cli.check_volumes cli.stored_accepted cli.stored_baseline cli.stored_check
         PROPERTIES ENVIRONMENT REPLISIM_TEST_CACHE=${cache} FIXTURES_REQUIRED shared_cache)

@@ -52,7 +52,7 @@ write own/steady ''
 gate slow.yaml own --scenario-seeds 10 --cache-dir cache --junit junit.xml
 fits_screen 1 20
 has out.txt 'FAIL  Scenario steady is worse: ' '1 scenario worse' 'steady has its own'
-has junit.xml '<testcase name="steady" classname="replisim.check.scenarios"><failure ' '<testcase name="upgrade"'
+has junit.xml '<testcase name="steady" classname="replisim.check.scenarios" time="0.000"><failure ' '<testcase name="upgrade"'
 has out/index.html 'Scenario steady is worse' 'visible p90' ' steady/late@'
 result 'r["verdict"] == "fail" == r["scenarios"]["verdict"]' '"steady/visible.p90" in r["scenarios"]["failing"]'
 runs 20
@@ -153,7 +153,7 @@ for new in noted.yaml grace.yaml; do
     gate $new wrong --junit junit.xml
     fits_screen 2 20
     has out.txt ERROR 'wrong/typo.lua:3: ' 'replisim run wrong/typo.lua --seed 1'
-    has junit.xml 'classname="replisim.check.scenarios"><error '
+    has junit.xml 'classname="replisim.check.scenarios" time="0.000"><error '
 done
 write wrong/typo 'c:'
 gate grace.yaml wrong

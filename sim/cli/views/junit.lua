@@ -29,7 +29,7 @@ local text = markup.escape_xml
 ---@field warnings string[]
 ---@field cases string[] <testcase> elements
 
----@param content string XML
+--- The content is XML.
 local function test_case(name, class, seconds, content)
   return tag('<testcase name="%s" classname="%s" time="%.3f">', name, class, seconds) .. content
     .. "</testcase>"
@@ -39,6 +39,9 @@ local function output(details) return "<system-out>" .. text(details) .. "</syst
 
 ---@param element "failure"|"error"|"skipped"|"system-out"
 ---@param kind string the type of a failure or an error
+---@param message string?
+---@param details string
+---@return string
 local function result_element(element, kind, message, details)
   if element == "system-out" then return output(details) end
   if element == "skipped" then return tag('<skipped message="%s"/>', message) .. output(details) end
@@ -286,8 +289,9 @@ local function describe_item(check, item)
   local verdict = item.is_accepted and "pass" or check.is_strict and "fail" or "skipped"
   local details = item.is_accepted and message
     or message .. "\n" .. answer.accept(check, { item })[2][1]
-  return test_case(item.name, "replisim.check.not_judged", 0,
-    result_element(CHECK_ELEMENTS[verdict] or "system-out", "not_judged", message, details)), verdict
+  local content =
+    result_element(CHECK_ELEMENTS[verdict] or "system-out", "not_judged", message, details)
+  return test_case(item.name, "replisim.check.not_judged", 0, content), verdict
 end
 
 --- Returns the test case of a scenario of --scenarios, and its verdict.

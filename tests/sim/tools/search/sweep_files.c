@@ -342,7 +342,7 @@ const struct wrong_file wrong_files[WRONG_FILES] = {
     {"folder", make_folder, "x.db", "is a folder", SWEEP_ERR_READ},
     {"pipe", make_pipe, "x.db", "is not a regular file", SWEEP_ERR_READ},
     {"another program's", make_others, "x.db", "another program's database", SWEEP_ERR_READ},
-    {"newer", make_newer, "x.db", "schema version 6", SWEEP_ERR_READ},
+    {"newer", make_newer, "x.db", "schema version 7", SWEEP_ERR_READ},
     {"a table short", make_poorer, "x.db", "is missing tables", SWEEP_ERR_READ},
     {"a view for a table", make_view, "x.db", "is missing tables", SWEEP_ERR_READ},
     {"cut off", make_cut, "x.db", "is damaged", SWEEP_ERR_READ},

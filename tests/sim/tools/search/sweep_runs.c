@@ -78,7 +78,11 @@ void run_make(struct made_run *made, const char *name, uint64_t seed, enum sweep
     made->result = make_result(made);
     json_t *lag = json_loads(lag_json, 0, NULL);
     ck_assert_int_eq(json_object_update_new(made->result, lag), 0);
-    ck_assert_int_eq(json_object_set_new(made->result, "reservations", json_array()), 0);
+    /* With these members, the result needs no conversion. */
+    json_t *added =
+        json_pack("{s[] s{} s{} s{} ss*}", "reservations", "config", "lower_bounds",
+                  "default_limits", "reason", end == SWEEP_END_FAIL ? "lacks a file" : NULL);
+    ck_assert_int_eq(json_object_update_new(made->result, added), 0);
     made->extra =
         json_pack("{s[{ss si si sf sf sf sf s[[fi] [fi]]}] s[ss] s[[ssi]]}", "lag", "node",
                   "reader-1", "count", 20, "unbounded", (int)(seed % 2), "p50", 0.01, "p90", 0.02,

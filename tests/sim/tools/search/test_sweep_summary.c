@@ -404,7 +404,7 @@ TEST(junit_tells_each_scenario)
         "<property name=\"verdict\" value=\"fail\"/>",
         "<testcase name=\"a\" classname=\"scenarios.a\" time=\"0.250\">\n"
         "      <system-out>2 runs, 2 passed, 3 not run\nrelease not recorded</system-out>",
-        "<failure message=\"query-complete: lacks a file (b, seed 1); 2 of 3 runs failed\" "
+        "<failure message=\"lacks a file (b, seed 1); 2 of 3 runs failed\" "
         "type=\"query-complete\">seed 1: "
         "query-complete at reader/walk-done/pull-failed: reader-2: lacks a file\n"
         "  reproduce: replisim run scenarios/b.lua --seed 1\nseed 4: ",
