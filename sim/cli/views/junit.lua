@@ -39,7 +39,7 @@ local function output(details) return "<system-out>" .. text(details) .. "</syst
 
 ---@param element "failure"|"error"|"skipped"|"system-out"
 ---@param kind string the type of a failure or an error
----@param message string?
+---@param message string
 ---@param details string
 ---@return string
 local function result_element(element, kind, message, details)

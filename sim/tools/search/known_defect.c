@@ -395,7 +395,8 @@ static json_t *names_of(rp_defect_set defects)
 
 static bool is_judged_by_lean_run(const char *property)
 {
-    bool is_judged = is_property(property, SIM_PROP_LAST_COPY);
+    bool is_judged =
+        is_property(property, SIM_PROP_LAST_COPY) || is_property(property, SIM_PROP_SCENARIO_CHECK);
     for (enum sim_guarantee each = 0; each < SIM_GUARANTEE_COUNT; each += 1) {
         is_judged |= is_property(property, sim_guarantee_property(each));
     }
