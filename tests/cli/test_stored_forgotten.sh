@@ -18,8 +18,8 @@ rm "$(grep -l intact writer-1/files/flush:*)"
 
 seeds=
 for node in $nodes; do
-    launch "$node" "$program" node --data "$node" --listen 127.0.0.1:0 --config "node_id=$node" --role writer \
-        --seeds "${seeds#,}"
+    launch "$node" "$program" node --data "$node" --listen "$(reserved_address)" --config "node_id=$node" \
+        --role writer --seeds "${seeds#,}"
     await_start
     note_node
     seeds=$seeds,$peers

@@ -70,8 +70,8 @@ tar -xzf "$sources/tests/data/stored/cluster.tar.gz" --strip-components 1 --no-s
 fill writer-2
 seeds=
 for node in $nodes; do
-    launch "$node" "$program" node --data "$node" --listen 127.0.0.1:0 --config "node_id=$node" --role "${node%-*}" \
-        --seeds "${seeds#,}"
+    launch "$node" "$program" node --data "$node" --listen "$(reserved_address)" --config "node_id=$node" \
+        --role "${node%-*}" --seeds "${seeds#,}"
     await_start
     note_node
     seeds=$seeds,$peers

@@ -22,6 +22,31 @@ until_true()
     done
 }
 
+# Prints an address for --listen. A background process keeps its three ports bound until the test ends. Otherwise the
+# system could give one to any other socket while the node is down, and the node could not restart at its address.
+reserved_address()
+{
+    perl -MSocket -e '
+        sub reserve {
+            socket(my $holder, AF_INET, SOCK_STREAM, 0) or die "cannot open a socket: $!";
+            bind($holder, pack_sockaddr_in($_[0], INADDR_LOOPBACK)) or return;
+            setsockopt($holder, SOL_SOCKET, SO_REUSEADDR, 1) or die "cannot share a port: $!";
+            return $holder;
+        }
+        my ($port, @holders);
+        while (@holders < 3) {
+            @holders = reserve(0) or die "cannot get a port: $!";
+            ($port) = unpack_sockaddr_in(getsockname($holders[0]));
+            push @holders, reserve($port + 100), reserve($port + 200) if $port < 65336;
+        }
+        syswrite STDOUT, "127.0.0.1:$port\n";
+        exit if fork // die "cannot fork: $!";
+        close STDOUT;
+        close STDERR;
+        sleep 1 while kill 0, $ARGV[0];
+    ' $$
+}
+
 # launch NAME COMMAND...: starts the node NAME, whose log is NAME.log. Sets $pid.
 launch()
 {
@@ -50,8 +75,7 @@ await_start()
     control=127.0.0.1:$(sed -n 's/.*control port \([0-9]*\).*/\1/p' "$name.log")
 }
 
-# start NAME ARGUMENT...: sets $pid, $peers, $consensus and $control. Ports are ephemeral. Without seeds the node
-# forms a cluster.
+# start NAME ARGUMENT...: sets $pid, $peers, $consensus and $control. Without seeds the node forms a cluster.
 start()
 {
     name=$1
@@ -60,7 +84,7 @@ start()
     *" --seeds "*) ;;
     *) set -- "$@" --bootstrap ;;
     esac
-    launch "$name" "$program" node --data "$name" --listen 127.0.0.1:0 --config "node_id=$name" "$@"
+    launch "$name" "$program" node --data "$name" --listen "$(reserved_address)" --config "node_id=$name" "$@"
     await_start
 }
 

@@ -90,8 +90,8 @@ if [ $# -lt 3 ]; then
 fi
 seeds=
 for node in $nodes; do
-    launch "$node" "$older" node --data "$node" --listen 127.0.0.1:0 --config "node_id=$node" --role "${node%-*}" \
-        --config "$snapshots" --seeds "${seeds#,}" ${first:+"$first"}
+    launch "$node" "$older" node --data "$node" --listen "$(reserved_address)" --config "node_id=$node" \
+        --role "${node%-*}" --config "$snapshots" --seeds "${seeds#,}" ${first:+"$first"}
     await_start
     note_node
     seeds=$seeds,$peers
