@@ -229,6 +229,9 @@ static const struct row ROWS[] = {
      .type = FIELD_DURATION_OFF,
      .offset = AT(flush_leader_timeout_ns),
      .unit_ns = RP_NS_PER_S},
+    ROW_BOOL("flush_needs_second_copy", needs_second_copy, "false",
+             "whether a writer acknowledges a file only once a peer has it too. After 10 s the "
+             "client gets an error, although the file may still be replicated"),
     {{"max_staleness", RP_CONFIG_INTEGER, "s", "0", "0 or below: off",
       "time behind the cluster, or without a leader, after which the node is not ready. A bulk "
       "import can then take all readers out of the Service"},

@@ -64,6 +64,7 @@ struct rp_config {
     rp_time_ns scrub_interval_ns;       /* 0: off */
     rp_time_ns flush_leader_timeout_ns; /* 0: off */
     rp_time_ns max_staleness_ns;        /* 0: off */
+    bool needs_second_copy;
     uint32_t voter_max;
     uint32_t raft_trailing_logs; /* 0: the release's own */
     uint32_t nonce_count_max;

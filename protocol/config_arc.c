@@ -39,7 +39,7 @@ static const struct rp_config_key *key_if_known_to_arc(size_t index)
         "scrub_interval",     "shutdown_timeout",     "flush_leader_timeout",
         "max_staleness",      "nonce_memory_size",    "zone",
         "shared_secret_file", "second_shared_secret", "second_shared_secret_file",
-        "raft_trailing_logs", "control_addr"};
+        "raft_trailing_logs", "control_addr",         "flush_needs_second_copy"};
     if (index < ROWS(EXTRA_KEYS)) {
         return &EXTRA_KEYS[index];
     }

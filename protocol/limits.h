@@ -53,6 +53,7 @@
 #define RP_FORWARD_TIMEOUT_NS         (5 * RP_NS_PER_S)
 #define RP_FORWARD_IDLE_NS            (30 * RP_NS_PER_S)
 #define RP_FORWARD_RENEW_NS           (20 * RP_NS_PER_S)
+#define RP_CONFIRM_TIMEOUT_NS         (10 * RP_NS_PER_S)
 #define RP_PROPOSE_TIMEOUT_NS         (5 * RP_NS_PER_S)
 #define RP_JOIN_DIAL_TIMEOUT_NS       (5 * RP_NS_PER_S)
 #define RP_JOIN_REPLY_TIMEOUT_NS      (10 * RP_NS_PER_S)
@@ -178,7 +179,6 @@
     X(registrar_queue, RP_REGISTRAR_QUEUE_MAX, 2, "files that wait for their registration")        \
     X(registrar_window, 64, 1, "registrations that are proposed concurrently")                     \
     X(registrar_batch, 1000, 1, "registrations in one command of a stopping Arc node")             \
-    X(rewrite_chain, 4096, 1, "versions that an unregistered rewrite may descend from")            \
     X(merge_batch, RP_COMPLETION_SOURCES_MAX, 1, "files that one command of a merge replaces")     \
     X(forward_queue, RP_FORWARD_QUEUE_MAX, 1, "commands that wait to be forwarded to the leader")  \
     X(delete_queue, RP_DELETE_QUEUE_MAX, 1,                                                        \

@@ -173,6 +173,8 @@ enum rp_registration {
 enum rp_flush_recovery { RP_FLUSH_RECOVERY_NONE, RP_FLUSH_RECOVERY_FROM_DISK };
 /* behaviour.md 2: whether a writer refuses files once it has had no leader for `flush_leader_timeout`. */
 enum rp_leaderless_flush { RP_LEADERLESS_ACCEPTED, RP_LEADERLESS_REFUSED };
+/* behaviour.md 1.9, 2: whether a rewrite is acknowledged only after its commit, and `flush_needs_second_copy` applies. */
+enum rp_acknowledgement { RP_ACKNOWLEDGED_WHEN_STORED, RP_ACKNOWLEDGED_WHEN_KEPT };
 enum rp_follower_proposals { RP_FOLLOWER_DROPS, RP_FOLLOWER_FORWARDS };
 /* behaviour.md 3: nonce, timestamp and MAC are made before or after the wait for the connection. */
 enum rp_forward_stamp { RP_FORWARD_STAMP_AT_SUBMIT, RP_FORWARD_STAMP_AT_SEND };
@@ -393,6 +395,7 @@ struct rp_traits {
     enum rp_registration registration;
     enum rp_flush_recovery flush_recovery;
     enum rp_leaderless_flush leaderless_flush;
+    enum rp_acknowledgement acknowledgement;
     enum rp_follower_proposals follower_proposals;
     enum rp_forward_stamp forward_stamp;
     enum rp_forward_idle forward_idle;

@@ -84,8 +84,8 @@ static inline void rp_file_entry_release(const struct rp_file_entry *entry)
 
 /* The versions that a rewrite may replace (behaviour.md 1.9). It is empty for other files. */
 struct rp_lineage {
-    /* Hashes without separators, oldest first: the version that was read, after those that its maker had rewritten
-     * into that one without seeing the result registered. */
+    /* The hash of the version that was read. In the log entries and flush notes of 0.6.0 and earlier, the hashes of
+     * unregistered ancestors of that version precede it, oldest first and without separators. */
     struct rp_view hashes;
     /* Only if the oldest is a plain flush: the identities of the same versions, as registrations. */
     struct rp_bytes identities;

@@ -85,7 +85,11 @@ bool rp_node_is_delaying_stop(const struct rp_node *node);
  * RP_ERR_INVALID (path not admissible), RP_ERR_STOPPED, RP_ERR_NO_LEADER (for longer than
  * flush_leader_timeout: nothing is stored). RP_ERR_FULL (registrar; the path is busy; the data folder is in doubt:
  * behaviour.md 1.9, 17.3): from within the call, nothing is stored, and the same flush may be tried again later;
- * in releases that register once, a full registrar drops the registration, and the flush succeeds. */
+ * in releases that register once, a full registrar drops the registration, and the flush succeeds.
+ *
+ * In `current`, a rewrite succeeds only once it is committed, and fails with RP_ERR_OVERTAKEN if the log refuses it.
+ * With `flush_needs_second_copy`, every flush also waits until a peer has the file. If such a flush fails with
+ * RP_ERR_TIMEOUT, RP_ERR_STOPPED or RP_ERR_NOMEM, it may still take effect. */
 struct rp_flush_request {
     void (*done)(struct rp_flush_request *request, int error);
     void *context;

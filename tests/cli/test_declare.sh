@@ -129,7 +129,7 @@ expect 1 '' "a shrunk scenario keeps draw and the tables"
 limits=$2/tests/sim/stories/limits.lua
 run run "$limits" --set only=none --json
 usual=$(grep -o '"fingerprint":"[0-9a-f]*"' out.txt)
-for limit in all page_size registrar_queue registrar_window rewrite_chain merge_batch forward_queue handover_files; do
+for limit in all page_size registrar_queue registrar_window merge_batch forward_queue handover_files; do
     run run "$limits" --set only=$limit --json
     expect 0 '' "$limit at its minimum"
     ! grep -qF "$usual" out.txt || fail "the limit $limit changes nothing"

@@ -25,6 +25,12 @@ struct node_request {
     struct node_request *previous, *next;
 };
 
+static void on_duplicate_confirmed(void *owner, int error)
+{
+    struct rp_signed_request *request = owner;
+    request->done(request, error == 0 ? RP_ERR_OVERTAKEN : error);
+}
+
 static void finish(struct node_request *waiting, int error)
 {
     struct rp_node *node = waiting->node;
@@ -32,7 +38,14 @@ static void finish(struct node_request *waiting, int error)
     node_disarm(node, &waiting->timer);
     RP_LIST_REMOVE(node->flushes->requests, waiting);
     rp_release(node->ports.alloc, waiting);
-    request->done(request, error);
+    /* The client takes a duplicate for a success, although its first attempt may have found no second copy. */
+    if (error == RP_ERR_OVERTAKEN && !request->is_delete && node_needs_second_copy(node)) {
+        node->confirm(node, (struct node_confirm_request){.path = request->path,
+                                                          .done = on_duplicate_confirmed,
+                                                          .owner = request});
+    } else {
+        request->done(request, error);
+    }
 }
 
 static void advance(void *context)

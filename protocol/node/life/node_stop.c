@@ -9,6 +9,7 @@
 #include "protocol/node/node_inbound.h"
 #include "protocol/node/propose/node_propose.h"
 #include "protocol/node/transfer/node_catchup.h"
+#include "protocol/node/transfer/node_confirm.h"
 #include "protocol/node/transfer/node_pull.h"
 #include "protocol/node/transfer/node_serve.h"
 #include "protocol/stop_budget.h"
@@ -86,7 +87,7 @@ static bool is_drained(const struct rp_node *node)
     struct rp_registrar_counters counters = node_registrar_counters(node);
     return rp_timer_is_armed(&node->stop->timer) &&
            counters.queue_depth + counters.under_way_count == 0 && !node_flush_is_storing(node) &&
-           node_compact_is_stopped(node);
+           node_confirm_is_idle(node) && node_compact_is_stopped(node);
 }
 
 /* A file that is still to be registered is one that only this node holds. */
@@ -109,6 +110,7 @@ static void end_service(struct rp_node *node)
     node_registrar_stop_now(node);
     node_handover_end(node);
     node->phase = NODE_STOPPING;
+    node_confirm_cancel(node);
     node->is_accepting = false;
     node_health_stop(node);
     node_exchange_cancel_all(node);
