@@ -40,6 +40,7 @@
 #define RP_INBOUND_COUNT_MAX 4096
 /* Messages kept for one cached forward connection. */
 #define RP_FORWARD_QUEUE_MAX 4096
+#define RP_FORWARD_WINDOW_MAX 64 /* forwarded commands in flight on one connection */
 
 /* wire.md 6 */
 #define RP_FIRST_FRAME_TIMEOUT_NS     (10 * RP_NS_PER_S)

@@ -116,6 +116,8 @@
     X(RP_SEE_JOIN_REFUSED, "join-refused", "The leader refused a node that cannot stage compaction", PEER, ADDRESS) \
     X(RP_SEE_WRONG_PROCESS, "wrong-process", \
       "A request was refused because it names another process; its sender may repeat it", CODE("request"), PEER) \
+    X(RP_SEE_OVERTAKEN, "overtaken", \
+      "An authentic request had no effect, because a later one of its sender had arrived", CODE("request"), PEER) \
     X(RP_SEE_REDIAL, "redial", "A fetch connects again, because the peer has named another process", PATH, PEER)
 /* clang-format on */
 
@@ -124,7 +126,7 @@ enum rp_observation_kind { RP_OBSERVATION_TABLE(RP_OBSERVATION_ENUM) RP_OBSERVAT
 #undef RP_OBSERVATION_ENUM
 
 /* The kinds from this one on only inform readers. They are not in fingerprints, and not counted as events. */
-#define RP_OBSERVATION_INFORMATIVE_FIRST (RP_SEE_WRONG_PROCESS + 1)
+#define RP_OBSERVATION_INFORMATIVE_FIRST (RP_SEE_OVERTAKEN + 1)
 
 struct rp_decision;
 struct rp_join_request;

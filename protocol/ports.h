@@ -390,6 +390,7 @@ struct rp_consensus_events {
     void (*preview)(void *context, uint64_t index, struct rp_view command);
     enum rp_hold (*hold)(void *context);
     const struct rp_observer *observer; /* borrowed; receives decisions about votes; may be NULL */
+    void (*member_heard)(void *context, uint64_t raft_id); /* answers `ask_heard`; may be NULL */
 };
 
 struct rp_consensus_port {
@@ -428,7 +429,7 @@ struct rp_consensus_port {
     /* No more apply, restore or snapshot once this returned; `done` when everything is closed. */
     void (*stop)(void *state, struct rp_consensus_request *request);
     /* Returns the latest session of that member that a message or `fence` has named, or 0. The member is active if a
-     * message came within an election timeout. Only ports with a `session` have this call and the next three. */
+     * message came within an election timeout. Only ports with a `session` have this call and the next four. */
     uint64_t (*peer_session)(void *state, uint64_t raft_id, bool *is_active_out);
     /* Ignores all further messages from earlier sessions of that member. */
     void (*fence)(void *state, uint64_t raft_id, uint64_t session);
@@ -436,6 +437,8 @@ struct rp_consensus_port {
     rp_time_ns (*peer_silence)(void *state, uint64_t raft_id);
     /* Returns true if a majority of the voters `is_refusing`. `transfer` then chooses one of them. */
     bool (*is_refused_by_majority)(void *state);
+    /* Asks the leader whether it hears that member. If it does, `member_heard` follows, unless a message is lost. */
+    void (*ask_heard)(void *state, uint64_t raft_id);
 };
 
 /* ---- Log ------------------------------------------------------------------------------------- */

@@ -59,6 +59,10 @@ enum rp_fetch_binding {
 enum rp_forward_binding { RP_FORWARD_BINDING_NONE, RP_FORWARD_BINDING_ADDRESSEE };
 /* Is a command taken that its sender gave up long ago, when the network brings it after all? */
 enum rp_forward_order { RP_FORWARD_ORDER_ANY, RP_FORWARD_ORDER_LATEST_CONNECTION };
+/* wire.md 8.14: whether a node numbers its requests, and ignores those that a later one has overtaken. */
+enum rp_request_numbers { RP_REQUESTS_UNNUMBERED, RP_REQUESTS_NUMBERED };
+/* wire.md 5.5: whether several forwarded commands may be in flight on one connection. */
+enum rp_forward_window { RP_FORWARD_ONE_AT_A_TIME, RP_FORWARD_PIPELINED };
 /* The leader appends a registration that its manifest already has to the log again, or only acknowledges it. */
 enum rp_repeated_registration { RP_REPETITION_APPENDED, RP_REPETITION_ACKNOWLEDGED };
 /* behaviour.md 3: whom may a forwarded registration name as the origin of its file? SENDER_IF_FORWARDED
@@ -349,6 +353,8 @@ struct rp_traits {
     enum rp_fetch_binding fetch_binding;
     enum rp_forward_binding forward_binding;
     enum rp_forward_order forward_order;
+    enum rp_request_numbers request_numbers;
+    enum rp_forward_window forward_window;
     enum rp_repeated_registration repeated_registration;
     enum rp_forward_origin forward_origin;
     enum rp_join_binding join_binding;
@@ -463,6 +469,12 @@ bool rp_release_parse(struct rp_view name, enum rp_release *release_out);
 /* Parses the name of a release, or a range of Arc's releases: "FIRST..LAST", or "FIRST.." for FIRST and all later ones.
  * Returns a bit for each release, or 0 if the text is invalid. */
 uint32_t rp_release_parse_range(struct rp_view text);
+
+/* Returns the most forwarded commands that are in flight on one connection. */
+static inline size_t rp_release_forward_window(const struct rp_traits *traits)
+{
+    return traits->forward_window == RP_FORWARD_PIPELINED ? RP_FORWARD_WINDOW_MAX : 1;
+}
 
 static inline bool rp_release_manages_votes(const struct rp_traits *traits)
 {

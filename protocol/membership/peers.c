@@ -256,6 +256,7 @@ int rp_peers_register(struct rp_peers *peers, const struct rp_peer_record *recor
         change = is_restarted ? RP_PEER_RESTARTED : RP_PEER_REPLACED;
         slot->peer.born_sequence = former->peer.born_sequence;
         slot->peer.process = former->peer.process; /* The answer may precede the record. */
+        slot->peer.order = former->peer.order;
         slot->peer.unfit_check_count = former->peer.unfit_check_count;
         slot->peer.former_raft_id = former->peer.raft_id != slot->peer.raft_id
                                         ? former->peer.raft_id
@@ -423,6 +424,20 @@ void rp_peers_set_process(struct rp_peers *peers, struct rp_view id, uint64_t pr
     if (slot != NULL) {
         slot->peer.process = process;
     }
+}
+
+void rp_peers_heard_by_leader(struct rp_peers *peers, struct rp_view id, rp_time_ns now_ns)
+{
+    struct slot *slot = slot_of(peers, id);
+    if (slot != NULL) {
+        slot->peer.heard_by_leader_ns = now_ns;
+    }
+}
+
+struct rp_request_order *rp_peers_order(struct rp_peers *peers, struct rp_view id)
+{
+    struct slot *slot = slot_of(peers, id);
+    return slot == NULL ? NULL : &slot->peer.order;
 }
 
 struct rp_peer_source *rp_peers_source(struct rp_peers *peers, struct rp_view id)

@@ -17,6 +17,7 @@
 
 #include "protocol/base/types.h"
 #include "protocol/limits.h"
+#include "protocol/membership/request_order.h"
 #include "protocol/release.h"
 
 /* So many intervals without a heartbeat mean something. */
@@ -87,6 +88,8 @@ struct rp_peer {
     uint64_t forward_connection;   /* earlier ones bring no command of it any more */
     uint64_t heartbeat_connection; /* the latest one that brought a heartbeat */
     uint64_t process; /* its process number as last learned, which may be outdated; or 0 */
+    struct rp_request_order order;
+    rp_time_ns heard_by_leader_ns; /* when the leader last reported that it hears the peer, or 0 */
     struct rp_peer_source source;
     char state_text[RP_PEER_STATE_TEXT_MAX + 1]; /* as last set, terminated */
     bool is_bound_fetch;
@@ -178,6 +181,10 @@ void rp_peers_set_process(struct rp_peers *peers, struct rp_view id, uint64_t pr
 /* Its first heartbeat to this address is on its way. Unknown id: nothing. */
 void rp_peers_greeted(struct rp_peers *peers, struct rp_view id);
 
+/* Records that the leader hears the peer (behaviour.md 11). An unknown id is ignored. */
+void rp_peers_heard_by_leader(struct rp_peers *peers, struct rp_view id, rp_time_ns now_ns);
+/* Returns NULL for an unknown id. The record outlasts restarts of the peer. */
+struct rp_request_order *rp_peers_order(struct rp_peers *peers, struct rp_view id);
 /* Returns NULL for an unknown id. The record is reset when the peer restarts. */
 struct rp_peer_source *rp_peers_source(struct rp_peers *peers, struct rp_view id);
 

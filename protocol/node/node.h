@@ -267,6 +267,9 @@ void rp_node_list_work(const struct rp_node *node, void (*add)(void *context, co
                        void *context);
 /* Returns why the node is not ready, a constant text, or NULL if it is ready. */
 const char *rp_node_unready_reason(const struct rp_node *node);
+/* Returns the id of a running member that cannot be asked for the files that keep this node from becoming ready, or an
+ * empty view (behaviour.md 11). The id is borrowed until the next event. */
+struct rp_view rp_node_awaited_peer(const struct rp_node *node);
 
 struct rp_file_belief {
     const struct rp_file_entry

@@ -51,16 +51,47 @@ void node_token(struct rp_node *node, char hex_out[RP_NONCE_HEX])
     rp_hex_write(bytes, hex_out);
 }
 
-void node_nonce(struct rp_node *node, uint64_t process, uint64_t position,
+/* Returns the session under which this process numbers its requests, or 0 if it does not. */
+static uint64_t numbering_session(const struct rp_node *node)
+{
+    return node->traits->request_numbers == RP_REQUESTS_NUMBERED
+               ? node_consensus_status(node).session
+               : 0;
+}
+
+void node_nonce(struct rp_node *node, enum rp_auth_kind kind, uint64_t process, uint64_t position,
                 char nonce_hex_out[RP_NONCE_HEX])
 {
     static_assert(RP_NONCE_HEX == RP_SHA256_HEX, "a nonce is written like a digest");
     uint8_t bytes[RP_NONCE_BYTES];
     node->ports.random.fill(node->ports.random.state, RP_RANDOM_NONCE, bytes, sizeof bytes);
+    const bool is_in_series =
+        kind == RP_AUTH_HEARTBEAT || kind == RP_AUTH_LEAVE || kind == RP_AUTH_FORWARD;
+    const uint64_t session = is_in_series ? numbering_session(node) : 0;
+    if (session != 0) {
+        const uint32_t tag = rp_sender_tag(node_consensus_status(node).raft_id, session);
+        const uint64_t count = ++node->request_counts[rp_request_series_of(kind)];
+        rp_nonce_set_number(bytes, (struct rp_request_number){tag, count});
+        position = kind == RP_AUTH_HEARTBEAT ? session : position;
+    }
     if (node->process != 0) {
         rp_nonce_mark(bytes, process != 0 ? process : RP_PROCESS_UNKNOWN, position);
     }
     rp_hex_write(bytes, nonce_hex_out);
+}
+
+enum rp_order_verdict node_judge_order(struct rp_node *node, enum rp_auth_kind kind,
+                                       struct rp_view sender, struct rp_view nonce)
+{
+    const struct rp_consensus_port *consensus = &node->ports.consensus;
+    const struct rp_peer *peer = rp_peers_get(node->peers, sender);
+    if (peer == NULL || !peer->is_bound_fetch || numbering_session(node) == 0) {
+        return RP_ORDER_UNNUMBERED;
+    }
+    bool is_active = false;
+    const uint64_t session = consensus->peer_session(consensus->state, peer->raft_id, &is_active);
+    return rp_request_order_judge(rp_peers_order(node->peers, sender), kind, nonce, peer->raft_id,
+                                  session);
 }
 
 uint64_t node_process_of(const struct rp_node *node, struct rp_view peer_id)
@@ -104,7 +135,7 @@ static const char *auth_kind_name(enum rp_auth_kind kind)
     }
 }
 
-/* wire.md 8.2, 8.4, 8.5, 8.13 */
+/* wire.md 8.2, 8.4, 8.5, 8.13, 8.14 */
 enum node_request_verdict node_authenticate(struct rp_node *node, const struct rp_auth_tuple *tuple,
                                             struct rp_view mac, bool is_proven_besides)
 {
@@ -139,6 +170,11 @@ enum node_request_verdict node_authenticate(struct rp_node *node, const struct r
         seen.lsn = (uint64_t)tuple->timestamp;
     }
     node_see(node, &seen);
+    if (is_authentic && tuple->kind != RP_AUTH_JOIN &&
+        node_judge_order(node, tuple->kind, tuple->node_id, tuple->nonce) == RP_ORDER_OVERTAKEN) {
+        NODE_SEE(node, .kind = RP_SEE_OVERTAKEN, .code = seen.code, .peer_id = tuple->node_id);
+        return NODE_REQUEST_OVERTAKEN;
+    }
     return is_authentic ? NODE_REQUEST_ACCEPTED : NODE_REQUEST_REFUSED;
 }
 
@@ -168,7 +204,7 @@ int node_sign(struct rp_node *node, enum rp_auth_kind kind, uint64_t process,
     *timestamp = node_wall_s(node);
     const bool is_ordered =
         kind == RP_AUTH_LEAVE && node->traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE;
-    node_nonce(node, process, is_ordered ? order_leave_notice(node, timestamp) : 0, nonce);
+    node_nonce(node, kind, process, is_ordered ? order_leave_notice(node, timestamp) : 0, nonce);
     NODE_SEE(node, .kind = RP_SEE_SIGNED, .code = rp_view_text(auth_kind_name(kind)),
              .sha256 = rp_view_make(nonce, RP_NONCE_HEX), .value = (uint64_t)*timestamp);
     struct rp_auth_tuple tuple = {

@@ -12,7 +12,10 @@ enum rp_aux_kind {
      * versions ignore them. */
     RP_AUX_POLL = 6, /* a number that the answer repeats */
     RP_AUX_POLL_ANSWER = 7,
-    RP_AUX_MEMBER_STAYS = 8 /* the raft id of the newest member that is not known to stop */
+    RP_AUX_MEMBER_STAYS = 8, /* the raft id of the newest member that is not known to stop */
+    /* bridge_hearing.c: likewise followed by a number, the raft id of a third member. */
+    RP_AUX_HEARD_ASK = 9,
+    RP_AUX_HEARD = 10
 };
 
 #endif

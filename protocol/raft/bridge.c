@@ -687,6 +687,7 @@ struct rp_consensus_port rp_bridge_port(struct rp_bridge *bridge)
         .fence = port_fence,
         .peer_silence = port_peer_silence,
         .is_refused_by_majority = port_is_refused_by_majority,
+        .ask_heard = rp_bridge_ask_heard,
     };
 }
 
@@ -696,6 +697,7 @@ void rp_bridge_aux_received(struct rp_bridge *bridge, uint64_t source_raft_id, s
         rp_members_heard(bridge->members, source_raft_id);
         rp_members_received(bridge->members, source_raft_id, bytes);
         rp_read_index_received(bridge->read_index, source_raft_id, bytes);
+        rp_bridge_hearing_received(bridge, source_raft_id, bytes);
     }
 }
 

@@ -129,6 +129,12 @@ struct rp_log_end {
     uint64_t term, index;
 };
 struct rp_log_end rp_bridge_log_end(const struct rp_bridge *bridge);
+/* How far the log is appended and committed. Both are 0 unless this member runs and leads. */
+struct rp_commit_progress {
+    uint64_t last_index, commit_index;
+    rp_time_ns election_timeout_ns;
+};
+struct rp_commit_progress rp_bridge_commit_progress(struct rp_bridge *bridge);
 /* Chosen points for tests and scenarios (the log is cut at the next applied command). */
 void rp_bridge_snapshot_soon(struct rp_bridge *bridge, uint32_t trailing);
 /* Leadership goes to that voter, or with 0 to the one that needs the least; libraft gives up after an

@@ -153,4 +153,9 @@ void rp_bridge_propose(void *state, struct rp_consensus_request *request, struct
 /* Submits the proposals that were made from inside the library. A stopping bridge fails them. */
 void rp_bridge_submit_deferred(struct rp_bridge *bridge);
 
+/* bridge_hearing.c: the port's `ask_heard`, and the messages that it causes. Other messages are ignored. */
+void rp_bridge_ask_heard(void *state, uint64_t raft_id);
+void rp_bridge_hearing_received(struct rp_bridge *bridge, uint64_t source_raft_id,
+                                struct rp_view bytes);
+
 #endif

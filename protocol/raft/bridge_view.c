@@ -33,6 +33,15 @@ struct rp_log_end rp_bridge_log_end(const struct rp_bridge *bridge)
     return (struct rp_log_end){rp_guards_term_of(&bridge->raft, index), index};
 }
 
+struct rp_commit_progress rp_bridge_commit_progress(struct rp_bridge *bridge)
+{
+    if (bridge->is_close_called || !rp_bridge_is_leader(bridge)) {
+        return (struct rp_commit_progress){};
+    }
+    return (struct rp_commit_progress){raft_last_index(&bridge->raft), bridge->raft.commit_index,
+                                       bridge->election_timeout_ns};
+}
+
 void rp_bridge_snapshot_soon(struct rp_bridge *bridge, uint32_t trailing)
 {
     bridge->is_snapshot_forced = true;

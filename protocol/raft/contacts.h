@@ -16,6 +16,8 @@ struct rp_contact {
     rp_time_ns asked_ns;    /* for leave, the last time; RP_TIME_NEVER: not, or it was given */
     rp_time_ns polled_ns;   /* when we last polled it; RP_TIME_NEVER: not yet */
     rp_time_ns alive_ns;    /* when we sent the last poll that it answered; RP_TIME_NEVER: none */
+    rp_time_ns stuck_ns;    /* since when it answers without storing committed entries, or 0 */
+    uint64_t stored_index;  /* the end of its log at its last answer */
     bool is_due_back;       /* it stops in good order: it asked for leave */
 };
 

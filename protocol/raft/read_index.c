@@ -238,6 +238,12 @@ static void start_barrier(struct rp_read_index *read_index)
     }
 }
 
+void rp_read_index_append_barrier(struct rp_read_index *read_index)
+{
+    read_index->is_barrier_wanted = true;
+    run_soon(read_index);
+}
+
 /* Room for one more asker. */
 static bool grow_askers(struct rp_read_index *read_index)
 {
@@ -266,8 +272,7 @@ static void received_ask(struct rp_read_index *read_index, uint64_t source_raft_
     read_index->askers[read_index->asker_count] =
         (struct asker){source_raft_id, nonce, read_index->round_next};
     read_index->asker_count += 1;
-    read_index->is_barrier_wanted = true;
-    run_soon(read_index);
+    rp_read_index_append_barrier(read_index);
 }
 
 static void received_answer(struct rp_read_index *read_index, uint64_t nonce, uint64_t index)

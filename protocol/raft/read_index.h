@@ -21,6 +21,8 @@ void rp_read_index_free(struct rp_read_index *read_index);
 
 void rp_read_index_ask(struct rp_read_index *read_index, struct rp_consensus_request *request,
                        rp_time_ns deadline_ns);
+/* Has the leader append an entry that changes no state. */
+void rp_read_index_append_barrier(struct rp_read_index *read_index);
 /* A message of a member; anything malformed is dropped. */
 void rp_read_index_received(struct rp_read_index *read_index, uint64_t source_raft_id,
                             struct rp_view bytes);

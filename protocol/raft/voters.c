@@ -75,12 +75,26 @@ void rp_members_heard(struct rp_members *members, uint64_t raft_id)
     }
 }
 
+uint64_t members_stored_index(const struct rp_members *members, uint64_t raft_id)
+{
+    raft_index index = 0;
+    return raft_match_index(members->raft, raft_id, &index) == 0 ? index : 0;
+}
+
 void rp_members_answered(struct rp_members *members, uint64_t raft_id, uint64_t term)
 {
     struct rp_contact *contact = rp_contacts_find(&members->contacts, raft_id);
-    if (contact != NULL && term == members->raft->current_term) {
-        contact->answered_ns = members_now(members);
+    if (contact == NULL || term != members->raft->current_term) {
+        return;
     }
+    contact->answered_ns = members_now(members);
+    const uint64_t stored_index = members_stored_index(members, raft_id);
+    if (stored_index != contact->stored_index || stored_index >= members->raft->commit_index) {
+        contact->stuck_ns = 0;
+    } else if (contact->stuck_ns <= members->leader_since_ns) {
+        contact->stuck_ns = contact->answered_ns;
+    }
+    contact->stored_index = stored_index;
 }
 
 void rp_members_departed(struct rp_members *members, uint64_t raft_id)
@@ -118,13 +132,24 @@ rp_time_ns members_silence_of(const struct rp_members *members, uint64_t raft_id
     return members_now(members) - rp_contact_silent_since(contact, members->leader_since_ns);
 }
 
+/* A member whose disk hangs still answers, but helps to commit nothing. Arc's policy overlooks that. */
+rp_time_ns members_absence_of(const struct rp_members *members, uint64_t raft_id)
+{
+    const struct rp_contact *contact = rp_contacts_find(&members->contacts, raft_id);
+    const bool is_stuck = !members->is_vote_by_join && members_lead(members) && contact != NULL &&
+                          contact->stuck_ns > members->leader_since_ns &&
+                          contact->stored_index == members_stored_index(members, raft_id);
+    return is_stuck ? members_now(members) - contact->stuck_ns
+                    : members_silence_of(members, raft_id);
+}
+
 bool members_is_reachable(const struct rp_members *members, uint64_t raft_id)
 {
     const struct rp_contact *contact = rp_contacts_find(&members->contacts, raft_id);
     if (raft_id == members->raft->id) {
         return true;
     }
-    if (members_silence_of(members, raft_id) >= 2 * members->election_timeout_ns) {
+    if (members_absence_of(members, raft_id) >= 2 * members->election_timeout_ns) {
         return false;
     }
     if (members_asks_leave(members, contact)) {

@@ -1,7 +1,7 @@
 /* Who votes: the leader's membership policy, one change at a time.
  *
  * admitted -> spare -> standby -> voter, when the leader lacks reachable voters
- * voter    -> standby, when silent for two election timeouts, if the cluster is better off
+ * voter    -> standby, when silent or storing nothing for two election timeouts, if the cluster is better off
  * voter    -> standby, when voters stop and those that stay need it (voters_leave.c)
  * voter    -> standby, when one of two nodes stops
  * standby  -> voter, even if absent, when only two voters are left

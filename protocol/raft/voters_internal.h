@@ -52,6 +52,8 @@ struct rp_members {
     struct rp_consensus_request *leave_request;
     rp_time_ns leave_began_ns, leave_deadline_ns, leave_retry_at_ns;
     rp_time_ns stop_seen_ns; /* when a member last began to ask for leave; 0: never */
+    uint64_t proof_index;    /* a voter must store this entry before it is relied on */
+    rp_time_ns proof_ns;     /* when that entry was requested */
     bool has_left; /* this member no longer waits, and answers only until its process ends */
     bool is_leave_awaited;  /* we lead, and somebody cannot go yet */
     bool is_leave_pressing; /* since its vote is needed, not since we have just begun to lead */
@@ -73,10 +75,14 @@ struct rp_members {
 rp_time_ns members_now(const struct rp_members *members);
 bool members_lead(const struct rp_members *members);
 void members_run_soon(struct rp_members *members);
-/* Heard of lately, and not gone; ourselves always. */
+/* Returns true if the member has been absent for less than two election timeouts, and is not gone. This node always is. */
 bool members_is_reachable(const struct rp_members *members, uint64_t raft_id);
 /* For how long nobody heard of it, since we lead. */
 rp_time_ns members_silence_of(const struct rp_members *members, uint64_t raft_id);
+/* Returns for how long the member has been silent, or has answered without storing the committed entries that it lacks. */
+rp_time_ns members_absence_of(const struct rp_members *members, uint64_t raft_id);
+/* Returns the last index that the member is known to have stored, or 0 unless this node leads. */
+uint64_t members_stored_index(const struct rp_members *members, uint64_t raft_id);
 /* One change is begun; on_changed ends it. False: the library does not take it. */
 bool members_assign(struct rp_members *members, uint64_t raft_id, int role);
 #define members_assign(members, id, role)                                                          \

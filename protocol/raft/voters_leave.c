@@ -9,7 +9,7 @@
  * has left already, it says so before the answer. No other message proves that, because it may be older.
  *
  * An answer may also have waited while the leader was paused. So before it lets a voter go, the leader polls the others,
- * and dates each answer from its poll. */
+ * and dates each answer from its poll. It also appends an entry, because a voter whose disk hangs still answers. */
 #include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
@@ -280,18 +280,34 @@ static bool is_poll_current(const struct rp_members *members, rp_time_ns polled_
            members_now(members) - polled_ns < age_ns;
 }
 
-/* Returns true if the member is counted on, and has answered since the latest request to leave. */
+static bool is_proof_requested(const struct rp_members *members)
+{
+    return members->proof_ns >= members->stop_seen_ns &&
+           members->proof_ns >= members->leader_since_ns;
+}
+
+/* Returns true if the member is counted on, and has answered and stored an entry since the latest request to leave. */
 static bool is_proven_alive(const struct rp_members *members, uint64_t raft_id)
 {
     const struct rp_contact *contact = rp_contacts_find(&members->contacts, raft_id);
     bool has_answered = contact != NULL && is_poll_current(members, contact->alive_ns,
                                                            2 * members->election_timeout_ns);
-    return is_counted_on(members, raft_id) && (has_answered || raft_id == members->raft->id);
+    const bool has_stored = is_proof_requested(members) &&
+                            members_stored_index(members, raft_id) >= members->proof_index;
+    return is_counted_on(members, raft_id) &&
+           ((has_answered && has_stored) || raft_id == members->raft->id);
 }
 
 static void poll_member(struct rp_members *members, uint64_t raft_id)
 {
     struct rp_contact *contact = rp_contacts_find(&members->contacts, raft_id);
+    if (!is_proof_requested(members)) {
+        members->proof_ns = members_now(members);
+        members->proof_index = raft_last_index(members->raft) + 1;
+    }
+    if (raft_last_index(members->raft) < members->proof_index) {
+        rp_read_index_append_barrier(members->bridge->read_index);
+    }
     if (contact != NULL &&
         !is_poll_current(members, contact->polled_ns, members->election_timeout_ns)) {
         contact->polled_ns = members_now(members);

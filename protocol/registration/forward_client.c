@@ -7,6 +7,9 @@
 #include "protocol/wire/frame.h"
 #include "protocol/wire/nonce.h"
 
+/* A leader that handles one request at a time buffers the later ones, and 0.6.0 has room for one frame. */
+#define AHEAD_BYTES_MAX (RP_FRAME_LENGTH_MAX / 2)
+
 enum link_state { LINK_NONE, LINK_DIALING, LINK_UP };
 
 struct request {
@@ -26,7 +29,7 @@ struct request {
 
 struct queue {
     struct request *first, *last;
-    size_t count;
+    size_t count, command_bytes;
 };
 
 struct rp_forward_client {
@@ -36,6 +39,8 @@ struct rp_forward_client {
     struct queue finished;
     struct request *current; /* owned: sent, or waiting for the dial */
     bool is_sent;
+    struct queue ahead; /* sent after `current`, whose answer comes first */
+    bool is_link_proven; /* it has brought a success, so no request needs a repetition that a later one could overtake */
     enum link_state link;
     bool is_link_dead; /* closed by the peer while idle, and not noticed (trait) */
     bool
@@ -113,6 +118,7 @@ static void push(struct queue *queue, struct request *request)
     *(queue->last == NULL ? &queue->first : &queue->last->next) = request;
     queue->last = request;
     queue->count += 1;
+    queue->command_bytes += request->length_bytes;
 }
 
 static struct request *pop(struct queue *queue)
@@ -122,6 +128,7 @@ static struct request *pop(struct queue *queue)
         queue->first = request->next;
         queue->last = queue->first == NULL ? NULL : queue->last;
         queue->count -= 1;
+        queue->command_bytes -= request->length_bytes;
     }
     return request;
 }
@@ -138,8 +145,8 @@ static void finish(struct rp_forward_client *client, struct request *request, in
 static void finish_current(struct rp_forward_client *client, int error, enum rp_forward_code code)
 {
     struct request *request = client->current;
-    client->current = NULL;
-    client->is_sent = false;
+    client->current = pop(&client->ahead);
+    client->is_sent = client->current != NULL;
     client->wants_send = false;
     if (request != NULL) {
         finish(client, request, error, code);
@@ -189,7 +196,7 @@ void rp_forward_client_free(struct rp_forward_client *client)
         return;
     }
     struct request *request;
-    while ((request = pop(&client->waiting)) != NULL ||
+    while ((request = pop(&client->waiting)) != NULL || (request = pop(&client->ahead)) != NULL ||
            (request = pop(&client->finished)) != NULL) {
         rp_release(client->alloc, request);
     }
@@ -222,7 +229,7 @@ static bool is_link_left(const struct rp_forward_client *client)
 static void forget_link(struct rp_forward_client *client)
 {
     client->link = LINK_NONE;
-    client->is_link_dead = client->is_link_writable = false;
+    client->is_link_dead = client->is_link_writable = client->is_link_proven = false;
     client->wants_connect = false;
     client->wants_send = false;
     rp_frame_reader_clear(&client->reader);
@@ -238,11 +245,13 @@ static void close_link(struct rp_forward_client *client)
     forget_link(client);
 }
 
-/* behaviour.md 3: a failed connection ends the request that is on it; it is never sent again. */
+/* behaviour.md 3: a failed connection ends the requests that are on it; they are never sent again. */
 static void fail_link(struct rp_forward_client *client, int error)
 {
     close_link(client);
-    finish_current(client, error, RP_FORWARD_CODE_NONE);
+    while (client->current != NULL) {
+        finish_current(client, error, RP_FORWARD_CODE_NONE);
+    }
 }
 
 static void make_stamp(const struct rp_forward_client *client, struct request *request)
@@ -325,6 +334,23 @@ static void send_current(struct rp_forward_client *client)
     client->is_sent = true;
     client->wants_send = true;
     client->used_ns = client->now_ns;
+}
+
+/* Encodes the next waiting request if it may follow those in flight. Returns false if none may. */
+static bool send_ahead(struct rp_forward_client *client)
+{
+    struct request *request = client->waiting.first;
+    if (request == NULL || !client->is_sent || !client->is_link_proven ||
+        client->ahead.count + 1 >= rp_release_forward_window(client->settings.traits) ||
+        client->ahead.command_bytes + request->length_bytes > AHEAD_BYTES_MAX) {
+        return false;
+    }
+    /* After an error it waits for its turn, and is signed again. */
+    request->is_stamped = encode_request(client, request) == 0;
+    if (request->is_stamped) {
+        push(&client->ahead, pop(&client->waiting));
+    }
+    return request->is_stamped;
 }
 
 /* As long as there is work and the connection is free for it. */
@@ -416,11 +442,14 @@ static void connected(struct rp_forward_client *client, int error)
     }
 }
 
+/* An answer with another count shows that a request or an answer was dropped on the way. */
 static bool is_ack_right(const struct rp_forward_client *client, struct rp_message *ack)
 {
     const struct rp_forward_client_settings *settings = &client->settings;
-    return rp_auth_is_answer_right(settings->auth,
-                                   rp_view_make(client->current->nonce_hex, RP_NONCE_HEX),
+    const struct rp_view nonce = rp_view_make(client->current->nonce_hex, RP_NONCE_HEX);
+    const uint64_t count = ack->as.forward_apply_ack.count;
+    return (count == 0 || count == rp_nonce_number(nonce).count) &&
+           rp_auth_is_answer_right(settings->auth, nonce,
                                    settings->now_unix_s(settings->stamp_context), ack);
 }
 
@@ -428,7 +457,7 @@ static bool is_ack_right(const struct rp_forward_client *client, struct rp_messa
 static bool repeat_for_process(struct rp_forward_client *client, uint64_t process)
 {
     struct request *request = client->current;
-    if (request->named_process != 0 || !rp_process_is_valid(process)) {
+    if (request->named_process != 0 || client->ahead.count != 0 || !rp_process_is_valid(process)) {
         return false;
     }
     request->named_process = process;
@@ -452,6 +481,7 @@ static void take_ack(struct rp_forward_client *client, const struct rp_frame *fr
     } else if (!is_ack_right(client, &message)) {
         fail_link(client, RP_ERR_AUTH); /* what came of the command is not known */
     } else if (rp_view_is(message.as.forward_apply_ack.status, "ok")) {
+        client->is_link_proven = true;
         finish_current(client, 0, RP_FORWARD_CODE_NONE);
     } else if (!repeat_for_process(client, message.as.forward_apply_ack.process)) {
         enum rp_forward_code code = parse_code(message.as.forward_apply_ack.code);
@@ -461,7 +491,7 @@ static void take_ack(struct rp_forward_client *client, const struct rp_frame *fr
         /* behaviour.md 3: the leader's address may also lead to another process, such as its twin. */
         if ((code == RP_FORWARD_CODE_AUTH || code == RP_FORWARD_CODE_NOT_LEADER) &&
             wants_binding(client)) {
-            close_link(client);
+            fail_link(client, RP_ERR_LEADERSHIP_LOST);
         }
     }
     rp_arena_clear(&arena);
@@ -562,7 +592,7 @@ bool rp_forward_client_next(struct rp_forward_client *client,
         action_out->address = rp_buffer_view(&client->address);
         return true;
     }
-    if (client->wants_send) {
+    if (client->wants_send || send_ahead(client)) {
         client->wants_send = false;
         action_out->kind = RP_FORWARD_CLIENT_DO_SEND;
         action_out->data = rp_buffer_view(&client->frame);

@@ -1,8 +1,9 @@
 /* Sending proposals on to the leader (behaviour.md 3, wire.md 5.5).
  *
- * One cached connection, requests strictly one after another, each with its own nonce, timestamp and
- * MAC, each bounded by RP_FORWARD_TIMEOUT_NS from submission, waiting included. Any failure of the
- * connection ends the request that is on it, and the next one dials anew; an error
+ * One cached connection carries the requests in order, each with its own nonce, timestamp and MAC, each bounded by
+ * RP_FORWARD_TIMEOUT_NS from submission, waiting included. Arc's releases send a request only after the last answer;
+ * `current` does so only until the connection has brought a success. Any failure of the
+ * connection ends the requests that are on it, and the next one dials anew; an error
  * ack keeps the connection. `arc-26.09` dials anew after a longer pause, and sends a request once more that
  * it could not write on a kept connection. A machine without ports: `step` takes an event, `next` gives actions
  * until it has none. */

@@ -22,7 +22,7 @@ static const struct {
     [RP_FORWARD_NO_CONSENSUS] = {"raft_unavailable", "raft not initialized"},
     [RP_FORWARD_UNKNOWN_SENDER] = {"auth", "unknown node"},
     [RP_FORWARD_NOT_LEADER] = {"not_leader", "not the current leader"},
-    [RP_FORWARD_OVERTAKEN] = {"apply_failed", "overtaken by a later connection"},
+    [RP_FORWARD_OVERTAKEN] = {"apply_failed", "overtaken by a later request"},
     [RP_FORWARD_BAD_COMMAND] = {"invalid_command", "invalid command"},
     [RP_FORWARD_TYPE_REFUSED] = {"invalid_command", "command type not allowed via forwarding"},
     [RP_FORWARD_ROLE_REFUSED] = {"auth", "unauthorized role"},
@@ -73,10 +73,17 @@ static bool is_authentic(const struct rp_forward_host *host, const struct rp_for
                RP_AUTH_OK;
 }
 
-/* A sender has one connection, and leaves it when a request on it fails. What comes on an earlier one
- * was held up by the network: it is older than what came since, and must not undo it. */
-static bool is_overtaken(const struct rp_forward_host *host, struct rp_view sender)
+/* A late command must not undo what came since. Without a number, the connection shows the order: a sender has only one,
+ * and leaves it when a request on it fails. */
+static bool is_overtaken(const struct rp_forward_host *host, struct rp_view sender,
+                         struct rp_view nonce)
 {
+    const enum rp_order_verdict order = host->judge_order == NULL
+                                            ? RP_ORDER_UNNUMBERED
+                                            : host->judge_order(host->context, sender, nonce);
+    if (order != RP_ORDER_UNNUMBERED) {
+        return order == RP_ORDER_OVERTAKEN;
+    }
     return host->traits->forward_order == RP_FORWARD_ORDER_LATEST_CONNECTION &&
            host->is_latest_connection != NULL &&
            !host->is_latest_connection(host->context, sender, host->connection);
@@ -186,7 +193,7 @@ static enum rp_forward_verdict judge_request(const struct rp_forward_host *host,
     if (!host->is_leader(host->context)) {
         return RP_FORWARD_NOT_LEADER;
     }
-    if (is_overtaken(host, request->node_id)) {
+    if (is_overtaken(host, request->node_id, request->nonce)) {
         return RP_FORWARD_OVERTAKEN;
     }
     if (is_of_other_term(host, request)) {
@@ -197,21 +204,31 @@ static enum rp_forward_verdict judge_request(const struct rp_forward_host *host,
 
 /* ---- The session ----------------------------------------------------------------------------- */
 
-/* Bytes that may come while a proposal is under way: one more request, whole. */
+/* Bytes that may come while the window is full: one more request, whole. */
 #define PENDING_BYTES_MAX (RP_FRAME_LENGTH_MAX + 4u)
+
+/* A request that is not answered yet. */
+struct open_request {
+    rp_time_ns deadline_ns;
+    uint64_t count; /* from its nonce, for the answer */
+    enum rp_forward_verdict verdict;
+    const char *error_text; /* constant; NULL until the outcome is known */
+};
 
 struct rp_forward_server {
     struct rp_forward_host host;
     struct rp_arena arena; /* of the request that is being handled */
     struct rp_frame_reader reader;
-    struct rp_buffer pending; /* came while a proposal was under way */
+    struct rp_buffer pending; /* came while the window was full */
     struct rp_buffer frame;   /* the ack on its way out */
     struct rp_view command, sender, nonce;
     int64_t timestamp;
     enum rp_forward_verdict verdict;
-    uint64_t last_ticket;
+    /* The requests with the tickets from `answered_ticket` + 1 to `last_ticket`, by ticket modulo the length. */
+    struct open_request requests[RP_FORWARD_WINDOW_MAX];
+    uint64_t answered_ticket, last_ticket;
     rp_time_ns now_ns, deadline_ns;
-    bool is_proposing, is_closed;
+    bool is_closed;
     bool wants_judged, wants_propose, wants_send, wants_close;
 };
 
@@ -245,22 +262,34 @@ void rp_forward_server_free(struct rp_forward_server *server)
 static void close_session(struct rp_forward_server *server)
 {
     server->is_closed = true;
-    server->is_proposing = false;
     server->wants_propose = false;
     server->wants_close = true;
     server->deadline_ns = RP_TIME_NEVER;
 }
 
-static void answer(struct rp_forward_server *server, struct rp_view code, struct rp_view error)
+static struct open_request *request_of(struct rp_forward_server *server, uint64_t ticket)
+{
+    RP_ASSERT(ticket > server->answered_ticket && ticket <= server->last_ticket);
+    return &server->requests[ticket % RP_FORWARD_WINDOW_MAX];
+}
+
+static bool is_window_full(const struct rp_forward_server *server)
+{
+    return server->last_ticket - server->answered_ticket >=
+           rp_release_forward_window(server->host.traits);
+}
+
+/* A release that signs its answers has one request at a time, so `server->nonce` is that of this one. */
+static void answer(struct rp_forward_server *server, const struct open_request *request)
 {
     struct rp_message message = {.type = RP_MSG_FORWARD_APPLY_ACK};
-    bool is_ok = code.length_bytes == 0;
-    message.as.forward_apply_ack.status = rp_view_text(is_ok ? "ok" : "error");
-    message.as.forward_apply_ack.code = code;
-    message.as.forward_apply_ack.error = error;
-    if (server->verdict == RP_FORWARD_WRONG_PROCESS) {
-        message.as.forward_apply_ack.process = server->host.process;
-    }
+    message.as.forward_apply_ack = (struct rp_forward_apply_ack){
+        .status = rp_view_text(request->verdict == RP_FORWARD_PROPOSE ? "ok" : "error"),
+        .code = rp_view_text(TEXTS[request->verdict].code),
+        .error = rp_view_text(request->error_text),
+        .process = request->verdict == RP_FORWARD_WRONG_PROCESS ? server->host.process : 0,
+        .count = request->count,
+    };
     char mac[RP_SHA256_HEX];
     /* Only one ack is on its way at a time unless requests came together: they are appended. */
     if (!server->wants_send) {
@@ -273,12 +302,31 @@ static void answer(struct rp_forward_server *server, struct rp_view code, struct
         return;
     }
     server->wants_send = true;
-    server->deadline_ns = server->now_ns + RP_FORWARD_IDLE_NS;
 }
 
-static void answer_verdict(struct rp_forward_server *server, enum rp_forward_verdict verdict)
+/* Answers, in order, the requests whose outcome is known, and waits for the next outcome or the next request. */
+static void answer_in_order(struct rp_forward_server *server)
 {
-    answer(server, rp_view_text(TEXTS[verdict].code), rp_view_text(TEXTS[verdict].error));
+    while (!server->is_closed && server->answered_ticket < server->last_ticket) {
+        const struct open_request *request = request_of(server, server->answered_ticket + 1);
+        if (request->error_text == NULL) {
+            server->deadline_ns = request->deadline_ns;
+            return;
+        }
+        server->answered_ticket += 1;
+        server->deadline_ns = server->now_ns + RP_FORWARD_IDLE_NS;
+        answer(server, request);
+    }
+}
+
+static void decide(struct rp_forward_server *server, uint64_t ticket,
+                   enum rp_forward_verdict verdict, const char *error_text)
+{
+    struct open_request *request = request_of(server, ticket);
+    request->verdict = verdict;
+    request->error_text = error_text != NULL ? error_text : TEXTS[verdict].error;
+    server->wants_propose = server->wants_propose && ticket != server->last_ticket;
+    answer_in_order(server);
 }
 
 /* wire.md 5.5: anything that is no ForwardApply ends the loop without a word. */
@@ -301,24 +349,30 @@ static void take_request(struct rp_forward_server *server, uint8_t type, struct 
     server->timestamp = request->timestamp;
     server->verdict = judge_request(&server->host, request, &server->arena);
     server->wants_judged = true;
-    if (server->verdict != RP_FORWARD_PROPOSE) {
-        answer_verdict(server, server->verdict);
-        if (server->verdict == RP_FORWARD_OVERTAKEN) {
-            close_session(server); /* should the sender be there after all, it dials anew */
-        }
+    server->last_ticket += 1;
+    /* Refusals state no count, so that all unauthenticated requests get the same answer. */
+    const bool repeats_count = server->verdict == RP_FORWARD_PROPOSE &&
+                               server->host.traits->forward_window == RP_FORWARD_PIPELINED;
+    *request_of(server, server->last_ticket) = (struct open_request){
+        .deadline_ns = server->now_ns + RP_PROPOSE_TIMEOUT_NS,
+        .count = repeats_count ? rp_nonce_number(request->nonce).count : 0,
+    };
+    if (server->verdict == RP_FORWARD_PROPOSE) {
+        server->wants_propose = true;
+        answer_in_order(server);
         return;
     }
-    server->last_ticket += 1;
-    server->is_proposing = true;
-    server->wants_propose = true;
-    server->deadline_ns = server->now_ns + RP_PROPOSE_TIMEOUT_NS;
+    decide(server, server->last_ticket, server->verdict, NULL);
+    if (server->verdict == RP_FORWARD_OVERTAKEN) {
+        close_session(server); /* should the sender be there after all, it dials anew */
+    }
 }
 
-/* One request at a time: the rest waits until its answer is out. */
+/* Further bytes wait while the window is full, or the node has not seen the last request. */
 static void take_bytes(struct rp_forward_server *server, struct rp_view input)
 {
     while (!server->is_closed && input.length_bytes > 0) {
-        if (server->is_proposing || server->wants_judged) {
+        if (is_window_full(server) || server->wants_judged || server->wants_propose) {
             if (rp_buffer_append(&server->pending, input) != 0) {
                 close_session(server);
             }
@@ -340,7 +394,7 @@ static void take_bytes(struct rp_forward_server *server, struct rp_view input)
 
 static void take_pending(struct rp_forward_server *server)
 {
-    if (server->is_proposing || server->is_closed || server->pending.length_bytes == 0) {
+    if (is_window_full(server) || server->is_closed || server->pending.length_bytes == 0) {
         return;
     }
     struct rp_buffer pending = server->pending;
@@ -351,34 +405,29 @@ static void take_pending(struct rp_forward_server *server)
 
 static void proposed(struct rp_forward_server *server, const struct rp_forward_server_event *event)
 {
-    if (!server->is_proposing || event->ticket != server->last_ticket) {
+    if (server->is_closed || event->ticket <= server->answered_ticket ||
+        event->ticket > server->last_ticket ||
+        request_of(server, event->ticket)->error_text != NULL) {
         return;
     }
-    server->is_proposing = false;
-    server->wants_propose = false;
-    int error = event->error;
-    if (error == 0) {
-        answer_verdict(server, RP_FORWARD_PROPOSE);
-    } else if (error == RP_ERR_NOT_LEADER) {
-        answer_verdict(server, RP_FORWARD_NOT_LEADER);
+    if (event->error == 0) {
+        decide(server, event->ticket, RP_FORWARD_PROPOSE, NULL);
+    } else if (event->error == RP_ERR_NOT_LEADER) {
+        decide(server, event->ticket, RP_FORWARD_NOT_LEADER, NULL);
     } else {
         /* behaviour.md 3, later: the apply error's own text. */
-        answer(server, rp_view_text(TEXTS[RP_FORWARD_APPLY_FAILED].code),
-               rp_view_text(rp_strerror(error)));
+        decide(server, event->ticket, RP_FORWARD_APPLY_FAILED, rp_strerror(event->error));
     }
 }
 
 static void look_at_clock(struct rp_forward_server *server)
 {
-    if (server->is_closed || server->now_ns < server->deadline_ns) {
-        return;
-    }
-    if (server->is_proposing) {
-        server->is_proposing = false;
-        server->wants_propose = false;
-        answer_verdict(server, RP_FORWARD_APPLY_FAILED);
-    } else {
-        close_session(server);
+    while (!server->is_closed && server->now_ns >= server->deadline_ns) {
+        if (server->answered_ticket < server->last_ticket) {
+            decide(server, server->answered_ticket + 1, RP_FORWARD_APPLY_FAILED, NULL);
+        } else {
+            close_session(server);
+        }
     }
 }
 

@@ -1,11 +1,12 @@
 /* The leader's side of a forward connection, from its first frame on (behaviour.md 3, wire.md 5.5).
  *
  * Each request is checked in the order of the verdicts below. The session takes
- * bytes, answers one request at a time, waits up to RP_FORWARD_IDLE_NS for each next frame, and
+ * bytes, proposes as many requests at once as the release allows, answers them in order, waits up to RP_FORWARD_IDLE_NS for each next frame, and
  * closes on anything that is no ForwardApply. A machine without ports: `step`, then `next`. */
 #ifndef REPLISIM_PROTOCOL_REGISTRATION_FORWARD_SERVER_H
 #define REPLISIM_PROTOCOL_REGISTRATION_FORWARD_SERVER_H
 
+#include "protocol/membership/request_order.h"
 #include "protocol/release.h"
 #include "protocol/wire/auth.h"
 #include "protocol/wire/message.h"
@@ -54,7 +55,10 @@ struct rp_forward_host {
     uint64_t (*term)(void *context); /* may be NULL if `process` is 0 */
     /* Does the registry know this sender as one that signs the second MAC? NULL: no. */
     bool (*is_bound_sender)(void *context, struct rp_view node_id);
-    /* Is the connection that the request came on the latest of this sender? True makes it so: the
+    /* Judges the request's number (request_order.h). NULL means that no request has one. */
+    enum rp_order_verdict (*judge_order)(void *context, struct rp_view node_id,
+                                         struct rp_view nonce);
+    /* For a request without a number: is its connection the latest of this sender? True makes it so: the
      * sender has given up whatever is still on its way on earlier ones. NULL: yes. */
     bool (*is_latest_connection)(void *context, struct rp_view node_id, uint64_t connection);
     uint64_t connection; /* of this session, in the order of acceptance */

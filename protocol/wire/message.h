@@ -101,6 +101,7 @@ struct rp_heartbeat_ack {
     struct rp_view node_id;
     struct rp_wall_time timestamp;
     struct rp_view zone; /* ours, key "zone": where the answering node is. Empty: not said */
+    bool is_overtaken;   /* ours, key "overtaken": the heartbeat had no effect (wire.md 8.14) */
     /* Ours, keys "applied_index", "lacking", "lacking_more": to one that is leaving. The files of the
      * manifest, as of that index, that the sender does not have, in path order. Index 0: not told. */
     uint64_t applied_index;
@@ -168,6 +169,7 @@ struct rp_forward_apply {
 struct rp_forward_apply_ack {
     struct rp_view status, code, error;
     uint64_t process; /* ours: the server's process number, if the request named another */
+    uint64_t count;   /* ours: the count in the nonce of the request that is answered, or 0 */
     struct rp_answer_proof proof;
 };
 

@@ -6,6 +6,21 @@
 
 #define MARK "replisim"
 enum { POSITION_OFFSET = 8, PROCESS_OFFSET = 16, MARK_OFFSET = 24, FIELD_BYTES = 8 };
+enum { COUNT_BITS = 40, TAG_MAX = (1 << (64 - COUNT_BITS)) - 1 };
+
+uint32_t rp_sender_tag(uint64_t raft_id, uint64_t session)
+{
+    /* The tags of one log differ unless the sessions are a multiple of TAG_MAX apart. */
+    return (uint32_t)(1 + (raft_id % TAG_MAX + session % TAG_MAX) % TAG_MAX);
+}
+
+void rp_nonce_set_number(uint8_t bytes[RP_NONCE_BYTES], struct rp_request_number number)
+{
+    RP_ASSERT(number.sender_tag <= TAG_MAX);
+    RP_ASSERT(number.count >> COUNT_BITS == 0);
+    rp_store_big_endian(bytes, FIELD_BYTES,
+                        (uint64_t)number.sender_tag << COUNT_BITS | number.count);
+}
 
 void rp_nonce_mark(uint8_t bytes[RP_NONCE_BYTES], uint64_t process, uint64_t position)
 {
@@ -38,6 +53,13 @@ static uint64_t read_field(struct rp_view nonce, size_t offset_bytes)
 uint64_t rp_nonce_process(struct rp_view nonce)
 {
     return read_field(nonce, PROCESS_OFFSET);
+}
+
+struct rp_request_number rp_nonce_number(struct rp_view nonce)
+{
+    const uint64_t field = read_field(nonce, 0);
+    return (struct rp_request_number){.sender_tag = (uint32_t)(field >> COUNT_BITS),
+                                      .count = field & ((UINT64_C(1) << COUNT_BITS) - 1)};
 }
 
 uint64_t rp_nonce_position(struct rp_view nonce)

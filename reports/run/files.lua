@@ -24,7 +24,7 @@ local files = {}
 ---@class run.History The files that describe a run over time.
 ---@field nodes { name: string, points: timeline.Points, spans: timeline.Span[] }[] with their staleness and states
 ---@field faults run.Fault[]
----@field attacks run.Fault[] `detail` is "accepted" or "refused" for a request that was answered
+---@field attacks run.Fault[] `detail` is "accepted", "refused" or "late" for an answered request
 ---@field usage { measure: string, kind: string, name: string, points: timeline.Points }[]
 
 ---@alias run.Stage { key: string, label: string, description: string }

@@ -203,7 +203,7 @@ local function role_spans(terms, result)
 end
 
 --- An accepted attack is drawn like a violation, and a refused one like a tolerated violation.
-local ANSWER_KINDS = { accepted = "violation", refused = "accepted" }
+local ANSWER_KINDS = { accepted = "violation", refused = "accepted", late = "accepted" }
 
 local function make_event_lanes(result, history, end_s)
   local function interval(row, kind, preposition)

@@ -125,6 +125,12 @@ static bool is_refused_by_majority(void *state)
     return watch->consensus.is_refused_by_majority(watch->consensus.state);
 }
 
+static void ask_heard(void *state, uint64_t raft_id)
+{
+    struct sim_port_watch *watch = state;
+    watch->consensus.ask_heard(watch->consensus.state, raft_id);
+}
+
 static void fence(void *state, uint64_t raft_id, uint64_t session)
 {
     struct sim_port_watch *watch = state;
@@ -296,6 +302,12 @@ static void on_vote_settled(void *context)
     watch->node_log.vote_settled(watch->node_log.context);
 }
 
+static void on_member_heard(void *context, uint64_t raft_id)
+{
+    struct sim_port_watch *watch = context;
+    watch->node_log.member_heard(watch->node_log.context, raft_id);
+}
+
 static void on_preview(void *context, uint64_t index, struct rp_view command)
 {
     struct sim_port_watch *watch = context;
@@ -343,7 +355,7 @@ void sim_pod_watch_ports(struct sim_pod *pod)
     ports->consensus = (struct rp_consensus_port){
         watch,      start, status,       is_member, awaits_vote,  propose,
         read_index, admit, expel,        route,     departed,     transfer,
-        leave,      stop,  peer_session, fence,     peer_silence, is_refused_by_majority};
+        leave,      stop,  peer_session, fence,     peer_silence, is_refused_by_majority, ask_heard};
 }
 
 void sim_pod_watch_node(struct sim_pod *pod)
@@ -353,7 +365,7 @@ void sim_pod_watch_node(struct sim_pod *pod)
                                       on_received, on_writable, on_ended};
     const struct rp_consensus_events log = {
         watch,           on_apply,          on_restore, on_snapshot, on_leader_changed, on_describe,
-        on_vote_settled, on_expects_member, on_preview, on_hold,     &pod->observer};
+        on_vote_settled, on_expects_member, on_preview, on_hold,     &pod->observer, on_member_heard};
     watch->node_events = *rp_node_net_events(pod->node);
     watch->node_log = *rp_node_consensus_events(pod->node);
     sim_endpoint_events(pod->endpoint, fault_hostile_events(pod->hostile, &net));

@@ -407,6 +407,7 @@ struct sim_world {
     struct sim_service *service;           /* NULL unless the pods' service is being measured */
     struct sim_availability *availability; /* NULL unless sim/run is measuring it */
     rp_time_ns sample_at_ns;               /* the instant after which its next sample is due */
+    uint64_t replay_count; /* violations of no-replay, even if the run does not report them */
     const struct sim_pod *sampled_leader;  /* the leader at its last sample, or NULL */
     struct sim_outage outages[SIM_MEASURE_COUNT]; /* of `service` and `availability` */
     struct sim_service_clients clients_view;      /* all zero without clients */

@@ -83,10 +83,10 @@ void sim_effect_add(json_t *record)
     (void)json_integer_set(count, json_integer_value(count) + 1);
 }
 
-void sim_effect_add_answer(json_t *record, bool is_accepted)
+void sim_effect_add_answer(json_t *record, const char *answer)
 {
-    const char *key = is_accepted ? "accepted" : "refused";
-    (void)json_object_set_new(record, key, sim_json_count(sim_json_get_count(record, key) + 1));
+    (void)json_object_set_new(record, answer,
+                              sim_json_count(sim_json_get_count(record, answer) + 1));
 }
 
 void sim_effect_explain(json_t *record, const char *reason, bool is_prevented)

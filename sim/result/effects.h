@@ -22,8 +22,8 @@ bool sim_effects_has_kind(const char *kind);
 /* Returns the borrowed record of the running call, or NULL if the kind is not counted. `node` may be empty. */
 struct json_t *sim_effects_expect(struct sim_reach *reach, const char *kind, struct rp_view node);
 void sim_effect_add(struct json_t *record);
-/* Counts the answer to an attacker's request, in the record's member `accepted` or `refused`. */
-void sim_effect_add_answer(struct json_t *record, bool is_accepted);
+/* Counts the answer to an attacker's request, in the record's member `accepted`, `refused` or `late`. */
+void sim_effect_add_answer(struct json_t *record, const char *answer);
 /* Sets the reason in the record's warning. With `is_prevented`, it warns even if its line also had an effect. */
 void sim_effect_explain(struct json_t *record, const char *reason, bool is_prevented);
 

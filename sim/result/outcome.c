@@ -70,21 +70,22 @@ static void add_outage(json_t *outcome, const char *key, const struct sim_result
 /* Only the effects of a:send and a:replay count answers. */
 static void add_attacks(json_t *outcome, const json_t *effects)
 {
-    uint64_t sent_count = 0, accepted_count = 0, refused_count = 0;
+    uint64_t sent_count = 0, accepted_count = 0, harmless_count = 0;
     for (size_t index = 0; index < json_array_size(effects); index += 1) {
         const json_t *record = json_array_get(effects, index);
         const char *kind = sim_json_get_text(record, "kind");
         if (strcmp(kind, "send") == 0 || strcmp(kind, "replay") == 0) {
             sent_count += sim_json_get_count(record, "count");
             accepted_count += sim_json_get_count(record, "accepted");
-            refused_count += sim_json_get_count(record, "refused");
+            harmless_count +=
+                sim_json_get_count(record, "refused") + sim_json_get_count(record, "late");
         }
     }
-    RP_ASSERT(accepted_count + refused_count <= sent_count);
+    RP_ASSERT(accepted_count + harmless_count <= sent_count);
     if (sent_count > 0) {
         add_count(outcome, "attacks", sent_count);
         add_count(outcome, "attacks_accepted", accepted_count);
-        add_count(outcome, "attacks_unknown", sent_count - accepted_count - refused_count);
+        add_count(outcome, "attacks_unknown", sent_count - accepted_count - harmless_count);
     }
 }
 

@@ -1,16 +1,63 @@
 /* Measures the outages of the scenario's cluster, other than incomplete answers, and which nodes were its leader and
  * its primary writer: the member `availability` of a result, and the same members of `service`. It needs no Kubernetes
  * controllers, and samples as sim/truth/service.h does. Live runs store only `no_reader` and the leaders. */
+#include "protocol/raft/bridge.h"
 #include "sim/base/json_value.h"
 #include "sim/result/measurement.h"
 #include "sim/run/run_internal.h"
 #include "sim/truth/ledger_state.h"
 
+/* Entries up to `index` that the leader has appended at one time. */
+struct appended {
+    uint64_t index;
+    rp_time_ns overdue_ns; /* from then on, the cluster counts as leaderless until their commit */
+};
+
 struct sim_availability {
     struct sim_world *world;
     struct sim_lane leaders, primaries, no_reader_periods, no_writer_periods;
-    struct sim_lane service_leaders; /* has a gap while the leader is paused */
+    struct sim_lane service_leaders; /* has a gap while the leader is paused, or commits nothing */
+    const struct sim_pod *appender;  /* the leader whose log is followed, or NULL */
+    uint64_t last_index;             /* of that log; 0 until it has been looked at */
+    struct appended *appended;       /* held by the world; those from `first` on are not committed */
+    size_t first, count, max;
+    rp_time_ns advanced_ns; /* the time of the latest events */
+    bool is_stalled;        /* at the last sample */
 };
+
+static rp_time_ns overdue_ns(const struct sim_availability *availability)
+{
+    return availability->first < availability->count
+               ? availability->appended[availability->first].overdue_ns
+               : RP_TIME_NEVER;
+}
+
+/* Notes what the leader has appended and committed in the latest events. */
+static void follow_log(struct sim_availability *availability)
+{
+    struct sim_world *world = availability->world;
+    const struct sim_pod *leader = world->sampled_leader;
+    const struct rp_commit_progress log =
+        leader != NULL && leader->raft != NULL
+            ? rp_bridge_commit_progress(sim_consensus_raft_bridge(leader->raft))
+            : (struct rp_commit_progress){};
+    if (leader != availability->appender || log.last_index == 0) {
+        availability->appender = leader;
+        availability->first = availability->count;
+    } else if (availability->last_index != 0 && log.last_index > availability->last_index) {
+        *SIM_APPEND_IN(&world->held.alloc, availability->appended, availability->count,
+                       availability->max) = (struct appended){
+            log.last_index, availability->advanced_ns + 2 * log.election_timeout_ns};
+    }
+    availability->last_index = log.last_index;
+    while (availability->first < availability->count &&
+           availability->appended[availability->first].index <= log.commit_index) {
+        availability->first += 1;
+    }
+    if (availability->first == availability->count) {
+        availability->first = availability->count = 0;
+    }
+}
 
 static bool has_role(const struct sim_pod *pod, const char *role)
 {
@@ -54,7 +101,9 @@ static void sample(struct sim_availability *availability, rp_time_ns true_ns)
     world->sample_at_ns = RP_TIME_NEVER;
     sim_outage_record(&outages[SIM_MEASURE_NO_READER], !sim_service_is_answering(world), now_ns);
     const struct sim_pod *leader = world->sampled_leader = sim_world_leader(world);
-    const bool has_leader = leader != NULL && !leader->is_frozen;
+    follow_log(availability);
+    availability->is_stalled = overdue_ns(availability) <= true_ns;
+    const bool has_leader = leader != NULL && !leader->is_frozen && !availability->is_stalled;
     sim_outage_record(&outages[SIM_MEASURE_NO_LEADER], !has_leader, now_ns);
     if (world->service != NULL) {
         sim_lane_follow(&availability->no_reader_periods, &outages[SIM_MEASURE_NO_READER], now_ns);
@@ -71,15 +120,27 @@ static void sample(struct sim_availability *availability, rp_time_ns true_ns)
 
 void sim_availability_advance(struct sim_availability *availability, rp_time_ns now_ns)
 {
-    while (availability->world->sample_at_ns < now_ns) {
-        sample(availability, availability->world->sample_at_ns);
+    struct sim_world *world = availability->world;
+    follow_log(availability);
+    if (availability->is_stalled && overdue_ns(availability) > availability->advanced_ns) {
+        world->sample_at_ns = availability->advanced_ns;
     }
+    while (true) {
+        const rp_time_ns due_ns = availability->is_stalled ? RP_TIME_NEVER : overdue_ns(availability);
+        const rp_time_ns at_ns = due_ns < world->sample_at_ns ? due_ns : world->sample_at_ns;
+        if (at_ns >= now_ns) {
+            break;
+        }
+        sample(availability, at_ns);
+    }
+    availability->advanced_ns = now_ns;
 }
 
 void sim_availability_begin(struct sim_world *world)
 {
     world->availability = sim_world_hold(world, sizeof *world->availability);
     world->availability->world = world;
+    world->availability->advanced_ns = sim_world_true_now(world);
     sim_service_changed(world);
 }
 

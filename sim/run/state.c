@@ -144,6 +144,13 @@ json_t *sim_pod_describe(struct sim_pod *pod)
                                             [SIM_POD_PAUSED] = "paused"};
     const bool is_running = pod->node != NULL;
     const char *reason = is_running ? rp_node_unready_reason(pod->node) : pod->boot_note;
+    const struct rp_view peer = is_running ? rp_node_awaited_peer(pod->node) : rp_view_text("");
+    char awaited[320];
+    if (peer.length_bytes != 0) {
+        (void)snprintf(awaited, sizeof awaited, "it lacks files, and cannot ask %.*s, which runs",
+                       (int)peer.length_bytes, (const char *)peer.bytes);
+        reason = awaited;
+    }
     struct sim_pod_log log;
     const struct sim_json_member members[] = {
         {"node", sim_json_text(pod->label)},

@@ -1,4 +1,5 @@
 #include "protocol/node/membership/node_membership_internal.h"
+#include "protocol/node/transfer/node_catchup.h"
 #include "protocol/node/transfer/node_pull.h"
 
 /* Heartbeats to every peer, and health checks (behaviour.md 9.3 to 9.6). */
@@ -129,6 +130,9 @@ static bool repeat_heartbeat(struct rp_node *node, const struct rp_peer *peer)
         peer->is_near != (node->zone.length_bytes != 0 && rp_view_equal(node->zone, other->zone))) {
         return false;
     }
+    struct rp_request_number *highest =
+        &rp_peers_order(other->peers, node_id(node))->highest[RP_SERIES_HEALTH];
+    highest->count = ++node->request_counts[RP_SERIES_HEALTH];
     other->membership->is_dialled = true;
     (void)rp_peers_heartbeat(other->peers, node_id(node), rp_view_text("healthy"), node_now(other));
     NODE_SEE(other, .kind = RP_SEE_HEARTBEAT_REPEATED, .peer_id = node_id(node));
@@ -358,6 +362,7 @@ static void on_health_timer(void *context)
                    node->config.unhealthy_threshold);
     node_roles_check(node);
     node_registry_check(node);
+    node_lost_ask_leader(node);
     check_leadership(node);
     update_fitness(node);
     send_heartbeats(node);
@@ -410,7 +415,20 @@ static struct rp_view reported_state(const struct rp_node *node,
                                                                         : rp_view_text("healthy");
 }
 
-/* wire.md 5.2: an unauthenticated one gets no answer at all. */
+static void record_heartbeat(struct node_inbound *inbound, const struct rp_heartbeat *heartbeat)
+{
+    struct rp_node *node = inbound->node;
+    /* The last question of a stopping node may arrive after its leave notice. */
+    if (!heartbeat->is_leaving || rp_node_lists(node, heartbeat->node_id) != RP_PEER_LEAVING) {
+        (void)rp_peers_heartbeat(node->peers, heartbeat->node_id, reported_state(node, heartbeat),
+                                 node_now(node));
+    }
+    rp_peers_set_fitness(node->peers, heartbeat->node_id, heartbeat->is_unwritable,
+                         heartbeat->unfitness, inbound->number);
+}
+
+/* wire.md 5.2: an unauthenticated one gets no answer at all. An overtaken one is answered, because the network may have
+ * reordered it, and its sender would take silence for a sign of a wrong clock. */
 void node_heartbeat_received(struct node_inbound *inbound, const struct rp_message *request)
 {
     struct rp_node *node = inbound->node;
@@ -421,20 +439,18 @@ void node_heartbeat_received(struct node_inbound *inbound, const struct rp_messa
     const enum node_request_verdict verdict = authenticate(node, request);
     if (verdict == NODE_REQUEST_WRONG_PROCESS) {
         node_wrong_process_answer(inbound);
-    } else if (verdict == NODE_REQUEST_ACCEPTED) {
-        /* The last question of a stopping node may arrive after its leave notice. */
-        if (!heartbeat->is_leaving || rp_node_lists(node, heartbeat->node_id) != RP_PEER_LEAVING) {
-            (void)rp_peers_heartbeat(node->peers, heartbeat->node_id,
-                                     reported_state(node, heartbeat), node_now(node));
+    } else if (verdict != NODE_REQUEST_REFUSED) {
+        const bool is_overtaken = verdict == NODE_REQUEST_OVERTAKEN;
+        if (!is_overtaken) {
+            record_heartbeat(inbound, heartbeat);
         }
-        rp_peers_set_fitness(node->peers, heartbeat->node_id, heartbeat->is_unwritable,
-                             heartbeat->unfitness, inbound->number);
         struct rp_message message = {.type = RP_MSG_HEARTBEAT_ACK};
         message.as.heartbeat_ack.node_id = node_id(node);
         message.as.heartbeat_ack.timestamp = node_wall_time(node);
         message.as.heartbeat_ack.zone = node->zone;
+        message.as.heartbeat_ack.is_overtaken = is_overtaken;
         /* A node whose data folder may be another cluster's cannot vouch for files of this one. */
-        if (heartbeat->is_leaving && !node_folder_is_on_hold(node)) {
+        if (heartbeat->is_leaving && !is_overtaken && !node_folder_is_on_hold(node)) {
             node_vouch_answer(node, heartbeat, &message.as.heartbeat_ack);
         }
         node_inbound_answer(inbound, &message);

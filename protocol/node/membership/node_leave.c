@@ -226,7 +226,8 @@ void node_leave_received(struct node_inbound *inbound, const struct rp_message *
     const struct rp_leave_notify *leave = &message->as.leave_notify;
     switch (authenticate(node, message)) {
     case NODE_REQUEST_WRONG_PROCESS: node_wrong_process_answer(inbound); return;
-    case NODE_REQUEST_REFUSED: return;
+    case NODE_REQUEST_REFUSED:
+    case NODE_REQUEST_OVERTAKEN: return;
     case NODE_REQUEST_ACCEPTED: break;
     }
     if (node->traits->leave_rule == RP_LEAVE_REMOVES) {

@@ -1,3 +1,4 @@
+#include "protocol/base/list.h"
 #include "protocol/node/propose/node_propose_internal.h"
 #include "protocol/registration/forward_server.h"
 
@@ -10,6 +11,7 @@ struct forwarded_call {
     struct node_forwarded *session; /* NULL: gone */
     struct rp_timer timer;
     uint64_t ticket;
+    struct forwarded_call *previous, *next; /* of its session */
 };
 
 struct node_forwarded {
@@ -17,7 +19,7 @@ struct node_forwarded {
     struct node_inbound *inbound;
     struct rp_forward_server *server;
     struct rp_timer timer;
-    struct forwarded_call *call; /* the one in flight */
+    struct forwarded_call *calls; /* those that are not answered */
 };
 
 static void step_session(struct node_forwarded *session, struct rp_forward_server_event *event);
@@ -28,7 +30,7 @@ static void answer_session(struct forwarded_call *call, int error)
     if (session == NULL) {
         return;
     }
-    session->call = NULL;
+    RP_LIST_REMOVE(session->calls, call);
     call->session = NULL;
     struct rp_forward_server_event event = {
         .kind = RP_FORWARD_SERVER_EV_PROPOSED, .ticket = call->ticket, .error = error};
@@ -71,7 +73,7 @@ static int begin_call(struct node_forwarded *session, uint64_t ticket, struct rp
         return error;
     }
     node_arm_after(node, &call->timer, RP_PROPOSE_TIMEOUT_NS);
-    session->call = call;
+    RP_LIST_ADD(session->calls, call);
     node->proposals->forwarded_count += 1;
     return 0;
 }
@@ -97,10 +99,10 @@ static void destroy_session(void *context)
 {
     struct node_forwarded *session = context;
     struct rp_node *node = session->node;
-    if (session->call != NULL) {
-        session->call->session = NULL;
-        node_commit_give_up(&session->call->commit);
-        node_disarm(node, &session->call->timer);
+    for (struct forwarded_call *call = session->calls; call != NULL; call = call->next) {
+        call->session = NULL;
+        node_commit_give_up(&call->commit);
+        node_disarm(node, &call->timer);
     }
     node_disarm(node, &session->timer);
     rp_forward_server_free(session->server);
@@ -121,6 +123,17 @@ static void see_judged(struct rp_node *node, const struct rp_forward_server_acti
              .value = is_authentic ? (uint64_t)action->timestamp : (uint64_t)action->verdict,
              .peer_id = action->sender, .nonce = action->nonce,
              .sha256 = is_authentic ? action->nonce : rp_view_make(NULL, 0));
+    if (action->verdict == RP_FORWARD_OVERTAKEN) {
+        NODE_SEE(node, .kind = RP_SEE_OVERTAKEN, .code = rp_view_text("forward"),
+                 .peer_id = action->sender);
+    }
+}
+
+static void end_session(struct node_forwarded *session)
+{
+    struct node_inbound *inbound = session->inbound;
+    destroy_session(session);
+    node_inbound_end(inbound);
 }
 
 static void run_session(struct node_forwarded *session)
@@ -132,14 +145,13 @@ static void run_session(struct node_forwarded *session)
         case RP_FORWARD_SERVER_DO_JUDGED: see_judged(node, &action); break;
         case RP_FORWARD_SERVER_DO_PROPOSE: propose_for(session, action.ticket, action.data); break;
         case RP_FORWARD_SERVER_DO_SEND:
-            rp_ignore(node_link_send_view(&session->inbound->link, action.data));
+            /* After a missing answer, the sender would take each answer for that of an earlier request. */
+            if (node_link_send_view(&session->inbound->link, action.data) != 0) {
+                end_session(session);
+                return;
+            }
             break;
-        case RP_FORWARD_SERVER_DO_CLOSE: {
-            struct node_inbound *inbound = session->inbound;
-            destroy_session(session);
-            node_inbound_end(inbound);
-            return;
-        }
+        case RP_FORWARD_SERVER_DO_CLOSE: end_session(session); return;
         }
     }
     node_arm_at(node, &session->timer, rp_forward_server_deadline(session->server));
@@ -211,6 +223,12 @@ void node_forwarded_leader_changed(struct rp_node *node)
     }
 }
 
+static enum rp_order_verdict host_judge_order(void *context, struct rp_view sender,
+                                              struct rp_view nonce)
+{
+    return node_judge_order(context, RP_AUTH_FORWARD, sender, nonce);
+}
+
 static bool host_is_latest_connection(void *context, struct rp_view sender, uint64_t connection)
 {
     struct rp_node *node = context;
@@ -260,6 +278,7 @@ void node_forwarded_begin(struct node_inbound *inbound, struct rp_view payload, 
         .is_leader = host_is_leader,
         .term = host_term,
         .is_bound_sender = node_is_bound_sender,
+        .judge_order = host_judge_order,
         .is_latest_connection = host_is_latest_connection,
         .connection = inbound->number,
     };

@@ -27,6 +27,7 @@ struct node_proposals {
     uint64_t settling_term;
     struct node_consensus_call settling_call;
     struct node_commit *first_commit, *last_commit; /* the waiting commits, in order */
+    struct node_commit *appended; /* commits about files that are in the log, and not applied yet */
 
     /* node_forwarded.c: commands are accepted only on connections whose number is above `forward_floor`. Earlier
      * connections date from an earlier leader term. */
@@ -38,20 +39,17 @@ struct node_proposals {
 /* A commit is a leader's proposal, for itself or for a node that forwarded it (behaviour.md 3).
  *
  * The same registration may arrive twice, when the answer to the first one got lost. A second commit
- * would undo later changes of the file, so the duplicate is only acknowledged. To recognise a duplicate,
- * the leader must have applied
- * the whole log. Commands about files therefore wait, in their order, when a leadership begins and after a
- * proposal that timed out. */
+ * would undo later changes of the file, so the duplicate is only acknowledged. The leader judges that, and whether a
+ * rewrite is stale, by its manifest. So a command waits until every earlier entry that may concern one of its paths is
+ * applied: those of earlier terms, and those that this leader has appended. Later commands wait behind it. */
 
 /* The owner embeds this struct and must live until `done`. It carries one command at a time. */
 struct node_commit {
     struct node_consensus_call call;
     struct rp_buffer command; /* kept while the commit waits for the log to be applied */
-    struct node_commit *next; /* the next commit that waits for the log to be applied */
-    bool is_waiting, is_given_up;
-    /* True for a signed request, a rewrite of an unregistered flush, and any rewrite in a mixed-version cluster. These
-     * are checked for repetition and staleness only after all earlier commands are applied. */
-    bool is_guarded;
+    const struct rp_command *decoded; /* owned reference; NULL unless the leader judges the command */
+    struct node_commit *previous, *next; /* among the waiting or the appended commits */
+    bool is_waiting, is_appended, is_given_up;
     int refusal; /* why the command is not proposed, or 0 */
     node_done_fn *done;
     void *owner;

@@ -83,8 +83,11 @@ static rp_time_ns consensus_silence(const struct rp_node *node, const struct rp_
 rp_time_ns node_peer_heard_ns(const struct rp_node *node, const struct rp_peer *peer)
 {
     const rp_time_ns now_ns = node_now(node), silence_ns = consensus_silence(node, peer);
-    const rp_time_ns heartbeat_ns = peer->has_heartbeat ? peer->last_heartbeat_ns : 0;
-    return silence_ns < now_ns - heartbeat_ns ? now_ns - silence_ns : heartbeat_ns;
+    rp_time_ns heard_ns = peer->has_heartbeat ? peer->last_heartbeat_ns : 0;
+    if (rp_readiness_is_catching_up(node->readiness) && peer->heard_by_leader_ns > heard_ns) {
+        heard_ns = peer->heard_by_leader_ns;
+    }
+    return silence_ns < now_ns - heard_ns ? now_ns - silence_ns : heard_ns;
 }
 
 static bool is_peer_long_silent(const struct node_ask *ask, const struct rp_peer *peer)

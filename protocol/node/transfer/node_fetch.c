@@ -18,7 +18,7 @@ static void readdress(struct node_fetch *fetch, const struct rp_fetch_action *ac
     struct rp_node *node = fetch->node;
     const struct rp_peer *peer = rp_peers_get(node->peers, action->addressee);
     rp_peers_set_process(node->peers, action->addressee, action->process);
-    node_nonce(node, action->process, 0, fetch->nonce);
+    node_nonce(node, RP_AUTH_FETCH, action->process, 0, fetch->nonce);
     rp_fetch_client_readdress(fetch->client, fetch->nonce);
     NODE_SEE(node, .kind = RP_SEE_REDIAL, .path = fetch->path, .peer_id = fetch->peer_id);
     connect_peer(fetch, peer != NULL ? peer->address : rp_view_text(""));
@@ -125,7 +125,7 @@ int node_fetch_prepare(struct node_fetch *fetch, struct rp_fetch_request *reques
                        struct rp_view peer_id)
 {
     struct rp_node *node = fetch->node;
-    node_nonce(node, node_process_of(node, request->addressee), 0, fetch->nonce);
+    node_nonce(node, RP_AUTH_FETCH, node_process_of(node, request->addressee), 0, fetch->nonce);
     request->traits = node->traits;
     request->auth = node->auth;
     request->observer = node->observer;

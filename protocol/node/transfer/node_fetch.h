@@ -47,7 +47,7 @@ void node_fetch_break(struct node_fetch *fetch); /* as if the peer had reset the
 /* ---- Questions to peers (node_ask.c) --------------------------------------------------------- */
 
 /* Returns when the peer last showed that it runs, by a heartbeat or a consensus message, or 0 if it never did. A wrong
- * clock or a blocked port stops only the heartbeats (behaviour.md 11). */
+ * clock or a blocked port stops only the heartbeats (behaviour.md 11). During catch-up, the leader's reports count too. */
 rp_time_ns node_peer_heard_ns(const struct rp_node *node, const struct rp_peer *peer);
 
 /* Finds a holder of a version of a file. The question goes to one peer after another, as a fetch request that

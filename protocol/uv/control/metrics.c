@@ -299,6 +299,9 @@ int real_status_write(const struct real_status_source *subject, struct rp_buffer
     if (rp_node_staleness(subject->node) != NULL) {
         write_string(&writer, ",\"stale\":", rp_view_text(rp_node_staleness(subject->node)));
     }
+    if (rp_node_awaited_peer(subject->node).length_bytes != 0) {
+        write_string(&writer, ",\"awaited_peer\":", rp_node_awaited_peer(subject->node));
+    }
     print(&writer, ",\"voters\":%zu", count_voters(subject->consensus));
     const struct rp_log_end end = rp_bridge_log_end(subject->consensus);
     print(&writer,

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "sim/checkers/common/room.h"
+#include "sim/cluster/world_state.h"
 #include "sim/result/subjects.h"
 #include "sim/truth/service.h"
 
@@ -98,6 +99,7 @@ __attribute__((format(printf, 5, 0))) static void
 report(struct check_pod *pod, const enum rp_release *release, enum sim_property property,
        const char *what, const char *format, va_list arguments)
 {
+    pod->checks->world->replay_count += property == SIM_PROP_NO_REPLAY;
     if (!is_judged(pod, property)) {
         return;
     }

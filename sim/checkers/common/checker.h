@@ -82,6 +82,7 @@
     X(HANDOVER, handover)     /* how long a stop waits beside healthy peers */                     \
     X(FIRST_COPY, first_copy) /* the order in which a handover sends files */                      \
     X(BARRIER, barrier)       /* what a barrier covers, and what must wait for it */               \
+    X(ORDER, order)           /* numbered requests that a later one has overtaken */               \
     X(FORWARDED, forwarded)   /* forwarded commands that arrive too late */                        \
     X(LOST, lost)             /* when a node may give a file up */                                 \
     X(NOTES, notes)           /* what a process records on its disk for the next one */            \

@@ -1,6 +1,6 @@
 /* Checks that a leader of `current` proposes no forwarded command that its sender may have given up (behaviour.md 3).
- * The connection must be newer than the leadership, the sender's process, and the sender's other connections that
- * have brought a command. A command of `current` must also have been signed in the leader's term.
+ * Unless the command has a number (check_order.c), its connection must be newer than the leadership, the sender's
+ * process, and the sender's other connections that have brought a command. A command of `current` must also have been signed in the leader's term.
  * A late command may undo a later change, so this counts under no-replay. */
 #include "protocol/wire/nonce.h"
 #include "sim/checkers/wire/wire.h"
@@ -21,6 +21,7 @@ struct leadership {
     uint64_t term;
     rp_time_ns began_ns;
     bool is_other_term;      /* the command accepted last names another term than the node's */
+    bool is_numbered;        /* that command has a number */
     struct rp_table senders; /* by node id -> struct sender */
 };
 
@@ -54,6 +55,7 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
         struct leadership *leadership = pod->process_state[CHECK_FORWARDED];
         leadership->is_other_term =
             rp_nonce_is_marked(seen->sha256) && rp_nonce_position(seen->sha256) != status.term;
+        leadership->is_numbered = check_order_is_numbered(pod, seen->sha256);
     }
 }
 
@@ -76,6 +78,9 @@ static void on_forward_proposed(struct check_pod *pod, struct rp_view sender_id)
         check_violate(pod, SIM_PROP_NO_REPLAY, "forwarded/term",
                       "the leader proposes a command that %.*s signed in another term",
                       CHECK_TEXT(sender_id));
+    }
+    if (leadership->is_numbered) {
+        return;
     }
     struct sender *sender = sender_of(pod, sender_id);
     const char *newer = opened_ns + REPORT_NS < leadership->began_ns ? "its leadership"

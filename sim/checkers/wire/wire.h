@@ -48,6 +48,8 @@ bool check_nonce_may_know(const struct check_pod *pod, uint64_t hash);
 uint64_t check_wire_request_hash(struct rp_view kind, struct rp_view sender, struct rp_view nonce);
 /* Returns true if the current process has recently accepted this request. */
 bool check_wire_was_accepted(const struct check_pod *pod, uint64_t hash);
+/* Returns true if the nonce has the number of a process of this cluster (wire.md 8.14). */
+bool check_order_is_numbered(const struct check_pod *pod, struct rp_view nonce);
 /* Returns true if a release without MACs on heartbeats has run. Only then are heartbeats recorded. */
 bool check_wire_keeps_heartbeats(const struct sim_checks *checks);
 /* Records a heartbeat that a member sends. `said` is the hash of the bytes sent so far. */

@@ -1,5 +1,6 @@
 /* c:attacker: somebody at a place of its own in the network, who may dial, speak any bytes, repeat what it
  * saw pass and, as a member, sign (docs/reference/scenario-api.md, attackers). */
+#include "protocol/wire/nonce.h"
 #include "sim/script/attacker/script_attacker.h"
 
 #include "protocol/limits.h"
@@ -7,6 +8,7 @@
 #include "protocol/wire/message.h"
 #include "sim/attack/flood.h"
 #include "sim/cluster/live_port.h"
+#include "sim/cluster/world_state.h"
 #include "sim/truth/truth.h"
 #include "sim/script/attacker/script_message.h"
 #include "sim/script/calls/calls.h"
@@ -33,6 +35,8 @@ struct exchange {
     uint8_t type;
     uint64_t body_bytes;
     sim_event deadline;
+    bool is_copy;          /* see is_exact_copy */
+    uint64_t replay_count; /* of the world, when the exchange began */
 };
 
 static int collect_exchange(lua_State *lua)
@@ -79,16 +83,21 @@ static int push_reply(lua_State *lua)
     /* A refused heartbeat gets no answer, and LeaderInfo only redirects the request. */
     const bool is_ok = script_get(lua, lua_gettop(lua), "status") && script_is_text(lua, -1, "ok");
     lua_pop(lua, 1);
-    const bool is_accepted = is_ok || exchange->type == RP_MSG_HEARTBEAT_ACK;
-    sim_effect_add_answer(exchange->effect, is_accepted);
-    sim_faults_end_attack(exchange->row, is_accepted ? "accepted" : "refused",
-                          sim_world_now(exchange->script->world));
+    const bool is_overtaken = script_get(lua, fields, "overtaken") && lua_toboolean(lua, -1);
+    lua_pop(lua, 1);
+    const bool is_served = is_ok || (exchange->type == RP_MSG_HEARTBEAT_ACK && !is_overtaken);
+    /* No node can tell a request that arrives once and in order from one that the network has delayed. */
+    const bool is_late =
+        exchange->is_copy && exchange->replay_count == exchange->script->world->replay_count;
+    const char *answer = !is_served ? "refused" : is_late ? "late" : "accepted";
+    sim_effect_add_answer(exchange->effect, answer);
+    sim_faults_end_attack(exchange->row, answer, sim_world_now(exchange->script->world));
     script_set_text(lua, "type", rp_message_type_name(exchange->type));
     lua_pushvalue(lua, fields);
     lua_setfield(lua, -2, "fields");
     script_set_integer(lua, "body_bytes", exchange->body_bytes);
     /* Scenarios get nil for every refusal of a heartbeat or a leave notice. */
-    if (is_wrong_process && request_type(exchange) != RP_MSG_JOIN_REQUEST) {
+    if (is_overtaken || (is_wrong_process && request_type(exchange) != RP_MSG_JOIN_REQUEST)) {
         lua_pushnil(lua);
     }
     return 1;
@@ -198,11 +207,13 @@ struct script_attacker *script_take_attacker(lua_State *lua)
 
 /* Sends the bytes to the node and waits for what comes back. */
 static int begin_exchange(lua_State *lua, struct script_attacker *attacker, struct sim_pod *pod,
-                          struct rp_view bytes)
+                          struct rp_view bytes, bool is_copy)
 {
     struct script *script = script_of(lua);
     struct exchange *exchange = script_push_block(lua, sizeof *exchange, collect_exchange);
     exchange->script = script;
+    exchange->is_copy = is_copy;
+    exchange->replay_count = script->world->replay_count;
     exchange->task = script_running_task(lua);
     exchange->task->call = "a:send"; /* also for a:replay */
     exchange->effect = script_expect_effect(lua, NULL, pod);
@@ -336,7 +347,7 @@ static int attacker_send(lua_State *lua)
         return luaL_error(lua, "a:send: expected bytes, or a table with a type, got %s",
                           luaL_typename(lua, 3));
     }
-    return begin_exchange(lua, attacker, pod, script_view(lua, -1));
+    return begin_exchange(lua, attacker, pod, script_view(lua, -1), false);
 }
 
 /* ---- Replay ---------------------------------------------------------------------------------------- */
@@ -373,6 +384,19 @@ static bool is_raft_capture(lua_State *lua)
     return is_raft;
 }
 
+/* Returns true if the options at 3 leave the capture at 2 unchanged, and the checkers can tell whether the request is a
+ * repetition or was overtaken. That needs a marked nonce, and a simulated receiver that numbers requests (wire.md 8.14). */
+static bool is_exact_copy(lua_State *lua, const struct sim_pod *pod)
+{
+    const int top = lua_gettop(lua);
+    const bool is_copy =
+        !script_get(lua, 3, "fields") && script_get(lua, 2, "fields") && lua_istable(lua, -1) &&
+        (script_get(lua, top + 2, "nonce") || script_get(lua, top + 2, "auth_nonce")) &&
+        lua_isstring(lua, -1) && rp_nonce_is_marked(script_view(lua, -1));
+    lua_settop(lua, top);
+    return is_copy && pod->raft != NULL && sim_pod_release(pod) == RP_RELEASE_CURRENT;
+}
+
 static int replay_now(lua_State *lua, int status, lua_KContext context)
 {
     struct script_attacker *attacker = script_take_attacker(lua);
@@ -387,13 +411,14 @@ static int replay_now(lua_State *lua, int status, lua_KContext context)
     if (is_raft_capture(lua)) {
         return script_replay_raft(lua, attacker, pod);
     }
+    const bool is_copy = is_exact_copy(lua, pod);
     if (script_get(lua, 3, "fields")) {
         luaL_checktype(lua, -1, LUA_TTABLE);
         push_changed(lua, lua_gettop(lua));
     } else if (!script_get(lua, 2, "bytes")) {
         return luaL_error(lua, "a:replay: the first argument is not a capture");
     }
-    return begin_exchange(lua, attacker, pod, script_view(lua, -1));
+    return begin_exchange(lua, attacker, pod, script_view(lua, -1), is_copy);
 }
 
 static const struct script_option replay_options[] = {
