@@ -2,13 +2,18 @@
 
 #include "protocol/base/panic.h"
 
-/* A heartbeat states its sender's session, so that a restarted process is accepted before its join is known. That does
- * not retire the known process yet, because the new one may run on a copy of the data folder (behaviour.md 17). */
-static bool is_of_newer_process(struct rp_view nonce, uint64_t raft_id, uint64_t session)
+/* Returns true if the tag is that of the known process, or of a newer one that a heartbeat has announced. So a restarted
+ * sender is accepted before its join is known. Only its first command retires the known process, because a process on a
+ * copy of the data folder sends heartbeats too, and is then refused (behaviour.md 17). */
+static bool is_live(const struct rp_request_order *order, enum rp_request_series series,
+                    uint32_t tag, uint64_t raft_id, uint64_t session)
 {
-    const uint64_t stated_session = rp_nonce_position(nonce);
-    return stated_session > session &&
-           rp_nonce_number(nonce).sender_tag == rp_sender_tag(raft_id, stated_session);
+    const uint32_t newer_tag =
+        order->stated_session > session ? rp_sender_tag(raft_id, order->stated_session) : 0;
+    const bool is_retired = newer_tag != 0 && series == RP_SERIES_COMMANDS &&
+                            order->highest[series].sender_tag == newer_tag;
+    return (newer_tag != 0 && tag == newer_tag) ||
+           (!is_retired && tag == rp_sender_tag(raft_id, session));
 }
 
 enum rp_order_verdict rp_request_order_judge(struct rp_request_order *order, enum rp_auth_kind kind,
@@ -19,24 +24,27 @@ enum rp_order_verdict rp_request_order_judge(struct rp_request_order *order, enu
     if (rp_nonce_process(nonce) == 0) {
         return RP_ORDER_UNNUMBERED;
     }
-    if (kind == RP_AUTH_HEARTBEAT && rp_nonce_position(nonce) == 0) {
-        order->is_numbering = false; /* The node was rolled back to 0.6.0. */
-        return RP_ORDER_UNNUMBERED;
-    }
     const struct rp_request_number number = rp_nonce_number(nonce);
-    struct rp_request_number *highest = &order->highest[rp_request_series_of(kind)];
-    const bool follows_highest = number.sender_tag == highest->sender_tag;
-    const bool is_of_live_process =
-        number.sender_tag == rp_sender_tag(raft_id, session) ||
-        (kind == RP_AUTH_HEARTBEAT && is_of_newer_process(nonce, raft_id, session)) ||
-        (kind == RP_AUTH_LEAVE && follows_highest);
-    if (!is_of_live_process) {
+    if (kind == RP_AUTH_HEARTBEAT) {
+        const uint64_t stated_session = rp_nonce_position(nonce);
+        if (stated_session == 0) {
+            order->is_numbering = false; /* The node runs 0.6.0, perhaps after a roll-back. */
+            return RP_ORDER_UNNUMBERED;
+        }
+        if (stated_session > session &&
+            number.sender_tag == rp_sender_tag(raft_id, stated_session)) {
+            order->stated_session = stated_session;
+        }
+    }
+    const enum rp_request_series series = rp_request_series_of(kind);
+    if (!is_live(order, series, number.sender_tag, raft_id, session)) {
         /* 0.6.0 has random bytes in place of the number. A leave notice names its sender's join (behaviour.md 5.3). */
         const bool is_former =
             kind == RP_AUTH_HEARTBEAT || (kind == RP_AUTH_FORWARD && order->is_numbering);
         return is_former ? RP_ORDER_OVERTAKEN : RP_ORDER_UNNUMBERED;
     }
-    if (follows_highest && number.count <= highest->count) {
+    struct rp_request_number *highest = &order->highest[series];
+    if (number.sender_tag == highest->sender_tag && number.count <= highest->count) {
         return RP_ORDER_OVERTAKEN;
     }
     *highest = number;

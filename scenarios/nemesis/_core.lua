@@ -11,6 +11,7 @@ local core = {}
 
 local NODE_COUNT = 5 -- The cluster grows to this size, so that a majority remains without two nodes.
 local RESTART_COUNT = 4 -- of nodes of the core, one after another
+local VOTE_MOVE_S = 12 -- The leader moves a vote to a better role after 10 s without a change.
 local ABSENT_PEER_S = 300 -- the default of the limit `absent_peer_s`
 local FOR_EVER = "24h"
 
@@ -104,6 +105,21 @@ local function await_health(c)
   return false
 end
 
+local function list_voters(c)
+  local ids = {}
+  for _, node in ipairs(c:nodes{ votes = true }) do ids[#ids + 1] = node.id end
+  return table.concat(ids, " ")
+end
+
+--- Waits until the leader has stopped moving votes to new writers, which could cost the core its majority.
+local function await_steady_votes(c)
+  for _ = 1, 10 do
+    local voters = list_voters(c)
+    c:sleep(VOTE_MOVE_S)
+    if list_voters(c) == voters then return end
+  end
+end
+
 --- Has a writer among these nodes flush some files, if there is one. Returns their paths.
 local function flush(c, nodes)
   local writer = draw.any(c.rng, draw.some(c.rng, nodes, function(node) return node.role == "writer" end))
@@ -146,6 +162,7 @@ local function prepare(c)
     c:add{ role = c.rng:pick{ "writer", "reader" }, config = driver.changed_config() }
   end
   core.demand_files(c, c:nodes{ up = true }, flush(c, c:nodes{ up = true }))
+  await_steady_votes(c)
   return await_health(c)
 end
 

@@ -226,10 +226,8 @@ bool node_source_may_sample(void *owner, const struct rp_peer *peer)
     const rp_time_ns now_ns = node_now(worker->node);
     const uint64_t kib = kib_of((uint64_t)worker->entry->size_bytes);
     const bool is_known = peer->source.sample_kib > 0 && now_ns < peer->source.expiry_ns;
-    /* A peer that has run out of time while it sent bytes may still be the fastest. */
-    const bool may_answer =
-        node_source_is_responsive(peer, now_ns) || (peer->is_reached && peer->source.is_slow);
-    return now_ns >= peer->source.next_sample_ns && may_answer && !worker->is_yielding &&
+    /* A peer whose last fetch has timed out may still be the fastest, and a vain sample is short. */
+    return now_ns >= peer->source.next_sample_ns && peer->is_reached && !worker->is_yielding &&
            is_sooner(worker, peer, is_known ? duration(&peer->source, kib) : RP_SOURCE_SAMPLE_NS);
 }
 

@@ -116,7 +116,8 @@ static void take_effect(struct check_pod *pod)
     const bool knows_process =
         state->kind == RP_AUTH_HEARTBEAT ||
         (state->kind == RP_AUTH_FORWARD && sender->effective[RP_SERIES_HEALTH].count != 0);
-    const bool is_late = is_same_process && state->number.count < effective->count;
+    const bool is_late = is_same_process && state->number.count < effective->count &&
+                         !is_replaced(state->signer, record);
     check_require(pod, SIM_PROP_NO_REPLAY,
                   !is_late && !(knows_process && is_replaced(state->signer, record)),
                   "order/overtaken", "a request from %.*s takes effect after a later %s",
