@@ -29,7 +29,6 @@
 ---@field registrar_queue? replisim.Count # files that wait for their registration
 ---@field registrar_window? replisim.Count # registrations that are proposed concurrently
 ---@field registrar_batch? replisim.Count # registrations in one command of a stopping Arc node
----@field rewrite_chain? replisim.Count # versions that an unregistered rewrite may descend from
 ---@field merge_batch? replisim.Count # files that one command of a merge replaces
 ---@field forward_queue? replisim.Count # commands that wait to be forwarded to the leader
 ---@field delete_queue? replisim.Count # local copies that wait for their removal in Arc's releases
@@ -230,7 +229,6 @@
 ---@field registrar_queue? replisim.Count # files that wait for their registration
 ---@field registrar_window? replisim.Count # registrations that are proposed concurrently
 ---@field registrar_batch? replisim.Count # registrations in one command of a stopping Arc node
----@field rewrite_chain? replisim.Count # versions that an unregistered rewrite may descend from
 ---@field merge_batch? replisim.Count # files that one command of a merge replaces
 ---@field forward_queue? replisim.Count # commands that wait to be forwarded to the leader
 ---@field delete_queue? replisim.Count # local copies that wait for their removal in Arc's releases

@@ -1,6 +1,6 @@
--- writer-2 writes a file and rewrites it twice, and is cut off before it learns whether the first version was registered.
--- The last version must be registered if the path holds a version that it was made of, or if it began with a plain flush
--- that never was registered. Otherwise it is stale, and its maker returns to the manifest's version.
+-- writer-2 writes a file, and is cut off before it learns whether that version was registered. A further rewrite has to
+-- wait for the answer. The version must be registered if it is a plain flush, or if the path still holds the version
+-- that it was made of. Otherwise it is stale, and its maker returns to the manifest's version.
 local CASES = {
   { first = "rewrite", wins = true },
   { first = "rewrite", committed = true, wins = true },
@@ -35,33 +35,40 @@ local function play(c, case, label, restarts)
   local path = other:flush{ bytes = "2KiB" }[1]
   c:settle("1m")
   if not case.committed then c.net:isolate(maker) end
-  write(c, maker, case.first, path)
+  c:go(function() write(c, maker, case.first, path) end)
+  c:check(c:wait_event("flush-queued", { node = maker }), label .. ": the first version is not stored")
   if case.committed then
     c:wait(function() return committed(c, path) == maker:sha256(path) end, "10s", "the first version is committed")
     c.net:isolate(maker)
   end
-  for _ = 1, 2 do
+  local first = maker:sha256(path)
+  local is_answered = false
+  c:go(function()
     maker:rewrite(path)
-    if restarts then
-      maker:kill{ host = false }
-      maker:start()
-    end
+    is_answered = true
+  end)
+  c:sleep("1s")
+  c:check(maker:sha256(path) == first, label .. ": the second rewrite does not wait")
+  if restarts then
+    maker:kill{ host = false }
+    maker:start()
   end
   write(c, other, case.others, path)
   c:sleep("1s")
-  local expected = case.wins and maker:sha256(path) or committed(c, path)
+  local expected = case.wins and first or committed(c, path)
   c.net:heal()
+  c:wait(function() return is_answered end, "1m", "the second rewrite is answered")
   c:sleep("20s")
-  c:check(committed(c, path) == expected, label .. ": the manifest has the wrong version")
-  c:check(maker:sha256(path) == expected, label .. ": the writer has the wrong version")
+  -- Without a crash, the second rewrite follows, and may replace the expected version.
+  c:check(not restarts or committed(c, path) == expected, label .. ": the manifest has the wrong version")
+  c:check(maker:sha256(path) == committed(c, path), label .. ": the writer has the wrong version")
 end
 
 return {
   name = "consensus-rewrite-chains",
-  about = "An isolated writer rewrites a file repeatedly, with and without crashes. Its last version replaces only a version that it was derived from.",
+  about = "An isolated writer rewrites a file twice, with and without a crash. The second rewrite waits, and the first replaces only the version that it was derived from.",
   cluster = { writers = 3, readers = 0 },
   closing = "short",
-  expect = { lost = 5 }, -- the stale rewrites
 
   run = function(c)
     for number, case in ipairs(CASES) do

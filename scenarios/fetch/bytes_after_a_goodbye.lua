@@ -7,14 +7,15 @@ return {
   cluster = {
     writers = 1,
     readers = 4,
-    leader = "reader-3",
-    zones = { ["writer-1"] = "a", ["reader-1"] = "a", ["reader-2"] = "a", ["reader-3"] = "b", ["reader-4"] = "b" },
+    leader = "reader-1",
+    voters = 3, -- If the reader voted, the writer might wait for its disk before it leaves.
+    zones = { ["writer-1"] = "a", ["reader-4"] = "a", ["reader-3"] = "a", ["reader-1"] = "b", ["reader-2"] = "b" },
   },
   network = { bandwidth = "1Mbit/s" },
   closing = "short",
 
   run = function(c)
-    local writer, reader, neighbour = c:node("writer-1"), c:node("reader-1"), c:node("reader-2")
+    local writer, reader, neighbour = c:node("writer-1"), c:node("reader-4"), c:node("reader-3")
     local path = writer:flush{ bytes = "512KiB" }[1]
     c:settle("1m")
     -- A process that has not measured its peers asks the origin first, and then the other node of its zone.

@@ -19,7 +19,8 @@ return {
     local path = writer:flush{ files = 1, bytes = c.params.bytes }[1]
     c:wait(function() return leader:has(path) end, "20s", "the leader has the file")
     c.net:partition(writer, leader, { oneway = true }) -- the registration does not get out
-    writer:rewrite(path, {})
+    c:go(function() writer:rewrite(path, {}) end)
+    c:check(c:wait_event("flush-queued", { node = writer }), "the rewrite is not stored")
     reader:start()
     c:wait(function() return reader:has(path) end, "20s", "the reader gets the version that is registered")
     c:check(reader:sha256(path) == leader:sha256(path), "the reader's copy does not match the manifest")

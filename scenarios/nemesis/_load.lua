@@ -2,11 +2,6 @@
 -- impossible at the moment (the node is down, there is no leader) is skipped, and its next turn comes as usual.
 local load = {}
 
--- The `expect` of a scenario that uses the rewrites. Any writer makes them, so in a few of 100 runs one is acknowledged
--- and then refused, because a merge or another rewrite was committed first (docs/reference/limits.md). The guarantees
--- and properties still judge every lost file.
-load.REFUSED_REWRITES = { at_most = { lost = 2 } }
-
 local function writer(c)
   local up = c:nodes{ role = "writer", up = true }
   return #up > 0 and c.rng:pick(up) or nil

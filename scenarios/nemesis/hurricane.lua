@@ -8,7 +8,6 @@ return {
   phase = 3,
   params = { bytes = "1B..400KiB", flush_every = "400ms", release = "current" },
   limit = "3h",
-  expect = load.REFUSED_REWRITES,
   cluster = function(params)
     return {
       writers = 2, compactors = 1, readers = 4, release = params.release,

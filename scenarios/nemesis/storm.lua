@@ -9,7 +9,6 @@ return {
   phase = 3,
   params = { bytes = "1B..200KiB", flush_every = "600ms", release = "current" },
   limit = "2h",
-  expect = load.REFUSED_REWRITES,
   cluster = function(params)
     return { writers = 2, compactors = 1, readers = 2, release = params.release }
   end,

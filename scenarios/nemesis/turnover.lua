@@ -9,7 +9,6 @@ return {
   phase = 3,
   params = { bytes = "1KiB..20KiB", flush_every = "700ms", release = "current" },
   limit = "2h",
-  expect = load.REFUSED_REWRITES,
   cluster = function(params)
     return { writers = 3, compactors = 1, readers = 2, release = params.release }
   end,

@@ -1,7 +1,6 @@
 -- No MAC covers what a heartbeat says about its sender's disk and fitness. An attacker without the
--- secret taps the link between the primary writer and the leader. It holds back every third
--- heartbeat. Later it delivers one with a bad report just after each true one, so that the leader's
--- latest report is nearly always false.
+-- secret taps the link between the primary writer and the leader. It holds back every second heartbeat, and
+-- delivers it with a bad report before the next one arrives. So the leader's latest report is false half of the time.
 return {
   name = "security-heartbeat-made-unfit",
   about = "An attacker relays heartbeats that call the primary writer unfit or unable to write. The writer keeps its role.",
@@ -14,16 +13,14 @@ return {
     local attacker = c:attacker{ on_path = { writer, leader } }
     local heartbeats = { type = "Heartbeat", from = writer, to = leader }
     for _, fields in ipairs{ { unfit = 2 }, { unwritable = true } } do
-      local held = {}
-      for index = 1, 6 do
-        c:go(function() held[index] = attacker:capture(heartbeats) end)
+      for _ = 1, 6 do
+        local held
+        c:go(function() held = attacker:capture(heartbeats) end)
         attacker:drop{ type = "Heartbeat", from = writer, to = leader, for_ = "5s" }
-        c:sleep("15s")
-      end
-      for _, beat in ipairs(held) do
-        attacker:capture(heartbeats)
-        local reply = attacker:replay(beat, { after = "20ms", fields = fields })
+        c:wait(function() return held ~= nil end, "6s", "a heartbeat is held back")
+        local reply = attacker:replay(held, { after = "20ms", fields = fields })
         c:check(reply ~= nil, "the leader refused the heartbeat, so the run proves nothing")
+        c:sleep("5s")
       end
       c:check(c:primary() == writer, "relayed heartbeats with " .. next(fields) .. " moved the role")
     end

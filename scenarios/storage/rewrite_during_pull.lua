@@ -19,7 +19,8 @@ return {
       c:wait(function() return #c:manifest() == round end, "20s", "the file is registered")
       c:sleep("100ms..1s")
       c.net:partition(second, leader) -- the pull gets its bytes, the registration does not get out
-      second:rewrite(path, { bytes = "1KiB" })
+      c:go(function() second:rewrite(path, { bytes = "1KiB" }) end)
+      c:check(c:wait_event("flush-queued", { node = second }), "the rewrite is not stored")
       local new, before = second:sha256(path), second:stats()
       c:wait(function()
         local now = second:stats()

@@ -42,9 +42,12 @@ struct world {
     bool is_dialling, is_up;
     bool is_dead;    /* the connection is up for the client alone */
     bool is_tainted; /* a stranger wrote to the client */
-    bool is_proposing, has_ended;
-    uint64_t ticket;
-    size_t proposed; /* index of the request */
+    bool has_ended;
+    struct proposal {
+        uint64_t ticket;
+        size_t request_index;
+    } proposals[REQUEST_MAX]; /* those that have no outcome yet */
+    size_t proposal_count;
 };
 
 /* ---- The node around the server -------------------------------------------------------------- */
@@ -104,7 +107,7 @@ static void close_session(struct world *world)
 {
     rp_forward_server_free(world->server);
     world->server = NULL;
-    world->is_proposing = false;
+    world->proposal_count = 0;
     world->has_ended = false;
     rp_frame_reader_clear(&world->first);
     rp_frame_reader_init(&world->first, &world->memory->alloc);
@@ -208,18 +211,21 @@ static bool is_permitted(struct world *world, struct rp_view command)
 
 static void note_propose(struct world *world, const struct rp_forward_server_action *action)
 {
-    RP_ASSERT(!world->is_proposing);
     RP_ASSERT(is_permitted(world, action->data));
-    world->is_proposing = true;
-    world->ticket = action->ticket;
-    world->proposed = REQUEST_MAX;
+    size_t index = REQUEST_MAX;
     for (size_t i = 0; i < world->request_count; i++) {
         if (rp_view_equal(rp_buffer_view(&world->requests[i].command), action->data)) {
-            world->proposed = i;
+            index = i;
         }
     }
-    RP_ASSERT(world->proposed < REQUEST_MAX); /* nobody else can sign */
-    struct request *request = &world->requests[world->proposed];
+    RP_ASSERT(index < REQUEST_MAX); /* nobody else can sign */
+    RP_ASSERT(world->proposal_count < rp_release_forward_window(world->traits));
+    /* The commands of one connection are proposed in the order of their submission. */
+    for (size_t row = 0; row < world->proposal_count; row += 1) {
+        RP_ASSERT(world->proposals[row].request_index < index);
+    }
+    world->proposals[world->proposal_count++] = (struct proposal){action->ticket, index};
+    struct request *request = &world->requests[index];
     request->propose_count += 1;
     RP_ASSERT(request->propose_count == 1); /* never sent twice, never taken twice */
 }
@@ -355,13 +361,15 @@ static void deliver_down(struct world *world)
 static void answer_propose(struct world *world)
 {
     static const int ERRORS[] = {0, 0, RP_ERR_NOT_LEADER, RP_ERR_LEADERSHIP_LOST, RP_ERR_STOPPED};
+    const size_t row = world->proposal_count == 1 ? 0 : fuzz_below(world->input, world->proposal_count);
+    const struct proposal proposal = world->proposals[row];
+    world->proposals[row] = world->proposals[--world->proposal_count];
     struct rp_forward_server_event event = {.kind = RP_FORWARD_SERVER_EV_PROPOSED,
-                                            .ticket = world->ticket};
+                                            .ticket = proposal.ticket};
     event.error = ERRORS[fuzz_below(world->input, sizeof ERRORS / sizeof ERRORS[0])];
     bool is_refused = fuzz_byte(world->input) >= 240;
     event.error = event.error == 0 && is_refused ? RP_ERR_INVALID : event.error;
-    world->requests[world->proposed].is_applied = event.error == 0;
-    world->is_proposing = false;
+    world->requests[proposal.request_index].is_applied = event.error == 0;
     step_server(world, event);
 }
 
@@ -414,7 +422,7 @@ static void go_on(struct world *world)
         answer_dial(world);
     } else if (world->upward.length_bytes > 0) {
         deliver_up(world);
-    } else if (world->is_proposing && world->server != NULL) {
+    } else if (world->proposal_count > 0 && world->server != NULL) {
         answer_propose(world);
     } else if (world->downward.length_bytes > 0) {
         deliver_down(world);

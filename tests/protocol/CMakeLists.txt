@@ -1,4 +1,5 @@
 # Add one line per module, in alphabetical order.
+replisim_add_test(protocol.request_order SOURCES membership/test_request_order.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.alias SOURCES membership/test_alias.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.auth SOURCES wire/test_auth.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.buffer SOURCES base/test_buffer.c LINK replisim_protocol LABELS unit)

@@ -1,9 +1,10 @@
 -- A heartbeat arrives after its sender has left, and after the leader has recorded that. The receiver takes it for a
--- new process, and the final checks come before it has given that up.
+-- new process, and the final checks come before it has given that up. That needs requests without numbers, which nodes
+-- send if their consensus has no sessions.
 return {
   name = "heartbeat-after-a-leave-notice",
   about = "lists-members does not blame a node that a late heartbeat has misled.",
-  cluster = { writers = 3, readers = 1, voters = 3, config = { health_check_interval = 1 } },
+  cluster = { writers = 3, readers = 1, consensus = "ideal", config = { health_check_interval = 1 } },
   closing = "short",
   run = function(c)
     local reader, writer = c:node("reader-1"), c:node("writer-2")

@@ -1,13 +1,12 @@
 -- A writer misses the commit of a registration. The file is deleted, and so many others that the manifest forgets it.
--- The writer then receives a snapshot, and still has the file or a rewrite of it to register.
-local function miss_commit(c, is_rewritten, is_killed)
+-- The writer then receives a snapshot, and still has the file to register.
+local function miss_commit(c, is_killed)
   local leader, writer = c:node("writer-1"), c:node("writer-2")
   local others = leader:flush{ files = 12, bytes = 100 }
   c:settle()
   local path = writer:flush{ bytes = 100 }[1]
   c:check(c:wait_event("file-registered", { node = leader }), "the flush is not registered")
   c.net:isolate(writer)
-  if is_rewritten then c:check(writer:rewrite(path), "the rewrite is refused") end
   if is_killed then writer:kill() end
   c:delete(path)
   for _, other in ipairs(others) do c:delete(other) end
@@ -24,9 +23,7 @@ return {
   cluster = { writers = 2, readers = 1, leader = "writer-1", limits = { deletion_memory = 8 } },
   closing = "short",
   run = function(c)
-    for _, is_rewritten in ipairs{ false, true } do
-      miss_commit(c, is_rewritten, true)
-      miss_commit(c, is_rewritten, false)
-    end
+    miss_commit(c, true)
+    miss_commit(c, false)
   end,
 }

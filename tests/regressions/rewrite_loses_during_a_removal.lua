@@ -6,7 +6,6 @@ return {
   about = "A node may remove the source of a merged file that it is rewriting.",
   cluster = { writers = 2, readers = 1, leader = "writer-1" },
   closing = "short",
-  expect = { lost = 1 }, -- the stale rewrite
   run = function(c)
     local winner, loser = c:node("writer-1"), c:node("writer-2")
     local source = c:flush{ bytes = 100 }[1]
@@ -22,7 +21,8 @@ return {
       c:sleep("10ms") -- The reader removes its copy of the source too.
       assert(winner:rewrite(merged, { bytes = 60 }))
     end)
-    assert(loser:rewrite(merged, { bytes = 50 }))
+    c:go(function() loser:rewrite(merged, { bytes = 50 }) end)
+    assert(c:wait_event("flush-queued", { node = loser }))
     c:check(loser:has(source), "the removal has ended before the rewrite")
     c:wait(function() return not loser:has(source) end, "100ms", "the source is removed")
     c:sleep("1s") -- The reader tries to fetch the winner's version.

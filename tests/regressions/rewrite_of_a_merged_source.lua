@@ -5,7 +5,6 @@ return {
   about = "A starting node's unregistered rewrite may hide rows that were just merged.",
   cluster = { writers = 3, readers = 0, compactors = 1, leader = "writer-1" },
   closing = "short",
-  expect = { lost = 1 }, -- the stale rewrite
   run = function(c)
     local writer = c:node("writer-2")
     local sources = c:flush{ files = 2, bytes = 100 }
@@ -16,7 +15,8 @@ return {
     writer:start()
     assert(c:wait_event("barrier-end", { node = writer }))
     c.net:link("writer-1", writer, { latency = "5s" })
-    assert(writer:rewrite(sources[1]))
+    c:go(function() writer:rewrite(sources[1]) end)
+    assert(c:wait_event("flush-queued", { node = writer }))
     assert(c:compact{ inputs = 2 })
     c:sleep("10s")
   end,

@@ -11,8 +11,7 @@ return {
     local path = writer:flush{ bytes = "10KiB" }[1]
     c:settle()
     c:snapshot(writer)
-    writer:rewrite(path, { bytes = "20KiB" })
-    c:check(c:wait_event("file-registered", { node = writer }), "the rewrite is not committed")
+    c:check(writer:rewrite(path, { bytes = "20KiB" }), "the rewrite is not committed")
     c.net:isolate(writer)
     c:sleep("2s") -- the note of the flush is removed
     writer:kill{}

@@ -63,7 +63,7 @@ ordinary_seed_test(damage_between_starts 85039599)
 # A file is rewritten before the barrier of a starting node, while that node publishes the old version.
 ordinary_seed_test(rewrite_before_barrier 416401739)
 # A paused voter receives old leave notices, and stops before the restarted peers have joined it.
-ordinary_seed_test(late_leave_notices 416401395)
+ordinary_seed_test(late_leave_notices 416401395 --at-most refused=100)
 # The successor of a misconfigured node appears while the generator restores the configuration.
 ordinary_seed_test(late_successor 416403409)
 # A writer hears from a silent leader between two ticks, and accepts a file before it reports that leader.

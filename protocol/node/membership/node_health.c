@@ -427,6 +427,14 @@ static void record_heartbeat(struct node_inbound *inbound, const struct rp_heart
                          heartbeat->unfitness, inbound->number);
 }
 
+/* On a slow link, short heartbeats overtake the long questions of a stopping node, which still needs the answers. */
+static bool is_still_asking(const struct rp_node *node, const struct rp_heartbeat *overtaken)
+{
+    const struct rp_peer *peer = rp_peers_get(node->peers, overtaken->node_id);
+    return peer->state != RP_PEER_LEAVING && peer->order.highest[RP_SERIES_HEALTH].sender_tag ==
+                                                 rp_nonce_number(overtaken->auth_nonce).sender_tag;
+}
+
 /* wire.md 5.2: an unauthenticated one gets no answer at all. An overtaken one is answered, because the network may have
  * reordered it, and its sender would take silence for a sign of a wrong clock. */
 void node_heartbeat_received(struct node_inbound *inbound, const struct rp_message *request)
@@ -450,7 +458,8 @@ void node_heartbeat_received(struct node_inbound *inbound, const struct rp_messa
         message.as.heartbeat_ack.zone = node->zone;
         message.as.heartbeat_ack.is_overtaken = is_overtaken;
         /* A node whose data folder may be another cluster's cannot vouch for files of this one. */
-        if (heartbeat->is_leaving && !is_overtaken && !node_folder_is_on_hold(node)) {
+        if (heartbeat->is_leaving && (!is_overtaken || is_still_asking(node, heartbeat)) &&
+            !node_folder_is_on_hold(node)) {
             node_vouch_answer(node, heartbeat, &message.as.heartbeat_ack);
         }
         node_inbound_answer(inbound, &message);

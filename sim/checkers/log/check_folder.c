@@ -48,6 +48,7 @@ bool check_folder_takes_foreign(struct check_pod *pod, const struct rp_observati
     case RP_SEE_REQUEST_ACCEPTED:
     case RP_SEE_REQUEST_REFUSED:
     case RP_SEE_WRONG_PROCESS:
+    case RP_SEE_OVERTAKEN:
     case RP_SEE_JOIN_SAID:
     case RP_SEE_JOIN_BEGIN:
     case RP_SEE_JOIN_END:

@@ -28,7 +28,7 @@ static int list_paths(lua_State *lua)
         script_push_view(lua, end->result->paths[index]);
         lua_rawseti(lua, -2, (lua_Integer)index + 1);
     }
-    if (end->error != RP_ERR_NO_LEADER) {
+    if (end->error != RP_ERR_NO_LEADER && end->error != RP_ERR_TIMEOUT) {
         return 1;
     }
     lua_pushstring(lua, rp_strerror(end->error));

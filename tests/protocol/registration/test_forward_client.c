@@ -3,7 +3,84 @@
 #include "tests/lib/forward_bench.h"
 #include "tests/lib/test.h"
 
-/* One connection, one request at a time, the next when the answer is there. */
+static void open_proven_link(void)
+{
+    request(DELETE_COMMAND);
+    client_ack("ok", "");
+    story[0] = '\0';
+}
+
+TEST(requests_follow_each_other_after_the_first_success)
+{
+    lead("l:1");
+    for (uint64_t number = 1; number <= 3; number += 1) {
+        submit(number, DELETE_COMMAND);
+    }
+    client_event(RP_FORWARD_CLIENT_EV_CONNECTED, 0);
+    client_ack("ok", "");
+    client_ack("error", "apply_failed");
+    client_ack("ok", "");
+    ck_assert_str_eq(story, "connect l:1 send end 1=0 send send end 2=-16:apply_failed end 3=0 ");
+}
+
+TEST(request_beyond_the_window_waits)
+{
+    open_proven_link();
+    for (uint64_t number = 2; number < 2 + RP_FORWARD_WINDOW_MAX; number += 1) {
+        submit(number, DELETE_COMMAND);
+    }
+    story[0] = '\0';
+    submit(99, DELETE_COMMAND);
+    client_ack("ok", "");
+    ck_assert_str_eq(story, "end 2=0 send ");
+}
+
+/* A leader of 0.6.0 closes the connection if more than one largest frame waits behind its current request. */
+TEST(large_requests_do_not_overfill_an_older_leader)
+{
+    static char command[RP_FRAME_LENGTH_MAX / 3];
+    memset(command, ' ', sizeof command - 1);
+    open_proven_link();
+    for (uint64_t number = 2; number <= 4; number += 1) {
+        submit(number, command);
+    }
+    ck_assert_str_eq(story, "send send ");
+}
+
+TEST(failed_connection_ends_all_requests_in_order)
+{
+    open_proven_link();
+    submit(2, DELETE_COMMAND);
+    submit(3, DELETE_COMMAND);
+    client_event(RP_FORWARD_CLIENT_EV_CLOSED, RP_ERR_RESET);
+    ck_assert_str_eq(story, "send send close end 2=-11 end 3=-11 ");
+}
+
+/* If the first request is dropped on the way, the success of the second must not acknowledge it. */
+TEST(answer_to_another_request_ends_the_connection)
+{
+    open_proven_link();
+    submit(2, DELETE_COMMAND);
+    submit(3, DELETE_COMMAND);
+    struct rp_message ack = {.type = RP_MSG_FORWARD_APPLY_ACK};
+    ack.as.forward_apply_ack =
+        (struct rp_forward_apply_ack){.status = rp_view_text("ok"), .count = 3};
+    rp_buffer_reset(&acks);
+    ck_assert_int_eq(rp_message_encode(traits, &ack, &acks), 0);
+    client_receive(rp_buffer_view(&acks));
+    ck_assert_str_eq(story, "send send close end 2=-25 end 3=-25 ");
+}
+
+TEST(arc_sends_one_request_at_a_time, .setup = setup_arc, .teardown = teardown)
+{
+    open_proven_link();
+    submit(2, DELETE_COMMAND);
+    submit(3, DELETE_COMMAND);
+    client_ack("ok", "");
+    ck_assert_str_eq(story, "send end 2=0 send ");
+}
+
+/* Until the connection has brought a success, the next request waits for the answer. */
 TEST(requests_go_one_after_another_on_one_connection)
 {
     lead("l:1");

@@ -264,8 +264,65 @@ TEST(idle_session_is_closed)
     ck_assert_str_eq(server_story, "close ");
 }
 
-/* A second request that came with the first is handled after the first one's answer. */
-TEST(second_request_waits_for_first_answer)
+/* Submits `count` further commands on a connection that has brought a success. Their frames are in `sent`. */
+static void send_burst(size_t count)
+{
+    request(DELETE_COMMAND);
+    client_ack("ok", "");
+    rp_buffer_reset(&sent);
+    rp_buffer_reset(&acks);
+    for (size_t number = 2; number < 2 + count; number += 1) {
+        submit(number, "{\"type\":8}");
+    }
+    story[0] = '\0';
+}
+
+static void propose_ended(uint64_t ticket, int error)
+{
+    server_step((struct rp_forward_server_event){
+        .kind = RP_FORWARD_SERVER_EV_PROPOSED, .ticket = ticket, .error = error});
+}
+
+TEST(requests_are_proposed_together_and_answered_in_order)
+{
+    send_burst(3);
+    server_receive(rp_buffer_view(&sent));
+    ck_assert_uint_eq(server_ticket, 3);
+    propose_ended(3, 0);
+    propose_ended(2, RP_ERR_OVERTAKEN);
+    ck_assert_uint_eq(acks.length_bytes, 0);
+    propose_ended(1, 0);
+    client_receive(rp_buffer_view(&acks));
+    ck_assert_str_eq(story, "end 2=0 end 3=-16:apply_failed end 4=0 ");
+}
+
+TEST(request_beyond_the_window_waits)
+{
+    send_burst(1);
+    for (size_t count = 0; count <= RP_FORWARD_WINDOW_MAX; count += 1) {
+        server_story[0] = '\0';
+        server_receive(rp_buffer_view(&sent));
+    }
+    ck_assert_uint_eq(server_ticket, RP_FORWARD_WINDOW_MAX);
+    propose_ended(1, 0);
+    ck_assert_uint_eq(server_ticket, RP_FORWARD_WINDOW_MAX + 1);
+}
+
+TEST(each_request_has_its_own_deadline)
+{
+    send_burst(1);
+    server_receive(rp_buffer_view(&sent));
+    now_ns += RP_NS_PER_S;
+    server_receive(rp_buffer_view(&sent));
+    now_ns += RP_PROPOSE_TIMEOUT_NS - RP_NS_PER_S;
+    server_story[0] = '\0';
+    server_step((struct rp_forward_server_event){.kind = RP_FORWARD_SERVER_EV_TIMER});
+    ck_assert_str_eq(server_story, "send ");
+    ck_assert_uint_eq(rp_forward_server_deadline(server), now_ns + RP_NS_PER_S);
+}
+
+/* Arc, like 0.6.0, handles a request that came with an earlier one after that one's answer. */
+TEST(arc_leader_answers_a_burst_one_by_one, .setup = setup_arc, .teardown = teardown)
 {
     request(DELETE_COMMAND);
     size_t length_bytes = sent.length_bytes;
@@ -291,7 +348,7 @@ TEST(overtaken_command_ends_the_session)
     ck_assert_str_eq(server_story, "judged 11 send close ");
     client_receive(rp_buffer_view(&acks));
     ck_assert_ptr_nonnull(strstr(story, ":apply_failed "));
-    ck_assert_str_eq(told_text, "overtaken by a later connection");
+    ck_assert_str_eq(told_text, "overtaken by a later request");
 }
 
 /* The reference takes what comes, however late. */

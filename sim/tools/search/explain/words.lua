@@ -171,6 +171,8 @@ words.KINDS = {
     by = "request" },
   ["wrong-process"] = { "routine", "refuses a $request request of $peer for another process",
     "rp_nonce_is_misaddressed nonce.c" },
+  overtaken = { "routine", "ignores a $request request of $peer, which a later one has overtaken",
+    "rp_request_order_judge request_order.c" },
 }
 
 words.FETCH_REFUSALS = {

@@ -66,7 +66,8 @@ TEST(voter_that_can_be_spared_goes_without_a_change)
     ask(&cluster, &leaver, follower_of(&cluster));
     ck_assert_uint_lt(await_all(&cluster, &leaver, 1), 10 * RP_NS_PER_MS); /* two round trips */
     ck_assert_int_eq(leaver.outcome.error, 0);
-    ck_assert_uint_eq(rp_bridge_log_end(sim_consensus_raft_bridge(leader->member)).index, last);
+    /* The only new entry is the barrier that the staying voter has to store. */
+    ck_assert_uint_eq(rp_bridge_log_end(sim_consensus_raft_bridge(leader->member)).index, last + 1);
     ck_assert_uint_eq(cluster_count(&cluster, RP_MEMBER_VOTER), 3);
     cluster_close(&cluster);
 }

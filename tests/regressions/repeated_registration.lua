@@ -2,8 +2,8 @@
 -- barrier of its next process enters the log ahead of both. So that process takes the file for
 -- unregistered, and proposes it again.
 return {
-  name = "limit-repeated-registration",
-  about = "A registration that is repeated after a crash undoes a deletion.",
+  name = "repeated-registration",
+  about = "A registration that is repeated after a crash does not undo a deletion.",
   cluster = { writers = 2, readers = 0, leader = "writer-1" },
   storage = { sync = "100ms" }, -- The barrier is committed well before the next entry.
   closing = "short",

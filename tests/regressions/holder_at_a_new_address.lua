@@ -1,8 +1,8 @@
 -- A starting reader waits for the absent writer, which has the only copy of a file. The writer
--- returns at a new address, but the reader's wait ends before it learns of that address.
+-- returns at a new address, and its join is delayed for longer than the reader's wait.
 return {
-  name = "limit-holder-at-a-new-address",
-  about = "A node becomes ready without a file whose only holder runs at an unknown address.",
+  name = "holder-at-a-new-address",
+  about = "A node does not become ready without a file whose only holder runs at an unknown address.",
   cluster = { writers = 1, readers = 2, leader = "reader-1", limits = { absent_peer_s = 10 } },
   closing = "short",
   run = function(c)

@@ -1,0 +1,38 @@
+-- Replication is asynchronous, so a writer that is lost with its volume takes its newest files with it. With
+-- `flush_needs_second_copy` those files were never acknowledged, and each write waits for a peer. Compare the two:
+--
+--   replisim lag second-copy --vary flush_needs_second_copy=false,true
+--
+-- The metric `acknowledgement_s` is the time that one write takes before the crash.
+local STEADY_S = 10
+
+local function time_writes(c, writer)
+  while c:now() < STEADY_S - 1 do
+    local began_s = c:now()
+    if writer:flush{ bytes = c.params.bytes }[1] then c:metric("acknowledgement_s", c:now() - began_s) end
+    c:sleep("500ms")
+  end
+end
+
+return {
+  name = "second-copy",
+  about = "A writer crashes under load and loses its volume. With `flush_needs_second_copy`, no acknowledged write is lost.",
+  params = { rate = "50/s", bytes = "64KiB" },
+  cluster = { writers = 2, readers = 1, config = { flush_needs_second_copy = true } },
+  closing = "short",
+
+  run = function(c)
+    local writer = c.rng:pick(c:writers())
+    local clients = c:clients{ rate = c.params.rate, bytes = c.params.bytes, arrivals = "poisson" }
+    c:window("steady")
+    time_writes(c, writer)
+    c:sleep("500ms..1s")
+    c:window("crash")
+    writer:kill()
+    local successor = writer:replace{ identity = "stable", volume = "lost" }
+    c:wait(function() return successor:up() and successor:ready() end, "10m", "the successor is ready")
+    c:sleep("5s")
+    clients:stop()
+    c:sleep("11s") -- The last writes are answered.
+  end,
+}
