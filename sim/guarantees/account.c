@@ -260,8 +260,8 @@ void sim_account_void(struct sim_account_file *file)
     for (size_t row = 0; row < file->write_count; row += 1) {
         file->writes[row]->is_void = true;
     }
-    /* The bytes replace whatever the path holds, as those of a flush do. */
-    file->kind = file->kind == SIM_ACCOUNT_REWRITE ? SIM_ACCOUNT_FLUSH : file->kind;
+    /* Whatever made these bytes first, a client's request for them replaces what the path holds, as a flush does. */
+    file->kind = SIM_ACCOUNT_FLUSH;
 }
 
 void sim_account_acknowledge(struct sim_account_file *file)

@@ -124,7 +124,7 @@ struct sim_account_file *sim_account_send(struct sim_account *account,
 /* Records that the same bytes were sent for the same path again. A signed request may take effect only once. */
 void sim_account_resend(struct sim_account *account, struct sim_account_file *file, bool is_signed,
                         rp_time_ns now_ns);
-/* Records that the rows of the file cannot be recognised by its bytes. */
+/* Records that the rows of the file cannot be recognised by its bytes. From then on it counts as a flush. */
 void sim_account_void(struct sim_account_file *file);
 void sim_account_acknowledge(struct sim_account_file *file);
 /* Records that a client was told that its deletion, which it sent at `sent_ns`, has succeeded. */

@@ -46,6 +46,14 @@ static bool is_output(const struct sim_world *world, const struct rp_file_entry 
            version->account->kind == SIM_ACCOUNT_MERGE;
 }
 
+/* The merge names its inputs by the node's entries, so it must not read a newer version from the disk. */
+static bool has_input(struct sim_pod *pod, const struct rp_file_entry *entry)
+{
+    const struct sim_version *version =
+        sim_truth_version(pod->world->truth, entry->path, entry->sha256);
+    return sim_pod_has(pod, entry->path) && version != NULL && sim_pod_stores(pod, version);
+}
+
 /* What the node knows of and has, intact, and nobody else is compacting. */
 static void list_inputs(struct sim_pod *pod, bool takes_outputs, struct input_list *list)
 {
@@ -66,7 +74,7 @@ static void list_inputs(struct sim_pod *pod, bool takes_outputs, struct input_li
             bool is_free = rp_table_get(&taken, page[row]->path) == NULL &&
                            !rp_manifest_is_waiting(manifest, page[row]->path);
             if (is_free && (takes_outputs || !is_output(pod->world, page[row])) &&
-                sim_pod_has(pod, page[row]->path)) {
+                has_input(pod, page[row])) {
                 *SIM_APPEND(*list) = page[row];
             }
             cursor = page[row]->path; /* the manifest keeps it through this call */

@@ -12,7 +12,7 @@ struct flush {
     enum rp_release release;        /* of the life that flushed it, and owes it */
     const struct rp_traits *traits; /* of that process */
     char sha256[RP_SHA256_HEX];
-    uint64_t former_lsn;   /* of the last registration of these bytes before the flush, or 0 */
+    int64_t request_unix_ns; /* the creation time that it was queued with; 0 if unknown */
     int64_t stamp_unix_ns; /* of its file; 0 if there is none, or it is not judged */
     uint64_t answer_count; /* proposals that a leader had accepted from its maker by then */
     bool is_registered;    /* somebody has seen it */
@@ -60,7 +60,15 @@ static bool is_version(const struct flush *flush, struct rp_view sha256)
     return rp_view_equal(rp_view_make(flush->sha256, RP_SHA256_HEX), sha256);
 }
 
-/* Unrelated flushes of a path may have equal bytes. Their registrations then differ in origin or index. */
+/* Returns the record that the pod's process is about to register for the path, or NULL. */
+static const struct rp_file_record *queued_record(const struct check_pod *pod, struct rp_view path)
+{
+    const struct rp_node *node = sim_pod_node(pod->pod);
+    return node == NULL ? NULL : rp_node_unregistered(node, path);
+}
+
+/* Several requests can give a path equal bytes. An entry then belongs to the request whose creation time it has, which
+ * the node may have renewed since it queued the file. */
 static bool is_registration_of(const struct flush *flush, const struct rp_observation *seen)
 {
     if (!is_version(flush, seen->sha256)) {
@@ -73,16 +81,13 @@ static bool is_registration_of(const struct flush *flush, const struct rp_observ
         flush->stamp_unix_ns != seen->stamp_unix_ns) {
         return false;
     }
-    if (version == NULL || !version->parts[0]->is_untraceable || !is_recoverable(flush) ||
-        flush->is_conditional) {
+    if (version == NULL || version->repeat_count == 0 || !is_recoverable(flush) ||
+        flush->is_conditional || flush->request_unix_ns == 0) {
         return true;
     }
-    /* Several pods may have had the origin's name. One that is gone may have left its volume to the pod that owes the
-     * flush now. */
-    const struct sim_pod *origin = sim_world_origin(flush->by->checks->world, seen);
-    return seen->lsn > flush->former_lsn &&
-           (origin == NULL || sim_pod_is_gone(origin) ||
-            sim_pod_went_by(flush->by->pod, seen->peer_id).length_bytes != 0);
+    const struct rp_file_record *queued = queued_record(flush->by, seen->path);
+    return seen->stamp_unix_ns == flush->request_unix_ns ||
+           (queued != NULL && seen->stamp_unix_ns == rp_wall_time_unix_ns(queued->created_at));
 }
 
 /* ---- Versions that another writer overtook ------------------------------------------------------ */
@@ -130,28 +135,6 @@ static bool is_listed(const struct flush *flush)
     return entry != NULL && is_version(flush, entry->sha256);
 }
 
-/* A log that was rolled back uses the indexes after its end again. */
-static void limit_former_lsn(struct flush *flush)
-{
-    const uint64_t last_index = sim_truth_last_index(CHECK_TRUTH(flush->by));
-    flush->former_lsn = flush->former_lsn < last_index ? flush->former_lsn : last_index;
-}
-
-static void on_history_changed(struct check_pod *pod, const struct rp_manifest *manifest)
-{
-    (void)manifest;
-    size_t cursor = 0;
-    struct flush *flush;
-    while ((flush = rp_table_next(latest_of(pod->checks), &cursor)) != NULL) {
-        limit_former_lsn(flush);
-    }
-    for (struct check_pod *maker = pod->checks->pods; maker != NULL; maker = maker->next) {
-        for (flush = *overtaken_by_others(maker); flush != NULL; flush = flush->next) {
-            limit_former_lsn(flush);
-        }
-    }
-}
-
 /* A newer flush of a path takes the place of an older one, as it does in the registrar. */
 static void on_flush_queued(struct check_pod *pod, const struct rp_observation *seen)
 {
@@ -171,13 +154,10 @@ static void on_flush_queued(struct check_pod *pod, const struct rp_observation *
     flush->is_registered = flush->is_left = flush->is_destroyed = flush->is_waived = false;
     memcpy(flush->sha256, seen->sha256.bytes, RP_SHA256_HEX);
     const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
-    const struct rp_node *node = sim_pod_node(pod->pod);
-    const struct rp_file_record *queued =
-        node == NULL ? NULL : rp_node_unregistered(node, seen->path);
+    const struct rp_file_record *queued = queued_record(pod, seen->path);
     flush->is_conditional = queued != NULL && queued->needs_new_path;
     flush->was_listed = is_listed(flush);
-    flush->former_lsn = version != NULL ? version->lsn : 0;
-    limit_former_lsn(flush);
+    flush->request_unix_ns = queued == NULL ? 0 : rp_wall_time_unix_ns(queued->created_at);
     bool is_judged = is_recoverable(flush) && version != NULL && version->repeat_count == 0 &&
                      version->flushed_ns >= sim_pod_life_began(pod->pod);
     flush->stamp_unix_ns =
@@ -270,6 +250,17 @@ static bool has_lost_its_path(const struct flush *flush, const struct rp_observa
             rp_manifest_deletion(check_manifest_of(flush->by), flush->path) != 0);
 }
 
+/* A manifest that has forgotten changes since the flush cannot show which request for these bytes it has merged. */
+static bool may_be_merged(const struct flush *flush, const struct rp_observation *seen)
+{
+    const struct rp_manifest *manifest = check_manifest_of(flush->by);
+    const struct sim_version *version = CHECK_VERSION(flush->by, seen->path, seen->sha256);
+    const struct rp_file_entry *merged =
+        seen->value == RP_REGISTER_DONE ? rp_manifest_replaced(manifest, seen->path) : NULL;
+    return merged != NULL && is_version(flush, merged->sha256) && version != NULL &&
+           rp_manifest_forgotten_index(manifest) > version->forgotten_index;
+}
+
 static void on_register_done(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct flush *flush = own_flush(pod, seen->path);
@@ -280,7 +271,7 @@ static void on_register_done(struct check_pod *pod, const struct rp_observation 
             flush->is_registered = true;
         }
         flush->is_waived = flush->is_waived || is_gone(pod, seen) || is_overtaken(pod, seen) ||
-                           has_lost_its_path(flush, seen);
+                           has_lost_its_path(flush, seen) || may_be_merged(flush, seen);
     }
 }
 
@@ -444,7 +435,6 @@ const struct checker checker_flush = {
     .on[RP_SEE_FLUSH_QUEUED] = on_flush_queued,
     .on[RP_SEE_PUBLISH_BEGIN] = on_publish_begin,
     .on[RP_SEE_REGISTER_DONE] = on_register_done,
-    .history_changed = on_history_changed,
     .damaged = on_damaged,
     .put = on_damaged,
     .process_ends = life_ends,
