@@ -405,6 +405,18 @@ void sim_account_unlist(struct sim_account *account, struct sim_account_path *pa
     path->listed = NULL;
 }
 
+void sim_account_roll_back(struct sim_account *account, rp_time_ns now_ns)
+{
+    account->change_count += 1;
+    for (size_t index = 0; index < account->write_count; index += 1) {
+        struct sim_account_write *write = account->writes.items[index];
+        struct sim_account_loss loss;
+        if (!sim_account_is_lost(write, &loss) || loss.removal.is_fault) {
+            write->fault_ns = now_ns;
+        }
+    }
+}
+
 void sim_account_forget_source(struct sim_account_file *file)
 {
     file->path->account->change_count += 1;

@@ -80,7 +80,7 @@ struct sim_account_write {
     struct sim_account_file *origin;
     struct sim_account_holder *holders;
     rp_time_ns registered_ns; /* 0 until a file that holds it is listed */
-    rp_time_ns fault_ns;      /* when a fault last took a copy; 0 if none has */
+    rp_time_ns fault_ns; /* when a fault last took a copy or rolled the list back; 0 if none has */
     /* This is set if the write was lost from a buffer, or before a client deleted it. */
     const struct sim_account_loss *loss;
     bool is_acknowledged, is_deleted;
@@ -146,6 +146,9 @@ void sim_account_list(struct sim_account_file *file, rp_time_ns now_ns);
 /* Records that the cluster lists nothing under the path. Only a client's request deletes the rows. */
 void sim_account_unlist(struct sim_account *account, struct sim_account_path *path,
                         bool is_requested, rp_time_ns now_ns);
+/* Must be called before the list is rolled back. Whatever copies are gone by then were judged against the old list, so
+ * only the losses that are avoidable now stay so. */
+void sim_account_roll_back(struct sim_account *account, rp_time_ns now_ns);
 /* Records that the cluster no longer knows the file as the source of a merge, so that it is no longer a copy. */
 void sim_account_forget_source(struct sim_account_file *file);
 /* These two functions do nothing if the account already agrees. A removal may be recorded after later ones. */

@@ -517,6 +517,7 @@ void sim_truth_follow(struct sim_truth *truth, const struct sim_pod *pod,
     truth->last_index = rp_manifest_applied_index(manifest);
     truth->last_pod = UINT64_MAX; /* nobody's callbacks of that index are news */
     truth->is_rewritten = truth->is_following = true;
+    sim_account_roll_back(&truth->world->account, sim_world_true_now(truth->world));
     mark_undone_versions(truth, manifest);
     for (size_t number = 0; number < truth->file_count; number += 1) {
         compare_with(truth, truth->files.items[number], pod, manifest);

@@ -464,6 +464,30 @@ TEST(overtaken_rewrite_is_not_owed_when_its_source_is_flushed_again)
     ck_assert(!sim_account_is_owed(rewrite->own));
 }
 
+static bool is_lost_by_fault(const struct sim_account_file *file)
+{
+    struct sim_account_loss loss;
+    ck_assert(sim_account_is_lost(file->own, &loss));
+    return loss.removal.is_fault;
+}
+
+TEST(rollback_keeps_the_verdict_on_each_earlier_loss)
+{
+    set_up();
+    remove_copies(bench.b, BY_NODE);
+    struct sim_account_file *first = store(C, NULL, NULL), *second = store(C, NULL, NULL);
+    const rp_time_ns now_ns = pass_seconds(1);
+    sim_account_remove_copy(first, 0,
+                            &(struct sim_account_removal){now_ns, now_ns, .overwriter = second});
+    sim_account_list(first, pass_seconds(1));
+    ck_assert(is_lost_by_fault(first));
+    sim_account_roll_back(&bench.account, pass_seconds(1));
+    sim_account_unlist(&bench.account, first->path, false, bench.cluster.now_ns);
+    sim_account_unlist(&bench.account, bench.b->path, false, bench.cluster.now_ns);
+    ck_assert(is_lost_by_fault(first));
+    ck_assert(!is_lost_by_fault(bench.b));
+}
+
 TEST(source_may_be_removed_only_where_the_merged_file_is)
 {
     set_up();
