@@ -541,9 +541,14 @@ local function any_controller(self)
   return self.c:controller(self.rng:pick(self.native.controllers(self.c)))
 end
 
+-- An undo returns to the previous revision, so no rollout of any nemesis may come between a broken one and its undo.
+local awaits_undo = {} -- by controller name
+
 action("revision", "a controller rolls out a revision, which may be broken and is then undone",
   merged(POD, { weight = 5 }), function(self)
   local controller, is_broken = any_controller(self), self.rng:chance(0.2)
+  if awaits_undo[controller.name] then return false end
+  awaits_undo[controller.name] = is_broken
   local began_s = self.c:now()
   controller:rollout{ wait = false, crash_after = is_broken and self:period() / 2,
     config = self:draw_config(0.03, "some") }
@@ -552,6 +557,7 @@ action("revision", "a controller rolls out a revision, which may be broken and i
   if not is_broken then return end
   local undone_s = self.c:now()
   controller:undo{ wait = false }
+  awaits_undo[controller.name] = false
   if self:await(PATIENCE_S, function() return controller:status().complete end) then return end
   -- A StatefulSet does not roll back a pod that is not ready, so Kubernetes' manual tells the operator to delete it.
   for _, event in ipairs(controller:events()) do
