@@ -131,7 +131,7 @@ static bool is_due_to_fault(const struct sim_account_write *write,
 bool sim_account_is_lost(const struct sim_account_write *write, struct sim_account_loss *loss_out)
 {
     *loss_out = write->loss != NULL ? *write->loss : (struct sim_account_loss){0};
-    if (write->loss != NULL || !sim_account_is_owed(write)) {
+    if (write->loss != NULL || write->is_provisional || !sim_account_is_owed(write)) {
         return write->loss != NULL;
     }
     for (const struct sim_account_holder *each = write->holders; each != NULL; each = each->older) {
@@ -254,6 +254,12 @@ void sim_account_resend(struct sim_account *account, struct sim_account_file *fi
     file->sent_ns = account->requested_ns = now_ns;
 }
 
+void sim_account_defer(struct sim_account_file *file)
+{
+    file->path->account->change_count += 1;
+    file->own->is_provisional = true;
+}
+
 void sim_account_void(struct sim_account_file *file)
 {
     file->path->account->change_count += 1;
@@ -269,6 +275,9 @@ void sim_account_acknowledge(struct sim_account_file *file)
     file->path->account->change_count += 1;
     if (file->own != NULL) {
         file->own->is_acknowledged = true;
+    }
+    for (size_t row = 0; row < file->write_count; row += 1) {
+        file->writes[row]->is_provisional = false;
     }
 }
 
@@ -341,7 +350,8 @@ static void outdate(struct sim_account_file *file)
     }
 }
 
-/* A client's flush takes effect, and replaces the rows that its path held. */
+/* A client's flush takes effect, and replaces the rows that its path held. If those were acknowledged, they are lost
+ * with it, so it is no longer provisional. */
 static void apply_flush(struct sim_account_file *flush)
 {
     struct sim_account_file *replaced = flush->path->listed;
@@ -353,6 +363,9 @@ static void apply_flush(struct sim_account_file *flush)
         flush->path->last_listed->is_outdated = true;
     }
     for (size_t row = 0; replaced != NULL && row < replaced->write_count; row += 1) {
+        if (flush->own != NULL && !replaced->writes[row]->is_provisional) {
+            flush->own->is_provisional = false;
+        }
         replaced->writes[row]->is_deleted = true;
     }
     for (size_t row = 0; flush->listed_ns != 0 && row < flush->write_count; row += 1) {

@@ -84,6 +84,8 @@ struct sim_account_write {
     /* This is set if the write was lost from a buffer, or before a client deleted it. */
     const struct sim_account_loss *loss;
     bool is_acknowledged, is_deleted;
+    /* Its node acknowledges it only after the registration, and has not done so. Until then it cannot be lost. */
+    bool is_provisional;
     /* No query can show whether the write is there: a later rewrite includes it, or other rows have the same bytes. */
     bool is_void;
     /* guarantees.c sets the remaining members. */
@@ -124,6 +126,8 @@ struct sim_account_file *sim_account_send(struct sim_account *account,
 /* Records that the same bytes were sent for the same path again. A signed request may take effect only once. */
 void sim_account_resend(struct sim_account *account, struct sim_account_file *file, bool is_signed,
                         rp_time_ns now_ns);
+/* Records that the node will acknowledge a new flush or rewrite only after its registration. */
+void sim_account_defer(struct sim_account_file *file);
 /* Records that the rows of the file cannot be recognised by its bytes. From then on it counts as a flush. */
 void sim_account_void(struct sim_account_file *file);
 void sim_account_acknowledge(struct sim_account_file *file);
@@ -172,9 +176,14 @@ bool sim_account_was_damaged(const struct sim_account_write *write, uint64_t vol
 const struct sim_account_file *sim_account_listed_holder(const struct sim_account_write *write);
 /* Returns true if a client's request for the file has neither taken effect nor lost to an overlapping change. */
 bool sim_account_is_pending(const struct sim_account_file *file);
+/* Returns true if the write that the file adds is provisional. */
+static inline bool sim_account_is_provisional(const struct sim_account_file *file)
+{
+    return file->own != NULL && file->own->is_provisional;
+}
 /* Returns true if clients can rely on the write: it was acknowledged or registered, and no client has removed it. */
 bool sim_account_is_owed(const struct sim_account_write *write);
-/* Returns true if the write was owed, and no disk has it or no query will return it. */
+/* Returns true if the write was owed and not provisional, and no disk has it or no query will return it. */
 bool sim_account_is_lost(const struct sim_account_write *write, struct sim_account_loss *loss_out);
 
 #endif

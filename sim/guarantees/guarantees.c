@@ -191,7 +191,7 @@ static bool judge_copies(const struct sim_probed_cluster *cluster, struct sim_ac
     if (is_lost) {
         judge_loss(cluster, &loss, breaches, exemptions);
     }
-    if (!sim_account_is_owed(write)) {
+    if (write->is_provisional || !sim_account_is_owed(write)) {
         return false;
     }
     const struct sim_probed_node *holder = next_holder(cluster, write, NULL);

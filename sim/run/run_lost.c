@@ -44,7 +44,8 @@ static bool is_unregistered(const struct sim_version *version)
 {
     const struct sim_rows *rows = version->part_count == 0 ? NULL : version->parts[0];
     return version->source_count == 0 && !version->has_others && rows != NULL &&
-           rows->is_accepted && !rows->is_committed && !rows->is_deleted;
+           rows->is_accepted && !rows->is_committed && !rows->is_deleted &&
+           !sim_account_is_provisional(version->account);
 }
 
 static void add_lost_file(struct lost_file_list *losses, struct sim_world *world,

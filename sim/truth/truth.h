@@ -43,6 +43,7 @@ struct sim_flushed {
     const struct rp_view *sources;
     size_t source_count;
     bool is_signed; /* the request has an id, and takes effect only once */
+    bool is_from_client; /* sim_truth_acknowledged follows if the node reports success */
 };
 RP_MUST_USE int sim_truth_flushed(struct sim_truth *truth, const struct sim_flushed *flushed);
 /* Records that a node has reported the failure of a flush to its client. */

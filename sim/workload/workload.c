@@ -333,8 +333,22 @@ static void submit_file(struct sim_flush *flush)
             .sources = &request->path,
             .source_count = flush->spec.is_update ? 1 : 0,
             .is_signed = request->request_id != 0,
+            .is_from_client = true,
         };
         RP_ASSERT(sim_truth_flushed(world->truth, &flushed) == 0);
+    }
+}
+
+/* The answer to a repeated request acknowledges the file of its first attempt, if that attempt got none. */
+static void acknowledge_duplicate(const struct sim_flush *flush)
+{
+    struct sim_truth *truth = flush->world->truth;
+    const struct sim_version *version = NULL;
+    while ((version = sim_truth_older(truth, flush->request.path, version)) != NULL) {
+        if (version->key == flush->key && version->was_registered &&
+            sim_account_is_provisional(version->account)) {
+            sim_truth_acknowledged(truth, version->path, version->sha256);
+        }
     }
 }
 
@@ -346,6 +360,7 @@ static void on_admitted(struct rp_signed_request *admission, int error)
     if (error == 0) {
         submit_file(flush);
     } else if (error == RP_ERR_OVERTAKEN) {
+        acknowledge_duplicate(flush);
         end_flush(flush, 0);
     } else {
         offer_later(flush, error);

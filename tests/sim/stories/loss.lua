@@ -158,6 +158,42 @@ function stories.never_made(c)
   c:wait(function() return #c:manifest() == 1 end, "1m", "it is committed")
 end
 
+-- Makes a request that is committed but gets no second copy, and then destroys the writer's volume.
+local function lose_unacknowledged(c, request)
+  local writer = c:node("writer-1")
+  writer:restart{ config = { flush_needs_second_copy = true } }
+  c:settle("1m")
+  local path = flush_and_settle(c)
+  c:go(function() request(writer, path) end)
+  assert(c:wait_event("file-registered", { node = writer }))
+  replace_with_empty_volume(writer)
+  c:sleep("15s")
+end
+
+function stories.unacknowledged(c)
+  lose_unacknowledged(c, function(writer) writer:flush{} end)
+end
+
+function stories.unacknowledged_overwrite(c)
+  lose_unacknowledged(c, function(writer, path) writer:flush{ path = path } end)
+end
+
+function stories.unacknowledged_rewrite(c)
+  lose_unacknowledged(c, function(writer, path) writer:rewrite(path) end)
+end
+
+-- The first attempt of a signed request times out, and the second is acknowledged as a duplicate.
+function stories.acknowledged_duplicate(c)
+  local writer, request = c:node("writer-1"), { path = "db/cpu/a.parquet", request_id = 1 }
+  writer:restart{ config = { flush_needs_second_copy = true } }
+  c:settle("1m")
+  for _, reader in ipairs(c:readers()) do reader:disk{ write_error = 1, for_ = "11s" } end
+  c:check(#writer:flush(request) == 0, "the first attempt was acknowledged")
+  c:settle("5m")
+  c:check(select(2, writer:flush(request)) == nil, "the second attempt failed")
+  for _, node in ipairs(c:nodes()) do node:remove(request.path) end
+end
+
 return {
   name = "loss",
   about = "How the last copy of a committed file goes.",

@@ -213,7 +213,8 @@ void live_load_flush(struct sim_pod *pod, struct rp_flush_request *request, sim_
                                             .sha256 = rp_view_make(request->sha256, RP_SHA256_HEX),
                                             .key = key,
                                             .length_bytes = request->size_bytes,
-                                            .pod = pod};
+                                            .pod = pod,
+                                            .is_from_client = true};
         RP_ASSERT(sim_truth_flushed(world->truth, &flushed) == 0);
     }
     live_process_call(pod->process, "flush", flush_arguments(pod, request, key), on_flush_answered,
