@@ -132,7 +132,7 @@ function stories.rows_deleted_while_down(c)
   c:sleep(60)
 end
 
--- The rewrite is acknowledged, and its only copy is destroyed before it is registered.
+-- Arc acknowledges the rewrite, and its only copy is destroyed before it is registered.
 function stories.rewrite_lost(c)
   local writer, path = c:node("writer-2"), c:flush { bytes = "1KiB" }[1]
   c:settle()

@@ -143,7 +143,7 @@ static const struct {
     /* Arc does not pull a version of the same size. */
     {{"story=rows_deleted", "how=same_size", "release=arc-26.09"},
      {{"outcome.never_visible", 1, 1}, {"outcome.lost", 0, 0}, {"outcome.max_s", NEVER}}},
-    {{"story=rewrite_lost", "writers=3"},
+    {{"story=rewrite_lost", "writers=3", "release=arc-26.09"},
      {{"outcome.lost", 1, 1}, {"outcome.never_visible", 1, 1}, {"lost.count", 1, 1}}},
     /* The share of deletions is `after`. They are refused without a primary writer. */
     {{"story=deleting_clients", "after=0.5"},
@@ -262,9 +262,11 @@ static const struct {
     {{"story=writer_cut_off", LIMIT("visible.max=20s")}, " s on reader-", NULL},
     {{"story=writer_cut_off", LIMIT("visible.max=21s"), LIMIT("visible.p50=16s")}, NULL, NULL},
     {{"story=lost", LIMIT("visible.p50=1h")}, INVISIBLE, NULL},
-    {{"story=rewrite_lost", "writers=3"}, "a change of db/cpu/", NULL},
-    {{"story=rewrite_lost", "writers=3", LIMIT("lost_files=0")}, "the deleted rows", NULL},
-    {{"story=rewrite_lost", "writers=3", LIMIT("lost=1")}, NULL, NULL},
+    {{"story=rewrite_lost", "writers=3", "release=arc-26.09"}, "a change of db/cpu/", NULL},
+    {{"story=rewrite_lost", "writers=3", "release=arc-26.09", LIMIT("lost_files=0")},
+     "the deleted rows",
+     NULL},
+    {{"story=rewrite_lost", "writers=3", "release=arc-26.09", LIMIT("lost=1")}, NULL, NULL},
     {{"story=writer_down", LIMIT("visible.max=1s")}, NULL, "visible.max is untested"},
     /* A limit does not pass because writes have no sample. */
     {{"story=unanswered", "clients=true", "after=30", LIMIT("visible.p50=1h")},
