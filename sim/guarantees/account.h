@@ -80,10 +80,12 @@ struct sim_account_write {
     struct sim_account_file *origin;
     struct sim_account_holder *holders;
     rp_time_ns registered_ns; /* 0 until a file that holds it is listed */
-    rp_time_ns fault_ns;      /* when a fault last took a copy; 0 if none has */
+    rp_time_ns fault_ns; /* when a fault last took a copy or rolled the list back; 0 if none has */
     /* This is set if the write was lost from a buffer, or before a client deleted it. */
     const struct sim_account_loss *loss;
     bool is_acknowledged, is_deleted;
+    /* Its node acknowledges it only after the registration, and has not done so. Until then it cannot be lost. */
+    bool is_provisional;
     /* No query can show whether the write is there: a later rewrite includes it, or other rows have the same bytes. */
     bool is_void;
     /* guarantees.c sets the remaining members. */
@@ -124,7 +126,9 @@ struct sim_account_file *sim_account_send(struct sim_account *account,
 /* Records that the same bytes were sent for the same path again. A signed request may take effect only once. */
 void sim_account_resend(struct sim_account *account, struct sim_account_file *file, bool is_signed,
                         rp_time_ns now_ns);
-/* Records that the rows of the file cannot be recognised by its bytes. */
+/* Records that the node will acknowledge a new flush or rewrite only after its registration. */
+void sim_account_defer(struct sim_account_file *file);
+/* Records that the rows of the file cannot be recognised by its bytes. From then on it counts as a flush. */
 void sim_account_void(struct sim_account_file *file);
 void sim_account_acknowledge(struct sim_account_file *file);
 /* Records that a client was told that its deletion, which it sent at `sent_ns`, has succeeded. */
@@ -146,6 +150,9 @@ void sim_account_list(struct sim_account_file *file, rp_time_ns now_ns);
 /* Records that the cluster lists nothing under the path. Only a client's request deletes the rows. */
 void sim_account_unlist(struct sim_account *account, struct sim_account_path *path,
                         bool is_requested, rp_time_ns now_ns);
+/* Must be called before the list is rolled back. Whatever copies are gone by then were judged against the old list, so
+ * only the losses that are avoidable now stay so. */
+void sim_account_roll_back(struct sim_account *account, rp_time_ns now_ns);
 /* Records that the cluster no longer knows the file as the source of a merge, so that it is no longer a copy. */
 void sim_account_forget_source(struct sim_account_file *file);
 /* These two functions do nothing if the account already agrees. A removal may be recorded after later ones. */
@@ -169,9 +176,14 @@ bool sim_account_was_damaged(const struct sim_account_write *write, uint64_t vol
 const struct sim_account_file *sim_account_listed_holder(const struct sim_account_write *write);
 /* Returns true if a client's request for the file has neither taken effect nor lost to an overlapping change. */
 bool sim_account_is_pending(const struct sim_account_file *file);
+/* Returns true if the write that the file adds is provisional. */
+static inline bool sim_account_is_provisional(const struct sim_account_file *file)
+{
+    return file->own != NULL && file->own->is_provisional;
+}
 /* Returns true if clients can rely on the write: it was acknowledged or registered, and no client has removed it. */
 bool sim_account_is_owed(const struct sim_account_write *write);
-/* Returns true if the write was owed, and no disk has it or no query will return it. */
+/* Returns true if the write was owed and not provisional, and no disk has it or no query will return it. */
 bool sim_account_is_lost(const struct sim_account_write *write, struct sim_account_loss *loss_out);
 
 #endif
