@@ -4,7 +4,7 @@
 --   replisim lag second-copy --vary flush_needs_second_copy=false,true
 --
 -- The metric `acknowledgement_s` is the time that one write takes before the crash.
-local STEADY_S = 10
+local STEADY_S = 6
 
 local function time_writes(c, writer)
   while c:now() < STEADY_S - 1 do
@@ -17,12 +17,13 @@ end
 return {
   name = "second-copy",
   about = "A writer crashes under load and loses its volume. With `flush_needs_second_copy`, no acknowledged write is lost.",
-  params = { rate = "50/s", bytes = "64KiB" },
-  cluster = { writers = 2, readers = 1, config = { flush_needs_second_copy = true } },
+  params = { rate = "100/s", bytes = "64KiB" },
+  cluster = { writers = 1, readers = 2, config = { flush_needs_second_copy = true } },
+  network = { latency = "2ms..5ms" },
   closing = "short",
 
   run = function(c)
-    local writer = c.rng:pick(c:writers())
+    local writer = c:node("writer-1")
     local clients = c:clients{ rate = c.params.rate, bytes = c.params.bytes, arrivals = "poisson" }
     c:window("steady")
     time_writes(c, writer)
