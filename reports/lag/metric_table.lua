@@ -21,7 +21,7 @@ local metric_table = {}
 ---@field importance? "minor"|"essential" for an answer that must omit some rows
 
 local COLUMNS_MAX = 6 -- With more scenarios or values, each gets a row instead.
-local WINDOWS_MAX = 4
+local WINDOWS_MAX, OWN_METRICS_MAX = 4, 3
 local MINOR = list.set_of("visible.p90 visible.max lag.p99")
 local SCENARIOS_MAX, VALUES_MAX = 10, 200
 
@@ -178,6 +178,17 @@ local function window_rows(scenarios)
   end)
 end
 
+--- Returns a row for each c:metric that all the scenarios record.
+local function own_rows(scenarios)
+  local all = {}
+  for _, scenario in ipairs(scenarios) do list.extend(all, scenario.own_metrics or {}) end
+  local rows = list.map(list.group(all, function(each) return each.name end), function(alike)
+    return #alike == #scenarios and { label = alike[1].name, is_name = true,
+      cells = list.map(alike, function(each) return { text = ("%.4g"):format(each.mean) } end) }
+  end)
+  return (list.head(rows, OWN_METRICS_MAX))
+end
+
 --- Returns a row with the failed runs, and one for each limit with the runs that exceeded it.
 local function failure_rows(report, scenarios)
   local function share(count, runs)
@@ -223,7 +234,8 @@ function metric_table.of_scenarios(report, scenarios)
   local heads, corner = heads_of(scenarios)
   local rows = list.extend(varied_words.rows(scenarios), failure_rows(report, scenarios))
   list.extend(rows, window_rows(scenarios))
-  local made = finish(corner, heads, list.extend(rows, mean_rows(report, scenarios)))
+  list.extend(rows, mean_rows(report, scenarios))
+  local made = finish(corner, heads, list.extend(rows, own_rows(scenarios)))
   if #scenarios > COLUMNS_MAX then made.grid = grid.transpose(made.grid) end
   local seeds = list.group(scenarios, function(scenario) return scenario.seeds end)
   made.notes[1] = ("Each number is the mean of %s. %s"):format(seeds[2] and "its runs"

@@ -2,16 +2,20 @@
 -- `flush_needs_second_copy` those files were never acknowledged, and each write waits for a peer. Compare the two:
 --
 --   replisim lag second-copy --vary flush_needs_second_copy=false,true
---
--- The metric `acknowledgement_s` is the time that one write takes before the crash.
+
 local STEADY_S = 6
 
+-- Records the mean time that one write takes before the crash.
 local function time_writes(c, writer)
+  local total_s, count = 0, 0
   while c:now() < STEADY_S - 1 do
     local began_s = c:now()
-    if writer:flush{ bytes = c.params.bytes }[1] then c:metric("acknowledgement_s", c:now() - began_s) end
+    if writer:flush{ bytes = c.params.bytes }[1] then
+      total_s, count = total_s + c:now() - began_s, count + 1
+    end
     c:sleep("500ms")
   end
+  if count > 0 then c:metric("acknowledgement, ms", 1000 * total_s / count) end
 end
 
 return {
