@@ -31,6 +31,7 @@ struct open_loop {
     sim_event arrival, retry; /* 0 unless scheduled */
     rp_time_ns failed_ns;     /* since when nothing could be stored; 0 if the last file was */
     int error;                /* why the load ends early, once its files in progress are done */
+    bool has_timed_out;       /* a file was stored, but not acknowledged */
 };
 
 static void on_file_done(void *context, int error, const struct sim_flush_result *result);
@@ -112,7 +113,8 @@ static void finish(struct open_loop *load)
     }
     sim_event_queue_cancel(load->world->queue, load->arrival);
     sim_event_queue_cancel(load->world->queue, load->retry);
-    load->wait.done(load->wait.context, load->error, &result);
+    const int error = load->error == 0 && load->has_timed_out ? RP_ERR_TIMEOUT : load->error;
+    load->wait.done(load->wait.context, error, &result);
     destroy(load);
 }
 
@@ -150,8 +152,14 @@ static void on_file_done(void *context, int error, const struct sim_flush_result
     struct open_loop *load = file->load;
     load->in_progress_count -= 1;
     if (error != 0) {
-        RP_QUEUE_APPEND(load->first, load->last, file);
-        file->was_refused = true;
+        /* A file that found no second copy is stored all the same. Offering it again would multiply the load. */
+        if (error == RP_ERR_TIMEOUT) {
+            load->done_count += 1;
+            load->has_timed_out = true;
+        } else {
+            RP_QUEUE_APPEND(load->first, load->last, file);
+            file->was_refused = true;
+        }
         note_failure(load, error);
         proceed(load, 0);
         return;

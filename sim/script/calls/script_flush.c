@@ -103,8 +103,7 @@ static void flush_done(void *context, int error, const struct sim_flush_result *
                            "include a folder");
     } else if (error == RP_ERR_TIMEOUT) {
         char text[128];
-        (void)snprintf(text, sizeof text,
-                       "flush: gave up after %zu files: none could be stored for five minutes",
+        (void)snprintf(text, sizeof text, "flush: gave up after %zu acknowledged files: timed out",
                        result->path_count);
         script_say(script, text);
     }
