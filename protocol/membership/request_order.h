@@ -22,7 +22,7 @@ static inline enum rp_request_series rp_request_series_of(enum rp_auth_kind kind
 struct rp_request_order {
     struct rp_request_number highest[RP_SERIES_COUNT];
     uint64_t stated_session; /* by the last heartbeat of a process that was not known yet */
-    bool is_numbering; /* the sender numbers its requests, which 0.6.0 and Arc do not */
+    bool is_numbering;       /* the sender numbers its requests, which 0.6.0 and Arc do not */
 };
 
 enum rp_order_verdict {

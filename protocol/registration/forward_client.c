@@ -40,7 +40,8 @@ struct rp_forward_client {
     struct request *current; /* owned: sent, or waiting for the dial */
     bool is_sent;
     struct queue ahead; /* sent after `current`, whose answer comes first */
-    bool is_link_proven; /* it has brought a success, so no request needs a repetition that a later one could overtake */
+    bool
+        is_link_proven; /* it has brought a success, so no request needs a repetition that a later one could overtake */
     enum link_state link;
     bool is_link_dead; /* closed by the peer while idle, and not noticed (trait) */
     bool

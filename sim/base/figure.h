@@ -114,7 +114,8 @@ struct sim_figure {
                "paused, had closed its port, or refused queries until it had caught up.") \
     N(SIM_MEASURE_NO_LEADER, "no_leader", "no_leader_s", "REAL", .row = "outages", \
       .text = "no leader %s", .harm = 19, .source = SIM_SOURCE_SERVICE, .label = "no leader", \
-      .least_change = 1, .about = "How long the cluster had no leader, in total.") \
+      .least_change = 1, \
+      .about = "How long the cluster had no leader, or one that could commit nothing, in total.") \
     N(SIM_MEASURE_WRONG_ROWS, "wrong_rows", "wrong_rows_s", "REAL", .row = "outages", \
       .text = "deleted or damaged rows %s", .needs = "wrong_rows_s", .harm = 5, \
       .label = "wrong rows", .least_change = 10, \
@@ -131,7 +132,7 @@ struct sim_figure {
       .about = "How many requests of `a:send` and `a:replay` reached a node.") \
     N(SIM_MEASURE_ATTACKS, "attacks", "attacks_accepted", "INTEGER", .row = "attacks", \
       .text = "%s accepted", .harm = 3, .label = "accepted attacks", .of = "attacks", \
-      .about = "How many requests of `a:send` and `a:replay` a node served.") \
+      .about = "How many requests of `a:send` and `a:replay` a node served, except late deliveries.") \
     X("attacks_unknown", "INTEGER", .row = "attacks", .text = "%s unknown (no answer)", \
       .needs = "attacks_unknown", .about = "How many attacks got no answer.") \
     N(SIM_MEASURE_GUARANTEES, "guarantees", "broken_count", "INTEGER", \

@@ -355,7 +355,8 @@ void sim_pod_watch_ports(struct sim_pod *pod)
     ports->consensus = (struct rp_consensus_port){
         watch,      start, status,       is_member, awaits_vote,  propose,
         read_index, admit, expel,        route,     departed,     transfer,
-        leave,      stop,  peer_session, fence,     peer_silence, is_refused_by_majority, ask_heard};
+        leave,      stop,  peer_session, fence,     peer_silence, is_refused_by_majority,
+        ask_heard};
 }
 
 void sim_pod_watch_node(struct sim_pod *pod)
@@ -363,9 +364,10 @@ void sim_pod_watch_node(struct sim_pod *pod)
     struct sim_port_watch *watch = pod->watch;
     const struct rp_net_events net = {watch,       on_accepted, on_connected,
                                       on_received, on_writable, on_ended};
-    const struct rp_consensus_events log = {
-        watch,           on_apply,          on_restore, on_snapshot, on_leader_changed, on_describe,
-        on_vote_settled, on_expects_member, on_preview, on_hold,     &pod->observer, on_member_heard};
+    const struct rp_consensus_events log = {watch,           on_apply,          on_restore,
+                                            on_snapshot,     on_leader_changed, on_describe,
+                                            on_vote_settled, on_expects_member, on_preview,
+                                            on_hold,         &pod->observer,    on_member_heard};
     watch->node_events = *rp_node_net_events(pod->node);
     watch->node_log = *rp_node_consensus_events(pod->node);
     sim_endpoint_events(pod->endpoint, fault_hostile_events(pod->hostile, &net));

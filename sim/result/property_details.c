@@ -101,7 +101,8 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "request is not a violation. The checker recomputes MACs only for `current`, and not for "
         "JSON strings with escapes.",
     [SIM_PROP_NO_REPLAY] =
-        "A `request_id` must also take effect only once. A forwarded command must come on a "
+        "A `request_id` must also take effect only once. A numbered request must have no effect "
+        "once a later one has overtaken it (wire.md 8.14). A forwarded command must come on a "
         "connection that was opened in the leader's current term, and be signed in that term (3). "
         "The check remembers requests by kind, sender and nonce for 10 to 20 minutes, so a "
         "scenario that reuses a nonce can trigger it.\nBetween nodes of `current`, the rule holds "

@@ -19,7 +19,7 @@ struct sim_availability {
     struct sim_lane service_leaders; /* has a gap while the leader is paused, or commits nothing */
     const struct sim_pod *appender;  /* the leader whose log is followed, or NULL */
     uint64_t last_index;             /* of that log; 0 until it has been looked at */
-    struct appended *appended;       /* held by the world; those from `first` on are not committed */
+    struct appended *appended; /* held by the world; those from `first` on are not committed */
     size_t first, count, max;
     rp_time_ns advanced_ns; /* the time of the latest events */
     bool is_stalled;        /* at the last sample */
@@ -126,7 +126,8 @@ void sim_availability_advance(struct sim_availability *availability, rp_time_ns 
         world->sample_at_ns = availability->advanced_ns;
     }
     while (true) {
-        const rp_time_ns due_ns = availability->is_stalled ? RP_TIME_NEVER : overdue_ns(availability);
+        const rp_time_ns due_ns =
+            availability->is_stalled ? RP_TIME_NEVER : overdue_ns(availability);
         const rp_time_ns at_ns = due_ns < world->sample_at_ns ? due_ns : world->sample_at_ns;
         if (at_ns >= now_ns) {
             break;

@@ -361,7 +361,8 @@ static void deliver_down(struct world *world)
 static void answer_propose(struct world *world)
 {
     static const int ERRORS[] = {0, 0, RP_ERR_NOT_LEADER, RP_ERR_LEADERSHIP_LOST, RP_ERR_STOPPED};
-    const size_t row = world->proposal_count == 1 ? 0 : fuzz_below(world->input, world->proposal_count);
+    const size_t row =
+        world->proposal_count == 1 ? 0 : fuzz_below(world->input, world->proposal_count);
     const struct proposal proposal = world->proposals[row];
     world->proposals[row] = world->proposals[--world->proposal_count];
     struct rp_forward_server_event event = {.kind = RP_FORWARD_SERVER_EV_PROPOSED,

@@ -47,7 +47,8 @@ struct node_proposals {
 struct node_commit {
     struct node_consensus_call call;
     struct rp_buffer command; /* kept while the commit waits for the log to be applied */
-    const struct rp_command *decoded; /* owned reference; NULL unless the leader judges the command */
+    const struct rp_command
+        *decoded; /* owned reference; NULL unless the leader judges the command */
     struct node_commit *previous, *next; /* among the waiting or the appended commits */
     bool is_waiting, is_appended, is_given_up;
     int refusal; /* why the command is not proposed, or 0 */

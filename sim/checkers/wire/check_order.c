@@ -136,9 +136,9 @@ static void on_overtaken(struct check_pod *pod, const struct rp_observation *)
         return;
     }
     const struct sim_pod *signer = state->signer->pod;
-    const bool is_running =
-        sim_pod_life(signer) == state->signer->life && sim_pod_is_up(signer) &&
-        !sim_pod_has_twin(signer) && !sim_pod_is_foreign(signer) && !sim_pod_lacked_memory(pod->pod);
+    const bool is_running = sim_pod_life(signer) == state->signer->life && sim_pod_is_up(signer) &&
+                            !sim_pod_has_twin(signer) && !sim_pod_is_foreign(signer) &&
+                            !sim_pod_lacked_memory(pod->pod);
     check_require(pod, SIM_PROP_STAYS_AVAILABLE,
                   !is_running || state->number.count < sender->command_max.count, "order/refused",
                   "the latest command of %.*s is refused as overtaken", CHECK_TEXT(sender->id));

@@ -161,8 +161,8 @@ live: in a live run, `{driver, stall_s, compared}`. `stall_s` is the longest del
 decisions: the random faults, which `--decisions` replays: `{index, kind, nodes, at_ns, for_ns,
   applied, lua}`. `lua` is code that injects the same fault
 effects: what the faults, attacks and scheduled functions did, by the line of the scenario that
-  asked for them: `{call, kind, nodes, file, line, count, unit, outcome}`. `accepted` and `refused`
-  count the answers to an attacker
+  asked for them: `{call, kind, nodes, file, line, count, unit, outcome}`. `accepted`, `refused` and
+  `late` count the answers to an attacker. A `late` request was served, but only once and in order
 vacuous: true if `c:nemesis` did nothing or no file was fetched, so that the run proves little
 ]] },
   { "service", [[
@@ -195,7 +195,7 @@ usage.csv: `measure`, `kind`, `name`, and the mean `value` from `from_s` to `to_
   `backlog_copies`, `uncommitted` (files), and `busy` (0 to 1) for the 40 busiest resources
 faults.csv: `fault`, `node`, `detail`, `from_s`, `to_s`. Slow and lossy links are not listed.
   Attacks are `send`, `replay`, `flood`, `tamper` and `drop`; the `detail` of an answered request is
-  `accepted` or `refused`
+  `accepted`, `refused` or `late`
 ]] },
   { "Trace lines", [[
 time_s, time_ns, number: the virtual time since the scenario's `run` function began, that since the

@@ -32,8 +32,8 @@ function status.summary(out, node)
     node.leader == true and ", leader" or has_leader and "" or ", knows no leader")
   if type(node.stale) == "string" then out.raw("  stale    %s", node.stale) end
   if type(node.awaited_peer) == "string" then
-    out.raw("  waits    for %s, which runs and may have missing files, but cannot be asked: check its "
-      .. "clock and its peer port", node.awaited_peer)
+    out.raw("  waits    for %s, which may have the missing files but cannot be asked: \z
+      check its clock and its peer port", node.awaited_peer)
   end
   if type(node.alias) == "string" then
     out.raw("  alias    %s: another process has joined with its name", node.alias)
