@@ -18,7 +18,7 @@ struct sim_availability {
     struct sim_lane leaders, primaries, no_reader_periods, no_writer_periods;
     struct sim_lane service_leaders; /* has a gap while the leader is paused, or commits nothing */
     const struct sim_pod *appender;  /* the leader whose log is followed, or NULL */
-    uint64_t last_index;             /* of that log; 0 until it has been looked at */
+    uint64_t last_index;             /* of that log, when it was last looked at */
     struct appended *appended; /* held by the world; those from `first` on are not committed */
     size_t first, count, max;
     rp_time_ns advanced_ns; /* the time of the latest events */
@@ -44,7 +44,9 @@ static void follow_log(struct sim_availability *availability)
     if (leader != availability->appender || log.last_index == 0) {
         availability->appender = leader;
         availability->first = availability->count;
-    } else if (availability->last_index != 0 && log.last_index > availability->last_index) {
+        availability->last_index = log.commit_index;
+    }
+    if (log.last_index > availability->last_index) {
         *SIM_APPEND_IN(&world->held.alloc, availability->appended, availability->count,
                        availability->max) = (struct appended){
             log.last_index, availability->advanced_ns + 2 * log.election_timeout_ns};
