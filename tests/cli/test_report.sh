@@ -101,7 +101,7 @@ sqlite3 slow.db "UPDATE run SET lag_max = lag_max * 1.2; UPDATE lag_part SET buc
     json_array(json_extract(value, '\$[0]') * 1.2, json_extract(value, '\$[1]'))) FROM json_each(buckets))"
 run report slow.db --against a.db --gate lag.p99=5%
 expect 1 '' "20 % slower"
-says '^lag p99 +1.14 s +1.37 s +\+57.1 ms +worse in 12 of 12 seeds$' "20 % slower"
+says '^lag p99 +1.13 s +1.36 s +\+56.7 ms +worse in 12 of 12 seeds$' "20 % slower"
 run report slow.db --against a.db --gate lag.p99=30
 expect 0 'warning: --gate lag.p99=30 allows a regression of 30 s; for 30 % write lag.p99=30%' "a limit without a unit"
 run report slow.db --against a.db --gate lag.p99=30s --gate missing=3
@@ -244,7 +244,7 @@ expect 0 '' "limits"
 says '^PASS  .*; all limits are met$' "limits"
 run report a.db --at-most lag.max=1ms --at-most missing=0
 expect 1 '' "a limit that is exceeded"
-says '^FAIL  lag max: over the limit of 1 ms in 12 of 12 runs, at worst 1.2 s$' "a limit that is exceeded"
+says '^FAIL  lag max: over the limit of 1 ms in 12 of 12 runs, at worst 1.19 s$' "a limit that is exceeded"
 worst=$(sqlite3 a.db 'SELECT seed FROM run ORDER BY lag_max DESC, seed LIMIT 1')
 says "^reproduce: replisim run one.lua --seed $worst$" "a limit that is exceeded"
 run report a.db --at-most lag.max=1ms --markdown

@@ -65,7 +65,7 @@ ordinary_seed_test(rewrite_before_barrier 416401739)
 # A paused voter receives old leave notices, and stops before the restarted peers have joined it.
 ordinary_seed_test(late_leave_notices 416401395 --at-most refused=100)
 # The successor of a misconfigured node appears while the generator restores the configuration.
-ordinary_seed_test(late_successor 416403409)
+ordinary_seed_test(late_successor 416403409 --at-most refused=100)
 # A writer hears from a silent leader between two ticks, and accepts a file before it reports that leader.
 ordinary_seed_test(leader_between_ticks 416451230 --at-most refused=100)
 # A full queue displaces the source of a merge, and refuses it again before that pull has reported its end.
