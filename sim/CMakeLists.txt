@@ -29,18 +29,22 @@ replisim_library(replisim_live FOLDERS tools/live/* DEPENDS replisim_script repl
 function(replisim_embed_lua target compiler)
     set(root ${CMAKE_SOURCE_DIR})
     file(GLOB_RECURSE modules CONFIGURE_DEPENDS RELATIVE ${root} ${root}/sim/*.lua ${root}/reports/*.lua)
+    set(chunks ${root})
+    if(compiler)
+        set(chunks ${CMAKE_CURRENT_BINARY_DIR}/bytecode)
+    endif()
     foreach(path IN LISTS modules)
         string(REGEX REPLACE "\\.lua$" "" name ${path})
         string(REPLACE "/" "." name ${name})
-        set(chunk ${root}/${path})
         if(compiler)
-            set(chunk ${CMAKE_CURRENT_BINARY_DIR}/${name}.luac)
-            add_custom_command(OUTPUT ${chunk} DEPENDS ${root}/${path} WORKING_DIRECTORY ${root} VERBATIM
-                COMMAND ${compiler} -o ${chunk} ${path})
-            target_sources(${target} PRIVATE ${chunk})
+            add_custom_command(OUTPUT ${chunks}/${path} DEPENDS ${root}/${path} WORKING_DIRECTORY ${root} VERBATIM
+                COMMAND ${compiler} -o ${chunks}/${path} ${path})
+            target_sources(${target} PRIVATE ${chunks}/${path})
+            cmake_path(GET path PARENT_PATH folder)
+            file(MAKE_DIRECTORY ${chunks}/${folder})
         endif()
         string(MAKE_C_IDENTIFIER ${name} array)
-        string(APPEND arrays "static const unsigned char ${array}[] = {\n#embed \"${chunk}\"\n};\n")
+        string(APPEND arrays "static const unsigned char ${array}[] = {\n#embed <${path}>\n};\n")
         string(APPEND rows "{\"${name}\", \"@${path}\", (const char *)${array}, sizeof ${array}},\n")
     endforeach()
     file(CONFIGURE OUTPUT lua_modules.c @ONLY CONTENT [[#include "sim/base/lua/modules_internal.h"
@@ -48,6 +52,7 @@ function(replisim_embed_lua target compiler)
 @rows@{}};
 ]])
     target_sources(${target} PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/lua_modules.c)
+    target_compile_options(${target} PRIVATE --embed-dir=${chunks}) # A planted bug puts its own folder before this one.
     # In some modes, ccache does not notice that an embedded file has changed.
     set_property(TARGET ${target} PROPERTY C_COMPILER_LAUNCHER env CCACHE_DISABLE=1)
 endfunction()

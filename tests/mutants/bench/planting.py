@@ -73,14 +73,18 @@ class Build:
 
     @cached_property
     def objects(self) -> dict[str, set[str]]:
-        """Maps each source or header to the object files that depend on it."""
+        """Maps each source, header or embedded Lua module to the object files that depend on it."""
         found = defaultdict(set)
+        bytecode = self.folder / "sim" / "bytecode"
         made = ""
         for line in self._ask_ninja("deps").splitlines():
             if not line.startswith(" "):
                 made = line.partition(": #deps")[0]
             elif not line.startswith("    /usr/include/"):
-                found[os.path.normpath(self.folder / line.strip())].add(made)
+                source = Path(os.path.normpath(self.folder / line.strip()))
+                if source.is_relative_to(bytecode):
+                    source = ROOT / source.relative_to(bytecode)
+                found[str(source)].add(made)
         return dict(found)
 
 
@@ -138,12 +142,12 @@ class Planted:
                 must(command, self._build.folder, f"{self._defect.patch} does not build")
 
     def _for_patched_sources(self, words: list[str], output: str) -> list[str]:
-        """Patched headers shadow the originals, and a defect may leave something unused."""
+        """Patched headers and Lua modules shadow the originals, and a defect may leave something unused."""
         self._instead[output + ".d"] = str(self._scratch / "unused.d")
         at = next(at for at, word in enumerate(words) if word.startswith("-I"))
         # ccache does not notice a header that newly shadows another.
-        return ["env", "CCACHE_DISABLE=1", *words[:at], f"-I{self._sources}", *words[at:], "-w",
-                f"-ffile-prefix-map={self._sources}=.", *self._build.planted_flags]
+        return ["env", "CCACHE_DISABLE=1", *words[:at], f"-I{self._sources}", f"--embed-dir={self._sources}",
+                *words[at:], "-w", f"-ffile-prefix-map={self._sources}=.", *self._build.planted_flags]
 
 
 def apply(defect: Defect, sources: Path) -> None:

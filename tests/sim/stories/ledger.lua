@@ -6,6 +6,15 @@ function stories.quiet(c)
   c:settle()
 end
 
+-- The followers still answer, so the leader stays. Its entry is overdue from 2 s to 10 s.
+function stories.hung_followers(c)
+  for _, node in ipairs(c:nodes()) do
+    if node ~= c:leader() then node:disk{ stuck = "10s" } end
+  end
+  c:go(function() c:leader():propose{ type = "DeleteFile", path = "db/absent.parquet" } end)
+  c:sleep(20)
+end
+
 function stories.writer_cut_off(c)
   c.net:isolate(c:node("writer-1"), { for_ = "20s" })
   c:node("writer-1"):flush{ files = 10, bytes = "1KiB", every = "1s" }

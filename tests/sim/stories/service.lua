@@ -102,16 +102,6 @@ function stories.power_off(c)
   fail_writer(c, function(machine) machine:power_off() end)
 end
 
--- The followers still answer, so the leader stays. The entry is overdue from 2 s to 10 s.
-function stories.hung_followers(c)
-  statefulsets(c)
-  for _, node in ipairs(c:nodes()) do
-    if node ~= c:leader() then node:disk{ stuck = "10s" } end
-  end
-  c:go(function() c:leader():propose{ type = "DeleteFile", path = "db/absent.parquet" } end)
-  c:sleep(20)
-end
-
 function stories.power_cycle(c)
   fail_writer(c, function(machine)
     machine:power_off()

@@ -62,6 +62,7 @@ static const struct {
       {"availability.no_reader.seconds", 0, 0}}},
     {{"story=quiet", "readers=0"},
      {{"visible_seconds.arrived", 5, 5}, {"visible_seconds.max", 0, 0.1}}},
+    {{"story=hung_followers"}, {{"availability.no_leader.seconds", 7.9, 8.1}}},
     /* The waits are about 20, 19, ... 11 s and 0 s. */
     {{"story=writer_cut_off"},
      {{"visible_seconds.p50", 15, 15.9},

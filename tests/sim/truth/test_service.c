@@ -63,8 +63,6 @@ static const struct {
     {{"story=pause_all", LIMIT("no_reader=1s"), "readers=0"}, "no reader answers queries for 2 s"},
     {{"story=refill", LIMIT("no_leader=0")}, NULL},
     {{"story=power_off", LIMIT("no_leader=0")}, "the cluster has no leader"},
-    {{"story=hung_followers", LIMIT("no_leader=7s")}, "register new files for 8 s"},
-    {{"story=hung_followers", LIMIT("no_leader=9s")}, NULL},
     {{"story=writer_cut_off", LIMIT("unregistered=0"), "writers=3"}, NULL},
     {{"story=writer_cut_off", LIMIT("unregistered=1"), "release=arc-26.09", "writers=3"},
      "db-writer-0 acknowledges 2 files that the cluster never registers"},
