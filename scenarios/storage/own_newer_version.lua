@@ -17,7 +17,7 @@ return {
     c:snapshot(writer) -- so that it knows its peers right after the restart
     c:node("reader-1"):kill{} -- the third vote
     c.net:link(leader, writer, { latency = c.params.distance })
-    writer:rewrite(path, { bytes = "20KiB" })
+    c:go(function() writer:rewrite(path, { bytes = "20KiB" }) end)
     c:sleep("200ms")
     writer:kill{ host = true }
     c:sleep("300ms")
