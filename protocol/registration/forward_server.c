@@ -73,28 +73,33 @@ static bool is_authentic(const struct rp_forward_host *host, const struct rp_for
                RP_AUTH_OK;
 }
 
-/* A late command must not undo what came since. Without a number, the connection shows the order: a sender has only one,
- * and leaves it when a request on it fails. */
-static bool is_overtaken(const struct rp_forward_host *host, struct rp_view sender,
-                         struct rp_view nonce)
-{
-    const enum rp_order_verdict order = host->judge_order == NULL
-                                            ? RP_ORDER_UNNUMBERED
-                                            : host->judge_order(host->context, sender, nonce);
-    if (order != RP_ORDER_UNNUMBERED) {
-        return order == RP_ORDER_OVERTAKEN;
-    }
-    return host->traits->forward_order == RP_FORWARD_ORDER_LATEST_CONNECTION &&
-           host->is_latest_connection != NULL &&
-           !host->is_latest_connection(host->context, sender, host->connection);
-}
-
 /* behaviour.md 3: a command that was held back over an election could undo what another leader has committed. */
 static bool is_of_other_term(const struct rp_forward_host *host,
                              const struct rp_forward_apply *request)
 {
     return host->process != 0 && rp_nonce_process(request->nonce) != 0 &&
            rp_nonce_position(request->nonce) != host->term(host->context);
+}
+
+/* A late command must not undo what came since. Without a number, the connection shows the order: a sender has only one,
+ * and leaves it when a request on it fails. */
+static enum rp_forward_verdict judge_lateness(const struct rp_forward_host *host,
+                                              const struct rp_forward_apply *request)
+{
+    if (is_of_other_term(host, request)) {
+        return RP_FORWARD_WRONG_TERM;
+    }
+    const enum rp_order_verdict order =
+        host->judge_order == NULL
+            ? RP_ORDER_UNNUMBERED
+            : host->judge_order(host->context, request->node_id, request->nonce);
+    if (order != RP_ORDER_UNNUMBERED) {
+        return order == RP_ORDER_OVERTAKEN ? RP_FORWARD_OVERTAKEN : RP_FORWARD_PROPOSE;
+    }
+    const bool is_judged = host->traits->forward_order == RP_FORWARD_ORDER_LATEST_CONNECTION &&
+                           host->judge_connection != NULL;
+    return is_judged ? host->judge_connection(host->context, request->node_id, host->connection)
+                     : RP_FORWARD_PROPOSE;
 }
 
 /* behaviour.md 4: readers may not. */
@@ -193,13 +198,8 @@ static enum rp_forward_verdict judge_request(const struct rp_forward_host *host,
     if (!host->is_leader(host->context)) {
         return RP_FORWARD_NOT_LEADER;
     }
-    if (is_overtaken(host, request->node_id, request->nonce)) {
-        return RP_FORWARD_OVERTAKEN;
-    }
-    if (is_of_other_term(host, request)) {
-        return RP_FORWARD_WRONG_TERM;
-    }
-    return judge_command(host, request, role, arena);
+    const enum rp_forward_verdict lateness = judge_lateness(host, request);
+    return lateness != RP_FORWARD_PROPOSE ? lateness : judge_command(host, request, role, arena);
 }
 
 /* ---- The session ----------------------------------------------------------------------------- */
@@ -363,7 +363,7 @@ static void take_request(struct rp_forward_server *server, uint8_t type, struct 
         return;
     }
     decide(server, server->last_ticket, server->verdict, NULL);
-    if (server->verdict == RP_FORWARD_OVERTAKEN) {
+    if (server->verdict == RP_FORWARD_OVERTAKEN || server->verdict == RP_FORWARD_WRONG_TERM) {
         close_session(server); /* should the sender be there after all, it dials anew */
     }
 }

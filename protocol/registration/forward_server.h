@@ -24,10 +24,10 @@ enum rp_forward_verdict {
     RP_FORWARD_TYPE_REFUSED,
     RP_FORWARD_ROLE_REFUSED,
     RP_FORWARD_APPLY_FAILED,   /* not of the checks: what came of the proposal */
-    RP_FORWARD_OVERTAKEN,      /* after NOT_LEADER: given up by its sender; answered, then closed */
+    RP_FORWARD_OVERTAKEN,      /* after WRONG_TERM: given up by its sender; answered, then closed */
     RP_FORWARD_ORIGIN_REFUSED, /* after ROLE_REFUSED: it registers a file in another's name */
     RP_FORWARD_WRONG_PROCESS, /* before REPLAY: it names another process, so its nonce is not used up */
-    RP_FORWARD_WRONG_TERM, /* after NOT_LEADER: it was signed in another Raft term */
+    RP_FORWARD_WRONG_TERM, /* after NOT_LEADER: it or its connection is of another Raft term; answered, then closed */
     RP_FORWARD_VERDICT_COUNT
 };
 /* Code and error text of the ack, constants; both empty for RP_FORWARD_PROPOSE. */
@@ -58,9 +58,11 @@ struct rp_forward_host {
     /* Judges the request's number (request_order.h). NULL means that no request has one. */
     enum rp_order_verdict (*judge_order)(void *context, struct rp_view node_id,
                                          struct rp_view nonce);
-    /* For a request without a number: is its connection the latest of this sender? True makes it so: the
-     * sender has given up whatever is still on its way on earlier ones. NULL: yes. */
-    bool (*is_latest_connection)(void *context, struct rp_view node_id, uint64_t connection);
+    /* Judges a request without a number by its connection. Returns RP_FORWARD_WRONG_TERM if that is older than the
+     * leadership, and RP_FORWARD_OVERTAKEN if the sender has used a later one. Otherwise it becomes the sender's latest,
+     * and the result is RP_FORWARD_PROPOSE. NULL accepts every connection. */
+    enum rp_forward_verdict (*judge_connection)(void *context, struct rp_view node_id,
+                                                uint64_t connection);
     uint64_t connection; /* of this session, in the order of acceptance */
 };
 

@@ -102,12 +102,13 @@ static inline bool bound_sender(void *context, struct rp_view node_id)
     return facts.is_bound;
 }
 
-static inline bool latest_connection(void *context, struct rp_view node_id, uint64_t connection)
+static inline enum rp_forward_verdict judge_connection(void *context, struct rp_view node_id,
+                                                       uint64_t connection)
 {
     (void)context;
     ck_assert(is_the_sender(node_id));
     ck_assert_uint_eq(connection, 7);
-    return !facts.is_overtaken;
+    return facts.is_overtaken ? RP_FORWARD_OVERTAKEN : RP_FORWARD_PROPOSE;
 }
 
 static inline void setup_release(enum rp_release release)
@@ -140,7 +141,7 @@ static inline void setup_release(enum rp_release release)
                                    .find_sender = sender,
                                    .is_leader = leader,
                                    .is_bound_sender = bound_sender,
-                                   .is_latest_connection = latest_connection,
+                                   .judge_connection = judge_connection,
                                    .connection = 7};
     ck_assert_int_eq(rp_forward_server_new(&host, &server), 0);
     facts.is_fresh_nonce = facts.has_consensus = facts.is_known = facts.is_leader = true;

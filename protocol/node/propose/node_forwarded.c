@@ -229,17 +229,20 @@ static enum rp_order_verdict host_judge_order(void *context, struct rp_view send
     return node_judge_order(context, RP_AUTH_FORWARD, sender, nonce);
 }
 
-static bool host_is_latest_connection(void *context, struct rp_view sender, uint64_t connection)
+static enum rp_forward_verdict host_judge_connection(void *context, struct rp_view sender,
+                                                     uint64_t connection)
 {
     struct rp_node *node = context;
     const struct rp_peer *peer = rp_peers_get(node->peers, sender);
     node_forwarded_leader_changed(node); /* consensus may not have reported it yet */
-    if (peer == NULL || connection <= node->proposals->forward_floor ||
-        connection < peer->forward_connection) {
-        return false;
+    if (connection <= node->proposals->forward_floor) {
+        return RP_FORWARD_WRONG_TERM;
+    }
+    if (peer == NULL || connection < peer->forward_connection) {
+        return RP_FORWARD_OVERTAKEN;
     }
     rp_peers_forwarded(node->peers, sender, connection);
-    return true;
+    return RP_FORWARD_PROPOSE;
 }
 
 static void on_received(void *session, struct rp_chunk chunk)
@@ -279,7 +282,7 @@ void node_forwarded_begin(struct node_inbound *inbound, struct rp_view payload, 
         .term = host_term,
         .is_bound_sender = node_is_bound_sender,
         .judge_order = host_judge_order,
-        .is_latest_connection = host_is_latest_connection,
+        .judge_connection = host_judge_connection,
         .connection = inbound->number,
     };
     if (session == NULL || rp_forward_server_new(&host, &session->server) != 0) {
