@@ -58,17 +58,6 @@ check_clocks()
 
 # ---- Certificate authorities ----------------------------------------------------------------------------------------
 
-# make_certificate AUTHORITY NAME: writes NAME.pem and NAME.key, for 127.0.0.1.
-make_certificate()
-{
-    [ -e "$1.ca" ] || openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj "/CN=$1" \
-        -keyout "$1.ca.key" -out "$1.ca" 2>openssl.log
-    openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$2" -keyout "$2.key" -out "$2.csr" \
-        2>openssl.log
-    echo 'subjectAltName = IP:127.0.0.1' >names.txt
-    openssl x509 -req -in "$2.csr" -CA "$1.ca" -CAkey "$1.ca.key" -CAcreateserial -days 2 -extfile names.txt \
-        -out "$2.pem" 2>openssl.log
-}
 # start_tls AUTHORITY NAME ARGUMENT...
 start_tls()
 {

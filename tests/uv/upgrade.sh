@@ -1,10 +1,11 @@
 #!/bin/sh
-# Upgrades three real nodes one by one while files are flushed, rolls one back and forth, and checks that every confirmed
-# file is intact on every node and that all nodes report one cluster id.
+# Upgrades three real nodes one by one while files are flushed, replaced and deleted. Checks that every node has exactly
+# the confirmed version of each file, and that all nodes report one cluster id.
 #
-# usage: upgrade.sh PROGRAM SOURCES [OLDER_PROGRAM]
+# usage: upgrade.sh PROGRAM SOURCES [OLDER_PROGRAM [tls]]
 #
-# Without OLDER_PROGRAM, PROGRAM stands in for it, and starts on the data folders that version d27a3110 stored.
+# With OLDER_PROGRAM, the whole cluster is also rolled back, and upgraded again. Without it, PROGRAM stands in for it,
+# and starts on the data folders that version d27a3110 stored.
 set -eu
 older=$(realpath "${3:-$1}")
 # shellcheck source=tests/cli/lib.sh
@@ -29,17 +30,30 @@ await_ready()
     expect_voters 3 "$(control_of "$1")"
 }
 
-# Flushes to both writers in turn until the file `enough` exists. A flush to a node that is down is not confirmed.
+# flush_to WRITER FILE BYTES: succeeds if the flush is confirmed, and leaves its answer in answer.txt.
+flush_to()
+{
+    head -c "$3" /dev/urandom >"$2"
+    "$older" flush --node "$(control_of "$1")" "$2" >answer.txt 2>error.txt
+}
+
+# Flushes to both writers in turn until the file `enough` exists. Of every four files, one is then replaced, and one is
+# deleted. A request to a node that is down is not confirmed, and leaves its file unchecked.
 load()
 {
     number=0
     while [ -d "$scratch" ] && [ ! -e enough ]; do
         number=$((number + 1))
-        head -c $((1000 + number % 7 * 30000)) /dev/urandom >"load-$number.parquet"
-        if "$older" flush --node "$(control_of "writer-$((number % 2 + 1))")" "load-$number.parquet" >answer.txt 2>error.txt; then
-            cat answer.txt >>confirmed.txt
+        writer=writer-$((number % 2 + 1)) file=load-$number.parquet
+        if flush_to "$writer" "$file" $((1000 + number % 7 * 30000)); then
+            read -r path _ <answer.txt
+            case $((number / 2 % 4)) in
+            0) ! flush_to "$writer" "$file" 500 || cat answer.txt >>confirmed.txt ;;
+            1) "$older" delete --node "$(control_of "$writer")" "$path" >>deleted.txt 2>error.txt || true ;;
+            *) cat answer.txt >>confirmed.txt ;;
+            esac
         fi
-        rm "load-$number.parquet"
+        rm "$file"
         sleep 0.02
     done
 }
@@ -73,6 +87,11 @@ has_all()
     [ ! -s lacking.txt ]
 }
 
+has_no_deleted_file()
+{
+    ! hashes "$1" | grep -F -f deleted.txt >kept.txt
+}
+
 have_one_id()
 {
     for node in $nodes; do
@@ -82,6 +101,12 @@ have_one_id()
 }
 
 : >confirmed.txt
+: >deleted.txt
+if [ "${4:-}" = tls ]; then
+    make_certificate authority node
+    export ARC_CLUSTER_TLS_ENABLED=true ARC_CLUSTER_TLS_CERT_FILE=node.pem ARC_CLUSTER_TLS_KEY_FILE=node.key \
+        ARC_CLUSTER_TLS_CA_FILE=authority.ca
+fi
 first=--bootstrap
 if [ $# -lt 3 ]; then
     tar -xzf "$sources/tests/data/stored/cluster.tar.gz" --strip-components 1
@@ -107,19 +132,24 @@ pids="$pids $loader"
 await_load
 replace reader-1 "$newer"
 replace writer-1 "$newer"
-if [ $# -ge 3 ]; then
-    replace writer-2 "$newer"
-    replace writer-2 "$older"
-    replace reader-1 "$newer"
-fi
 replace writer-2 "$newer"
+if [ $# -ge 3 ]; then
+    for replaced in $nodes; do
+        replace "$replaced" "$older"
+    done
+    for replaced in $nodes; do
+        replace "$replaced" "$newer"
+    done
+fi
 : >enough
 stop "$loader"
 
 awk '{ print $2 "  ./" $1 }' confirmed.txt | LC_ALL=C sort >wanted.txt
 for node in $nodes; do
     until_true 60 has_all "$node" || fail "$node lacks confirmed files: $(cat lacking.txt "$node.log")"
+    until_true 60 has_no_deleted_file "$node" || fail "$node keeps deleted files: $(cat kept.txt)"
 done
+[ -s deleted.txt ] || fail "no deletion was confirmed: $(cat error.txt)"
 until_true 20 have_one_id || fail "the nodes disagree on the cluster id: $(cat ids.txt)"
-echo "$(wc -l <wanted.txt) confirmed files, $failures failures, $(cat ids.txt)"
+echo "$(wc -l <wanted.txt) confirmed files, $(wc -l <deleted.txt) deletions, $failures failures, $(cat ids.txt)"
 finish
