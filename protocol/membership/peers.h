@@ -72,7 +72,9 @@ struct rp_peer_source {
     rp_time_ns next_sample_ns;   /* until then, it is not compared with running downloads */
     /* When a fetch last timed out; 0: delivered since, or never. The peer is asked last for RP_STALLED_NS. */
     rp_time_ns stalled_ns;
-    bool is_slow; /* that fetch delivered bytes, so no attempt omits the peer */
+    uint64_t stalled_bytes; /* what that fetch delivered */
+    bool is_slow;           /* it delivered some, so no attempt omits the peer */
+    bool is_unclear;        /* the last search for a holder got no clear answer from the peer */
 };
 
 /* A known node. Lent: valid until the next change of this node's record. What each heartbeat needs comes last,

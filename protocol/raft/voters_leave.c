@@ -294,8 +294,8 @@ static bool is_proven_alive(const struct rp_members *members, uint64_t raft_id)
                                                            2 * members->election_timeout_ns);
     const bool has_stored = is_proof_requested(members) &&
                             members_stored_index(members, raft_id) >= members->proof_index;
-    return is_counted_on(members, raft_id) &&
-           ((has_answered && has_stored) || raft_id == members->raft->id);
+    return is_counted_on(members, raft_id) && has_stored &&
+           (has_answered || raft_id == members->raft->id);
 }
 
 static void poll_member(struct rp_members *members, uint64_t raft_id)

@@ -99,9 +99,20 @@ static void resume(void *context, uint64_t argument)
     flush_next(context);
 }
 
+/* behaviour.md 1.9: the time limit of a rewrite also applies while it waits for its path's registration. */
+static bool awaits_commit(const struct sim_flush *flush, int error)
+{
+    return error == RP_ERR_FULL && flush->spec.is_update &&
+           sim_world_traits(flush->world, flush->pod->life_release)->acknowledgement ==
+               RP_ACKNOWLEDGED_WHEN_KEPT;
+}
+
 /* For how long a file is offered again that cannot be stored now. */
 static rp_time_ns patience_of(const struct sim_flush *flush, int error)
 {
+    if (awaits_commit(flush, error)) {
+        return RP_CONFIRM_TIMEOUT_NS;
+    }
     return error == RP_ERR_FULL && flush->spec.patience_ns < FULL_WAIT_NS ? FULL_WAIT_NS
                                                                           : flush->spec.patience_ns;
 }
@@ -115,7 +126,8 @@ static void offer_later(struct sim_flush *flush, int error)
     }
     flush->failed_ns = flush->failed_ns == 0 ? now_ns : flush->failed_ns;
     if (now_ns - flush->failed_ns >= patience_of(flush, error)) {
-        end_flush(flush, flush->spec.patience_ns > 0 ? RP_ERR_TIMEOUT : error);
+        const bool has_waited = flush->spec.patience_ns > 0 || awaits_commit(flush, error);
+        end_flush(flush, has_waited ? RP_ERR_TIMEOUT : error);
         return;
     }
     schedule(flush, SIM_FLUSH_RETRY_NS, resume);

@@ -64,6 +64,26 @@ run run large.lua -q --at 0.05
 has '^  reader-47 +reader +down ' "the unusual node of a large cluster"
 [ "$(wc -l <out.txt)" -le 60 ] || fail "a large cluster: $(cat out.txt)"
 
+# A starting node names the running member that keeps it from giving up a file.
+cat >waits.lua <<'LUA'
+return { name = "waits", params = { fault = "" }, cluster = { writers = 3, readers = 0 }, closing = "short",
+  expect = { may_have_no_effect = true, at_most = { never_visible = "any" } },
+  run = function(c)
+    local holder = c:node("writer-2")
+    c:attacker{ on_path = "all" }:drop{ type = "FetchFile", to = holder }
+    holder:flush{}
+    c:sleep("1s")
+    if c.params.fault == "clock" then holder:clock{ skew = "20m" } end
+    if c.params.fault == "port" then c.net:refuse(holder) end
+    c:add{ role = "reader" }
+    c:sleep("7m")
+  end }
+LUA
+for fault in clock port fetches; do
+    run run waits.lua -q --set "fault=$fault" --at 400
+    has 'it lacks files, and cannot ask writer-2, which runs' "a holder's $fault"
+done
+
 # The shortcuts skip events, and coarse pieces move between events.
 cat >short.lua <<'LUA'
 return { name = "short", shortcuts = true, cluster = { writers = 3, readers = 2, files = { count = 50 } },

@@ -27,12 +27,17 @@ return {
     c:settle()
 
     local writer = c:node("writer-2")
+    local replaced = writer:flush{ bytes = 1000 }[1]
+    c:settle()
     c.net:isolate(writer)
     local began_s = c:now()
     local _, reason = writer:rewrite(path)
     c:check(reason == "timed out" and c:now() - began_s < 11, "the rewrite does not time out after 10 s")
+    writer:flush{ path = replaced, bytes = 1000 }
+    began_s, _, reason = c:now(), writer:rewrite(replaced)
+    c:check(reason == "timed out" and c:now() - began_s < 11, "the wait for a registration has no such limit")
     c.net:heal()
-    c:wait(function() return c:manifest()[1].sha256 == writer:sha256(path) end, "1m", "the rewrite applies")
+    c:wait(function() return c:node("writer-1"):sha256(path) == writer:sha256(path) end, "1m", "the rewrite applies")
     c:settle()
   end,
 }

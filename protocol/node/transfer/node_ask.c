@@ -123,6 +123,14 @@ static const struct rp_peer *next_peer_of_any_pass(struct node_ask *ask)
     return peer;
 }
 
+static void note_answer(struct node_ask *ask, const struct rp_peer *peer, bool is_unclear)
+{
+    ask->is_doubtful |= is_unclear;
+    if (peer != NULL && ask->sampled == NULL) {
+        rp_peers_source(ask->fetch.node->peers, peer->id)->is_unclear = is_unclear;
+    }
+}
+
 static void query_next_peer(struct node_ask *ask)
 {
     const struct rp_peer *peer;
@@ -130,7 +138,7 @@ static void query_next_peer(struct node_ask *ask)
         if (peer->state == RP_PEER_HEALTHY && send_request(ask, peer, 0)) {
             return;
         }
-        ask->is_doubtful = ask->is_doubtful || !is_peer_long_silent(ask, peer);
+        note_answer(ask, peer, !is_peer_long_silent(ask, peer));
     }
     finish_query_with_answer(ask, ask->is_doubtful ? NODE_ASK_UNTOLD : NODE_ASK_BY_NONE);
 }
@@ -209,7 +217,7 @@ static bool on_fetch_action(void *owner, const struct rp_fetch_action *action)
         finish_query_with_answer(ask, NODE_ASK_HELD);
     } else if (peer == NULL || has_ack || ask->sampled != NULL ||
                !resume_or_report_bad_checksum(ask, peer, action)) {
-        ask->is_doubtful |= !has_ack || ack->is_ok || ack->code != RP_ACK_CODE_NOT_FOUND;
+        note_answer(ask, peer, !has_ack || ack->is_ok || ack->code != RP_ACK_CODE_NOT_FOUND);
         ask->is_doubtful |= has_ack && ack->is_downloading && ask->needs_proof;
         query_next_peer(ask);
     }

@@ -232,7 +232,7 @@ bool node_source_may_sample(void *owner, const struct rp_peer *peer)
 }
 
 /* Returns how long the whole file would take at the peer whose sample has ended. */
-static rp_time_ns sampled_duration(const struct node_worker *worker,
+static rp_time_ns sampled_duration(const struct node_worker *worker, const struct rp_peer *peer,
                                    const struct rp_fetch_action *end)
 {
     const uint64_t size_bytes = (uint64_t)worker->entry->size_bytes;
@@ -244,7 +244,13 @@ static rp_time_ns sampled_duration(const struct node_worker *worker,
         (is_small && worker->state != NODE_WORKER_COMPARING)) {
         return ESTIMATE_MAX_NS;
     }
-    /* A peer that sends a burst and then stalls delivers that much for each fetch timeout. */
+    /* A peer that sends a burst and then stalls delivers that much for each fetch timeout. The burst may outlast a
+     * sample, so a recent timeout counts unless the sample has got further. */
+    if (!node_source_is_responsive(peer, node_now(worker->node)) &&
+        peer->source.stalled_bytes >= end->sunk_bytes) {
+        return extrapolate(worker->node->config.replication_fetch_timeout_ns,
+                           peer->source.stalled_bytes, size_bytes);
+    }
     if (end->error == RP_ERR_TIMEOUT &&
         worker->ask.received_ns - worker->ask.asked_ns < RP_SOURCE_SAMPLE_NS / 2) {
         return extrapolate(worker->node->config.replication_fetch_timeout_ns, end->sunk_bytes,
@@ -259,7 +265,7 @@ bool node_source_sampled(void *owner, const struct rp_peer *peer, const struct r
 {
     struct node_worker *worker = owner;
     struct rp_node *node = worker->node;
-    if (!is_sooner(worker, peer, sampled_duration(worker, end))) {
+    if (!is_sooner(worker, peer, sampled_duration(worker, peer, end))) {
         rp_peers_source(node->peers, peer->id)->next_sample_ns =
             node_now(node) + MEMORY_FACTOR * RP_SOURCE_SAMPLE_NS * rp_peers_count(node->peers);
         return false;

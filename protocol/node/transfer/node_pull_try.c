@@ -562,6 +562,7 @@ static void judge_peer(struct node_worker *worker, const struct rp_fetch_action 
         node_source_adjust_limit(worker, source, false);
     } else if (is_out_of_time(worker, action)) {
         source->stalled_ns = node_now(worker->node);
+        source->stalled_bytes = worker->sunk_bytes;
         source->is_slow = worker->sunk_bytes > 0 || node_sink_is_busy(&worker->sink);
         node_source_adjust_limit(worker, source, true);
     }

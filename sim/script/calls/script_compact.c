@@ -208,12 +208,14 @@ const struct script_call script_compact_calls[] = {
                 "Gives a registered file new content, as a deletion of rows does.",
                 SCRIPT_PARAMETERS({"path", SCRIPT_PATH}), .options = rewrite_options,
                 .result = SCRIPT_SUCCESS,
-                .details = "In `current` the call returns after the commit. It returns nil and the "
-                           "reason if the file was replaced, merged or deleted first. After 10 s "
-                           "without a commit the reason is \"timed out\", and the rewrite may "
-                           "still apply. Arc's releases return once the file is stored. An "
-                           "acknowledged rewrite is a write, so it counts as lost if the old rows "
-                           "stay."),
+                .details =
+                    "In `current` the call returns after the commit. It returns nil and the "
+                    "reason if the file was replaced, merged or deleted first. After 10 s "
+                    "without a commit, not counting the disk's time or the wait for a new file's "
+                    "registration, the reason is \"timed out\", and the rewrite may "
+                    "still apply. Arc's releases return once the file is stored. An "
+                    "acknowledged rewrite is a write, so it counts as lost if the old rows "
+                    "stay."),
     SCRIPT_CALL("n:query", node_query, LOOK, UNGUARDED,
                 "Reports what a query on the node would see.", .options = query_options,
                 .result =
