@@ -2,7 +2,7 @@
 
 #include "protocol/base/panic.h"
 
-/* Returns true if the tag is that of the known process, or of a newer one that a heartbeat has announced. So a restarted
+/* Returns true if the tag is that of the known process, or of a newer one that a request has announced. So a restarted
  * sender is accepted before its join is known. Only its first command retires the known process, because a process on a
  * copy of the data folder sends heartbeats too, and is then refused (behaviour.md 17). */
 static bool is_live(const struct rp_request_order *order, enum rp_request_series series,
@@ -17,8 +17,8 @@ static bool is_live(const struct rp_request_order *order, enum rp_request_series
 }
 
 enum rp_order_verdict rp_request_order_judge(struct rp_request_order *order, enum rp_auth_kind kind,
-                                             struct rp_view nonce, uint64_t raft_id,
-                                             uint64_t session)
+                                             struct rp_view nonce, uint64_t stated_session,
+                                             uint64_t raft_id, uint64_t session)
 {
     RP_ASSERT(kind == RP_AUTH_HEARTBEAT || kind == RP_AUTH_LEAVE || kind == RP_AUTH_FORWARD);
     if (rp_nonce_process(nonce) == 0) {
@@ -26,15 +26,15 @@ enum rp_order_verdict rp_request_order_judge(struct rp_request_order *order, enu
     }
     const struct rp_request_number number = rp_nonce_number(nonce);
     if (kind == RP_AUTH_HEARTBEAT) {
-        const uint64_t stated_session = rp_nonce_position(nonce);
+        stated_session = rp_nonce_position(nonce);
         if (stated_session == 0) {
             order->is_numbering = false; /* The node runs 0.6.0, perhaps after a roll-back. */
             return RP_ORDER_UNNUMBERED;
         }
-        if (stated_session > session &&
-            number.sender_tag == rp_sender_tag(raft_id, stated_session)) {
-            order->stated_session = stated_session;
-        }
+    }
+    if (stated_session > session && number.sender_tag == rp_sender_tag(raft_id, stated_session) &&
+        (kind == RP_AUTH_HEARTBEAT || stated_session > order->stated_session)) {
+        order->stated_session = stated_session;
     }
     const enum rp_request_series series = rp_request_series_of(kind);
     if (!is_live(order, series, number.sender_tag, raft_id, session)) {

@@ -21,7 +21,7 @@ static inline enum rp_request_series rp_request_series_of(enum rp_auth_kind kind
 /* What a receiver remembers of one sender. It begins as all zeros. */
 struct rp_request_order {
     struct rp_request_number highest[RP_SERIES_COUNT];
-    uint64_t stated_session; /* by the last heartbeat of a process that was not known yet */
+    uint64_t stated_session; /* by the last request of a process that was not known yet */
     bool is_numbering;       /* the sender numbers its requests, which 0.6.0 and Arc do not */
 };
 
@@ -32,9 +32,9 @@ enum rp_order_verdict {
 };
 
 /* Judges an authentic request with a new nonce, and remembers its number unless it is overtaken. `raft_id` and `session`
- * identify the sender's latest known process. */
+ * identify the sender's latest known process. `stated_session` is the one that a command has proved, or 0. */
 enum rp_order_verdict rp_request_order_judge(struct rp_request_order *order, enum rp_auth_kind kind,
-                                             struct rp_view nonce, uint64_t raft_id,
-                                             uint64_t session);
+                                             struct rp_view nonce, uint64_t stated_session,
+                                             uint64_t raft_id, uint64_t session);
 
 #endif

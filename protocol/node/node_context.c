@@ -51,8 +51,7 @@ void node_token(struct rp_node *node, char hex_out[RP_NONCE_HEX])
     rp_hex_write(bytes, hex_out);
 }
 
-/* Returns the session under which this process numbers its requests, or 0 if it does not. */
-static uint64_t numbering_session(const struct rp_node *node)
+uint64_t node_numbering_session(const struct rp_node *node)
 {
     return node->traits->request_numbers == RP_REQUESTS_NUMBERED
                ? node_consensus_status(node).session
@@ -67,7 +66,7 @@ void node_nonce(struct rp_node *node, enum rp_auth_kind kind, uint64_t process, 
     node->ports.random.fill(node->ports.random.state, RP_RANDOM_NONCE, bytes, sizeof bytes);
     const bool is_in_series =
         kind == RP_AUTH_HEARTBEAT || kind == RP_AUTH_LEAVE || kind == RP_AUTH_FORWARD;
-    const uint64_t session = is_in_series ? numbering_session(node) : 0;
+    const uint64_t session = is_in_series ? node_numbering_session(node) : 0;
     if (session != 0) {
         const uint32_t tag = rp_sender_tag(node_consensus_status(node).raft_id, session);
         const uint64_t count = ++node->request_counts[rp_request_series_of(kind)];
@@ -81,17 +80,18 @@ void node_nonce(struct rp_node *node, enum rp_auth_kind kind, uint64_t process, 
 }
 
 enum rp_order_verdict node_judge_order(struct rp_node *node, enum rp_auth_kind kind,
-                                       struct rp_view sender, struct rp_view nonce)
+                                       struct rp_view sender, struct rp_view nonce,
+                                       uint64_t stated_session)
 {
     const struct rp_consensus_port *consensus = &node->ports.consensus;
     const struct rp_peer *peer = rp_peers_get(node->peers, sender);
-    if (peer == NULL || !peer->is_bound_fetch || numbering_session(node) == 0) {
+    if (peer == NULL || !peer->is_bound_fetch || node_numbering_session(node) == 0) {
         return RP_ORDER_UNNUMBERED;
     }
     bool is_active = false;
     const uint64_t session = consensus->peer_session(consensus->state, peer->raft_id, &is_active);
-    return rp_request_order_judge(rp_peers_order(node->peers, sender), kind, nonce, peer->raft_id,
-                                  session);
+    return rp_request_order_judge(rp_peers_order(node->peers, sender), kind, nonce, stated_session,
+                                  peer->raft_id, session);
 }
 
 uint64_t node_process_of(const struct rp_node *node, struct rp_view peer_id)
@@ -171,7 +171,8 @@ enum node_request_verdict node_authenticate(struct rp_node *node, const struct r
     }
     node_see(node, &seen);
     if (is_authentic && tuple->kind != RP_AUTH_JOIN &&
-        node_judge_order(node, tuple->kind, tuple->node_id, tuple->nonce) == RP_ORDER_OVERTAKEN) {
+        node_judge_order(node, tuple->kind, tuple->node_id, tuple->nonce, 0) ==
+            RP_ORDER_OVERTAKEN) {
         NODE_SEE(node, .kind = RP_SEE_OVERTAKEN, .code = seen.code, .peer_id = tuple->node_id);
         return NODE_REQUEST_OVERTAKEN;
     }

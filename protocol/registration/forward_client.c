@@ -273,7 +273,7 @@ static bool wants_binding(const struct rp_forward_client *client)
 
 static int encode_request(struct rp_forward_client *client, struct request *request)
 {
-    char mac_hex[RP_SHA256_HEX], bound_hex[RP_SHA256_HEX];
+    char mac_hex[RP_SHA256_HEX], bound_hex[RP_SHA256_HEX], session_hex[RP_SHA256_HEX];
     struct rp_view command = rp_view_make(request->command, request->length_bytes);
     struct rp_view nonce = rp_view_make(request->nonce_hex, RP_NONCE_HEX);
     make_stamp(client, request);
@@ -297,6 +297,17 @@ static int encode_request(struct rp_forward_client *client, struct request *requ
         tuple.kind = RP_AUTH_BOUND_FORWARD;
         error = rp_auth_sign(client->settings.auth, &tuple, bound_hex);
         message.as.forward_apply.bound_hmac = rp_view_make(bound_hex, RP_SHA256_HEX);
+    }
+    /* wire.md 8.14: the leader may not have heard of this process yet. */
+    const uint64_t session = client->is_link_proven || client->settings.session == NULL
+                                 ? 0
+                                 : client->settings.session(client->settings.stamp_context);
+    if (error == 0 && session != 0) {
+        tuple.kind = RP_AUTH_SESSION;
+        tuple.timestamp = (int64_t)session;
+        error = rp_auth_sign(client->settings.auth, &tuple, session_hex);
+        message.as.forward_apply.session = session;
+        message.as.forward_apply.session_hmac = rp_view_make(session_hex, RP_SHA256_HEX);
     }
     rp_buffer_reset(&client->frame);
     return error != 0 ? error

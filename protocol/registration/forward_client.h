@@ -40,6 +40,7 @@ struct rp_forward_client_settings {
     void *stamp_context;
     void (*stamp)(void *context, uint64_t process, char nonce_hex_out[64], int64_t *unix_s_out);
     int64_t (*now_unix_s)(void *context); /* likewise; for signed answers */
+    uint64_t (*session)(void *context);   /* under which requests are numbered, or 0; may be NULL */
 };
 
 enum rp_forward_client_event_kind {

@@ -81,6 +81,21 @@ static bool is_of_other_term(const struct rp_forward_host *host,
            rp_nonce_position(request->nonce) != host->term(host->context);
 }
 
+/* Returns the session that the request proves for its sender, or 0. A session is not a time, so it is always fresh. */
+static uint64_t proven_session(const struct rp_forward_host *host,
+                               const struct rp_forward_apply *request)
+{
+    const struct rp_auth_tuple tuple = {.kind = RP_AUTH_SESSION,
+                                        .nonce = request->nonce,
+                                        .node_id = request->node_id,
+                                        .cluster = host->cluster,
+                                        .timestamp = (int64_t)request->session};
+    const bool is_proven =
+        request->session != 0 && rp_auth_check(host->auth, &tuple, request->session_hmac,
+                                               tuple.timestamp, RP_MAC_TOLERANCE_S) == RP_AUTH_OK;
+    return is_proven ? request->session : 0;
+}
+
 /* A late command must not undo what came since. Without a number, the connection shows the order: a sender has only one,
  * and leaves it when a request on it fails. */
 static enum rp_forward_verdict judge_lateness(const struct rp_forward_host *host,
@@ -92,7 +107,8 @@ static enum rp_forward_verdict judge_lateness(const struct rp_forward_host *host
     const enum rp_order_verdict order =
         host->judge_order == NULL
             ? RP_ORDER_UNNUMBERED
-            : host->judge_order(host->context, request->node_id, request->nonce);
+            : host->judge_order(host->context, request->node_id, request->nonce,
+                                proven_session(host, request));
     if (order != RP_ORDER_UNNUMBERED) {
         return order == RP_ORDER_OVERTAKEN ? RP_FORWARD_OVERTAKEN : RP_FORWARD_PROPOSE;
     }

@@ -57,7 +57,7 @@ struct rp_forward_host {
     bool (*is_bound_sender)(void *context, struct rp_view node_id);
     /* Judges the request's number (request_order.h). NULL means that no request has one. */
     enum rp_order_verdict (*judge_order)(void *context, struct rp_view node_id,
-                                         struct rp_view nonce);
+                                         struct rp_view nonce, uint64_t stated_session);
     /* Judges a request without a number by its connection. Returns RP_FORWARD_WRONG_TERM if that is older than the
      * leadership, and RP_FORWARD_OVERTAKEN if the sender has used a later one. Otherwise it becomes the sender's latest,
      * and the result is RP_FORWARD_PROPOSE. NULL accepts every connection. */

@@ -100,6 +100,7 @@ static bool has_mac(const struct rp_traits *traits, enum rp_auth_kind kind)
     case RP_AUTH_ANSWER: return signs_messages(traits);
     case RP_AUTH_BOUND_FETCH: return traits->fetch_binding != RP_FETCH_BINDING_NONE;
     case RP_AUTH_FORWARD: return traits->follower_proposals == RP_FOLLOWER_FORWARDS;
+    case RP_AUTH_SESSION:
     case RP_AUTH_BOUND_FORWARD: return traits->forward_binding == RP_FORWARD_BINDING_ADDRESSEE;
     case RP_AUTH_BOUND_JOIN:
     case RP_AUTH_FOLDER:
@@ -124,6 +125,7 @@ static const char *label_of(const struct rp_traits *traits, enum rp_auth_kind ki
     case RP_AUTH_BOUND_JOIN: return "bound-join";
     case RP_AUTH_LACKING: return "lacking";
     case RP_AUTH_FOLDER: return "folder";
+    case RP_AUTH_SESSION: return "session";
     case RP_AUTH_REPLICATE_SYNC: return "replicate-sync";
     case RP_AUTH_CACHE_INVALIDATE: return "cache-invalidate";
     default: return "";

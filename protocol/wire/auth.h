@@ -24,7 +24,8 @@ enum rp_auth_kind {
     RP_AUTH_BOUND_JOIN,       /* ours: addressee, and all that the join says of its sender */
     RP_AUTH_LACKING,          /* ours: what the sender lacks, as `command`; without a nonce */
     RP_AUTH_ANSWER,           /* to a join or a forwarded command; the nonce is the request's */
-    RP_AUTH_FOLDER, /* ours: a verdict on a data folder, as `command`; the nonce is the join's */
+    RP_AUTH_FOLDER,  /* ours: a verdict on a data folder, as `command`; the nonce is the join's */
+    RP_AUTH_SESSION, /* ours: the session of a command's sender, in place of the timestamp */
     RP_AUTH_KIND_COUNT
 };
 

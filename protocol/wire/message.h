@@ -164,6 +164,8 @@ struct rp_forward_apply {
     int64_t timestamp;
     struct rp_view hmac;
     struct rp_view bound_hmac; /* ours, key "bound_hmac": kind RP_AUTH_BOUND_FORWARD */
+    uint64_t session;          /* ours: of the sending process, or 0 (wire.md 8.14) */
+    struct rp_view session_hmac;
 };
 
 struct rp_forward_apply_ack {

@@ -201,6 +201,10 @@ static const struct rp_json_field FORWARD_APPLY_FIELDS[] = {
     {TEXT(struct rp_forward_apply, hmac, "hmac")},
     {TEXT(struct rp_forward_apply, bound_hmac, "bound_hmac"), .omit_zero = true,
      .needs = RP_HAS_FORWARD_BINDING},
+    {UINT(struct rp_forward_apply, session, "session"), .omit_zero = true,
+     .needs = RP_HAS_FORWARD_BINDING},
+    {TEXT(struct rp_forward_apply, session_hmac, "session_hmac"), .omit_zero = true,
+     .needs = RP_HAS_FORWARD_BINDING},
 };
 
 static const struct rp_json_field FORWARD_APPLY_ACK_FIELDS[] = {

@@ -62,6 +62,7 @@ static const char *label_of(const struct rp_traits *traits, enum rp_auth_kind ki
     case RP_AUTH_BOUND_JOIN: return "bound-join";
     case RP_AUTH_LACKING: return "lacking";
     case RP_AUTH_FOLDER: return "folder";
+    case RP_AUTH_SESSION: return "session";
     case RP_AUTH_REPLICATE_SYNC: return "replicate-sync";
     case RP_AUTH_CACHE_INVALIDATE: return "cache-invalidate";
     default: return NULL;

@@ -1,6 +1,6 @@
 -- An attacker without the secret withholds a forwarded deletion, which its sender repeats. A new file then gets the
 -- path, and the attacker delivers the deletion. The sender may have restarted meanwhile, with or without its volume.
-local function attack(c, path, restart)
+local function attack(c, path, restart, fields)
   local writer = c:node("writer-2")
   writer:flush{ path = path, bytes = 100 }
   c:settle()
@@ -15,7 +15,7 @@ local function attack(c, path, restart)
   c:wait(function() return writer:up() and writer:ready() end, "1m", "the writer is ready")
   writer:flush{ path = path, bytes = 200 }
   c:settle()
-  local reply = attacker:replay(held)
+  local reply = attacker:replay(held, { fields = fields })
   c:check(reply and reply.error == "overtaken by a later request", "the deletion is not refused as overtaken")
   attacker:stop()
   c:sleep("2s")
@@ -30,11 +30,14 @@ return {
   expect = { at_most = { attacks = 0 } },
   run = function(c)
     attack(c, "db/cpu/a.parquet", function() end)
-    attack(c, "db/cpu/b.parquet", function(writer)
+    local function restart(writer)
       writer:kill()
       writer:clock{ skew = "-1m" }
       writer:start()
-    end)
+    end
+    -- This session is higher than any real one, and has the tag of the first process (wire.md 8.14).
+    attack(c, "db/cpu/forged.parquet", restart, { session = 1 + 0xffffff })
+    attack(c, "db/cpu/b.parquet", restart)
     attack(c, "db/cpu/c.parquet", function(writer)
       return writer:replace{ identity = "stable", volume = "lost" }
     end)

@@ -224,9 +224,9 @@ void node_forwarded_leader_changed(struct rp_node *node)
 }
 
 static enum rp_order_verdict host_judge_order(void *context, struct rp_view sender,
-                                              struct rp_view nonce)
+                                              struct rp_view nonce, uint64_t stated_session)
 {
-    return node_judge_order(context, RP_AUTH_FORWARD, sender, nonce);
+    return node_judge_order(context, RP_AUTH_FORWARD, sender, nonce, stated_session);
 }
 
 static enum rp_forward_verdict host_judge_connection(void *context, struct rp_view sender,

@@ -5,7 +5,7 @@
 
 #define RAFT_ID UINT64_C(0x1234567890abcdef)
 
-enum sender { NUMBERING, OTHER_FOLDER, VERSION_0_6, ARC };
+enum sender { NUMBERING, STATING, OTHER_FOLDER, VERSION_0_6, ARC };
 
 struct step {
     enum rp_auth_kind kind;
@@ -49,6 +49,12 @@ static const struct {
       {BEAT, 9, 1, 7, OVERTAKEN, NUMBERING},
       {COMMAND, 9, 1, 7, LATEST, NUMBERING},
       {COMMAND, 7, 6, 7, OVERTAKEN, NUMBERING}}},
+    {"a command that states its session announces a successor",
+     {{COMMAND, 7, 5, 7, LATEST, NUMBERING},
+      {COMMAND, 9, 1, 7, LATEST, STATING},
+      {COMMAND, 9, 2, 7, LATEST, NUMBERING},
+      {COMMAND, 8, 1, 7, OVERTAKEN, STATING},
+      {COMMAND, 7, 6, 7, OVERTAKEN, STATING}}},
     {"the heartbeat of a copied folder does not lock out the original",
      {{BEAT, 9, 1, 7, LATEST, NUMBERING},
       {BEAT, 7, 4, 7, LATEST, NUMBERING},
@@ -77,9 +83,9 @@ static enum rp_order_verdict judge(struct rp_request_order *order, const struct 
     uint8_t bytes[RP_NONCE_BYTES];
     char hex[2 * RP_NONCE_BYTES];
     memset(bytes, 0xa5, sizeof bytes);
-    const bool is_numbered = step->sender == NUMBERING || step->sender == OTHER_FOLDER;
+    const bool is_numbered = step->sender <= OTHER_FOLDER;
     if (is_numbered) {
-        const uint64_t raft_id = step->sender == NUMBERING ? RAFT_ID : RAFT_ID / 3;
+        const uint64_t raft_id = step->sender == OTHER_FOLDER ? RAFT_ID / 3 : RAFT_ID;
         rp_nonce_set_number(
             bytes, (struct rp_request_number){rp_sender_tag(raft_id, step->session), step->count});
     }
@@ -88,7 +94,8 @@ static enum rp_order_verdict judge(struct rp_request_order *order, const struct 
                       is_numbered && step->kind == BEAT ? step->session : 0);
     }
     rp_hex_write(bytes, hex);
-    return rp_request_order_judge(order, step->kind, rp_view_make(hex, sizeof hex), RAFT_ID,
+    return rp_request_order_judge(order, step->kind, rp_view_make(hex, sizeof hex),
+                                  step->sender == STATING ? step->session : 0, RAFT_ID,
                                   step->known_session);
 }
 
