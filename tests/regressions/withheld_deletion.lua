@@ -35,8 +35,10 @@ return {
       writer:clock{ skew = "-1m" }
       writer:start()
     end
-    -- This session is higher than any real one, and has the tag of the first process (wire.md 8.14).
-    attack(c, "db/cpu/forged.parquet", restart, { session = 1 + 0xffffff })
+    -- The forged session is higher than any real one, and has the tag of the first process (wire.md 8.3, 8.14).
+    local heartbeat = c:attacker{ on_path = "all" }:capture{ type = "Heartbeat", from = "writer-2" }
+    local session = tonumber(heartbeat.fields.auth_nonce:sub(17, 32), 16)
+    attack(c, "db/cpu/forged.parquet", restart, { session = session + 0xffffff })
     attack(c, "db/cpu/b.parquet", restart)
     attack(c, "db/cpu/c.parquet", function(writer)
       return writer:replace{ identity = "stable", volume = "lost" }
