@@ -52,7 +52,8 @@ function(replisim_embed_lua target compiler)
 @rows@{}};
 ]])
     target_sources(${target} PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/lua_modules.c)
-    target_compile_options(${target} PRIVATE --embed-dir=${chunks}) # A planted bug puts its own folder before this one.
+    # A planted bug puts its own folder before this one. Recorded options would name the build folder in the program.
+    target_compile_options(${target} PRIVATE --embed-dir=${chunks} -gno-record-gcc-switches)
     # In some modes, ccache does not notice that an embedded file has changed.
     set_property(TARGET ${target} PROPERTY C_COMPILER_LAUNCHER env CCACHE_DISABLE=1)
 endfunction()
