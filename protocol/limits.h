@@ -39,7 +39,7 @@
 /* Inbound connections of one node; one more is closed at once. */
 #define RP_INBOUND_COUNT_MAX 4096
 /* Messages kept for one cached forward connection. */
-#define RP_FORWARD_QUEUE_MAX 4096
+#define RP_FORWARD_QUEUE_MAX  4096
 #define RP_FORWARD_WINDOW_MAX 64 /* forwarded commands in flight on one connection */
 
 /* wire.md 6 */
