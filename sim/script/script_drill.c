@@ -351,8 +351,8 @@ int script_drill_read(const char *path, uint64_t seed, FILE *log, struct script_
     script->push_tables = script_push_tables;
     script_story_new(script, &(struct script_clock){queue, clock_now, clock_schedule, NULL,
                                                     TASK_COUNT_MAX, UINT64_MAX});
-    const bool is_ok =
-        script_declare_head(script, &declaration) && run_scenario(script, queue, drill_out);
+    const bool is_ok = script_declare_load(script) && script_declare_head(script, &declaration) &&
+                       run_scenario(script, queue, drill_out);
     if (!is_ok) {
         script_copy_error(error_out, script->error);
         script_drill_clear(drill_out);

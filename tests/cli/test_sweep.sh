@@ -85,6 +85,22 @@ runs out.txt >all.txt
 run sweep good --seeds 1..3 --json --jobs 4
 summary out.txt | cmp -s - one.txt || fail "four workers say something else: $(summary out.txt)"
 
+# A single scenario is tallied as its runs end. The first seed is slow, so the others overtake it.
+cat >uneven.lua <<'END'
+local drawn = math.random(1, 1000000)
+return { name = "uneven", closing = "short", run = function(c)
+  c:sleep(c.seed == 1 and "20m" or drawn / 1e6)
+  c:check(c.seed % 2 == 0, "odd")
+end }
+END
+run sweep uneven.lua --seeds 1..9 --json --jobs 4 --db uneven.db
+summary out.txt >tallied.txt
+grep '"seed":4,"verdict"' out.txt | grep -o '"fingerprint":"[^"]*"' >fingerprint.txt
+run sweep uneven.lua --seeds 1..9 --json --db uneven.db --resume
+summary out.txt | cmp -s - tallied.txt || fail "the tally differs from the summary of the database"
+run run uneven.lua --seed 4 --json
+grep -qFf fingerprint.txt out.txt || fail "a sweep shares a number that a file draws while it loads"
+
 for shard in 0 1 2; do
     run sweep good --seeds 1..3 --json --shard $shard/3
     expect 0 '' "shard $shard"

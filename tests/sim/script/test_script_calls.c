@@ -80,6 +80,29 @@ static const struct story_row naturals[] = {
      "c:wait(function() c:metric('m', 1) c:check(true, 'x') c:sometimes('s', true)\n"
      "return c.rng:int(1, 3) > 0 and c:now() >= 1 end, '5s', 'time')",
      NULL, NULL},
+    {"a wait sees a variable that another function changes",
+     "local is_set = false c:at(2, function() is_set = true end)\n"
+     "c:wait(function() return r:ready() and is_set end, '5s') c:check(c:now() == 2, 'late')",
+     NULL, NULL},
+    {"a wait sees a variable that another wait changes",
+     "local is_set = false\n"
+     "c:go(function() c:wait(function() is_set = c:now() >= 1 return false end) end)\n"
+     "c:wait(function() return r:ready() and is_set end, '5s')",
+     NULL, NULL},
+    {"a wait sees a call that follows a changed answer",
+     "r:kill() r:start() c:wait(function() return r:ready() and c:now() >= 9 end, '20s')", NULL,
+     NULL},
+    {"a wait sees a file arrive",
+     "local path = w:flush{}[1]\n"
+     "c:wait(function() return r:ready() and r:has(path) end, '5s') c:check(c:now() < 1, 'late')",
+     NULL, NULL},
+    {"a wait may draw", "c:wait(function() return r:ready() and math.random() < 0.1 end, '1m')",
+     NULL, NULL},
+    {"a wait with unchanged answers is not evaluated",
+     "local count = 0\n"
+     "c:go(function() c:wait(function() count = count + 1 return not r:ready() end) end)\n"
+     "c:sleep('20s') c:check(count <= 2, count .. ' evaluations')",
+     NULL, NULL},
     {"a pod joins without a word",
      "local n = c:add()\n"
      "c:check(n.id == 'reader-4' and not n:up() and not n:ready(), 'it had booted already')\n"

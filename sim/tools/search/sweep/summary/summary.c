@@ -18,7 +18,10 @@
 
 #define MODULE "sim.tools.search.sweep.summary.tally"
 
-struct summary {
+/* A sweep in which more runs overtake a slow one is summarized from its database. */
+#define EARLY_RUNS_MAX 512
+
+struct sweep_summary {
     const struct sweep_plan *plan;
     const struct sweep_source *sources;
     struct sweep_db *db;
@@ -33,6 +36,13 @@ struct summary {
         uint64_t unreached_count;
     } * scenarios;
     json_t *result;
+
+    void (*drive)(struct sweep_summary *summary); /* NULL if the runs come from the database */
+    struct sweep_cursor cursor;                   /* before the next run to be tallied */
+    struct sweep_run
+        *early; /* owned, with their JSON; runs that wait for an earlier one, by falling seed */
+    size_t early_count;
+    bool is_abandoned;
 };
 
 static void push_and_release(lua_State *lua, json_t *value)
@@ -163,7 +173,7 @@ static void set_histogram(lua_State *lua, const char *name, const json_t *parts,
 
 static bool add_run(void *context, const struct sweep_run *run)
 {
-    struct summary *summary = context;
+    struct sweep_summary *summary = context;
     size_t index = 0;
     if (!sweep_plan_has(summary->plan, run->path, run->seed, &index)) {
         return true; /* The run belongs to another sweep, which --force joined to this one. */
@@ -187,6 +197,53 @@ static bool add_run(void *context, const struct sweep_run *run)
                   false);
     lua_call(summary->lua, 3, 0);
     return true;
+}
+
+/* Tallies the early run with the lowest seed. */
+static void add_early_run(struct sweep_summary *summary)
+{
+    const struct sweep_run *run = &summary->early[--summary->early_count];
+    (void)add_run(summary, run);
+    json_decref((json_t *)(uintptr_t)run->result);
+    json_decref((json_t *)(uintptr_t)run->extra);
+}
+
+void sweep_summary_add(struct sweep_summary *summary, const struct sweep_run *run)
+{
+    summary->is_abandoned |= summary->early_count == EARLY_RUNS_MAX;
+    if (summary->is_abandoned) {
+        return;
+    }
+    size_t at = summary->early_count++;
+    for (; at > 0 && summary->early[at - 1].seed < run->seed; at -= 1) {
+        summary->early[at] = summary->early[at - 1];
+    }
+    summary->early[at] = *run;
+    json_incref((json_t *)(uintptr_t)run->result);
+    json_incref((json_t *)(uintptr_t)run->extra);
+
+    struct sweep_cursor cursor = summary->cursor;
+    struct sweep_item next;
+    while (summary->early_count > 0 && sweep_plan_next(summary->plan, &cursor, &next) &&
+           summary->early[summary->early_count - 1].seed == next.seed) {
+        add_early_run(summary);
+        summary->cursor = cursor;
+    }
+}
+
+/* Returns false if the tally is incomplete. */
+static bool add_all_runs(struct sweep_summary *summary)
+{
+    if (summary->drive == NULL) {
+        return sweep_db_each(summary->db, add_run, summary, summary->note) == SWEEP_OK;
+    }
+    summary->early = sim_calloc(EARLY_RUNS_MAX, sizeof *summary->early);
+    summary->drive(summary);
+    while (summary->early_count > 0) { /* A sweep that was stopped leaves gaps. */
+        add_early_run(summary);
+    }
+    free(summary->early);
+    return !summary->is_abandoned;
 }
 
 /* Returns a summary.Plan. */
@@ -217,7 +274,7 @@ static json_t *plan_json(const struct sweep_plan *plan, const struct sweep_sourc
                      (int)plan->shard_index, (int)plan->shard_count, "each_step", each_step);
 }
 
-static json_t *list_missing_runs(struct summary *summary)
+static json_t *list_missing_runs(struct sweep_summary *summary)
 {
     json_t *list = json_array();
     const struct sweep_ranges missing =
@@ -235,7 +292,7 @@ static json_t *list_missing_runs(struct summary *summary)
 }
 
 /* Returns a summary.Totals. */
-static json_t *totals_json(struct summary *summary)
+static json_t *totals_json(struct sweep_summary *summary)
 {
     json_t *missing = list_missing_runs(summary), *scenarios = json_array(), *floors = json_array();
     for (size_t index = 0; index < summary->plan->scenario_count; index++) {
@@ -262,13 +319,13 @@ static json_t *totals_json(struct summary *summary)
 
 static void summarize(lua_State *lua, void *context)
 {
-    struct summary *summary = context;
+    struct sweep_summary *summary = context;
     summary->lua = lua;
     lua_settop(lua, 0);
     sim_lua_push_function(lua, MODULE, "new");
     push_and_release(lua, plan_json(summary->plan, summary->sources));
     lua_call(lua, 1, 1);
-    if (sweep_db_each(summary->db, add_run, summary, summary->note) == SWEEP_OK) {
+    if (add_all_runs(summary)) {
         sim_lua_push_function(lua, MODULE, "finish");
         lua_pushvalue(lua, 1);
         push_and_release(lua, totals_json(summary));
@@ -277,12 +334,10 @@ static void summarize(lua_State *lua, void *context)
     }
 }
 
-json_t *sweep_summarize(const struct sweep_plan *plan, const struct sweep_source *sources,
-                        struct sweep_db *db, char note_out[SWEEP_NOTE_BYTES])
+static json_t *make_summary(struct sweep_summary summary)
 {
-    struct summary summary = {.plan = plan, .sources = sources, .db = db};
+    const struct sweep_plan *plan = summary.plan;
     struct sim_builder error = {0};
-    summary.note = note_out;
     summary.scenarios = sim_calloc(plan->scenario_count, sizeof *summary.scenarios);
     if (many_run_lua(NULL, summarize, &summary, &error) != REPORT_OK) {
         rp_panic(__FILE__, __LINE__, error.bytes);
@@ -294,4 +349,18 @@ json_t *sweep_summarize(const struct sweep_plan *plan, const struct sweep_source
     sweep_seen_clear(&summary.seen);
     free(summary.scenarios);
     return summary.result;
+}
+
+json_t *sweep_summarize(const struct sweep_plan *plan, const struct sweep_source *sources,
+                        struct sweep_db *db, char note_out[SWEEP_NOTE_BYTES])
+{
+    return make_summary((struct sweep_summary){plan, sources, db, .note = note_out});
+}
+
+json_t *sweep_summarize_as_runs_end(const struct sweep_plan *plan,
+                                    const struct sweep_source *sources, struct sweep_db *db,
+                                    void (*drive)(struct sweep_summary *summary))
+{
+    RP_ASSERT(plan->scenario_count == 1 && plan->faults == NULL);
+    return make_summary((struct sweep_summary){plan, sources, db, .drive = drive});
 }
