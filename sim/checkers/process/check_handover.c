@@ -40,6 +40,13 @@ static bool is_healthy_peer(struct check_pod *pod, const struct rp_peer *peer)
            (leader == other || sim_recover_could_serve(world, leader, other));
 }
 
+/* The node lists this peer as dead or leaving. If it is a voter that runs but is cut off, the majority may seem to need its own vote. */
+static bool is_unheard_voter(struct check_pod *pod, const struct rp_peer *peer)
+{
+    struct sim_pod *other = sim_pod_means(pod->pod, peer->id);
+    return !peer->is_self && other != NULL && sim_recover_is_voter(pod->checks->world, other);
+}
+
 static bool has_reason_to_wait(struct check_pod *pod)
 {
     struct rp_node_inspection node;
@@ -54,7 +61,7 @@ static bool has_reason_to_wait(struct check_pod *pod)
          (peer = rp_node_next_listed(sim_pod_node(pod->pod), &cursor)) != NULL;) {
         bool is_awaited =
             !peer->is_self && peer->state != RP_PEER_LEAVING && peer->state != RP_PEER_DEAD;
-        if (is_awaited && !is_healthy_peer(pod, peer)) {
+        if (is_awaited ? !is_healthy_peer(pod, peer) : is_unheard_voter(pod, peer)) {
             return true;
         }
         healthy_count += is_awaited;
