@@ -4,6 +4,9 @@ add_test(NAME rules.mutants_fires
 set_tests_properties(rules.mutants rules.mutants_fires PROPERTIES LABELS unit
     SKIP_RETURN_CODE 77)
 
+add_test(NAME mutants.measures COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_measures.py)
+set_tests_properties(mutants.measures PROPERTIES LABELS source)
+
 # The bench plants defects in the build of the preset `check`.
 if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/check")
     set(bench sh ${CMAKE_CURRENT_SOURCE_DIR}/run.sh --no-build)
@@ -21,6 +24,9 @@ if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/check")
         COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/bench/fuzz_protocol.py ${fetch_patches})
     set_tests_properties(mutants.named mutants.named_sanitized mutants.each_step mutants.fuzz_protocol
         PROPERTIES LABELS long TIMEOUT 1800)
+    add_test(NAME mutants.mechanical
+        COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/bench/mechanical.py 1 --count 24 --budget 5)
+    set_tests_properties(mutants.mechanical PROPERTIES LABELS long TIMEOUT 1800 PROCESSORS 2)
     set_tests_properties(mutants.shrink PROPERTIES LABELS long TIMEOUT 3600)
     set_tests_properties(mutants.named mutants.named_sanitized mutants.fuzz_protocol PROPERTIES PROCESSORS 2)
 endif()
