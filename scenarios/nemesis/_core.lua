@@ -1,6 +1,7 @@
 -- The core ending of everything.lua. The final checks heal all faults first, so they cannot see a node that makes no
 -- progress while a fault stays. This ending gives up to two nodes faults that never heal. The others are the core, which
--- is healthy and has a majority of the votes. Two rules then apply:
+-- is healthy and has a majority of the votes. Its nodes crash or stop and restart, and files are flushed, merged and
+-- deleted. Two rules apply:
 --
 -- 1. Each node of the core gets every file that the core has, in the time that the final checks would allow.
 -- 2. No node that starts meanwhile is ready without such a file.
@@ -143,9 +144,28 @@ local function draw_core(c)
   return members, outsiders
 end
 
+local function is_member(members, node)
+  for _, member in ipairs(members) do
+    if member == node then return true end
+  end
+  return false
+end
+
+--- Deletes a file, and merges some if the core does the merging.
+local function change_files(c, members)
+  local mergers = #c:compactors() > 0 and c:compactors() or { c:primary() }
+  local outside = draw.some(c.rng, mergers, function(node) return not is_member(members, node) end)
+  if #mergers > 0 and #outside == 0 then
+    local is_ok, output = pcall(c.compact, c, { inputs = c.rng:int(2, 4), timeout = 30 })
+    core.demand_files(c, members, { is_ok and output or nil })
+  end
+  local file = draw.any(c.rng, c:manifest())
+  if file then c:delete(file.path) end
+end
+
 --- Restarts the node without some of the files that `keeper` has.
 local function restart_without_files(c, node, keeper, paths)
-  node:kill()
+  if c.rng:chance(0.4) then node:stop() else node:kill() end
   for _, path in ipairs(draw.some(c.rng, paths, c.rng:pick{ 0.5, 1 })) do
     if keeper:has(path) and node:has(path) then node:remove(path) end
   end
@@ -176,10 +196,11 @@ function core.run(c)
   -- A starting node gives files up only after its wait for absent peers.
   local watch_s = (c.drawn.cluster.limits.absent_peer_s or ABSENT_PEER_S) + 60
   local function restart(node)
-    restart_without_files(c, node, members[1], paths)
+    local earlier_paths = paths
+    restart_without_files(c, node, members[1], earlier_paths)
     watch_count = watch_count + 1
     c:go(function()
-      core.watch_readiness(c, members, paths, node, c:now() + watch_s)
+      core.watch_readiness(c, members, earlier_paths, node, c:now() + watch_s)
       watch_count = watch_count - 1
     end)
   end
@@ -191,6 +212,8 @@ function core.run(c)
   core.demand_files(c, members, flush(c, members))
   -- A new process knows nothing about its peers, so it asks the faulty ones again.
   for _ = 1, #members > 1 and RESTART_COUNT or 0 do
+    if rng:chance(0.4) then change_files(c, members) end
+    paths = list_paths(c)
     restart(members[rng:int(2, #members)])
     core.demand_files(c, members, paths)
   end

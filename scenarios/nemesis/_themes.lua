@@ -89,7 +89,7 @@ themes.BUSY = { operations = "query delete", events = "started barrier- walk- st
   faults = "stop stop kill leader fall_behind",
   keys = "replication_queue_size replication_pull_workers" }
 
---- The theme of the sieges (_tiny.lua).
+--- The theme of the chains (_chain.lua).
 ---@type everything.Theme
 themes.SIEGE = { operations = "rewrite delete reuse_name merge burst repeat_request", writers = 2, is_slow = true,
   keys = "replication_queue_size replication_pull_workers replication_retry", limits = "page_size" }

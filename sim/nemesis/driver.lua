@@ -203,6 +203,16 @@ function driver.may_crash(node)
   return latest == nil or latest:may_crash(node)
 end
 
+--- Returns true if the node may stop gracefully and lose its volume now. A nemesis must have started.
+---@param node replisim.Node
+---@return boolean
+function driver.may_discard_volume(node) return assert(latest).native.may_discard_volume(node) end
+
+--- Returns the keys that decide how fast the node can work. A nemesis must have started.
+---@param node replisim.Node
+---@return table<string, number> settings see native_settings in script_nemesis.c
+function driver.settings(node) return assert(latest).native.settings(node) end
+
 --- Returns true while a fault or an action of any nemesis lasts.
 ---@return boolean
 function driver.is_active()

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Tests the tiny runs, busy runs and sieges of everything.lua, the limits that it lowers, and the count of runs without a leader.
+# Tests the tiny runs, busy runs and chains of everything.lua, the limits that it lowers, and the count of runs without a leader.
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
@@ -14,14 +14,16 @@ expect 0 '' "tiny runs"
 [ "$(member events)" -lt $((20 * 20000)) ] || fail "20 tiny runs have $(member events) events"
 [ "$(member vacuous)" -lt 3 ] || fail "$(member vacuous) tiny runs tested nothing"
 
-# Most sieges have a fault of 20 s or more, and `faults` restricts its kind.
-run sweep "$generator" --seeds 1..20 --set siege=1 --json
-expect 0 '' "sieges"
-[ "$(member vacuous)" -lt 2 ] || fail "$(member vacuous) sieges tested nothing"
-[ "$(grep -Ec '"for_ns":[2-4][0-9]{10},' out.txt)" -ge 8 ] || fail "few sieges have a long fault"
+# Chains have many kinds of fault, unless `faults` restricts them.
+run sweep "$generator" --seeds 1..12 --set siege=1 --set busy=0 --set mixed=0 --json
+expect 0 '' "chains"
+[ "$(member vacuous)" -lt 2 ] || fail "$(member vacuous) chains tested nothing"
+for call in n:corrupt n:disk n:hostile c.net:link a:drop; do
+    grep -q "\"call\":\"$call\"" out.txt || fail "no chain calls $call"
+done
 run sweep "$generator" --seeds 1..10 --set siege=1 --set faults=pause --set mixed=0 --json
 kinds=$(grep -o '"nemesis":[0-9]*,"kind":"[a-z_]*"' out.txt | cut -d'"' -f6 | sort -u)
-[ "$kinds" = pause ] || fail "sieges with faults=pause have these faults: $kinds"
+[ "$kinds" = pause ] || fail "chains with faults=pause have these faults: $kinds"
 
 # The shares do not change a seed that they do not select.
 run run "$generator" --seed 1 --set tiny=0 --set siege=0 --set busy=0 --set short_limits=0 --json
@@ -51,8 +53,8 @@ return { name = "shares", closing = "short", run = function(c)
     end
     c:sleep("1us")
   end
-  c:check(busy > 70 and busy < 130, busy .. " are busy")
-  c:check(sieges > 400 and sieges < 500, sieges .. " are sieges")
+  c:check(busy > 20 and busy < 60, busy .. " are busy")
+  c:check(sieges > 410 and sieges < 510, sieges .. " are sieges")
   c:check(lowered > 400 and lowered < 550, lowered .. " lower most limits")
   c:check(receipts > 300, receipts .. " lower the receipts")
 end }

@@ -11,10 +11,10 @@ set -eu
 sources=$1
 shift
 is_recorded=false
-shares="--set siege=0 --set core=0"
+shares="--set siege=0 --set core=0 --set busy=0.1"
 if [ "$*" = --recorded ]; then
     is_recorded=true
-    shares="$shares --set busy=0 --set short_limits=0.2"
+    shares="--set siege=0 --set core=0 --set busy=0 --set short_limits=0.2"
     shift
 fi
 [ $# -gt 0 ] || set -- hmac-replay-accepted:46 puller-delete-during-pull:2 handover-skipped:2 \

@@ -49,7 +49,7 @@ set_tests_properties(scenarios.ordinary_use PROPERTIES LABELS "sim;slow")
 function(ordinary_seed_test name seed)
     add_test(NAME scenarios.${name}
         COMMAND replisim run ${PROJECT_SOURCE_DIR}/scenarios/nemesis/everything.lua --set ordinary=1 --set siege=0
-            --set core=0 --seed ${seed} ${ARGN})
+            --set core=0 --set busy=0.1 --seed ${seed} ${ARGN})
     set_tests_properties(scenarios.${name} PROPERTIES LABELS sim)
 endfunction()
 # A pull begins while another one gives up the last place for a partial file.

@@ -34,8 +34,8 @@ warning: a caveat of the verdict, such as an assumption of the importer or the t
 mixed: a parameter of nemesis/everything.lua: the share of the seeds in which some or all nodes run
   an Arc release. The folder mixed/ has scenarios with several releases
 tiny, siege, busy, short_limits: parameters of nemesis/everything.lua: the shares of the seeds with
-  actions a few protocol steps apart, with one long fault, with full links while pods are replaced,
-  and with most limits of size and time lowered
+  actions a few protocol steps apart, with faults that pile up on one node, with full links while
+  pods are replaced, and with most limits of size and time lowered
 core: a parameter of nemesis/everything.lua: the share of the suitable seeds that end with faults
   that stay outside a healthy majority
 ]] },

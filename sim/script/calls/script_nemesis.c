@@ -102,6 +102,20 @@ static int native_secret(lua_State *lua)
     return 1;
 }
 
+/* Returns the keys that decide how fast the node can work, whoever has set them. */
+static int native_settings(lua_State *lua)
+{
+    const struct rp_config *config = &script_self_node(lua)->config;
+    lua_newtable(lua);
+    script_set_integer(lua, "workers", config->replication_pull_workers);
+    script_set_integer(lua, "queue_size", config->replication_queue_size);
+    script_set_integer(lua, "attempts", config->replication_retry_max_attempts);
+    script_set_seconds(lua, "fetch_timeout_s", config->replication_fetch_timeout_ns);
+    script_set_seconds(lua, "serve_timeout_s", config->replication_serve_timeout_ns);
+    script_set_seconds(lua, "raft_timeout_s", config->raft_heartbeat_timeout_ns);
+    return 1;
+}
+
 static int native_controllers(lua_State *lua)
 {
     struct sim_kubernetes *kube = sim_kubernetes_get_or_create(script_world(lua));
@@ -162,6 +176,7 @@ static void start_driver(lua_State *lua, struct sim_nemesis *nemesis,
                                        {"reaches", native_reaches},
                                        {"note_action", native_note_action},
                                        {"secret", native_secret},
+                                       {"settings", native_settings},
                                        {"controllers", native_controllers},
                                        {"has_returned", native_has_returned},
                                        {"has_faults", native_has_faults},
