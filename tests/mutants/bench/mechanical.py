@@ -134,8 +134,8 @@ def measure(program: Path, mutants: dict[int, mutation.Site], given: argparse.Na
     survivors = {number for number, row in finds.items() if not any(row)}
     print(f"\ntrying the written scenarios on {len(survivors)} survivors", flush=True)
     harmful = find_harmful(program, survivors)
-    for number, find in sorted(harmful.items()):
-        print(number, find.run.arguments[0], find.causes[0], sep="\t")
+    for number, proof in sorted(harmful.items()):
+        print(number, proof.run.arguments[0], proof.causes[0], sep="\t")
     harmful_count = len(mutants) - len(survivors) + len(harmful)
     for place, generator in enumerate(given.generators):
         seconds = [find.seconds for row in finds.values() if (find := row[place])]
