@@ -9,7 +9,7 @@ expect 0 '' "runs with a probe"
 [ "$(grep -c '"probe.stop"' out.txt)" -ge 5 ] || fail "few runs complete the probe"
 
 run sweep "$sources/scenarios/nemesis/everything.lua" --seeds 1..3 --set ordinary=1 --set tiny=1 --release arc-26.09 --json
-! grep -q '"the probe completes"' out.txt || fail "the probe runs on Arc"
+! grep -q '"probe.pod"' out.txt || fail "the probe runs on Arc"
 
 # The disks hang during each step in turn, which its ideal does not allow for.
 cp "$sources"/scenarios/nemesis/*.lua .

@@ -18,7 +18,7 @@ expect 0 '' "tiny runs"
 run sweep "$generator" --seeds 1..12 --set siege=1 --set busy=0 --set mixed=0 --json
 expect 0 '' "chains"
 [ "$(member vacuous)" -lt 2 ] || fail "$(member vacuous) chains tested nothing"
-for call in n:corrupt n:disk n:hostile c.net:link a:drop; do
+for call in n:corrupt n:disk n:hostile net:link a:drop; do
     grep -q "\"call\":\"$call\"" out.txt || fail "no chain calls $call"
 done
 run sweep "$generator" --seeds 1..10 --set siege=1 --set faults=pause --set mixed=0 --json

@@ -192,6 +192,11 @@ bool sim_recover_could_serve(struct sim_world *world, const struct sim_pod *pod,
     return pod != other;
 }
 
+bool sim_recover_is_voter(struct sim_world *, const struct sim_pod *)
+{
+    return false;
+}
+
 enum sim_recover_leader sim_recover_leader(struct sim_world *world)
 {
     (void)world;
