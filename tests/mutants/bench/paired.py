@@ -3,7 +3,7 @@
 The probe's own bounds pass a program that is only twice as slow, or slow only after certain faults. This script runs
 both programs with the same seeds, counts for each step the seeds in which one took over a quarter longer, and applies
 a sign test. The exit code is 1 if NEW is slower; equally fast programs get that result in at most 5 % of comparisons.
-The default seeds take about eight CPU minutes.
+The default seeds take about six CPU minutes.
 
 example: python3 tests/mutants/bench/paired.py build/check/sim/cli/replisim "$(sh tests/mutants/run.sh --build PATCH)"
 """
